@@ -28,13 +28,13 @@ const MAX_LEADER_AGE_MS: u64 = 4_000;
 /// A node that is cut off refuses caches. They then ask another node or keep their copy, and never go back to older
 /// results. Readers who call it directly still get its figures, with their age.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct PublishedHeaders {
+pub(crate) struct ResultsCacheHeaders {
     age_ms: u64,
     as_of_seconds: u64,
     cache_control: Option<&'static str>,
 }
 
-impl PublishedHeaders {
+impl ResultsCacheHeaders {
     /// The same headers with another `Cache-Control`; with `None` the response keeps its own.
     pub(crate) const fn with_cache_control(self, cache_control: Option<&'static str>) -> Self {
         Self {
@@ -53,7 +53,7 @@ impl PublishedHeaders {
     }
 }
 
-impl<S: Sync> FromRequestParts<S> for PublishedHeaders
+impl<S: Sync> FromRequestParts<S> for ResultsCacheHeaders
 where
     Arc<Core>: FromRef<S>,
 {
@@ -75,7 +75,7 @@ where
     }
 }
 
-impl IntoResponseParts for PublishedHeaders {
+impl IntoResponseParts for ResultsCacheHeaders {
     type Error = Infallible;
 
     fn into_response_parts(self, mut parts: ResponseParts) -> Result<ResponseParts, Infallible> {

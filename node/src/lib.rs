@@ -56,20 +56,20 @@ use crate::cosigning::stop::{CosigningStop, StopKind};
 use crate::directory::disk::Disk;
 use crate::front::Admission;
 use crate::front::request_id::RequestIds;
-use crate::identity::whoami::Whoami;
-use crate::operations::last_minute::LastMinute;
+use crate::identity::whoami::NodeIdentity;
 use crate::operations::observations::Observations;
+use crate::operations::recent_answers::RecentAnswers;
 use crate::operations::self_test::SelfTester;
 use crate::orders::seen_orders::SeenOrders;
 use crate::process::clock::Clock;
 use crate::process::disk_permits::DiskPermits;
 use crate::process::fatal_error::FatalError;
-use crate::process::start_error::error_chain;
+use crate::process::node_error::error_chain;
 use crate::process::throttle::Throttle;
 use crate::process::{blocking, lock};
 use crate::submission::{AwaitedReceipts, NextBatch, RecoveryGate};
 
-pub use process::start_error::StartError;
+pub use process::node_error::NodeError;
 pub use start::{Addresses, Environment, Node, RunningNode, check};
 
 /// This build: the version, and in a package also the day and the commit. Every output shows the same text.
@@ -78,15 +78,15 @@ pub const VERSION: &str = match option_env!("TALLY_BUILD") {
     None => env!("CARGO_PKG_VERSION"),
 };
 
-/// Whether a test started this process with the named fault. Release builds have no such faults. Faults in consensus
+/// Whether a test started this process with the named bug. Release builds have no such bugs. Faults in consensus
 /// and disks are injected by the simulation instead.
-fn has_test_fault(name: &str) -> bool {
+fn has_test_mutant(name: &str) -> bool {
     cfg!(debug_assertions) && std::env::var("TALLY_MUTANT").is_ok_and(|value| value == name)
 }
 
 /// The build that may or may not take part: [`VERSION`], or another name if a test asks for a node of another build.
 fn build_name() -> &'static str {
-    if has_test_fault("other-build") {
+    if has_test_mutant("other-build") {
         "other-build"
     } else {
         VERSION
@@ -99,11 +99,11 @@ pub(crate) type Replica = replica::Replica<RocksState>;
 /// The state that all parts of a running node share.
 #[derive(Debug)]
 pub(crate) struct Core {
-    pub(crate) whoami: Whoami,
-    /// The publisher's details for exported files.
-    pub(crate) publisher: Publisher,
+    pub(crate) whoami: NodeIdentity,
+    /// The party's name, the day and the time zone, for exported files and pages.
+    pub(crate) publication_config: Publisher,
     /// The networks from which people may work at headquarters.
-    pub(crate) desks: Desks,
+    pub(crate) desk_networks: Desks,
     /// Other web servers that serve this election's pages.
     pub(crate) page_origins: Vec<String>,
     /// The addresses at which all nodes serve pages without TLS, if they run on one machine.
@@ -118,7 +118,9 @@ pub(crate) struct Core {
     pub(crate) manifests: ActiveManifests,
     pub(crate) snapshot_check: SnapshotCheck,
     pub(crate) peers: PeerCalls,
+    /// What the other nodes have signed and stored, to detect an old copy of a data directory.
     pub(crate) peer_records: PeerRecords,
+    /// Keeps new notes out of a recovered log until the lost ones are back.
     pub(crate) recovery_gate: RecoveryGate,
     /// When this process started, in Unix milliseconds: tells its runs apart.
     pub(crate) run_id: u64,
@@ -135,7 +137,7 @@ pub(crate) struct Core {
     pub(crate) next_batch: NextBatch,
     /// Callers that wait for a receipt.
     pub(crate) awaited_receipts: AwaitedReceipts,
-    pub(crate) last_minute: LastMinute,
+    pub(crate) recent_answers: RecentAnswers,
     pub(crate) self_tester: SelfTester,
     /// Limits how often bundles are examined.
     pub(crate) bundle_checks: Throttle,
@@ -150,9 +152,9 @@ pub(crate) struct Core {
     /// Limits the threads that read and write photographs.
     pub(crate) image_permits: DiskPermits,
     /// Limits concurrent reads for the public.
-    public_reads: Semaphore,
+    low_priority_reads: Semaphore,
     /// Limits concurrent reads for chairs and desks, so that many public readers cannot delay them.
-    chair_reads: Semaphore,
+    high_priority_reads: Semaphore,
     started: Instant,
     gossip: Mutex<Gossip>,
     observations: Mutex<Observations>,
@@ -171,15 +173,15 @@ const CONCURRENT_READS: usize = 4;
 /// Threads for photographs. Other nodes send them on the runtime of consensus, which has eight threads that may block.
 const IMAGE_THREADS: usize = 3;
 
-/// The kind of caller that a read is for.
+/// Which queue a read waits in. It has no effect on what the caller may see.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ReadFor {
+pub(crate) enum ReadPriority {
     /// A submission in progress, or the node itself.
-    Node,
+    Immediate,
     /// A chair's page, a receipt or a desk.
-    Chair,
+    High,
     /// Any other caller.
-    Public,
+    Low,
 }
 
 /// The state could not be read.
@@ -195,7 +197,7 @@ pub(crate) enum ReadError {
 
 impl Core {
     pub(crate) fn new(
-        whoami: Whoami,
+        whoami: NodeIdentity,
         config: &Config,
         clock: Arc<dyn Clock>,
         metrics: Arc<Metrics>,
@@ -208,8 +210,8 @@ impl Core {
         let gossip = Gossip::new(whoami.ordinal, whoami.origin.clone());
         let run_id = clock.millis().get();
         Self {
-            publisher: config.publisher.clone(),
-            desks: config.desks.clone(),
+            publication_config: config.publisher.clone(),
+            desk_networks: config.desks.clone(),
             page_origins: [config.api.pages.clone(), config.http_origins()].concat(),
             http_origins: config.http_origins(),
             run_id,
@@ -232,7 +234,7 @@ impl Core {
             seen_orders: SeenOrders::default(),
             next_batch: NextBatch::default(),
             awaited_receipts: AwaitedReceipts::default(),
-            last_minute: LastMinute::default(),
+            recent_answers: RecentAnswers::default(),
             self_tester: SelfTester::default(),
             bundle_checks: Throttle::new(),
             shutdown: CancellationToken::new(),
@@ -241,8 +243,8 @@ impl Core {
             disk,
             signing_permit: DiskPermits::new(1),
             image_permits: DiskPermits::new(IMAGE_THREADS),
-            public_reads: Semaphore::new(CONCURRENT_READS),
-            chair_reads: Semaphore::new(CONCURRENT_READS),
+            low_priority_reads: Semaphore::new(CONCURRENT_READS),
+            high_priority_reads: Semaphore::new(CONCURRENT_READS),
             started: Instant::now(),
             gossip: Mutex::new(gossip),
             observations: Mutex::default(),
@@ -256,27 +258,27 @@ impl Core {
     /// Ends the node because a small file could not be made durable. After a failed fsync, the kernel does not say
     /// what it did with the pages. A failure of the log also ends the node.
     pub(crate) fn fail_on_disk_error(&self, error: &dyn std::error::Error) {
-        self.fatal.set(StartError::Disk(error_chain(error)));
+        self.fatal.set(NodeError::Disk(error_chain(error)));
     }
 
     /// Why consensus has stopped. A disk failure is reported as such, because the operator must act on it.
-    pub(crate) fn stop_reason(&self, error: &replica::Error) -> StartError {
+    pub(crate) fn stop_reason(&self, error: &replica::Error) -> NodeError {
         if let Some(reason) = self.disk.log.stop_reason() {
-            return StartError::Disk(reason);
+            return NodeError::Disk(reason);
         }
         if self.replica.storage_failed() {
-            return StartError::Disk(error.to_string());
+            return NodeError::Disk(error.to_string());
         }
-        StartError::Replica(error.to_string())
+        NodeError::Replica(error.to_string())
     }
 
     /// Returns once consensus, the state machine and the database have each answered.
-    pub(crate) async fn ping(self: &Arc<Self>) -> Result<(), StartError> {
+    pub(crate) async fn ping(self: &Arc<Self>) -> Result<(), NodeError> {
         let result = self.replica.ping().await;
         result.map_err(|error| self.stop_reason(&error))?;
         let read = self.read(|_, view| view.tree_size()).await;
         read.map(drop)
-            .map_err(|error| StartError::Replica(error.to_string()))
+            .map_err(|error| NodeError::Replica(error.to_string()))
     }
 
     /// Reads one consistent state on a thread that may block.
@@ -284,57 +286,57 @@ impl Core {
         self: &Arc<Self>,
         work: impl FnOnce(&Self, &View<'_, TablesSnapshot<'_>>) -> Result<T, Fault> + Send + 'static,
     ) -> BoxFuture<'static, Result<T, ReadError>> {
-        self.read_as(ReadFor::Node, work)
+        self.read_with(ReadPriority::Immediate, work)
     }
 
     /// Like [`Self::read`], for a public caller. It waits until one of the threads for callers is free, so that many
     /// queries cannot take the threads that submissions need.
-    pub(crate) fn read_public<T: Send + 'static>(
+    pub(crate) fn read_low_priority<T: Send + 'static>(
         self: &Arc<Self>,
         work: impl FnOnce(&Self, &View<'_, TablesSnapshot<'_>>) -> Result<T, Fault> + Send + 'static,
     ) -> BoxFuture<'static, Result<T, ReadError>> {
-        self.read_as(ReadFor::Public, work)
+        self.read_with(ReadPriority::Low, work)
     }
 
     /// Reads for any kind of caller. The future is boxed: otherwise the compiler analyses its contents, down to the
     /// last field of consensus, for each method that awaits it. That was half of this crate's compile time.
-    pub(crate) fn read_as<T: Send + 'static>(
+    pub(crate) fn read_with<T: Send + 'static>(
         self: &Arc<Self>,
-        reader: ReadFor,
+        priority: ReadPriority,
         work: impl FnOnce(&Self, &View<'_, TablesSnapshot<'_>>) -> Result<T, Fault> + Send + 'static,
     ) -> BoxFuture<'static, Result<T, ReadError>> {
-        self.read_tables(reader, move |core, tables| work(core, &View::new(tables)))
+        self.read_tables(priority, move |core, tables| work(core, &View::new(tables)))
     }
 
-    /// Like [`Self::read_as`], for callers that also read tables outside the ledger.
+    /// Like [`Self::read_with`], for callers that also read tables outside the ledger.
     pub(crate) fn read_tables<T: Send + 'static>(
         self: &Arc<Self>,
-        reader: ReadFor,
+        priority: ReadPriority,
         work: impl FnOnce(&Self, &TablesSnapshot<'_>) -> Result<T, Fault> + Send + 'static,
     ) -> BoxFuture<'static, Result<T, ReadError>> {
         let core = Arc::clone(self);
         Box::pin(async move {
             // The semaphores are never closed, so every waiting caller gets a turn. Admission limits how many wait.
-            let _permit = match reader {
-                ReadFor::Node => None,
-                ReadFor::Chair => core.chair_reads.acquire().await.ok(),
-                ReadFor::Public => core.public_reads.acquire().await.ok(),
+            let _permit = match priority {
+                ReadPriority::Immediate => None,
+                ReadPriority::High => core.high_priority_reads.acquire().await.ok(),
+                ReadPriority::Low => core.low_priority_reads.acquire().await.ok(),
             };
-            let reader = Arc::clone(&core);
-            let read = blocking::run(move || reader.read_inline(work)).await;
+            let task_core = Arc::clone(&core);
+            let read = blocking::run(move || task_core.read_on_this_thread(work)).await;
             Ok(read.map_err(|_interrupted| ReadError::Interrupted)??)
         })
     }
 
     /// Reads one consistent state on the current thread. For a few rows that are in memory, this costs less than
     /// waking another thread.
-    pub(crate) fn read_inline<T>(
+    pub(crate) fn read_on_this_thread<T>(
         &self,
         work: impl FnOnce(&Self, &TablesSnapshot<'_>) -> Result<T, Fault>,
     ) -> Result<T, Fault> {
         let state = self.replica.state();
         let read = state.read_snapshot(|tables| work(self, tables));
-        read.inspect_err(|fault| self.fatal.set(StartError::Unreadable(fault.clone())))
+        read.inspect_err(|fault| self.fatal.set(NodeError::Unreadable(fault.clone())))
     }
 
     /// The manifest that is active for a tree of `size`.
@@ -348,7 +350,7 @@ impl Core {
 
     /// The manifest that is active now.
     pub(crate) fn active_manifest_now(&self) -> Result<Option<Arc<ActiveManifest>>, ReadError> {
-        Ok(self.read_inline(|core, tables| core.manifests.current(&View::new(tables)))?)
+        Ok(self.read_on_this_thread(|core, tables| core.manifests.current(&View::new(tables)))?)
     }
 
     /// Whether the leaves of a lost log are being imported. The active manifest then still has the origin of the lost
@@ -376,7 +378,7 @@ impl Core {
 
     /// Whether this log is meant to give receipts now: it has begun, and no recovery has replaced it.
     pub(crate) fn gives_receipts(&self) -> bool {
-        self.has_log_begun().is_ok_and(|has_begun| has_begun) && !self.disk.retirement.is_retired()
+        self.has_log_begun().is_ok_and(|has_begun| has_begun) && !self.disk.log_replaced.is_set()
     }
 
     /// The number of leaves that this node has applied.
@@ -411,10 +413,10 @@ impl Core {
 
     /// The other members, with their addresses.
     pub(crate) fn other_members(&self) -> Vec<(u64, replica::PeerNode)> {
-        let own_id = self.whoami.ordinal;
+        let own_ordinal = self.whoami.ordinal;
         self.replica.read_status(|status| {
             let nodes = status.members.nodes.iter();
-            let others = nodes.filter(|(peer, _)| **peer != own_id);
+            let others = nodes.filter(|(peer, _)| **peer != own_ordinal);
             others.map(|(peer, node)| (*peer, node.clone())).collect()
         })
     }
@@ -427,7 +429,7 @@ impl Core {
         })
     }
 
-    /// This node's standing among `nodes` nodes, as the gossip shows it.
+    /// Whether this node's state agrees with the majority of `nodes` nodes, as the gossip shows it.
     pub(crate) fn state_agreement(&self, nodes: usize) -> Stand {
         let now = self.started.elapsed();
         self.gossip().stand(nodes, now)
@@ -452,7 +454,7 @@ impl Core {
             .record(peer, clock, own_time, now);
         let skew_seconds = i128::from(clock.get()).saturating_sub(own_time.as_secs().into());
         let skew_seconds = i64::try_from(skew_seconds).unwrap_or(i64::MAX);
-        if let Some(name) = self.name_of(peer) {
+        if let Some(name) = self.member_id(peer) {
             self.metrics.peer_clock_skew.set(&name, skew_seconds);
         }
     }
@@ -496,7 +498,7 @@ impl Core {
     }
 
     /// A member's id.
-    pub(crate) fn name_of(&self, ordinal: u64) -> Option<String> {
+    pub(crate) fn member_id(&self, ordinal: u64) -> Option<String> {
         self.replica.read_status(|status| {
             let node = status.members.nodes.get(&ordinal);
             node.map(|node| node.name.clone())

@@ -10,7 +10,7 @@ use clap::Parser;
 use node::config::Config;
 use node::process::installation::SavedBuilds;
 use node::start::service_manager;
-use node::{Environment, Node, StartError};
+use node::{Environment, Node, NodeError};
 use printable::journal::{self, Priority};
 use telemetry::logging::{self, FilterHandle};
 use telemetry::output::QueuedOutput;
@@ -84,7 +84,7 @@ fn main() -> ExitCode {
     match run(&options) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            if let StartError::BuildNotAllowed { build, allowed } = &error {
+            if let NodeError::BuildNotAllowed { build, allowed } = &error {
                 run_allowed_build(build, allowed);
             }
             print_error(Priority::Error, &error.to_string());
@@ -143,7 +143,7 @@ fn print_error(priority: Priority, text: &str) {
 /// `EX_USAGE` of `sysexits.h`.
 const USAGE_EXIT_CODE: u8 = 64;
 
-fn run(options: &Options) -> Result<(), StartError> {
+fn run(options: &Options) -> Result<(), NodeError> {
     let mut config = Config::load(&options.config)?;
     if config.keys.passphrase_file.is_none() {
         config.keys.passphrase_file = keyfile::credential_file();
@@ -174,7 +174,7 @@ fn run(options: &Options) -> Result<(), StartError> {
     result
 }
 
-async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), StartError> {
+async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), NodeError> {
     let listen = |kind| signal(kind).map_err(|error| system_error("listen for signals", error));
     let mut terminate = listen(SignalKind::terminate())?;
     let mut interrupt = listen(SignalKind::interrupt())?;
@@ -207,7 +207,7 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), StartEr
 }
 
 /// Starts sending traces to the configured collector, if there is one.
-fn start_traces(config: &Config) -> Result<Option<Traces>, StartError> {
+fn start_traces(config: &Config) -> Result<Option<Traces>, NodeError> {
     let collector = config.log.collector.as_ref();
     let traces = collector.map(|url| Traces::start(url.as_str(), &config.id, node::VERSION));
     let traces = traces.transpose();
@@ -237,6 +237,6 @@ async fn next_signal(signal: &mut Signal) {
     }
 }
 
-fn system_error(action: &'static str, source: std::io::Error) -> StartError {
-    StartError::System { action, source }
+fn system_error(action: &'static str, source: std::io::Error) -> NodeError {
+    NodeError::System { action, source }
 }

@@ -47,7 +47,7 @@ struct Desk {
 
 impl Desk {
     fn new() -> Self {
-        let free = ports::free(12).unwrap();
+        let free = ports::reserve(12).unwrap();
         let machines = free.chunks(3).map(|ports| ports.try_into().unwrap());
         let desk = Self {
             folder: tempfile::Builder::new()

@@ -95,7 +95,7 @@ async fn go_on(stage: &Stage, copy: &Path) -> RecoveredNodes {
         .with("--development", &cluster.written.folder)
         .with("--bundle", &cluster.written.bundle)
         .pinned(cluster);
-    let ports: Vec<String> = ports::free(9)
+    let ports: Vec<String> = ports::reserve(9)
         .unwrap()
         .iter()
         .map(ToString::to_string)

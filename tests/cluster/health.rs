@@ -185,7 +185,7 @@ async fn a_node_under_another_address_is_named_before_it_lacks_anything() {
     let index = usize::try_from(moved).unwrap() - 1;
     let plan = &stage.cluster.made.plan.nodes[index];
     let config = &stage.cluster.written.node_configs[index];
-    let free = tests::ports::free(2).unwrap();
+    let free = tests::ports::reserve(2).unwrap();
     let text = std::fs::read_to_string(config).unwrap();
     let text = text
         .replace(&plan.api.to_string(), &free[0].to_string())

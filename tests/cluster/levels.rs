@@ -80,7 +80,7 @@ impl Campaign {
             .unwrap();
         assert!(made.status.success(), "{made:?}");
         let key = String::from_utf8(made.stdout).unwrap();
-        let address = tests::ports::free(1).unwrap().remove(0);
+        let address = tests::ports::reserve(1).unwrap().remove(0);
         let plan = WitnessPlan::parse(&format!("w1 http://{address} {}", key.trim())).unwrap();
         Self {
             folder,
@@ -136,7 +136,7 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
     stage.report(0).await.unwrap();
 
     // At another address, only this test reaches the witness.
-    let known = std::mem::replace(&mut campaign.address, tests::ports::free(1).unwrap()[0]);
+    let known = std::mem::replace(&mut campaign.address, tests::ports::reserve(1).unwrap()[0]);
     let mut elsewhere = campaign.start(&stage);
     let is_signed = async || {
         let request =

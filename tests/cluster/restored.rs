@@ -54,7 +54,7 @@ async fn old_copy_is_refused_after_a_change_of_leader() {
     let ([_, old, third], cluster) = (places(&stage).await, &stage.cluster);
     cluster.snapshot(&[old]).unwrap();
     let is_tested = async || {
-        let view = View::fetch_tested_within(&cluster.connections, 0).await;
+        let view = View::fetch_with_recent_self_test(&cluster.connections, 0).await;
         let passed = view.seen().filter(|it| it.says.path_works == Some(true));
         (passed.count() == 3).then_some(())
     };
@@ -117,7 +117,7 @@ async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
         }
     }
     let has_handed_over = async || {
-        let view = View::fetch_tested(&cluster.connections).await;
+        let view = View::fetch_with_self_test(&cluster.connections).await;
         faults::find(view.node(&id).ok()?.says, &[Cause::FilesDeleted])?;
         (view.leader().ok()?.says.node != id).then_some(view)
     };

@@ -24,7 +24,7 @@ impl Dovecot {
     pub(crate) async fn serve(folder: &Path, mails: impl Iterator<Item = String>) -> Self {
         let root = geteuid().is_root();
         put_mails(folder, mails, root);
-        let port = ports::free(1).unwrap()[0].port();
+        let port = ports::reserve(1).unwrap()[0].port();
         let configuration = configuration(folder, port, root);
         let file = folder.join("dovecot.conf");
         std::fs::write(&file, configuration).unwrap();

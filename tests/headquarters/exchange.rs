@@ -1,7 +1,7 @@
 //! A mail server that behaves like Exchange Online. An unreadable mailbox is never reported as read, and each message
 //! becomes one item. The time that the nodes report decides whether the alert for an unread mailbox fires.
 
-use headquarters::{Act, Mail, MailedImage, Queue, Role};
+use headquarters::{Act, ImageInfo, Mail, Queue, Role};
 use rustix::process::Signal;
 use testkit::{MailFailure, MailProvider, MailServer};
 use tests::desks::Headquarters;
@@ -83,12 +83,12 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
 /// An item with announced photographs of these sizes that are never uploaded. Announced photographs count towards the
 /// limits.
 fn announced(number: u8, sizes: &[u64]) -> Act {
-    let images = (0_u8..).zip(sizes).map(|(place, bytes)| MailedImage {
+    let images = (0_u8..).zip(sizes).map(|(place, bytes)| ImageInfo {
         bytes: *bytes,
-        ..MailedImage::of("image/jpeg", &[number, place])
+        ..ImageInfo::of("image/jpeg", &[number, place])
     });
     Act::Mail(Mail {
-        hash: MailedImage::of("", &[number]).hash,
+        hash: ImageInfo::of("", &[number]).hash,
         sender: "chair0@example.org".to_owned(),
         subject: String::new(),
         text: String::new(),

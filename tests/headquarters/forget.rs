@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use headquarters::{Act, ChairContact, Mail, MailedImage, Role, Wish};
+use headquarters::{Act, ChairContact, ImageInfo, Mail, Role, Wish};
 use merkle::sha256;
 use note::b64;
 use testkit::Answer;
@@ -110,7 +110,7 @@ async fn has_known_people(stage: &Stage) {
         subject: "our sheet".to_owned(),
         text: String::new(),
         unit: None,
-        images: vec![MailedImage::of("image/jpeg", &picture(2))],
+        images: vec![ImageInfo::of("image/jpeg", &picture(2))],
         remarks: Vec::new(),
     };
     mailbox.act(Act::Mail(mail)).await.unwrap();

@@ -4,7 +4,7 @@
 use std::fs;
 
 use desk_client::NotDone;
-use headquarters::{MailedImage, Wish};
+use headquarters::{ImageInfo, Wish};
 use merkle::sha256;
 use note::b64;
 use proto::raft::StoreImageRequest;
@@ -19,7 +19,7 @@ const PICTURE: &[u8] = b"a picture of a sheet";
 /// Sends a picture as the chair of the first precinct. Returns the answer.
 async fn sent(stage: &Stage, place: &Headquarters) -> Result<(), String> {
     let (unit, _) = stage.unit(0).unwrap();
-    let images = vec![MailedImage::of("image/jpeg", PICTURE)];
+    let images = vec![ImageInfo::of("image/jpeg", PICTURE)];
     let asked = place.chair_asks(&stage.cluster, &unit, Wish::Photo { images });
     asked.await.unwrap();
     match place.desks.send_image(PICTURE).await {
@@ -80,7 +80,7 @@ async fn a_node_takes_from_another_only_what_the_log_has_announced() {
     };
     assert_eq!(store(PICTURE, PICTURE).await, Err(Code::InvalidArgument));
     let (unit, _) = stage.unit(0).unwrap();
-    let images = vec![MailedImage::of("image/jpeg", PICTURE)];
+    let images = vec![ImageInfo::of("image/jpeg", PICTURE)];
     let asked = place.chair_asks(&stage.cluster, &unit, Wish::Photo { images });
     asked.await.unwrap();
     assert_eq!(

@@ -8,7 +8,7 @@ use client_core::random::SystemRandom;
 use client_core::retry::Delivery;
 use client_core::{Client, chair};
 use headquarters::{
-    Act, DeskRequest, Forget, PersonNumber, Role, ScanRelease, Signable, signed_text,
+    Act, DeskRequest, Forget, PersonNumber, Role, ScanRelease, Signable, text_to_sign,
 };
 use note::{SignedNote, SignerKey, UnixSeconds, b64};
 use receipt::leaf::{Close, Gate, Role as Place, Scope, StatedReason};
@@ -110,7 +110,7 @@ fn is_refused(sent: Delivery<Receipt>) {
 
 /// A request with the signatures of the first two keys.
 fn signed(says: &impl Signable, keys: &[SignerKey]) -> String {
-    let text = signed_text(says);
+    let text = text_to_sign(says);
     let lines = keys[..2].iter().map(|key| key.sign(&text)).collect();
     String::from_utf8(SignedNote::assemble(&text, lines).unwrap().bytes().to_vec()).unwrap()
 }

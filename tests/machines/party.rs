@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use client_core::clock::{Clock as _, SystemClock};
-use headquarters::{ChairRequest, Wish, signed_text};
+use headquarters::{ChairRequest, Wish, text_to_sign};
 use note::SignedNote;
 use serde_json::json;
 
@@ -151,7 +151,7 @@ impl Party {
                 .unwrap()
                 .into_signer()
                 .unwrap();
-            let text = signed_text(&ChairRequest {
+            let text = text_to_sign(&ChairRequest {
                 election: "poll".to_owned(),
                 genesis: genesis.trim().to_owned(),
                 unit: unit.to_owned(),

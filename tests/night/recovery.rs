@@ -86,7 +86,7 @@ fn missing_leaves(laptop: &Laptop<'_>, folders: &Folders) {
 /// Creates the manifest version that continues from the copy, and starts its new nodes. Returns their addresses.
 pub(crate) fn new_nodes(laptop: &Laptop<'_>, folders: &Folders) -> (String, Vec<NodeProcess>) {
     let stage = laptop.stage;
-    let free = ports::free(9).unwrap();
+    let free = ports::reserve(9).unwrap();
     let triples: Vec<String> = free
         .chunks(3)
         .map(|three| {
@@ -302,7 +302,7 @@ fn amended_and_certified(laptop: &Laptop<'_>) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
-    let mut night = Night::generate_contest(testkit::Contest::Count, 7, &Scale::units(6));
+    let mut night = Night::generate_of_kind(testkit::NightKind::Count, 7, &Scale::units(6));
     night.rules = night.rules.with_safeguards();
     let stage = Stage::prepare_night_of(night, 3).unwrap();
     let stage = stage.run().await.unwrap();

@@ -68,7 +68,7 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn second_entry_does_not_take_the_lead_from_accepted_figures() {
-    let mut night = Night::generate_contest(testkit::Contest::Count, 7, &Scale::units(3));
+    let mut night = Night::generate_of_kind(testkit::NightKind::Count, 7, &Scale::units(3));
     let right = night.reports[0].worksheet.clone();
     let ballots = Cell::total(ColumnId::parse("ballots").unwrap());
     night.reports[0].worksheet = right.clone().with([(ballots, 1)]);

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use client_core::disk::files_ending;
 use serde_json::json;
-use testkit::{Contest, Night, Scale};
+use testkit::{Night, NightKind, Scale};
 use tests::ports;
 use tests::process::NodeProcess;
 use tests::stage::Stage;
@@ -114,7 +114,7 @@ fn collect_outboxes(stage: &Stage) -> String {
 async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     let stage = Stage::open(7).await.unwrap();
     let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
-    let metrics = ports::free(1).unwrap()[0];
+    let metrics = ports::reserve(1).unwrap()[0];
     let first = lose_two_reports(&laptop, metrics).await;
     assert_eq!(verdicts(&laptop, &[]), ["CURRENT", "LOST", "LOST"]);
 
@@ -158,7 +158,7 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
-    let mut night = Night::generate_contest(Contest::Count, 7, &Scale::units(3));
+    let mut night = Night::generate_of_kind(NightKind::Count, 7, &Scale::units(3));
     night.rules = night.rules.with_safeguards();
     let stage = Stage::prepare_night_of(night, 3).unwrap();
     let stage = stage.run().await.unwrap();

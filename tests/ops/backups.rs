@@ -15,7 +15,7 @@ async fn the_newest_backups_are_kept() {
     let stage = Stage::open(2).await.unwrap();
     stage.report(0).await.unwrap();
     let folder = stage.folder().join("backups");
-    let place = ports::free(1).unwrap()[0];
+    let place = ports::reserve(1).unwrap()[0];
     let keep = format!("backup keep --every 1 --copies 2 --metrics {place} --to");
     let keep = stage.cluster.tally().line(&keep).word(&folder);
     let log = stage.folder().join("backups.log");

@@ -60,7 +60,7 @@ impl CanaryNight {
         Self {
             pages: cluster.show_pages().unwrap(),
             cluster: cluster.begin().await.unwrap(),
-            canary: ports::free(1).unwrap()[0],
+            canary: ports::reserve(1).unwrap()[0],
             generated,
             folder,
         }

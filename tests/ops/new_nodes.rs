@@ -60,7 +60,7 @@ fn tally(night: &CanaryNight, line: &str) -> Value {
 /// Continues the log of `night.tar` on new nodes. Returns them, with their addresses.
 fn recover(night: &CanaryNight) -> (Vec<NodeProcess>, String) {
     tally(night, "backup restore night.tar --out copy");
-    let free: Vec<String> = ports::free(9)
+    let free: Vec<String> = ports::reserve(9)
         .unwrap()
         .iter()
         .map(ToString::to_string)

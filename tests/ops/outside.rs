@@ -78,7 +78,7 @@ fn start_cache(night: &CanaryNight) -> (NodeProcess, String) {
         own.display()
     );
     fs::write(own.join("tally.env"), settings).unwrap();
-    let address = ports::free(1).unwrap()[0];
+    let address = ports::reserve(1).unwrap()[0];
     let mut nginx = Command::new(xtask::root().join("ops/dev/cache.sh"));
     nginx.arg(&own).arg(address.port().to_string()).arg(&own);
     let nginx = NodeProcess::spawn(nginx, &own.join("log")).unwrap();

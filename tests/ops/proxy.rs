@@ -35,7 +35,7 @@ async fn event_streams_end_when_their_node_freezes() {
     let stage = Stage::prepare(3, 3).unwrap();
     trust_the_proxy(&stage);
     let stage = stage.run().await.unwrap();
-    let places = ports::free(3).unwrap();
+    let places = ports::reserve(3).unwrap();
     let nodes = &stage.cluster.made.plan.nodes;
     let haproxy = start(&stage, &places, &[0, 1, 2].map(|node| nodes[node].api));
     for place in &places[..2] {
@@ -71,7 +71,7 @@ async fn a_node_tells_the_callers_of_a_proxy_apart() {
     let limits = format!("\n[limits]\nconnections = {CONNECTIONS}\n");
     stage.configure(&limits).unwrap();
     let stage = stage.run().await.unwrap();
-    let places = ports::free(3).unwrap();
+    let places = ports::reserve(3).unwrap();
     let first = stage.cluster.made.plan.nodes[0].api;
     let haproxy = start(&stage, &places, &[first; 3]);
     let client = browser(&stage, Ipv4Addr::LOCALHOST);
@@ -105,7 +105,7 @@ async fn survivor_without_a_majority_serves_both_pages() {
     let stage = Stage::prepare(3, 3).unwrap();
     trust_the_proxy(&stage);
     let stage = stage.run().await.unwrap();
-    let (cluster, places) = (&stage.cluster, ports::free(3).unwrap());
+    let (cluster, places) = (&stage.cluster, ports::reserve(3).unwrap());
     let [first, second] = [0, 1].map(|node| cluster.made.plan.nodes[node].api.to_string());
     for ordinal in [2, 3] {
         cluster.kill(ordinal).await.unwrap();

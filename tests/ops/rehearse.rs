@@ -27,7 +27,7 @@ impl Laptop {
         let folder = tempfile::Builder::new().prefix("Ann's night ").tempdir();
         Self {
             folder: folder.unwrap(),
-            port: ports::free_block().unwrap(),
+            port: ports::reserve_range().unwrap(),
         }
     }
 

@@ -54,7 +54,7 @@ impl StoredCluster {
         let listeners = folders.iter().map(|folder| listeners_of(folder));
         let listeners = listeners.collect::<anyhow::Result<Vec<_>>>()?;
         let stored: Vec<_> = listeners.iter().flat_map(BTreeMap::values).collect();
-        let free = ports::free(stored.len())?;
+        let free = ports::reserve(stored.len())?;
         let mut cluster = Self {
             processes: Vec::new(),
             night,

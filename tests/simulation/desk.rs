@@ -15,7 +15,7 @@ use node::cosigning::cosigner::{self, Cosigner, SignOutcome};
 use note::{Checkpoint, SignatureLine, SignedCheckpoint, UnixSeconds};
 use receipt::UnverifiedReceipt;
 use replica::trace::Event;
-use replica::{Error, Observer, ReceiptSource, Replica, Role, codec};
+use replica::{Error, LeaderHealthSource, Observer, Replica, Role, codec};
 use tokio::time::{sleep, timeout};
 use turmoil::net::{TcpListener, TcpStream};
 use witness::gate::Asked;
@@ -49,7 +49,7 @@ impl Desk {
         replica: Replica<SimState>,
         tracer: Arc<Tracer>,
         fresh: bool,
-    ) -> Result<Arc<Self>, node::StartError> {
+    ) -> Result<Arc<Self>, node::NodeError> {
         let key = stage.cosigner(place.ordinal);
         let origin = stage.fixture.content.origin.clone();
         let cosigner = Cosigner::open(key, origin, place.memory.clone(), fresh)?;
@@ -456,7 +456,7 @@ impl Desk {
     }
 }
 
-impl ReceiptSource for Desk {
+impl LeaderHealthSource for Desk {
     fn checkpoint_size(&self) -> Option<u64> {
         Some(self.newest().get())
     }
@@ -466,7 +466,7 @@ impl ReceiptSource for Desk {
     }
 
     async fn test_leader(&self) -> bool {
-        self.record(replica::test_entry()).await.is_ok()
+        self.record(replica::leader_test_entry()).await.is_ok()
     }
 }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use caucus::Slot;
 use headquarters::{
     Act, Answer, ChairRequest, Command, ItemId, ListedCard, ListedPerson, PersonNumber, Queue,
-    Role, SecretHash, Signable, Staff, Wish, signed_text,
+    Role, SecretHash, Signable, Staff, Wish, text_to_sign,
 };
 use note::{SignedNote, SignerKey, b64};
 use testkit::Person;
@@ -129,7 +129,7 @@ async fn ask(crowd: &Crowd, command: &Command) -> Option<Answer> {
 }
 
 fn signed<S: Signable>(says: &S, key: &SignerKey) -> String {
-    let text = signed_text(says);
+    let text = text_to_sign(says);
     let line = key.sign(&text);
     let note = SignedNote::assemble(&text, vec![line]).unwrap();
     String::from_utf8(note.bytes().to_vec()).unwrap()

@@ -81,9 +81,9 @@ pub fn plan(seed: u64) -> Plan {
     config.heartbeat = Duration::from_millis(heartbeat);
     config.election_min = Duration::from_millis(min);
     config.election_max = Duration::from_millis(max);
-    config.quorum_loss_probe = Some(config.election_max * 3);
-    config.apply_entries = [1, 4, 128][generator.below(3) as usize];
-    config.append_entries = [1, 64, 1_024][generator.below(3) as usize];
+    config.quorum_loss_probe_interval = Some(config.election_max * 3);
+    config.max_apply_entries = [1, 4, 128][generator.below(3) as usize];
+    config.max_request_entries = [1, 64, 1_024][generator.below(3) as usize];
     config.snapshot_every = [15, 60, 5_000][generator.below(3) as usize];
     config.announce_delay = Duration::from_micros([0, 600, 2_000][generator.below(3) as usize]);
     config.proposal_deadline = Duration::from_secs(1);
@@ -93,10 +93,10 @@ pub fn plan(seed: u64) -> Plan {
     // With the shorter periods, most faults last long enough to break a link.
     config.probe_period = Duration::from_millis([200, 400, 1_000][generator.below(3) as usize]);
     if mutant("no-probe") {
-        config.quorum_loss_probe = None;
+        config.quorum_loss_probe_interval = None;
     }
     if mutant("append-without-deadline") {
-        config.append_progress = NEVER;
+        config.append_stall_timeout = NEVER;
     }
     // In the simulation, data lost on a cut connection is not sent again, unlike in a real network.
     // A short deadline replaces such a connection.

@@ -133,7 +133,7 @@ impl Cluster {
     /// Makes every node serve its pages to this machine, and returns their addresses. A page may send its requests to
     /// any of the nodes.
     pub fn show_pages(&self) -> anyhow::Result<Vec<SocketAddr>> {
-        let places = ports::free(self.written.node_configs.len())?;
+        let places = ports::reserve(self.written.node_configs.len())?;
         let all: Vec<String> = places.iter().map(ToString::to_string).collect();
         for (config, place) in self.written.node_configs.iter().zip(&places) {
             let text = std::fs::read_to_string(config)?;
@@ -255,7 +255,7 @@ impl Cluster {
     pub(crate) fn spare_addresses(&self, ordinal: u64) -> anyhow::Result<[SocketAddr; 3]> {
         match &self.network {
             Some(network) => network.addresses(ordinal),
-            None => ports::free(3)?.try_into().ok().context("too few ports"),
+            None => ports::reserve(3)?.try_into().ok().context("too few ports"),
         }
     }
 
@@ -529,7 +529,7 @@ impl Node {
 fn plan(spec: &Spec, now: UnixSeconds) -> anyhow::Result<Plan> {
     let mut ports = Vec::new();
     if spec.network.is_none() {
-        ports = ports::free(usize::try_from(spec.nodes * 3)?)?;
+        ports = ports::reserve(usize::try_from(spec.nodes * 3)?)?;
     }
     let mut addresses = (1..=spec.nodes).map(|ordinal| {
         if let Some(network) = &spec.network {

@@ -13,9 +13,7 @@ use client_core::{Client, chair};
 use desk_client::{
     Card, Desks, Session, chair_lists, enrolment_leaf, notes_of, notes_with_keys, request,
 };
-use headquarters::{
-    Act, ChairContact, Desk, ListedChair, MailedImage, Queue, QueueView, Role, Wish,
-};
+use headquarters::{Act, ChairContact, Desk, ImageInfo, ListedChair, Queue, QueueView, Role, Wish};
 use merkle::sha256;
 use note::SignerKey;
 use receipt::Election;
@@ -186,7 +184,7 @@ impl Headquarters {
         media_type: &str,
         image: &[u8],
     ) -> anyhow::Result<()> {
-        let images = vec![MailedImage::of(media_type, image)];
+        let images = vec![ImageInfo::of(media_type, image)];
         self.chair_asks(cluster, unit, Wish::Photo { images })
             .await?;
         self.desks.send_image(image).await?;

@@ -38,7 +38,7 @@ impl Succession {
         let mut random = SeededRandom::new(SEED);
         let origin = Origin::parse_election(&format!("{}/r2", cluster.made.plan.origin))
             .context("name the new log")?;
-        let mut free = ports::free(9)?.into_iter();
+        let mut free = ports::reserve(9)?.into_iter();
         let mut port = || free.next().context("too few ports");
         let log = make_log_key(&origin, &mut random);
         let mut nodes = Vec::new();

@@ -95,7 +95,7 @@ impl Watching {
             heard: tell,
         })
         .await?;
-        let [prometheus, alertmanager] = ports::free(2)?
+        let [prometheus, alertmanager] = ports::reserve(2)?
             .try_into()
             .map_err(|_| anyhow::anyhow!("two ports"))?;
         configure_prometheus(cluster, folder, alertmanager)?;

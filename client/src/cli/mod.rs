@@ -22,7 +22,7 @@ use clap::{CommandFactory as _, Parser, Subcommand};
 
 use administrator::debug::DebugCommand;
 use administrator::pages::PagesCommand;
-use shared::{Exit, Failure, OrFail, Outcome, Output, SignedAct};
+use shared::{ActCommand, Exit, Failure, OrFail, Outcome, Output};
 
 /// Send and verify reports, read results, and run the cluster of a caucus night.
 #[derive(Debug, Parser)]
@@ -106,7 +106,7 @@ enum TallyCommand {
     Watch(auditor::watch::Watch),
     Outlook(auditor::outlook::Outlook),
     Canvass(auditor::canvass::ShowCanvass),
-    Statement(auditor::statement::Statement),
+    Statement(auditor::statement::PrintStatement),
     Trace(auditor::trace::Trace),
     Export(auditor::export::ExportResults),
     CheckExport(auditor::export::CheckExport),
@@ -129,26 +129,26 @@ enum TallyCommand {
     Backup(administrator::backup::BackupCommand),
     #[command(subcommand)]
     Recover(administrator::recover::RecoverCommand),
-    Attest(SignedAct<headquarters::attest::Attest>),
-    Review(SignedAct<headquarters::review::Review>),
-    Void(SignedAct<headquarters::void::Void>),
+    Attest(ActCommand<headquarters::attest::Attest>),
+    Review(ActCommand<headquarters::review::Review>),
+    Void(ActCommand<headquarters::void::Void>),
     Compare(Box<campaign::Compare>),
-    Dispute(SignedAct<headquarters::dispute::Dispute>),
-    Answer(SignedAct<headquarters::dispute::AnswerDispute>),
-    Recanvass(SignedAct<headquarters::recount::Recanvass>),
-    Recount(SignedAct<headquarters::recount::Recount>),
-    Publish(SignedAct<headquarters::publish::Publish>),
-    Hold(SignedAct<headquarters::publish::Hold>),
+    Dispute(ActCommand<headquarters::dispute::Dispute>),
+    Answer(ActCommand<headquarters::dispute::AnswerDispute>),
+    Recanvass(ActCommand<headquarters::recount::Recanvass>),
+    Recount(ActCommand<headquarters::recount::Recount>),
+    Publish(ActCommand<headquarters::publish::Publish>),
+    Hold(ActCommand<headquarters::publish::Hold>),
     Scan(Box<headquarters::scan::Scan>),
     #[command(subcommand)]
     Roster(headquarters::roster::RosterCommand),
-    Enrol(SignedAct<headquarters::enrol::Enrol>),
-    Revoke(SignedAct<headquarters::revoke::Revoke>),
-    Close(SignedAct<headquarters::close::Close>),
-    Certify(SignedAct<headquarters::certify::Certify>),
+    Enrol(ActCommand<headquarters::enrol::Enrol>),
+    Revoke(ActCommand<headquarters::revoke::Revoke>),
+    Close(ActCommand<headquarters::close::Close>),
+    Certify(ActCommand<headquarters::certify::Certify>),
     Audit(auditor::audit::Audit),
-    Import(auditor::import::ImportReleases),
-    Activate(SignedAct<administrator::activate::Activate>),
+    Import(auditor::import::ReplayReleases),
+    Activate(ActCommand<administrator::activate::Activate>),
     Sign(headquarters::sign::SignNote),
     Completions(completions::Completions),
 }
@@ -163,7 +163,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let output = Output {
         json: cli.json,
         quiet: cli.quiet,
-        is_step: false,
+        is_nested_command: false,
     };
     match dispatch(cli.command, output) {
         Ok(exit) => exit.into(),
@@ -193,7 +193,7 @@ fn print_usage(error: &clap::Error, json: bool) -> ExitCode {
         let output = Output {
             json,
             quiet: true,
-            is_step: false,
+            is_nested_command: false,
         };
         output.failure(&Failure::usage(what).advise("see `tally --help`"));
         Exit::Usage.into()
@@ -212,45 +212,45 @@ fn dispatch(command: TallyCommand, output: Output) -> Outcome {
         TallyCommand::Drill(command) => command.run(output),
         TallyCommand::Election(command) => command.run(output),
         TallyCommand::Cert(command) => command.run(output),
-        TallyCommand::Cluster(command) => on_network(command.run(output)),
+        TallyCommand::Cluster(command) => block_on(command.run(output)),
         TallyCommand::Key(command) => command.run(output),
         TallyCommand::Node(command) => command.run(output),
         TallyCommand::Sheet(command) => command.run(output),
-        TallyCommand::Submit(command) => on_network(command.run(output)),
-        TallyCommand::Correct(command) => on_network(command.run(output)),
+        TallyCommand::Submit(command) => block_on(command.run(output)),
+        TallyCommand::Correct(command) => block_on(command.run(output)),
         TallyCommand::Outbox(command) => command.run(output),
         TallyCommand::Receipt(command) => command.run(output),
-        TallyCommand::Results(command) => on_network(command.run(output)),
-        TallyCommand::Watch(command) => on_network(command.run(output)),
-        TallyCommand::Statement(command) => on_network(command.run(output)),
-        TallyCommand::Outlook(command) => on_network(command.run(output)),
-        TallyCommand::Canvass(command) => on_network(command.run(output)),
-        TallyCommand::Trace(command) => on_network(command.run(output)),
-        TallyCommand::Export(command) => on_network(command.run(output)),
+        TallyCommand::Results(command) => block_on(command.run(output)),
+        TallyCommand::Watch(command) => block_on(command.run(output)),
+        TallyCommand::Statement(command) => block_on(command.run(output)),
+        TallyCommand::Outlook(command) => block_on(command.run(output)),
+        TallyCommand::Canvass(command) => block_on(command.run(output)),
+        TallyCommand::Trace(command) => block_on(command.run(output)),
+        TallyCommand::Export(command) => block_on(command.run(output)),
         TallyCommand::CheckExport(command) => command.run(output),
-        TallyCommand::Feed(command) => on_network(command.run(output)),
-        TallyCommand::Status(command) => on_network(command.run(output)),
-        TallyCommand::Doctor(command) => on_network(command.run(output)),
-        TallyCommand::Top(command) => on_network(command.run(output)),
-        TallyCommand::Canary(command) => on_network(command.run(output)),
+        TallyCommand::Feed(command) => block_on(command.run(output)),
+        TallyCommand::Status(command) => block_on(command.run(output)),
+        TallyCommand::Doctor(command) => block_on(command.run(output)),
+        TallyCommand::Top(command) => block_on(command.run(output)),
+        TallyCommand::Canary(command) => block_on(command.run(output)),
         TallyCommand::Headquarters(command) => command.run(output),
         TallyCommand::Hotline(command) => command.run(output),
         TallyCommand::Pages(PagesCommand::Export(export)) => export.run(output),
-        TallyCommand::Debug(DebugCommand::Bundle(bundle)) => on_network(bundle.run(output)),
+        TallyCommand::Debug(DebugCommand::Bundle(bundle)) => block_on(bundle.run(output)),
         TallyCommand::Log(command) => command.run(output),
         TallyCommand::Backup(command) => command.run(output),
         TallyCommand::Recover(command) => command.run(output),
         TallyCommand::Attest(command) => command.run(output),
         TallyCommand::Review(command) => command.run(output),
         TallyCommand::Void(command) => command.run(output),
-        TallyCommand::Compare(command) => on_network(command.run(output)),
+        TallyCommand::Compare(command) => block_on(command.run(output)),
         TallyCommand::Dispute(command) => command.run(output),
         TallyCommand::Answer(command) => command.run(output),
         TallyCommand::Recanvass(command) => command.run(output),
         TallyCommand::Recount(command) => command.run(output),
         TallyCommand::Publish(command) => command.run(output),
         TallyCommand::Hold(command) => command.run(output),
-        TallyCommand::Scan(command) => on_network(command.run(output)),
+        TallyCommand::Scan(command) => block_on(command.run(output)),
         TallyCommand::Roster(command) => command.run(output),
         TallyCommand::Enrol(command) => command.run(output),
         TallyCommand::Revoke(command) => command.run(output),
@@ -259,13 +259,13 @@ fn dispatch(command: TallyCommand, output: Output) -> Outcome {
         TallyCommand::Audit(command) => command.run(output),
         TallyCommand::Import(command) => command.run(output),
         TallyCommand::Activate(command) => command.run(output),
-        TallyCommand::Sign(command) => on_network(command.run(output)),
+        TallyCommand::Sign(command) => block_on(command.run(output)),
         TallyCommand::Completions(command) => command.run(),
     }
 }
 
-/// Runs a command that talks to nodes.
-fn on_network<T>(work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
+/// Runs a command that talks to nodes, in a new runtime.
+fn block_on<T>(work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
     tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()

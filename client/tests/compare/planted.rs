@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use caucus::{Cell, UnitId};
 use client::compare::{Comparison, PublishedSheets, cell_name};
 use export::page::area_name;
-use testkit::{Contest, Night, Random, Scale};
+use testkit::{Night, NightKind, Random, Scale};
 
 use super::{counts, result};
 
@@ -14,21 +14,21 @@ type Slips = BTreeSet<(UnitId, Cell, u64, u64)>;
 
 #[test]
 fn comparison_lists_exactly_the_planted_cells_in_iowa() {
-    check(Contest::Iowa2020, &[0, 1]);
+    check(NightKind::Iowa2020, &[0, 1]);
 }
 
 #[test]
 fn comparison_lists_exactly_the_planted_cells_in_nevada() {
-    check(Contest::Nevada2020, &[2, 3]);
+    check(NightKind::Nevada2020, &[2, 3]);
 }
 
 #[test]
 fn comparison_lists_exactly_the_planted_cells_in_a_vote() {
-    check(Contest::Count, &[4, 5, 6]);
+    check(NightKind::Count, &[4, 5, 6]);
 }
 
-fn check(contest: Contest, seeds: &[u64]) {
-    let night = Night::generate_contest(contest, 50, &Scale::iowa_2020());
+fn check(night_kind: NightKind, seeds: &[u64]) {
+    let night = Night::generate_of_kind(night_kind, 50, &Scale::iowa_2020());
     let rows: Vec<_> = night
         .reports
         .iter()
@@ -92,7 +92,7 @@ fn copy_with_slips(night: &Night, seed: u64) -> (String, Slips) {
             .unwrap();
         let figures = cells.iter().map(|cell| {
             let right = *report.worksheet.get(cell).unwrap();
-            if !random.chance(50) {
+            if !random.chance_per_mille(50) {
                 return right.to_string();
             }
             let wrong = right ^ random.between(1, 15);

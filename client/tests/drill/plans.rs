@@ -7,13 +7,13 @@ use client::compare::{Choices, Counts, Headings, Layout};
 use drill::sheets::{complete, first_error, generate};
 use drill::{Channel, Mistake, Plan};
 use lists::import::{Ballot, Night as Template};
-use testkit::{Contest, Night, Scale, shared_data};
+use testkit::{Night, NightKind, Scale, shared_data};
 
 use super::{generated, plan_of};
 use crate::tally;
 
-fn roster(contest: Contest, units: u64) -> Roster {
-    Night::generate_contest(contest, 1, &Scale::units(units)).roster
+fn roster(night_kind: NightKind, units: u64) -> Roster {
+    Night::generate_of_kind(night_kind, 1, &Scale::units(units)).roster
 }
 
 fn form(lines: &str) -> Rules {
@@ -77,9 +77,9 @@ fn plan_of_every_night_has_every_kind_of_mistake() {
         let rules = night.rules(&candidates, &ballot).unwrap();
         let roster = roster(
             if night.awards() {
-                Contest::Nevada2020
+                NightKind::Nevada2020
             } else {
-                Contest::Count
+                NightKind::Count
             },
             120,
         );
@@ -115,7 +115,7 @@ fn plan_follows_from_its_seed_and_survives_its_file() {
 fn plan_of_a_count_has_swaps_that_change_the_leader() {
     let (rules, roster) = (
         form("column votes Votes\nresult votes"),
-        roster(Contest::Count, 150),
+        roster(NightKind::Count, 150),
     );
     let lead = |sheet: &Worksheet| i128::from(sheet.cells()[0].1) - i128::from(sheet.cells()[1].1);
     for seed in 0..10 {
@@ -134,7 +134,7 @@ fn plan_of_a_count_has_swaps_that_change_the_leader() {
 
 #[test]
 fn generate_satisfies_chained_checks_and_names_an_impossible_one() {
-    let roster = roster(Contest::Count, 30);
+    let roster = roster(NightKind::Count, 30);
     let rules = form(
         "room issued Issued\nroom cast Cast\nroom spoilt Spoilt\ncolumn mail Mail\ncolumn hall Hall\ncolumn votes Votes\nresult votes\n\
          must issued = cast + spoilt\nmust mail + hall = votes\nmust votes = cast",

@@ -8,7 +8,7 @@ use export::{Edition, Format, Issuer, Moment, Publication};
 use ledger::{Memory, View};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Role, Scope, StatedReason};
-use testkit::{Contest, Fixture, Night, Person, Scale};
+use testkit::{Fixture, Night, NightKind, Person, Scale};
 
 use super::{generated, plan_of};
 
@@ -21,8 +21,8 @@ struct Played {
 }
 
 impl Played {
-    fn of(contest: Contest) -> Self {
-        Self::of_night(Night::generate_contest(contest, 1, &Scale::units(90)))
+    fn of(night_kind: NightKind) -> Self {
+        Self::of_night(Night::generate_of_kind(night_kind, 1, &Scale::units(90)))
     }
 
     fn of_night(night: Night) -> Self {
@@ -137,12 +137,12 @@ fn done(number: usize, unit: &str, leaf: Option<u64>) -> Event {
     })
 }
 
-const CONTESTS: [Contest; 3] = [Contest::Iowa2020, Contest::Nevada2020, Contest::Count];
+const NIGHT_KINDS: [NightKind; 3] = [NightKind::Iowa2020, NightKind::Nevada2020, NightKind::Count];
 
 #[test]
 fn score_without_headquarters_has_all_contradictions_flagged_and_only_corrections_repaired() {
-    for contest in CONTESTS {
-        let score = Played::of(contest).score();
+    for night_kind in NIGHT_KINDS {
+        let score = Played::of(night_kind).score();
         assert_eq!(
             (score.system, score.headquarters),
             (Verdict::Passed, Verdict::Failed)
@@ -170,7 +170,7 @@ fn score_without_headquarters_has_all_contradictions_flagged_and_only_correction
 
 #[test]
 fn score_fails_the_system_for_an_unflagged_contradiction() {
-    let mut played = Played::of(Contest::Count);
+    let mut played = Played::of(NightKind::Count);
     let wrong = played
         .plan
         .units
@@ -193,7 +193,7 @@ fn score_fails_the_system_for_an_unflagged_contradiction() {
 
 #[test]
 fn score_of_an_unfinished_drill_passes_nothing_and_names_no_later_mistake() {
-    let mut played = Played::of(Contest::Count);
+    let mut played = Played::of(NightKind::Count);
     played.journal.0.truncate(1);
     let score = played.score();
     assert_eq!(
@@ -210,8 +210,8 @@ fn score_of_an_unfinished_drill_passes_nothing_and_names_no_later_mistake() {
 
 #[test]
 fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
-    for contest in CONTESTS {
-        let mut played = Played::of(contest);
+    for night_kind in NIGHT_KINDS {
+        let mut played = Played::of(night_kind);
         let export = played.export(None);
         let differences = |records: &Records, csv: &str| {
             TotalsCheck::compute(records, csv.as_bytes()).differences

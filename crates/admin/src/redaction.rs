@@ -151,13 +151,13 @@ mod tests {
             "      - url: https://hooks.example/services/T0HUNTER2/B1/Zk3vT0aQm1xY",
             "        routing_key: hunter2",
         ];
-        let told = [
+        let secret_fragments = [
             "AQAB", "BBBB", "MIGH", "UFJJ", "LS0t", "4T9K", "7ZZP", "G2HP", "g2hp", "FA", " fa",
             "ABCDEFGH", "4711", "Zk3v", "hunter2", "HUNTER2", "and more", "sheets",
         ];
         for secret in secrets {
             let output = Redaction::default().apply(&format!("before\n{secret}\nafter\n"));
-            for part in told {
+            for part in secret_fragments {
                 assert!(
                     !output.contains(part),
                     "{part} of {secret} is left: {output}"

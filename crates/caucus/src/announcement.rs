@@ -71,7 +71,7 @@ impl Ranking {
         };
         let text = format!("{cause} gives another outcome, which is not certified");
         let mut sentences =
-            vec![Sentence::new("corrected", [], count, text).with_further_parts(names)];
+            vec![Sentence::new("corrected", [], count, text).with_template_args(names)];
         let pass = ("would_pass", "It would pass");
         let fail = ("would_fail", "It would fail");
         sentences.extend(self.unofficial_sentences(pass, fail));
@@ -99,7 +99,7 @@ impl Ranking {
         if !units.is_empty() {
             let names = listed(&units, "and");
             let text = format!("The figures of {names} cannot be right, and decide the outcome");
-            sentences.push(Sentence::plain("cannot_be_right", &text).with_further_parts(units));
+            sentences.push(Sentence::plain("cannot_be_right", &text).with_template_args(units));
         }
         if self.method().is_partial() {
             // Such a count gives no seats.
@@ -112,7 +112,7 @@ impl Ranking {
             let text = "This count does not decide the contest";
             sentences.push(Sentence::plain("partial", text));
         }
-        sentences.extend(self.delegate_sentences(false));
+        sentences.extend(self.national_sentences(false));
         sentences
     }
 
@@ -142,25 +142,26 @@ impl Ranking {
         if winners.is_in_doubt {
             return self.interim_sentences();
         }
-        if self.first().0.is_empty() && self.write_ins() == 0 {
+        let (leaders, _margin) = self.first();
+        if leaders.is_empty() && self.write_ins() == 0 {
             return vec![Sentence::plain("none_reported", "No votes were reported")];
         }
-        if let Some(answer) = self.in_favour() {
+        if let Some(yes_line) = self.in_favour() {
             let title = match winners.passed {
                 Some(true) => Sentence::plain("passed", "Passed"),
                 Some(false) | None => Sentence::plain("failed", "Failed"),
             };
             return once(title)
-                .chain(self.threshold_sentence(answer, true))
+                .chain(self.threshold_sentence(yes_line, true))
                 .collect();
         }
         if self.apportionment.is_some() {
-            let has_votes = !self.first().0.is_empty();
+            let has_votes = !leaders.is_empty();
             let lead = has_votes.then(|| {
                 self.margin_sentence()
                     .unwrap_or_else(|| self.lead_sentence())
             });
-            let sentences = self.delegate_sentences(true);
+            let sentences = self.national_sentences(true);
             return sentences.into_iter().chain(lead).collect();
         }
         if !self.elects() {
@@ -273,7 +274,7 @@ impl Ranking {
         if vacant < seats {
             let text = format!("{vacant} of {seats} seats {verb} not filled");
             let summary = Sentence::new("unfilled", [], vacant.to_string(), text);
-            causes.insert(0, summary.with_further_parts(vec![seats.to_string()]));
+            causes.insert(0, summary.with_template_args(vec![seats.to_string()]));
         }
         causes
     }
@@ -346,7 +347,7 @@ impl Ranking {
             ),
         };
         let text = format!("{lead_in} {threshold_text}, which is {needed}");
-        Some(Sentence::new(kind, [line], votes, text).with_further_parts(vec![base, share, needed]))
+        Some(Sentence::new(kind, [line], votes, text).with_template_args(vec![base, share, needed]))
     }
 
     /// The candidates with these ids, the best first.
@@ -376,7 +377,7 @@ impl Sentence {
             ("can_change", "can")
         };
         let counts = OpenReason::ALL.map(|it| with_commas(open.get(&it).unwrap_or(&0)));
-        Self::plain(kind, &format!("{causes} {verb} change this")).with_further_parts(counts.into())
+        Self::plain(kind, &format!("{causes} {verb} change this")).with_template_args(counts.into())
     }
 
     /// Says that there are open precincts, and that they cannot change an outcome.

@@ -22,7 +22,7 @@ pub(crate) struct BaseTerms {
 }
 
 impl BaseTerms {
-    pub(crate) const fn base(self) -> u64 {
+    pub(crate) const fn net(self) -> u64 {
         self.gross.saturating_sub(self.deducted)
     }
 
@@ -78,19 +78,19 @@ impl Rules {
 
     /// What one sheet of this count adds to the base of its threshold.
     pub fn base_of(&self, sheet: &Worksheet) -> u64 {
-        self.base_terms_of(sheet).base()
+        self.base_terms_of(sheet).net()
     }
 
     /// Whether the base of this count's threshold is a number of the room, such as the ballots.
-    pub fn has_ballot_base(&self) -> bool {
-        let threshold = self.method().effective().needs();
+    pub fn threshold_counts_ballots(&self) -> bool {
+        let threshold = self.method().for_ranking().needs();
         threshold.is_some_and(|it| it.base != Base::Votes)
     }
 
     /// Whether a sheet would add more ballots to the base than people may vote there. No finding checks that.
-    pub fn has_base_above_voters(&self, unit: &Unit, sheet: &Worksheet) -> bool {
+    pub fn has_more_ballots_than_voters(&self, unit: &Unit, sheet: &Worksheet) -> bool {
         let ballots = self.base_terms_of(sheet).gross;
-        self.has_ballot_base() && unit.size().is_some_and(|voters| ballots > voters)
+        self.threshold_counts_ballots() && unit.size().is_some_and(|voters| ballots > voters)
     }
 
     pub(crate) fn base_terms_of(&self, sheet: &Worksheet) -> BaseTerms {

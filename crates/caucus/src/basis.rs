@@ -42,7 +42,7 @@ impl Basis {
         worksheet: &Worksheet,
         standing: Standing,
     ) -> Option<BasisSheet> {
-        let rules_award = match (self, standing) {
+        let recomputed_delegates = match (self, standing) {
             (Self::Reported, _) | (Self::Verified, Standing::Verified) => None,
             (Self::Recomputed, _) => {
                 rules.award()?;
@@ -59,7 +59,9 @@ impl Basis {
         let mut columns: Vec<_> = form.columns().iter().map(|it| numbers_of(it.id)).collect();
         let mut result_columns: Vec<_> = form.result().columns().map(numbers_of).collect();
         for group in rules.groups() {
-            let awarded = rules_award.as_ref().map(|award| award.get(&group.id));
+            let awarded = recomputed_delegates
+                .as_ref()
+                .map(|award| award.get(&group.id));
             let figure = result_columns
                 .iter_mut()
                 .filter_map(|(_, numbers)| numbers.next());

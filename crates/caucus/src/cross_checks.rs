@@ -15,7 +15,7 @@ use crate::rules::Rules;
 use crate::worksheet::Worksheet;
 
 /// With no more people than this, two precincts often have the same two columns by chance.
-const CHANCE_ROW_PEOPLE: u64 = 10;
+const CHANCE_SHEET_PEOPLE: u64 = 10;
 
 /// A single column is the same by chance more often, so it must have more people than this, in at least [`COLUMN_MIN_GROUPS`]
 /// groups.
@@ -69,7 +69,7 @@ impl Prints {
         let is_distinct = if rules.has_contests() {
             is_unlikely_by_chance(rules, worksheet)
         } else {
-            columns.len() > 1 && first_people.is_some_and(|people| people > CHANCE_ROW_PEOPLE)
+            columns.len() > 1 && first_people.is_some_and(|people| people > CHANCE_SHEET_PEOPLE)
         };
         prints.all = Some(all_text).filter(|_| is_distinct);
         prints
@@ -93,7 +93,7 @@ fn is_unlikely_by_chance(rules: &Rules, worksheet: &Worksheet) -> bool {
     let filled = cells.filter(|(_, number)| *number > 0).count();
     let has_several_columns = rules.parts().count() > 1 || rules.form().columns().len() > 1;
     has_several_columns
-        && votes > CHANCE_ROW_PEOPLE
+        && votes > CHANCE_SHEET_PEOPLE
         && (filled >= SHEET_MIN_CELLS || votes > MANY_VOTES)
 }
 
@@ -153,32 +153,32 @@ impl Finding {
     pub fn duplicate_row(rules: &Rules, duplicates: &[UnitId]) -> Self {
         let columns = compared_columns(rules);
         let names: Vec<&str> = columns.iter().map(ColumnId::as_str).collect();
-        let figures = duplicate_text(rules, &names.join(" and "), duplicates);
+        let detail = duplicate_text(rules, &names.join(" and "), duplicates);
         let cells = columns.into_iter().map(Cell::total);
-        Self::new(FindingCode::DuplicateRow, cells.collect(), figures)
+        Self::new(FindingCode::DuplicateRow, cells.collect(), detail)
     }
 
     /// Other precincts have the same counts in one column.
     pub fn duplicate_half(rules: &Rules, column: ColumnId, duplicates: &[UnitId]) -> Self {
         let cells = alloc::vec![Cell::total(column)];
-        let figures = duplicate_text(rules, column.as_str(), duplicates);
-        Self::new(FindingCode::DuplicateHalf, cells, figures)
+        let detail = duplicate_text(rules, column.as_str(), duplicates);
+        Self::new(FindingCode::DuplicateHalf, cells, detail)
     }
 
     /// A unit has not reported although `reported` of the `units` units of its county have, see
     /// [`silent_while_neighbours_report`].
     pub fn silent_while_neighbours_report(reported: u64, units: u64) -> Self {
-        let figures = alloc::format!("{reported} of {units} units of the county have reported");
+        let detail = alloc::format!("{reported} of {units} units of the county have reported");
         let code = FindingCode::SilentWhileNeighboursReport;
-        Self::new(code, Vec::new(), figures)
+        Self::new(code, Vec::new(), detail)
     }
 
     /// A group that has withdrawn, if the sheet counts people or delegates for it.
     pub fn withdrawn_group(rules: &Rules, group: &GroupId, worksheet: &Worksheet) -> Option<Self> {
-        let (mut nonzero, mut figures) = (Vec::new(), Vec::new());
+        let (mut nonzero, mut details) = (Vec::new(), Vec::new());
         for column in rules.form().columns() {
             let number = worksheet.number(column.id, Some(group));
-            figures.push(match column.id {
+            details.push(match column.id {
                 ColumnId::DELEGATES => alloc::format!("{number} delegates"),
                 id => alloc::format!("{id} {number}"),
             });
@@ -187,15 +187,15 @@ impl Finding {
             }
         }
         let code = FindingCode::WithdrawnGroup;
-        (!nonzero.is_empty()).then(|| Self::new(code, nonzero, figures.join(", ")))
+        (!nonzero.is_empty()).then(|| Self::new(code, nonzero, details.join(", ")))
     }
 
     /// The sheet has no row for a group that was added to the rules.
     pub fn missing_group(rules: &Rules, group: &GroupId) -> Self {
         let columns = rules.form().columns().iter();
         let cells = columns.map(|column| Cell::of(column.id, group)).collect();
-        let figures = String::from("not in the report, counted as 0");
-        Self::new(FindingCode::MissingGroup, cells, figures)
+        let detail = String::from("not in the report, counted as 0");
+        Self::new(FindingCode::MissingGroup, cells, detail)
     }
 
     /// A rival's figures differ from the head's. See [`differences`].
@@ -212,15 +212,15 @@ impl Finding {
         let describe = |Difference { cell, head, other }: &Difference| {
             alloc::format!("{cell}: the head says {head}, {source} {other}")
         };
-        let figures: Vec<String> = differences.iter().map(describe).collect();
+        let details: Vec<String> = differences.iter().map(describe).collect();
         let cells = differences.into_iter().map(|it| it.cell).collect();
-        Self::new(code, cells, figures.join("; "))
+        Self::new(code, cells, details.join("; "))
     }
 
     /// A key that signed the head or a record confirming it was revoked as stolen. `key` is its name.
     pub fn key_doubted(key: &str) -> Self {
-        let figures = alloc::format!("the key `{key}` was revoked as stolen");
-        Self::new(FindingCode::KeyDoubted, Vec::new(), figures)
+        let detail = alloc::format!("the key `{key}` was revoked as stolen");
+        Self::new(FindingCode::KeyDoubted, Vec::new(), detail)
     }
 
     /// A reviewer has a question.
@@ -235,14 +235,14 @@ impl Finding {
 
     /// The report was recorded after the close.
     pub fn late_report(leaf: u64, close: u64) -> Self {
-        let figures = alloc::format!("recorded as leaf {leaf}, the close is leaf {close}");
-        Self::new(FindingCode::LateReport, Vec::new(), figures)
+        let detail = alloc::format!("recorded as leaf {leaf}, the close is leaf {close}");
+        Self::new(FindingCode::LateReport, Vec::new(), detail)
     }
 
     /// A second report, recorded as leaf `repeat_leaf`, has the head's figures.
     pub fn reported_twice(repeat_leaf: u64) -> Self {
-        let figures = alloc::format!("leaf {repeat_leaf} has the same figures");
-        Self::new(FindingCode::ReportedTwice, Vec::new(), figures)
+        let detail = alloc::format!("leaf {repeat_leaf} has the same figures");
+        Self::new(FindingCode::ReportedTwice, Vec::new(), detail)
     }
 }
 

@@ -157,7 +157,7 @@ impl TieToBreak {
         let so_far = |group: &GroupId| self.so_far.get(group).copied().unwrap_or_default();
         let is_chosen_by_chance = |group: &GroupId| {
             self.groups.contains(group)
-                && count_after_tie(so_far(group), self.kind) == Some(reported.get(group))
+                && adjust_by_one(so_far(group), self.kind) == Some(reported.get(group))
         };
         let mut groups = self.so_far.keys().chain(reported.groups());
         let winners = self
@@ -188,7 +188,7 @@ pub(crate) fn settle_ties(award: Award, counts: &Alignments) -> Award {
         }
         let group = record.settled_for().clone();
         let before = tie.so_far.get(&group).copied().unwrap_or_default();
-        let after = count_after_tie(before, tie.kind).unwrap_or(before);
+        let after = adjust_by_one(before, tie.kind).unwrap_or(before);
         tie.so_far.insert(group.clone(), after);
         tie.groups.retain(|tied| *tied != group);
         tie.steps.push(Step::Settled {
@@ -208,8 +208,8 @@ pub(crate) fn settle_ties(award: Award, counts: &Alignments) -> Award {
     Award::TieToBreak(tie)
 }
 
-/// A group's delegates after the game of chance was settled for it.
-fn count_after_tie(before: Delegates, kind: TieKind) -> Option<Delegates> {
+/// A group's delegates after it gains or loses one.
+fn adjust_by_one(before: Delegates, kind: TieKind) -> Option<Delegates> {
     let one = Delegates::new(1)?;
     match kind {
         TieKind::Award => before.checked_add(one),

@@ -118,7 +118,7 @@ impl Edit {
 
 /// The rows whose names must differ from that of `row`, with their names.
 fn sibling_names<'a>(rules: &'a Rules, row: &GroupId) -> Vec<(&'a GroupId, &'a String)> {
-    let scope = match ContestId::split(row).filter(|_| rules.has_contests()) {
+    let contest_rules = match ContestId::split(row).filter(|_| rules.has_contests()) {
         None => rules,
         Some((_, None)) => return rules.parts().filter_map(Rules::contest_row).collect(),
         Some((contest, Some(_))) => match rules.part(contest) {
@@ -127,7 +127,7 @@ fn sibling_names<'a>(rules: &'a Rules, row: &GroupId) -> Vec<(&'a GroupId, &'a S
         },
     };
     let rows = rules.groups().iter().filter_map(|entry| {
-        let group = scope.group(&scope.part_group(&entry.id)?)?;
+        let group = contest_rules.group(&contest_rules.part_group(&entry.id)?)?;
         Some((&entry.id, &group.name))
     });
     rows.collect()

@@ -58,8 +58,8 @@ impl Finding {
             &[ColumnId::FINAL]
         };
         let cells = columns.iter().copied().map(Cell::total).collect();
-        let figures = alloc::format!("first {first}, final {last}");
-        Self::new(FindingCode::TotalsDiffer, cells, figures)
+        let detail = alloc::format!("first {first}, final {last}");
+        Self::new(FindingCode::TotalsDiffer, cells, detail)
     }
 
     /// Its severity.

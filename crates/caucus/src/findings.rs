@@ -28,15 +28,15 @@ use crate::worksheet::Worksheet;
 /// With contests each one is checked by itself, in the order of the paper, and then the split ones together.
 pub fn findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Finding> {
     if rules.has_contests() {
-        let sheet = rules.of_unit(unit);
-        let parts = sheet.parts();
+        let unit_rules = rules.of_unit(unit);
+        let parts = unit_rules.parts();
         let found = parts.flat_map(|part| part_findings(unit, part, worksheet));
-        let across_parts = split_contests::split_findings(unit, sheet, worksheet);
+        let across_parts = split_contests::split_findings(unit, unit_rules, worksheet);
         return found.chain(across_parts).collect();
     }
     let mut findings = match rules.award() {
         Some(_) => award_findings(unit, rules, &Alignments::of(rules, worksheet)),
-        None => count_checks::count_findings(unit, rules, worksheet),
+        None => count_checks::plain_vote_findings(unit, rules, worksheet),
     };
     count_checks::check_form(unit, rules, worksheet, &mut findings);
     findings
@@ -50,8 +50,8 @@ fn part_findings(unit: &Unit, part: &Rules, sheet: &Worksheet) -> Vec<Finding> {
     let findings = findings(unit, part, &worksheet).into_iter();
     let findings = findings.map(|finding| {
         let cells = finding.cells.iter().map(|cell| part.whole_cell(cell));
-        let figures = alloc::format!("{}: {}", contest.name, finding.figures);
-        Finding::new(finding.code, cells.collect(), figures)
+        let detail = alloc::format!("{}: {}", contest.name, finding.figures);
+        Finding::new(finding.code, cells.collect(), detail)
     });
     findings.collect()
 }
@@ -59,7 +59,7 @@ fn part_findings(unit: &Unit, part: &Rules, sheet: &Worksheet) -> Vec<Finding> {
 /// The findings about the arithmetic of an award.
 fn award_findings(unit: &Unit, rules: &Rules, counts: &Alignments) -> Vec<Finding> {
     let planned = delegates_to_elect(rules, unit, counts.attendees);
-    let award = award_before_ties(rules, unit, counts);
+    let computed_award = award_before_ties(rules, unit, counts);
     let threshold = threshold(rules, planned, counts.attendees);
     let each_gets_one = rules
         .award()
@@ -67,37 +67,37 @@ fn award_findings(unit: &Unit, rules: &Rules, counts: &Alignments) -> Vec<Findin
     let rows = group_rows(rules, counts);
     let seats = match threshold {
         Threshold::AtLeast { people: needed, .. } if each_gets_one => {
-            let viable = count_viable(&rows, needed, |row| row.last);
+            let viable = count_viable(&rows, needed, |row| row.final_size);
             planned.max(Delegates::of_sum(viable))
         }
         Threshold::AtLeast { .. } | Threshold::WholeRoom => planned,
     };
-    let sheet = SheetFacts {
+    let facts = SheetFacts {
         unit,
         counts,
         rows,
         seats,
         each_gets_one,
         threshold,
-        first: counts.first.total(),
-        last: counts.last.total(),
-        awarded: counts.reported.total(),
-        award,
+        first_total: counts.first.total(),
+        final_total: counts.last.total(),
+        reported_total: counts.reported.total(),
+        computed_award,
     };
     let mut findings = Vec::new();
-    sheet.check_missing(&mut findings);
-    sheet.check_totals(&mut findings);
-    if let Threshold::AtLeast { people: needed, .. } = sheet.threshold {
-        sheet.check_swaps(needed, &mut findings);
-        sheet.check_alignment(needed, &mut findings);
-        if sheet.awarded > Delegates::ZERO {
-            sheet.check_delegate_total(&mut findings);
-            sheet.check_distribution(needed, &mut findings);
+    facts.check_missing(&mut findings);
+    facts.check_totals(&mut findings);
+    if let Threshold::AtLeast { people: needed, .. } = facts.threshold {
+        facts.check_swaps(needed, &mut findings);
+        facts.check_alignment(needed, &mut findings);
+        if facts.reported_total > Delegates::ZERO {
+            facts.check_delegate_total(&mut findings);
+            facts.check_distribution(needed, &mut findings);
         }
     } else {
-        sheet.check_single_delegate(&mut findings);
+        facts.check_single_delegate(&mut findings);
     }
-    sheet.check_games_of_chance(&mut findings);
+    facts.check_games_of_chance(&mut findings);
     findings
 }
 
@@ -111,20 +111,20 @@ struct SheetFacts<'a> {
     seats: Delegates,
     each_gets_one: bool,
     threshold: Threshold,
-    first: People,
-    last: People,
-    awarded: Delegates,
+    first_total: People,
+    final_total: People,
+    reported_total: Delegates,
     /// The rules' award before any game of chance.
-    award: Award,
+    computed_award: Award,
 }
 
 /// One group's row.
 #[derive(Clone, Copy)]
 struct Row<'a> {
     group: &'a GroupId,
-    first: People,
-    last: People,
-    awarded: Delegates,
+    first_size: People,
+    final_size: People,
+    reported: Delegates,
 }
 
 fn count_viable(rows: &[Row<'_>], needed: People, size: impl Fn(&Row<'_>) -> People) -> u64 {
@@ -136,12 +136,12 @@ fn count_viable(rows: &[Row<'_>], needed: People, size: impl Fn(&Row<'_>) -> Peo
 fn group_rows<'a>(rules: &'a Rules, counts: &Alignments) -> Vec<Row<'a>> {
     let mut first = counts.first.iter().peekable();
     let mut last = counts.last.iter().peekable();
-    let mut awarded = counts.reported.iter().peekable();
+    let mut reported = counts.reported.iter().peekable();
     let row = |id| Row {
         group: id,
-        first: advance_to(&mut first, id),
-        last: advance_to(&mut last, id),
-        awarded: advance_to(&mut awarded, id),
+        first_size: advance_to(&mut first, id),
+        final_size: advance_to(&mut last, id),
+        reported: advance_to(&mut reported, id),
     };
     rules.groups().iter().map(|it| &it.id).map(row).collect()
 }
@@ -160,8 +160,8 @@ fn group_cells(columns: &[ColumnId], group: &GroupId) -> Vec<Cell> {
     columns.iter().map(|it| Cell::of(*it, group)).collect()
 }
 
-fn column_finding(code: FindingCode, column: ColumnId, figures: String) -> Finding {
-    Finding::new(code, alloc::vec![Cell::total(column)], figures)
+fn column_finding(code: FindingCode, column: ColumnId, detail: String) -> Finding {
+    Finding::new(code, alloc::vec![Cell::total(column)], detail)
 }
 
 impl SheetFacts<'_> {
@@ -171,19 +171,22 @@ impl SheetFacts<'_> {
     }
 
     fn check_missing(&self, findings: &mut Vec<Finding>) {
-        let (first, last) = (self.first > People::ZERO, self.last > People::ZERO);
-        let awarded = self.awarded > Delegates::ZERO;
+        let (has_first, has_final) = (
+            self.first_total > People::ZERO,
+            self.final_total > People::ZERO,
+        );
+        let has_delegates = self.reported_total > Delegates::ZERO;
         let mut report = |code, column| {
-            let figures = alloc::format!(
+            let detail = alloc::format!(
                 "attendees {}, first {}, final {}, delegates {}",
                 self.counts.attendees,
-                self.first,
-                self.last,
-                self.awarded
+                self.first_total,
+                self.final_total,
+                self.reported_total
             );
-            findings.push(column_finding(code, column, figures));
+            findings.push(column_finding(code, column, detail));
         };
-        match (first, last, awarded) {
+        match (has_first, has_final, has_delegates) {
             (false, false, false) if self.counts.attendees > People::ZERO => {
                 report(FindingCode::EmptyRow, ColumnId::ATTENDEES);
             }
@@ -191,17 +194,17 @@ impl SheetFacts<'_> {
             (true, false, _) => report(FindingCode::FinalMissing, ColumnId::FINAL),
             (false, false, _) | (true, true, _) => {}
         }
-        if last && !awarded {
+        if has_final && !has_delegates {
             report(FindingCode::SdeMissing, ColumnId::DELEGATES);
         }
     }
 
     fn check_totals(&self, findings: &mut Vec<Finding>) {
         let attendees = self.counts.attendees;
-        let (first, last) = (self.first, self.last);
+        let (first, last) = (self.first_total, self.final_total);
         let mut compare = |code, column, total: People| {
-            let figures = alloc::format!("{column} {total}, attendees {attendees}");
-            findings.push(column_finding(code, column, figures));
+            let detail = alloc::format!("{column} {total}, attendees {attendees}");
+            findings.push(column_finding(code, column, detail));
         };
         if first > attendees {
             compare(FindingCode::FirstAboveAttendance, ColumnId::FIRST, first);
@@ -217,14 +220,14 @@ impl SheetFacts<'_> {
             return;
         }
         let report = |code| {
-            let figures = alloc::format!("first {first}, final {last}");
-            column_finding(code, ColumnId::FINAL, figures)
+            let detail = alloc::format!("first {first}, final {last}");
+            column_finding(code, ColumnId::FINAL, detail)
         };
         if last > first {
             findings.push(report(FindingCode::FinalAboveFirst));
         }
         // Different totals are reported only if the sheet is complete.
-        if last != first && self.awarded > Delegates::ZERO {
+        if last != first && self.reported_total > Delegates::ZERO {
             findings.push(Finding::totals_differ(first, last));
         }
         // Both are sums of one sheet, so ten times either stays within 128 bits.
@@ -236,9 +239,11 @@ impl SheetFacts<'_> {
     /// One group's people are in another group's row: a viable group vanishes, and a group that had nobody has at least
     /// as many people.
     fn check_swaps(&self, needed: People, findings: &mut Vec<Finding>) {
-        let vanished = |row: &&Row<'_>| row.first >= needed && row.last == People::ZERO;
+        let vanished = |row: &&Row<'_>| row.first_size >= needed && row.final_size == People::ZERO;
         for source in self.rows.iter().filter(vanished) {
-            let appeared = |row: &&Row<'_>| row.first == People::ZERO && row.last >= source.first;
+            let appeared = |row: &&Row<'_>| {
+                row.first_size == People::ZERO && row.final_size >= source.first_size
+            };
             let Some(target) = self.rows.iter().find(appeared) else {
                 continue;
             };
@@ -247,30 +252,30 @@ impl SheetFacts<'_> {
                 &[ColumnId::FIRST, ColumnId::FINAL],
                 target.group,
             ));
-            let figures = alloc::format!(
+            let detail = alloc::format!(
                 "{} {} to 0, {} 0 to {}",
                 source.group,
-                source.first,
+                source.first_size,
                 target.group,
-                target.last
+                target.final_size
             );
-            findings.push(Finding::new(FindingCode::ColumnSwap, cells, figures));
+            findings.push(Finding::new(FindingCode::ColumnSwap, cells, detail));
         }
     }
 
     fn check_alignment(&self, needed: People, findings: &mut Vec<Finding>) {
-        if self.last == People::ZERO {
+        if self.final_total == People::ZERO {
             return;
         }
         // With more viable groups than delegates the smallest must realign, and may shrink (R4).
-        let is_locked =
-            self.each_gets_one || self.count_viable(needed, |row| row.first) <= self.seats.get();
+        let is_locked = self.each_gets_one
+            || self.count_viable(needed, |row| row.first_size) <= self.seats.get();
         for row in &self.rows {
-            let (group, first, last) = (row.group, row.first, row.last);
+            let (group, first, last) = (row.group, row.first_size, row.final_size);
             let mut report = |code| {
                 let cells = group_cells(&[ColumnId::FIRST, ColumnId::FINAL], group);
-                let figures = alloc::format!("first {first}, final {last}, needed {needed}");
-                findings.push(Finding::new(code, cells, figures));
+                let detail = alloc::format!("first {first}, final {last}, needed {needed}");
+                findings.push(Finding::new(code, cells, detail));
             };
             if is_locked && first >= needed && last < first {
                 report(FindingCode::ViableLostVotes);
@@ -279,14 +284,14 @@ impl SheetFacts<'_> {
                 }
             }
             // If the whole first column is missing, no group grew from zero.
-            if self.first > People::ZERO && first == People::ZERO && last >= needed {
+            if self.first_total > People::ZERO && first == People::ZERO && last >= needed {
                 report(FindingCode::ZeroToViable);
             }
             if last > People::ZERO && last < needed {
                 report(FindingCode::NonviableRemainder);
             }
         }
-        let viable = self.count_viable(needed, |row| row.last);
+        let viable = self.count_viable(needed, |row| row.final_size);
         let code = if viable > self.seats.get() {
             FindingCode::MoreGroupsThanDelegates
         } else if viable == 0 {
@@ -294,7 +299,7 @@ impl SheetFacts<'_> {
         } else {
             return;
         };
-        let figures = alloc::format!("{viable} viable, {} delegates, needed {needed}", self.seats);
-        findings.push(column_finding(code, ColumnId::FINAL, figures));
+        let detail = alloc::format!("{viable} viable, {} delegates, needed {needed}", self.seats);
+        findings.push(column_finding(code, ColumnId::FINAL, detail));
     }
 }

@@ -31,7 +31,7 @@ impl Ranking {
     pub fn headline(&self) -> Vec<Sentence> {
         let mut sentences =
             self.leader_sentences(|line| Vec::from_iter(self.threshold_verdict(line)));
-        sentences.extend(self.delegate_sentences(false));
+        sentences.extend(self.national_sentences(false));
         sentences
     }
 
@@ -59,8 +59,8 @@ impl Ranking {
             };
             return vec![Sentence::new(kind, &[], String::new(), text.into())];
         }
-        if let Some(answer) = self.in_favour() {
-            return threshold_sentences(answer);
+        if let Some(yes_line) = self.in_favour() {
+            return threshold_sentences(yes_line);
         }
         let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Out);
         let ahead_count = take_prefix(seated, |it| it.total >= write_ins).len();
@@ -99,8 +99,8 @@ impl Ranking {
     pub fn share_of_base(&self, line: &Line) -> Option<String> {
         let (threshold, needed) = (self.method().needs()?, self.threshold()?);
         let votes = line.total.floor();
-        let answer = self.in_favour();
-        let threshold_applies = answer.map_or_else(|| line.group.can_lead(), |it| it == line);
+        let yes_line = self.in_favour();
+        let threshold_applies = yes_line.map_or_else(|| line.group.can_lead(), |it| it == line);
         let share = if threshold_applies {
             threshold.percent(votes, needed.base)
         } else {
@@ -162,7 +162,7 @@ impl Ranking {
         let text = format!(
             "{verdict} to {verb}: {name} has {votes} of {base} {noun} ({share}%); {threshold} is {needed}"
         );
-        Some(Sentence::new(kind, [line], votes, text).with_further_parts(vec![base, share, needed]))
+        Some(Sentence::new(kind, [line], votes, text).with_template_args(vec![base, share, needed]))
     }
 
     /// The headline as one text, with its full stops. It names the precincts that keep it from naming a leader.
@@ -194,19 +194,19 @@ impl Ranking {
         }
         let gap = with_commas(&margin.decimal(0));
         let votes = if gap == "1" { "vote" } else { "votes" };
-        let rival = self.join_names(pair.get(1..).unwrap_or_default(), "and");
+        let runner_up = self.join_names(pair.get(1..).unwrap_or_default(), "and");
         match self.measure {
             Measure::Answers => {
                 let text = format!("{leader} leads by {gap} {votes}");
                 Sentence::new("answer_leads", first, gap, text)
             }
             Measure::Votes => {
-                let text = format!("{leader} leads {rival} by {gap} {votes}");
+                let text = format!("{leader} leads {runner_up} by {gap} {votes}");
                 Sentence::new("leads_by_votes", pair, gap, text)
             }
             Measure::Delegates => {
                 let number = format_margin(&margin);
-                let text = format!("{leader} leads {rival} by {number} state delegates");
+                let text = format!("{leader} leads {runner_up} by {number} state delegates");
                 Sentence::new("leads_by_delegates", pair, number, text)
             }
         }
@@ -220,7 +220,9 @@ impl Ranking {
     ) -> String {
         let names = lines.into_iter().map(|line| match self.measure {
             Measure::Answers => format!("“{}”", line.name),
-            Measure::Delegates | Measure::Votes => crate::marked_name(&line.name, line.withdrawn),
+            Measure::Delegates | Measure::Votes => {
+                crate::name_with_withdrawal(&line.name, line.withdrawn)
+            }
         });
         listed(&names.collect::<Vec<_>>(), conjunction)
     }
@@ -242,7 +244,7 @@ impl Sentence {
         }
     }
 
-    pub(crate) fn with_further_parts(self, further: Vec<String>) -> Self {
+    pub(crate) fn with_template_args(self, further: Vec<String>) -> Self {
         Self { further, ..self }
     }
 }

@@ -106,7 +106,9 @@ pub use outlook::{
     Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Prospect, Rival,
     UnitState, can_change, delegates_can_change, outlook, prospects,
 };
-pub use phrases::{counted, counted_as, listed, marked_name, with_commas, with_full_stops};
+pub use phrases::{
+    counted, counted_as, listed, name_with_withdrawal, with_commas, with_full_stops,
+};
 pub use published_checks::{
     PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, published_county,
     published_empty, published_pool, published_precinct, published_site,
@@ -119,7 +121,7 @@ pub use roll::{Roll, RollEntry, RollKind, Slot};
 pub use roster::{County, CountyWorth, Kind, Roster, Unit};
 pub use rounded_sde::RoundedSde;
 pub use rules::{
-    AwardRules, Base, ContestHeading, DelegateRounding, Delegation, Group, Half, MAX_ALL_GROUPS,
+    AwardRules, Base, ContestHeading, DelegateRounding, DelegateRule, Group, Half, MAX_ALL_GROUPS,
     MAX_CONTESTS, MAX_GROUPS, MAX_SHEETS, Method, National, Needs, Pool, Reads, Rounding, Rules,
     SatelliteStep, Share, Variant, ViabilityRule, ViabilityStep,
 };

@@ -1,4 +1,4 @@
-//! National delegates: by district, at large and for the leaders. A caucus divides them by state delegate equivalents
+//! National delegates: by district, at large and for party leaders. A caucus divides them by state delegate equivalents
 //! (R11), and a count by its votes.
 //!
 //! A group with the winner's share of the whole takes all. Otherwise each part is divided separately, among the groups
@@ -14,14 +14,14 @@ use crate::id::{DistrictId, GroupId};
 use crate::phrases::listed;
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
-use crate::rules::{Base, DelegateRounding, Delegation, Needs, Rules};
+use crate::rules::{Base, DelegateRounding, DelegateRule, Needs, Rules};
 use crate::sde::Sde;
 
 /// The votes or equivalents of each group in one area.
 pub(crate) type Votes = BTreeMap<GroupId, Sde>;
 
-/// The seats of each group in each part.
-pub(crate) type SeatsByPart = Vec<BTreeMap<GroupId, Delegates>>;
+/// The seats of each group in each allocation.
+pub(crate) type SeatsByAllocation = Vec<BTreeMap<GroupId, Delegates>>;
 
 /// All national delegates of a contest.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -69,7 +69,7 @@ impl NationalDelegates {
         Delegates::sum(self.allocations().map(|allocation| allocation.of(group)))
     }
 
-    /// Every allocation: the districts, at large, the leaders.
+    /// Every allocation: the districts, at large, party leaders.
     pub fn allocations(&self) -> impl Iterator<Item = &Allocation> {
         let districts = self.districts.iter().map(|(_, allocation)| allocation);
         districts.chain([&self.at_large, &self.leaders])
@@ -80,7 +80,7 @@ impl NationalDelegates {
         Delegates::sum(self.allocations().map(Allocation::open_seats))
     }
 
-    pub(crate) fn seats_by_part(&self) -> SeatsByPart {
+    pub(crate) fn seats_by_allocation(&self) -> SeatsByAllocation {
         self.allocations().map(|it| it.by.clone()).collect()
     }
 }
@@ -109,7 +109,7 @@ pub fn national(rules: &Rules, results: &Results) -> Option<NationalDelegates> {
 /// A rule for delegates with the votes that it divides.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Apportionment {
-    pub(crate) rule: Delegation,
+    pub(crate) rule: DelegateRule,
     pub(crate) statewide: Votes,
     /// Each district of the rule that has its own votes.
     pub(crate) districts: BTreeMap<DistrictId, Votes>,
@@ -117,14 +117,14 @@ pub(crate) struct Apportionment {
 
 impl Apportionment {
     pub(crate) fn new(rules: &Rules, results: &Results) -> Option<Self> {
-        let from_award = rules.national().map(|it| Delegation {
+        let from_award = rules.national().map(|it| DelegateRule {
             districts: it.districts.clone(),
             at_large: it.at_large,
-            leaders: it.leaders,
+            party_leaders: it.leaders,
             threshold: Needs::new(true, it.share, Base::Votes),
-            ..Delegation::default()
+            ..DelegateRule::default()
         });
-        let rule = from_award.or_else(|| rules.delegation().cloned())?;
+        let rule = from_award.or_else(|| rules.delegate_rule().cloned())?;
         let is_award = rules.award().is_some();
         let votes = |rows: Option<&Vec<ResultRow>>| -> Votes {
             let row = |id| rows?.iter().find(|it| it.group.as_ref() == Some(id));
@@ -167,12 +167,12 @@ impl Apportionment {
                 .map(|(id, seats)| (id.clone(), divide(votes_in(id), *seats)))
                 .collect(),
             at_large: divide(&self.statewide, self.rule.at_large),
-            leaders: divide(&self.statewide, self.rule.leaders),
+            leaders: divide(&self.statewide, self.rule.party_leaders),
         }
     }
 }
 
-impl Delegation {
+impl DelegateRule {
     /// The group that takes all delegates with these votes of the whole state.
     pub(crate) fn winner<'v>(&self, votes: &'v Votes) -> Option<&'v GroupId> {
         let (rule, total) = (self.takes_all?, votes.values().cloned().sum());
@@ -254,8 +254,11 @@ impl Roster {
     }
 
     /// Checks that a contest's delegates have the districts of its precincts, or none.
-    pub fn check_delegation(&self, rules: &Rules, part: &Rules) -> Result<(), String> {
-        let in_rules = part.delegation().into_iter().flat_map(|it| &it.districts);
+    pub fn check_delegate_districts(&self, rules: &Rules, part: &Rules) -> Result<(), String> {
+        let in_rules = part
+            .delegate_rule()
+            .into_iter()
+            .flat_map(|it| &it.districts);
         let mut in_rules: BTreeSet<&DistrictId> = in_rules.map(|(id, _)| id).collect();
         in_rules.retain(|id| !id.is_state());
         if in_rules.is_empty() {
@@ -311,9 +314,9 @@ mod tests {
     use super::*;
 
     fn shown(seats: u64, worth: &[(&str, u64)]) -> (Vec<u64>, OpenSeats) {
-        let rule = Delegation {
+        let rule = DelegateRule {
             threshold: Needs::read("15%"),
-            ..Delegation::default()
+            ..DelegateRule::default()
         };
         let votes = worth
             .iter()

@@ -24,7 +24,7 @@ enum OpenSeatCause<'d> {
 
 impl Ranking {
     /// Who has how many delegates, and which are open. Empty without delegates, and without a vote.
-    pub fn delegate_sentences(&self, is_final: bool) -> Vec<Sentence> {
+    pub fn national_sentences(&self, is_final: bool) -> Vec<Sentence> {
         let Some(apportionment) = self
             .apportionment
             .as_ref()
@@ -33,7 +33,7 @@ impl Ranking {
             return Vec::new();
         };
         let Some(delegates) = self.delegates() else {
-            let number = with_commas(&self.delegates_being_checked);
+            let number = with_commas(&self.doubtful_sheet_count);
             let subject = counted_as(&number, "precinct is", "precincts are");
             let text = format!("No delegates yet: {subject} being checked");
             return vec![Sentence::new("national_being_checked", [], number, text)];
@@ -69,7 +69,7 @@ impl Ranking {
             (start, "national_so_far", "takes_all_so_far")
         };
         let total = rule.total().to_string();
-        let (kind, further, text) = if rule.winner(&apportionment.statewide).is_some() {
+        let (kind, args, text) = if rule.winner(&apportionment.statewide).is_some() {
             let votes: Sde = apportionment.statewide.values().cloned().sum();
             let (needed, name) = (rule.takes_all?, self.join_names([leader], ""));
             let share = needed.percent(leader.total.floor(), votes.floor())?;
@@ -82,7 +82,7 @@ impl Ranking {
             (shared_kind, lines.iter().map(seats).collect(), text)
         };
         let text = format!("{start}: {text}");
-        Some(Sentence::new(kind, lines.iter().copied(), total, text).with_further_parts(further))
+        Some(Sentence::new(kind, lines.iter().copied(), total, text).with_template_args(args))
     }
 
     fn open_sentences(
@@ -112,9 +112,9 @@ impl Ranking {
             let location = district.map_or_else(String::new, |id| format!(" in district {id}"));
             let subject = counted_as(seats, "delegate is", "delegates are");
             let text = format!("{subject} open{location}: {text}");
-            let further = district.iter().map(ToString::to_string).collect();
+            let args = district.iter().map(ToString::to_string).collect();
             let sentence = Sentence::new(kind, tied, seats.to_string(), text);
-            sentences.push(sentence.with_further_parts(further));
+            sentences.push(sentence.with_template_args(args));
         }
         sentences
     }
@@ -130,9 +130,9 @@ fn open_by_cause<'d>(
 ) -> BTreeMap<OpenSeatCause<'d>, u64> {
     let districts = delegates.districts.iter();
     let districts = districts.map(|(id, it)| (apportionment.districts.get_key_value(id), it));
-    let parts = districts.chain([(None, &delegates.at_large), (None, &delegates.leaders)]);
+    let allocations = districts.chain([(None, &delegates.at_large), (None, &delegates.leaders)]);
     let mut open: BTreeMap<OpenSeatCause<'_>, u64> = BTreeMap::new();
-    for (district, allocation) in parts {
+    for (district, allocation) in allocations {
         let id = district.map(|(id, _)| id);
         let has_votes = district.is_none_or(|(_, votes)| has_votes(votes));
         let cause = match &allocation.open {

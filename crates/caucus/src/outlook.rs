@@ -212,18 +212,18 @@ pub fn prospects<'a>(
 impl OpenSizes {
     /// The sum of all reasons.
     pub fn total(&self) -> Sde {
-        let parts = [&self.held, &self.disputed, &self.silent, &self.chance];
-        parts.into_iter().cloned().sum()
+        let sizes = [&self.held, &self.disputed, &self.silent, &self.chance];
+        sizes.into_iter().cloned().sum()
     }
 
     fn add(&mut self, kind: OpenKind, size: &Sde) {
-        let part = match kind {
+        let sum = match kind {
             OpenKind::Held => &mut self.held,
             OpenKind::Disputed => &mut self.disputed,
             OpenKind::Silent => &mut self.silent,
             OpenKind::Chance => &mut self.chance,
         };
-        *part = part.plus(size);
+        *sum = sum.plus(size);
     }
 }
 
@@ -367,7 +367,7 @@ impl<'a> OutlookInput<'a> {
             sizes.add(kind, &self.scale.sde(&sum));
         }
         for pool in self.pools_of(area) {
-            match pool.attendance_open_kind() {
+            match pool.why_attendance_is_open() {
                 Some(kind) => sizes.add(kind, &pool.swing(leader, rival)),
                 None => {
                     for unit in &pool.units {
@@ -408,7 +408,7 @@ impl<'a> OutlookInput<'a> {
         }
         for pool in self.pools_of(area) {
             let pool_swing = pool
-                .attendance_open_kind()
+                .why_attendance_is_open()
                 .map(|_| pool.swing(leader, rival));
             for unit in &pool.units {
                 match &pool_swing {

@@ -17,7 +17,7 @@ pub fn with_commas(number: &impl ToString) -> String {
 }
 
 /// A candidate's name, with a mark after a withdrawal: `Ash (withdrawn)`.
-pub fn marked_name(name: &str, has_withdrawn: bool) -> String {
+pub fn name_with_withdrawal(name: &str, has_withdrawn: bool) -> String {
     format!("{name}{}", if has_withdrawn { " (withdrawn)" } else { "" })
 }
 

@@ -75,19 +75,19 @@ pub fn published_empty(row: &PublishedRow) -> Option<Finding> {
     let is_zero = |figure: &PublishedFigure| *figure == PublishedFigure::default();
     row.values().all(is_zero).then(|| {
         let cells = alloc::vec![Cell::total(ColumnId::ATTENDEES)];
-        let figures = String::from("published as reported, and every figure is 0");
-        Finding::new(FindingCode::EmptyRow, cells, figures)
+        let detail = String::from("published as reported, and every figure is 0");
+        Finding::new(FindingCode::EmptyRow, cells, detail)
     })
 }
 
 /// The delegates that explain a precinct's row. For each group this is the whole number whose worth (R10) is nearest to
 /// the published one, and it must be within a hundredth of a delegate.
 pub fn published_precinct(county: &County, row: &PublishedRow) -> Result<Reported, Finding> {
-    let (state, convention) = county.ratio();
-    let worth = DelegateWorth::new([state, 1], [convention, 1]);
+    let (state_delegates, convention_delegates) = county.ratio();
+    let worth = DelegateWorth::new([state_delegates, 1], [convention_delegates, 1]);
     let mut delegates = BTreeMap::new();
     let mut cells = Vec::new();
-    let mut figures = Vec::new();
+    let mut mismatches = Vec::new();
     for (group, figure) in row {
         let is_zero = figure.sde == RoundedSde::default();
         let count = if is_zero {
@@ -99,15 +99,17 @@ pub fn published_precinct(county: &County, row: &PublishedRow) -> Result<Reporte
             delegates.insert(group.clone(), count);
         } else {
             cells.push(Cell::of(ColumnId::SDE, group));
-            figures.push(alloc::format!("{group} {}", figure.sde));
+            mismatches.push(alloc::format!("{group} {}", figure.sde));
         }
     }
     if cells.is_empty() {
         return Ok(Reported::new(delegates));
     }
-    let figures = figures.join(", ");
-    let figures = alloc::format!("{figures}; one delegate is worth {state}/{convention}");
-    Err(Finding::new(FindingCode::SdeNotMultiple, cells, figures))
+    let mismatches = mismatches.join(", ");
+    let detail = alloc::format!(
+        "{mismatches}; one delegate is worth {state_delegates}/{convention_delegates}"
+    );
+    Err(Finding::new(FindingCode::SdeNotMultiple, cells, detail))
 }
 
 /// Explains a satellite's row. Its pool has `pool_attendees` now, and had those of `earlier` before something in it was
@@ -264,14 +266,14 @@ pub fn published_pool<'a>(
     if sum.rounded_cells == 0 || sum.matches_rounded(worth) {
         return None;
     }
-    let figures = alloc::format!(
+    let detail = alloc::format!(
         "the sites of {} add up to {}, the pool is worth {}",
         pool.id,
         sum.figure.sde,
         pool.worth
     );
     let cells = alloc::vec![Cell::total(ColumnId::SDE)];
-    Some(Finding::new(FindingCode::PoolTotalDiffers, cells, figures))
+    Some(Finding::new(FindingCode::PoolTotalDiffers, cells, detail))
 }
 
 /// Rows added up. Sums of published figures stay far below 64 bits. If one did not, it would become the largest number,
@@ -323,11 +325,11 @@ fn diff_finding<'a>(
     rows: impl Iterator<Item = (&'a GroupId, PublishedFigure, PublishedFigure, bool)>,
     describe: impl Fn(&dyn fmt::Display, &dyn fmt::Display) -> String,
 ) -> Option<Finding> {
-    let (mut cells, mut figures) = (Vec::new(), Vec::new());
+    let (mut cells, mut details) = (Vec::new(), Vec::new());
     for (group, one, other, sde_differs) in rows {
         let mut add = |column, description: String| {
             let cell = Cell::of(column, group);
-            figures.push(alloc::format!("{cell}: {description}"));
+            details.push(alloc::format!("{cell}: {description}"));
             cells.push(cell);
         };
         if one.first != other.first {
@@ -340,5 +342,5 @@ fn diff_finding<'a>(
             add(ColumnId::SDE, describe(&one.sde, &other.sde));
         }
     }
-    (!cells.is_empty()).then(|| Finding::new(code, cells, figures.join("; ")))
+    (!cells.is_empty()).then(|| Finding::new(code, cells, details.join("; ")))
 }

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use crate::ballots::BaseTerms;
 use crate::id::GroupId;
-use crate::national_delegates::{Apportionment, NationalDelegates, SeatsByPart};
+use crate::national_delegates::{Apportionment, NationalDelegates, SeatsByAllocation};
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
 use crate::rules::{Method, Rules};
@@ -29,7 +29,7 @@ pub struct Ranking {
     /// In a whole count with national delegates.
     pub(crate) apportionment: Option<Apportionment>,
     /// The number of impossible sheets, if the delegates differ without them.
-    pub(crate) delegates_being_checked: usize,
+    pub(crate) doubtful_sheet_count: usize,
 }
 
 /// A threshold in votes.
@@ -108,7 +108,7 @@ pub struct Winners {
     /// Whether sheets that cannot be right decide. Everything else is then empty.
     pub is_in_doubt: bool,
     /// The national delegates of a count. `None` without any, and if sheets that cannot be right decide them.
-    delegates: Option<SeatsByPart>,
+    delegates: Option<SeatsByAllocation>,
 }
 
 /// What the totals count.
@@ -124,7 +124,7 @@ impl Ranking {
     /// contests, whose rows must not be compared.
     pub fn of(part: &Rules, rows: &[ResultRow], withdrawn: &[GroupId]) -> Option<Self> {
         let mut ranking = Self::of_area(part, rows, withdrawn)?;
-        let method = part.method().effective();
+        let method = part.method().for_ranking();
         if method != Method::default() {
             let threshold = method.needs();
             let answer = threshold.and_then(|_| part.answer_in_favour());
@@ -150,7 +150,7 @@ impl Ranking {
         let mut ranking = Self::of(part, &results.statewide, withdrawn)?
             .with_doubtful_sheets(part, doubtful_sheets.clone());
         if let Some(apportionment) = part
-            .delegation()
+            .delegate_rule()
             .and_then(|_| Apportionment::new(part, results))
         {
             let mut without_doubtful = apportionment.clone();
@@ -158,10 +158,10 @@ impl Ranking {
                 without_doubtful.remove(roster.district_of(part, unit), votes);
             }
             if without_doubtful != apportionment
-                && without_doubtful.delegates().seats_by_part()
-                    != apportionment.delegates().seats_by_part()
+                && without_doubtful.delegates().seats_by_allocation()
+                    != apportionment.delegates().seats_by_allocation()
             {
-                ranking.delegates_being_checked = doubtful_sheets.count();
+                ranking.doubtful_sheet_count = doubtful_sheets.count();
             }
             ranking.apportionment = Some(apportionment);
         }
@@ -171,7 +171,7 @@ impl Ranking {
     /// The national delegates of a count. `None` without any, and while sheets that cannot be right decide them.
     pub fn delegates(&self) -> Option<NationalDelegates> {
         let apportionment = self.apportionment.as_ref()?;
-        (self.delegates_being_checked == 0).then(|| apportionment.delegates())
+        (self.doubtful_sheet_count == 0).then(|| apportionment.delegates())
     }
 
     /// As [`Self::of`], for a county or a district. Seats and thresholds are not decided there, so it has none.
@@ -223,7 +223,7 @@ impl Ranking {
             base_name: String::new(),
             in_favour: None,
             apportionment: None,
-            delegates_being_checked: 0,
+            doubtful_sheet_count: 0,
         };
         ranking.assign_seats();
         Some(ranking)
@@ -329,7 +329,7 @@ impl Ranking {
 
     /// The threshold in votes, if there is one.
     pub fn threshold(&self) -> Option<VotesNeeded> {
-        let base = self.base.base();
+        let base = self.base.net();
         let threshold = self.method.needs()?;
         let votes = threshold.of(base);
         Some(VotesNeeded { votes, base })
@@ -355,7 +355,7 @@ impl Ranking {
         if winners.is_in_doubt {
             return winners;
         }
-        winners.delegates = self.delegates().map(|it| it.seats_by_part());
+        winners.delegates = self.delegates().map(|it| it.seats_by_allocation());
         if let Some(answer) = self.in_favour() {
             winners.passed = (answer.seat != Seat::Out).then_some(answer.seat == Seat::In);
             return winners;

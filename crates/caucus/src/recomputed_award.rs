@@ -124,9 +124,9 @@ mod tests {
 
     #[test]
     fn recomputed_award_ignores_reported_delegates_if_the_rules_settle_it() {
-        let settle_ties = sheet(3, 30, &[("biden", 20, 1), ("sanders", 10, 2)]);
+        let without_tie = sheet(3, 30, &[("biden", 20, 1), ("sanders", 10, 2)]);
         assert_eq!(
-            shown(&settle_ties),
+            shown(&without_tie),
             (alloc::vec![("biden", 2), ("sanders", 1)], 0)
         );
     }

@@ -217,11 +217,11 @@ fn result_rows(
         }
     });
     let mut rows: Vec<ResultRow> = groups.collect();
-    let precinct_totals = rules.precinct_column_totals(sums);
-    if rules.award().is_none() && !precinct_totals.is_empty() {
+    let room_totals = rules.precinct_column_totals(sums);
+    if rules.award().is_none() && !room_totals.is_empty() {
         rows.push(ResultRow {
             group: None,
-            numbers: precinct_totals,
+            numbers: room_totals,
             sde: Sde::zero(),
         });
     }

@@ -294,7 +294,7 @@ impl Roster {
         self.units().try_for_each(|unit| unit.check(rules))?;
         rules
             .parts()
-            .try_for_each(|part| self.check_delegation(rules, part))
+            .try_for_each(|part| self.check_delegate_districts(rules, part))
     }
 
     /// The first satellite whose pool the rules do not have, if there is one.

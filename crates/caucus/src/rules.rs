@@ -70,7 +70,7 @@
 
 mod award;
 mod contests;
-mod delegation;
+mod delegate_rule;
 mod edit;
 mod method;
 mod parse;
@@ -89,9 +89,9 @@ pub use award::{
     AwardRules, Half, Pool, Reads, Rounding, SatelliteStep, Share, Variant, ViabilityRule,
     ViabilityStep,
 };
+use contests::{ContestCoverage, ContestSettings};
 pub use contests::{ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS};
-use contests::{ContestScope, ContestSettings};
-pub use delegation::{DelegateRounding, Delegation};
+pub use delegate_rule::{DelegateRounding, DelegateRule};
 pub use method::{Base, Method, Needs};
 pub(crate) use parse::parse_district;
 
@@ -115,10 +115,10 @@ pub struct Rules {
     form: Form,
     award: Option<AwardRules>,
     method: Method,
-    delegation: Option<Delegation>,
+    delegate_rule: Option<DelegateRule>,
     groups: Vec<Group>,
     national: Option<National>,
-    scope: ContestScope,
+    coverage: ContestCoverage,
 }
 
 /// A preference group.
@@ -225,16 +225,16 @@ impl Rules {
     }
 
     /// How this count divides national delegates. With contests, ask each part. An award has [`Self::national`].
-    pub const fn delegation(&self) -> Option<&Delegation> {
-        self.delegation.as_ref()
+    pub const fn delegate_rule(&self) -> Option<&DelegateRule> {
+        self.delegate_rule.as_ref()
     }
 
     /// The same rules, in which each count divides these delegates. The error says why one of them cannot.
-    pub fn with_delegations(
+    pub fn with_delegate_rules(
         self,
-        delegation_of: impl Fn(&Self) -> Option<Delegation>,
+        rule_of: impl Fn(&Self) -> Option<DelegateRule>,
     ) -> Result<Self, String> {
-        let rules = self.with_settings(|part, settings| settings.delegation = delegation_of(part));
+        let rules = self.with_settings(|part, settings| settings.delegate_rule = rule_of(part));
         Self::parse(&rules.to_string()).map_err(|error| error.what)
     }
 
@@ -242,7 +242,7 @@ impl Rules {
         if !self.has_contests() {
             let mut settings = self.settings();
             change(&self, &mut settings);
-            (self.method, self.delegation) = (settings.method, settings.delegation);
+            (self.method, self.delegate_rule) = (settings.method, settings.delegate_rule);
             return self;
         }
         let mut outline = self.outline();
@@ -256,7 +256,7 @@ impl Rules {
         ContestSettings {
             omitted: self.omitted_column(),
             method: self.method,
-            delegation: self.delegation.clone(),
+            delegate_rule: self.delegate_rule.clone(),
         }
     }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Basis, Cell, ColumnId, Delegation, Dispute, DistrictId, GroupId, Ranking, Results, Roster,
+    Basis, Cell, ColumnId, DelegateRule, Dispute, DistrictId, GroupId, Ranking, Results, Roster,
     Rules, Standing, Totals, UnitState, Worksheet, delegates_can_change, national, unit_sdes,
     with_full_stops,
 };
@@ -152,8 +152,8 @@ fn parse_refuses_delegates_that_cannot_be_divided() {
 fn with_parts_reads_parts_as_parties_write_them() {
     let ids = ["1", "2"].map(|it| DistrictId::parse(it).unwrap());
     let read = |text| {
-        Delegation::default()
-            .with_parts(text, &ids.each_ref())
+        DelegateRule::default()
+            .with_parsed_seats(text, &ids.each_ref())
             .map(|it| it.in_words())
     };
     for (text, start) in [

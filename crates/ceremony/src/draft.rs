@@ -13,12 +13,12 @@ use receipt::{
 };
 
 use super::error::Error;
-use super::size::{check_bytes, check_size};
+use super::size::{check_roster_bytes, check_size};
 
 /// Everything that a manifest states and names.
 #[derive(Debug, Clone)]
 pub struct Parts {
-    /// The contest's name.
+    /// The election's name.
     pub election: ElectionId,
     /// The log's name.
     pub origin: Origin,
@@ -103,7 +103,7 @@ pub fn draft(
     check_roll(parts)?;
     let new_draft = build_draft(parts, before, id, now);
     let bytes = new_draft.files.roster.len() + new_draft.files.roll.len();
-    check_bytes(parts.roster.unit_count(), bytes)?;
+    check_roster_bytes(parts.roster.unit_count(), bytes)?;
     check_manifest(&new_draft.content)?;
     if let Some(before) = before {
         check_succession(before.manifest, &new_draft.content)?;

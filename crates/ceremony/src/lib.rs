@@ -5,12 +5,12 @@
 //! Made ─► write(folder, …)                       the folder that `election new` writes
 //! ```
 //!
-//! `make` creates all secret keys in one place. This is right for a desk or a rehearsal, but wrong for a
+//! `make` creates all secret keys in one place. This is right for development or a rehearsal, but wrong for a
 //! real night. There, each holder makes their own key, and the authority signs offline.
 //!
 //! ```text
 //! Parts ─► draft(parts, before, …) ─► Draft      the unsigned text of a version, and its files
-//! Manifest ─► successors(before, deep, …)        versions that are ready in case a node is lost
+//! Manifest ─► successors(previous, depth, …)     versions that are ready in case a node is lost
 //! ```
 
 mod differences;

@@ -27,8 +27,9 @@ const PEOPLE_PER_ROLE: [(Role, u8); 6] = [
     (Role::Reviewer, 2),
 ];
 
-/// How many people have authority keys, and how many of them sign a manifest.
-const AUTHORITY_SIZES: (u8, u64) = (3, 2);
+const AUTHORITY_MEMBERS: u8 = 3;
+/// How many of the authority's members sign a manifest.
+const AUTHORITY_THRESHOLD: u64 = 2;
 
 /// An election with all its secret keys.
 #[derive(derive_more::Debug)]
@@ -96,7 +97,7 @@ pub struct Keys {
 /// People by role, each by the part after `hq/` in the name of the key.
 pub type Names = BTreeMap<Role, Vec<String>>;
 
-/// As many people as a desk needs, named for their roles.
+/// As many people as a development election needs, named for their roles.
 fn default_names() -> Names {
     let names_for_role = |(role, count): (Role, u8)| {
         let names = (1..=count).map(|number| format!("{role}-{number}"));
@@ -146,7 +147,7 @@ pub fn assemble(
         election: plan.election.clone(),
         origin: plan.origin.clone(),
         kind: plan.kind,
-        threshold: AUTHORITY_SIZES.1,
+        threshold: AUTHORITY_THRESHOLD,
         people: public_keys(&people),
         nodes: nodes.iter().map(NodeKeys::line).collect(),
         spares: Vec::new(),
@@ -161,7 +162,7 @@ pub fn assemble(
     let text = content.text();
     let signers = people.get(&Role::Authority).into_iter().flatten();
     let signatures = signers
-        .take(usize::try_from(AUTHORITY_SIZES.1).unwrap_or(usize::MAX))
+        .take(usize::try_from(AUTHORITY_THRESHOLD).unwrap_or(usize::MAX))
         .map(|key| key.sign(&text))
         .collect();
     let manifest = SignedNote::assemble(&text, signatures)?;
@@ -204,7 +205,7 @@ fn make_people(
     random: &mut impl Random,
 ) -> Result<BTreeMap<Role, Vec<SignerKey>>, Error> {
     let mut people: BTreeMap<Role, Vec<SignerKey>> = BTreeMap::new();
-    for number in 1..=AUTHORITY_SIZES.0 {
+    for number in 1..=AUTHORITY_MEMBERS {
         let key = new_signer(&format!("{}/authority/A{number}", plan.election), random)?;
         people.entry(Role::Authority).or_default().push(key);
     }
@@ -411,7 +412,7 @@ mod tests {
     }
 
     #[test]
-    fn a_contest_whose_largest_sheet_does_not_fit_is_refused() {
+    fn make_refuses_rules_whose_largest_sheet_does_not_fit() {
         let mut text = Rules::iowa_2020().to_string();
         let line = |n| format!("group zz-a-rather-long-name-{n} Group {n}\n");
         let groups = (10..60).map(line).collect::<Vec<_>>().concat();

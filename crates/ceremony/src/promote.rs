@@ -1,7 +1,7 @@
 //! From a rehearsal to the night: reuses what may be reused, and checks that nothing else is.
 //!
 //! A rehearsal's public log shows its vouchers, and many people have used its keys. If any of them were
-//! valid in the live contest, a rehearsal's secret would count there. So only the roster, the rules, the
+//! valid in the live election, a rehearsal's secret would count there. So only the roster, the rules, the
 //! names of people and the addresses are reused. Every key, voucher, log name and id is new.
 
 use std::collections::BTreeSet;
@@ -13,7 +13,7 @@ use receipt::{Manifest, Version};
 use super::make::{Made, Names};
 
 /// The people of a manifest by role, each by the last part of the key's name. The authority's keys
-/// are named by the contest, not by people.
+/// are named by the election, not by people.
 pub fn names_of(manifest: &Manifest) -> Names {
     let mut names = Names::new();
     for person in &manifest.keys {

@@ -50,18 +50,18 @@ pub fn recovering<L: AsRef<[u8]>>(
             last_manifest = Some(*manifest);
         }
     }
-    let before = last_manifest
+    let previous = last_manifest
         .filter(|manifest| manifest.genesis() == *election.genesis())
         .ok_or(RecoverError::OtherElection)?;
     let uses_origin = |version: &receipt::Version| version.manifest().origin == origin;
     if election.versions().iter().any(uses_origin) {
         return Err(RecoverError::OldOrigin(origin));
     }
-    let text = before.text();
+    let text = previous.text();
     let size = frontier.size();
     let is_lost = |version: &&receipt::Version| {
         let is_after_leaves = version.leaf().is_some_and(|leaf| leaf.get() >= size.get());
-        is_after_leaves && version.manifest().origin == before.origin
+        is_after_leaves && version.manifest().origin == previous.origin
     };
     let lost = election.versions().iter().filter(is_lost);
     let mut lost: Vec<_> = lost.map(|version| *version.hash()).collect();
@@ -71,36 +71,36 @@ pub fn recovering<L: AsRef<[u8]>>(
             genesis: Some(*election.genesis()),
             id: caucus::SubmissionId::from_bytes(random.id()),
             time: now,
-            ..before.header.clone()
+            ..previous.header.clone()
         },
-        version: before.version.saturating_add(1),
+        version: previous.version.saturating_add(1),
         previous: Some(sha256(text.as_bytes())),
         effect: Effect::WithItsLeaf,
         recovered: Some(Recovered {
-            origin: before.origin.clone(),
+            origin: previous.origin.clone(),
             size,
             root: frontier.root(),
         }),
         lost,
         origin,
-        keys: restored_keys(&before, leaves),
+        keys: restored_keys(&previous, leaves),
         nodes,
         spares: Vec::new(),
-        ..before
+        ..previous
     };
     let policies = set_policy_hashes(&mut manifest);
     Ok(Recovering { manifest, policies })
 }
 
-/// The keys that a version lists if it continues these leaves. `before` is the last version among them.
-pub fn restored_keys<L: AsRef<[u8]>>(before: &Manifest, leaves: &[L]) -> Vec<PersonKey> {
+/// The keys that a version lists if it continues these leaves. `previous` is the last version among them.
+pub fn restored_keys<L: AsRef<[u8]>>(previous: &Manifest, leaves: &[L]) -> Vec<PersonKey> {
     let enrolments = leaves
         .iter()
         .filter_map(|leaf| match Leaf::parse_entry(leaf.as_ref()) {
             Ok((Leaf::Enrol(enrol), _)) => Some(enrol),
             Ok(_) | Err(_) => None,
         });
-    apply_enrolments(before.keys.clone(), enrolments.collect())
+    apply_enrolments(previous.keys.clone(), enrolments.collect())
 }
 
 /// The people of headquarters, including those who were enrolled after the last version. Each of these

@@ -1,4 +1,4 @@
-//! A small election for a desk, with enough counties, precincts and satellites to show every rule.
+//! A small election for development, with enough counties, precincts and satellites to show every rule.
 
 use caucus::{
     County, CountyId, CountyWorth, Delegates, Kind, PoolId, Roster, Rules, SheetId, Unit, UnitId,

@@ -39,11 +39,11 @@ pub fn check_units(roster: &Roster, election: &str, vouchers: u8) -> Result<(), 
         3 * (2 * id_bytes + election.len() + 61) + usize::from(vouchers) * (id_bytes + 48)
     });
     let bytes = roster.to_string().len() + roll_bytes.sum::<usize>();
-    check_bytes(roster.unit_count(), bytes)
+    check_roster_bytes(roster.unit_count(), bytes)
 }
 
 /// Refuses a roster and a roll with this many bytes.
-pub(super) fn check_bytes(units: usize, bytes: usize) -> Result<(), Error> {
+pub(super) fn check_roster_bytes(units: usize, bytes: usize) -> Result<(), Error> {
     if bytes <= MAX_BYTES {
         return Ok(());
     }
@@ -55,11 +55,11 @@ pub(super) fn check_bytes(units: usize, bytes: usize) -> Result<(), Error> {
 }
 
 /// The greatest number that a cell can have.
-const MAX_COUNT: u64 = 1 << 53;
+const MAX_CELL_VALUE: u64 = 1 << 53;
 
 /// With contests, room is kept for this number in every cell. No precinct has more voters, and room for
-/// [`MAX_COUNT`] would cost a sheet a quarter of its cells.
-const MAX_PRECINCT_COUNT: u64 = 9_999_999;
+/// [`MAX_CELL_VALUE`] would cost a sheet a quarter of its cells.
+const MAX_CELL_VALUE_WITH_CONTESTS: u64 = 9_999_999;
 
 /// With contests, room is kept for sums of this many digits: a hundred times the people of the world.
 const SUM_DIGITS: usize = 12;
@@ -126,9 +126,9 @@ fn fits_in_note((bytes, lines): (usize, usize)) -> bool {
 /// all possible evidence.
 fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
     let count = if rules.has_contests() {
-        MAX_PRECINCT_COUNT
+        MAX_CELL_VALUE_WITH_CONTESTS
     } else {
-        MAX_COUNT
+        MAX_CELL_VALUE
     };
     let left_out = rules.form().columns().iter().skip(columns);
     let left_out: Vec<_> = left_out.map(|column| column.id).collect();
@@ -136,7 +136,7 @@ fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
     let evidence = MediaType::parse("image/of-a-sheet-by-mail").map(|media_type| Evidence {
         hash: merkle::sha256(b""),
         media_type,
-        bytes: MAX_COUNT,
+        bytes: MAX_CELL_VALUE,
     });
     let ties = longest_tie(rules).into_iter().cycle().take(MAX_TIES);
     let figures = Figures {

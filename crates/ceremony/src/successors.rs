@@ -38,18 +38,18 @@ impl Successor {
 
 /// Every successor of a version, with up to `depth` replacements in a row, in the order of the ordinals.
 pub fn successors(
-    before: Before<'_>,
+    previous: Before<'_>,
     depth: u8,
     random: &mut impl Random,
     now: UnixSeconds,
 ) -> Result<Vec<Successor>, Error> {
     let mut all = Vec::new();
-    collect_successors(before, &[], depth, random, now, &mut all)?;
+    collect_successors(previous, &[], depth, random, now, &mut all)?;
     Ok(all)
 }
 
 fn collect_successors(
-    before: Before<'_>,
+    previous: Before<'_>,
     swaps: &[(NodeId, NodeId)],
     depth: u8,
     random: &mut impl Random,
@@ -59,15 +59,15 @@ fn collect_successors(
     let Some(remaining_depth) = depth.checked_sub(1) else {
         return Ok(());
     };
-    let genesis = genesis(&before);
-    for old_node in &before.manifest.nodes {
-        for spare in &before.manifest.spares {
-            let mut content = with_spare(before.manifest, old_node, spare);
+    let genesis = genesis(&previous);
+    for old_node in &previous.manifest.nodes {
+        for spare in &previous.manifest.spares {
+            let mut content = with_spare(previous.manifest, old_node, spare);
             content.header.genesis = Some(genesis);
             content.header.id = SubmissionId::from_bytes(random.id());
             content.header.time = now;
-            content.version = before.manifest.version.saturating_add(1);
-            content.previous = Some(before.hash);
+            content.version = previous.manifest.version.saturating_add(1);
+            content.previous = Some(previous.hash);
             content.effect = Effect::OnceActivated;
             let [receipt_policy, final_policy] = set_policy_hashes(&mut content);
             check_manifest(&content)?;
@@ -91,6 +91,7 @@ fn collect_successors(
 /// The manifest with one node removed and one spare in its place.
 fn with_spare(manifest: &Manifest, old_node: &NodeLine, spare: &NodeLine) -> Manifest {
     let mut content = manifest.clone();
+    // Only a recovering version names a recovered log and lost versions.
     content.recovered = None;
     content.lost = Vec::new();
     content.nodes.retain(|node| node != old_node);

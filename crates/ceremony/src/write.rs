@@ -84,17 +84,17 @@ pub fn write(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Written, Wr
 /// this date.
 #[deprecated(note = "`write_calendar` also writes the time zone")]
 pub fn write_day(written: &Written, day: &str) -> Result<(), WriteError> {
-    append_publisher(written, &format!("day = \"{day}\"\n"))
+    append_publisher_section(written, &format!("day = \"{day}\"\n"))
 }
 
 /// Adds the day of the caucuses and their time zone, `America/Chicago`, to the configurations of the nodes. Pages show
 /// times in that zone.
 pub fn write_calendar(written: &Written, day: &str, time_zone: &str) -> Result<(), WriteError> {
     let lines = format!("day = \"{day}\"\ntime_zone = \"{time_zone}\"\n");
-    append_publisher(written, &lines)
+    append_publisher_section(written, &lines)
 }
 
-fn append_publisher(written: &Written, lines: &str) -> Result<(), WriteError> {
+fn append_publisher_section(written: &Written, lines: &str) -> Result<(), WriteError> {
     for config in &written.node_configs {
         let mut text = std::fs::read_to_string(config).map_err(disk_error(config))?;
         // Writing to a string cannot fail.
@@ -167,9 +167,9 @@ pub fn write_chairs(units: &BTreeMap<UnitId, UnitKeys>, folder: &Path) -> Result
 }
 
 fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathBuf>, WriteError> {
-    let authority = Authority::new(&made.plan.election, now)?;
-    write_file(&folder.join("ca.crt"), &authority.pair().certificate)?;
-    write_secret_file(&folder.join("ca.key"), &authority.pair().key)?;
+    let ca = Authority::new(&made.plan.election, now)?;
+    write_file(&folder.join("ca.crt"), &ca.pair().certificate)?;
+    write_secret_file(&folder.join("ca.key"), &ca.pair().key)?;
     let pairs = made.plan.nodes.iter().zip(&made.nodes);
     pairs
         .map(|(plan, keys)| {
@@ -177,7 +177,7 @@ fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathB
             let shared_config = Desk {
                 election: &made.plan.election,
                 genesis: &made.genesis,
-                authority: &authority,
+                authority: &ca,
                 witnesses: &made.plan.witnesses,
             };
             write_node(&folder, &shared_config, plan, keys, now)
@@ -185,10 +185,10 @@ fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathB
         .collect()
 }
 
-/// What all nodes of a desk have in common.
+/// What all nodes of a development cluster have in common.
 #[derive(Debug)]
 pub struct Desk<'d> {
-    /// The contest's name.
+    /// The election's name.
     pub election: &'d ElectionId,
     /// The hash of the first manifest, which nodes pin.
     pub genesis: &'d Hash,

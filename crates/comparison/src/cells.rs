@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use caucus::{Cell, GroupId};
 use spreadsheet::{Row, is_sum_label};
 
+use super::blank::is_blank;
 use super::headings::{Heading, Headings};
 use super::layout::Layout;
-use super::no_figure::is_no_figure;
 
 pub(super) const COMPUTED_REASON: &str = "totals and computed figures are on no sheet";
 
@@ -46,20 +46,20 @@ impl<'a> CellFinder<'a> {
     ) -> Result<Cell, CellError> {
         let layout = self.layout;
         let columns = [
-            layout.office_column,
+            layout.any_contest_column,
             layout.district_column,
             layout.group_column,
-            layout.round_column,
+            layout.column_name_column,
         ];
         let texts = columns.map(|column| column.map_or("", |column| row.cell(column)));
         let cell = self.cache.entry((index, texts)).or_insert_with(|| {
-            let [office, district, group, column] = texts;
+            let [office, district, group, column_name] = texts;
             let labels = RowLabels {
                 layout,
                 office,
                 district,
                 group,
-                column,
+                column_name,
             };
             labels.cell_at(index, heading)
         });
@@ -73,14 +73,14 @@ struct RowLabels<'a> {
     office: &'a str,
     district: &'a str,
     group: &'a str,
-    column: &'a str,
+    column_name: &'a str,
 }
 
 impl RowLabels<'_> {
     /// If the row names a contest, all names are read within that contest.
     fn cell_at(&self, index: usize, heading: &Heading) -> Result<Cell, CellError> {
         let layout = self.layout;
-        let names_no_group = is_no_figure(self.group)
+        let names_no_group = is_blank(self.group)
             || self.group.eq_ignore_ascii_case("total")
             || self.group.eq_ignore_ascii_case(self.office);
         if names_no_group
@@ -105,7 +105,7 @@ impl RowLabels<'_> {
         if office.is_empty() {
             return Ok(headings);
         }
-        let district = Some(self.district).filter(|it| !is_no_figure(it));
+        let district = Some(self.district).filter(|it| !is_blank(it));
         headings.for_named_contest(office, district).ok_or_else(|| {
             let district = district.map_or_else(String::new, |it| format!(" in district `{it}`"));
             CellError::new(non_candidate_reason(office).unwrap_or_else(|| {
@@ -118,9 +118,9 @@ impl RowLabels<'_> {
 
     /// The cell of a row such as `Ballots Cast`, which has its figure in the candidates' column.
     fn ballots_cell(&self, headings: &Headings, heading: &Heading, name: &str) -> Option<Cell> {
-        let may_be_ballots = self.layout.has_one_column
-            && self.column.is_empty()
-            && matches!(heading, Heading::Column(_) | Heading::Figure);
+        let may_be_ballots = self.layout.form_has_one_column
+            && self.column_name.is_empty()
+            && matches!(heading, Heading::Column(_) | Heading::UnnamedFigure);
         match headings.find(name) {
             Some(Heading::Cell(cell)) if may_be_ballots => Some(cell.clone()),
             _ => None,
@@ -132,7 +132,7 @@ impl RowLabels<'_> {
             Heading::Cell(cell) => return Ok(cell.clone()),
             Heading::Group(group) => Ok(group),
             Heading::Column(_)
-            | Heading::Figure
+            | Heading::UnnamedFigure
             | Heading::GroupNames
             | Heading::ColumnNames
             | Heading::ContestNames => self.find_group(headings),
@@ -145,8 +145,8 @@ impl RowLabels<'_> {
         if let Heading::Column(column) = heading {
             return Ok(Cell::of(*column, group?));
         }
-        let name = self.column;
-        match (headings.find(name), self.layout.default_column) {
+        let name = self.column_name;
+        match (headings.find(name), self.layout.default_sheet_column) {
             (Some(Heading::Column(column)), _) => Ok(Cell::of(*column, group?)),
             (Some(Heading::Cell(cell)), _) if group.is_err() => Ok(cell.clone()),
             (_, Some(column)) if name.is_empty() => Ok(Cell::of(column, group?)),
@@ -159,14 +159,14 @@ impl RowLabels<'_> {
     fn find_group<'h>(&self, headings: &'h Headings) -> Result<&'h GroupId, CellError> {
         let name = self.group;
         headings.group(name).ok_or_else(|| {
-            let is_blank = is_no_figure(name);
-            match non_candidate_reason(if is_blank { self.office } else { name }) {
+            let is_unnamed = is_blank(name);
+            match non_candidate_reason(if is_unnamed { self.office } else { name }) {
                 Some(why) => CellError::new(why),
                 None => CellError {
                     why: format!(
                         "`{name}` does not name one candidate; write the name as on the results page"
                     ),
-                    write_ins: headings.write_ins().filter(|_| !is_blank).cloned(),
+                    write_ins: headings.write_ins().filter(|_| !is_unnamed).cloned(),
                 },
             }
         })
@@ -184,7 +184,7 @@ impl CellError {
 /// blank or rejected ballots: with several seats they count marks.
 fn non_candidate_reason(name: &str) -> Option<String> {
     let words = text::words(name);
-    let is_known = |word: &String| text::is_among(word, BALLOT_WORDS);
+    let is_known = |word: &String| text::is_listed_word(word, BALLOT_WORDS);
     if is_sum_label(&words, |_| false) {
         Some(COMPUTED_REASON.to_owned())
     } else if !words.is_empty() && words.iter().all(is_known) {

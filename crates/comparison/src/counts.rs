@@ -7,11 +7,11 @@ use lists::import::{RowSubject, UnitFinder};
 use serde::Serialize;
 use spreadsheet::Row;
 
+use super::blank::is_blank;
 use super::cells::{COMPUTED_REASON, CellError, CellFinder};
 use super::layout::Layout;
-use super::no_figure::is_no_figure;
 use super::occurrences::{AddedRows, FigureResolver, Occurrence, RowRemarks, line_numbers};
-use super::splits::part_name;
+use super::splits::split_label;
 
 /// A campaign's figures.
 #[derive(Debug, Default)]
@@ -72,7 +72,7 @@ impl Counts {
                 finder.find(row)
             };
             let mut figures = layout.figures.iter();
-            let is_empty = figures.all(|(index, _)| is_no_figure(row.cell(*index)));
+            let is_empty = figures.all(|(index, _)| is_blank(row.cell(*index)));
             match subject {
                 RowSubject::Unit(unit) if !unit.is_canary() => reader.read_row(&unit, row),
                 _ if is_empty => {}
@@ -101,8 +101,8 @@ impl Counts {
             let is_this_contest = |part: &Rules| part.contest() == contest.contest();
             contests.clone().find(|it| is_this_contest(it))?;
             let has_figures = |contest: &&Rules| {
-                let mut part_cells = contest.cells().map(|cell| contest.whole_cell(&cell));
-                part_cells.any(|cell| cell.group.is_some() && cells.contains_key(&cell))
+                let mut contest_cells = contest.cells().map(|cell| contest.whole_cell(&cell));
+                contest_cells.any(|cell| cell.group.is_some() && cells.contains_key(&cell))
             };
             let is_first = || {
                 let first = contests.clone().find(has_figures);
@@ -129,7 +129,7 @@ impl<'a> CountsReader<'a> {
         for &(index, heading) in &self.layout.figures {
             let cell = self.cells.find(row, index, heading);
             let cell = cell.and_then(|cell| self.check_on_sheet(unit, cell));
-            let (figure, is_empty) = (row.count_at(index), is_no_figure(row.cell(index)));
+            let (figure, is_empty) = (row.count_at(index), is_blank(row.cell(index)));
             if let (Ok(cell), Err(_)) = (&cell, &figure) {
                 let gaps = self.gaps.entry((unit.clone(), cell.clone()));
                 gaps.or_default().push((row, index));
@@ -140,7 +140,11 @@ impl<'a> CountsReader<'a> {
                     let cells = self.units.entry(unit.clone()).or_default();
                     // Nearly every cell is stated once.
                     let occurrences = cells.entry(cell).or_insert_with(|| Vec::with_capacity(1));
-                    occurrences.push(Occurrence { row, index, figure });
+                    occurrences.push(Occurrence {
+                        row,
+                        column_index: index,
+                        figure,
+                    });
                 }
                 (Err(CellError { why, write_ins }), figure) => {
                     if let (Some(group), Ok(1..) | Err(_)) = (write_ins, figure) {
@@ -159,7 +163,7 @@ impl<'a> CountsReader<'a> {
 
     /// Refuses the cell of a contest that the unit does not have.
     fn check_on_sheet(&self, unit: &UnitId, cell: Cell) -> Result<Cell, CellError> {
-        if let Some(rules) = &self.layout.headings.contest_rules
+        if let Some(rules) = &self.layout.headings.election_rules
             && let (Some(unit), Some(group)) = (self.roster.unit(unit), &cell.group)
             && rules.of_unit(unit).row_name(group).is_none()
         {
@@ -175,9 +179,9 @@ impl<'a> CountsReader<'a> {
 
     /// Whether a cell has a number of the room or of a contest, and not of a candidate.
     fn is_shared_figure(&self, cell: &Cell) -> bool {
-        let contest_rules = self.layout.headings.contest_rules.as_ref();
+        let election_rules = self.layout.headings.election_rules.as_ref();
         let is_of_contest =
-            |group: &GroupId| contest_rules.is_some_and(|rules| rules.group(group).is_none());
+            |group: &GroupId| election_rules.is_some_and(|rules| rules.group(group).is_none());
         cell.group.as_ref().is_none_or(is_of_contest)
     }
 
@@ -189,13 +193,13 @@ impl<'a> CountsReader<'a> {
             let Some((first, later)) = occurrences.split_first() else {
                 continue;
             };
-            let has_parts = |mode: &usize| {
+            let has_splits = |mode: &usize| {
                 let differs = |it: &Occurrence<'_>| {
-                    part_name(it.row.cell(*mode)) != part_name(first.row.cell(*mode))
+                    split_label(it.row.cell(*mode)) != split_label(first.row.cell(*mode))
                 };
                 later.iter().any(differs)
             };
-            if self.is_shared_figure(cell) && self.layout.splits.modes.iter().any(has_parts) {
+            if self.is_shared_figure(cell) && self.layout.splits.modes.iter().any(has_splits) {
                 let margin = split_margins.entry(cell.column).or_default();
                 if later.iter().any(|it| it.figure != first.figure) {
                     *margin += 1;
@@ -227,7 +231,7 @@ impl<'a> CountsReader<'a> {
         let columns = self.layout.splits.modes.iter();
         let modes = columns.flat_map(|&column| {
             let values = occurrences.iter().map(move |it| it.row.cell(column));
-            values.map(move |value| (column, part_name(value)))
+            values.map(move |value| (column, split_label(value)))
         });
         modes.collect()
     }
@@ -256,7 +260,7 @@ impl<'a> CountsReader<'a> {
 
     /// Whether a place without a figure may be a part of the sum of these occurrences. A stated total has all parts, and
     /// an empty copy of a row is none.
-    fn is_missing_part(
+    fn is_missing_addend(
         &self,
         (row, index): (Row<'_>, usize),
         occurrences: &[Occurrence<'_>],
@@ -268,24 +272,27 @@ impl<'a> CountsReader<'a> {
         } else {
             splits.columns()
         };
-        let parts = |row: Row<'_>| -> Vec<_> {
+        let split_labels = |row: Row<'_>| -> Vec<_> {
             let values = columns.iter().map(|it| row.cell(*it));
-            values.map(part_name).collect()
+            values.map(split_label).collect()
         };
-        let (own_parts, text) = (parts(row), row.cell(index));
+        let (own_labels, text) = (split_labels(row), row.cell(index));
         let covers_gap = |it: &Occurrence<'_>| {
-            let other = parts(it.row);
-            if other != own_parts {
-                let mut pairs = other.iter().zip(&own_parts);
+            let other = split_labels(it.row);
+            if other != own_labels {
+                let mut pairs = other.iter().zip(&own_labels);
                 return pairs.all(|(other, own)| other.is_none() || other == own);
             }
-            let mut labels = splits.unclear.iter().chain(&self.layout.group_column);
-            is_no_figure(text)
-                && (text.is_empty() || it.index == index)
-                && (is_shared_figure || labels.all(|&label| it.row.cell(label) == row.cell(label)))
+            let mut label_columns = splits.unclassified.iter().chain(&self.layout.group_column);
+            is_blank(text)
+                && (text.is_empty() || it.column_index == index)
+                && (is_shared_figure
+                    || label_columns.all(|&label| it.row.cell(label) == row.cell(label)))
         };
-        let is_total = own_parts.iter().all(Option::is_none)
-            && occurrences.iter().all(|it| parts(it.row) != own_parts);
+        let is_total = own_labels.iter().all(Option::is_none)
+            && occurrences
+                .iter()
+                .all(|it| split_labels(it.row) != own_labels);
         !is_total && !occurrences.iter().any(covers_gap)
     }
 
@@ -309,7 +316,7 @@ impl<'a> CountsReader<'a> {
             }
             let is_shared_figure = self.is_shared_figure(&cell);
             let gaps = self.gaps.remove(&(unit.clone(), cell.clone()));
-            let is_missing = |gap: &_| self.is_missing_part(*gap, &occurrences, is_shared_figure);
+            let is_missing = |gap: &_| self.is_missing_addend(*gap, &occurrences, is_shared_figure);
             if let Some((row, _)) = gaps.into_iter().flatten().find(is_missing) {
                 let why = "a part of this figure is hidden or cannot be read, so the figure is not compared; write every \
                            part as a number, also 0";

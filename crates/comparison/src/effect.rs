@@ -111,13 +111,13 @@ fn apply_award(
     let rule_award = award(&claimed);
     let mut stated_cells = claimed.column(column).to_vec();
     stated_cells.retain(|it| !current.column(column).contains(it));
-    let follows_rules = if stated_cells.is_empty() {
+    let uses_rule_award = if stated_cells.is_empty() {
         rule_award != award(current)
     } else {
         stated_cells.iter().all(|it| rule_award.0.contains(it))
             && claimed.total(result_columns) != current.total(result_columns)
     };
-    if follows_rules {
+    if uses_rule_award {
         (claimed.with(rule_award.0), rule_award.1)
     } else {
         (claimed, 0)

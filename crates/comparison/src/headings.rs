@@ -23,7 +23,7 @@ pub(super) enum Heading {
     /// They are figures of this column, for the row's candidate.
     Column(ColumnId),
     /// They are figures, and the row says of what.
-    Figure,
+    UnnamedFigure,
     /// They name the row's candidate.
     GroupNames,
     /// They name the row's column.
@@ -34,12 +34,12 @@ pub(super) enum Heading {
 
 impl Heading {
     /// The same heading of one contest, with the ids of reports.
-    fn with_report_ids(self, rules: &Rules) -> Self {
+    fn with_qualified_ids(self, rules: &Rules) -> Self {
         match self {
             Self::Cell(cell) => Self::Cell(rules.whole_cell(&cell)),
             Self::Group(group) => Self::Group(rules.whole_group(&group)),
             Self::Column(_)
-            | Self::Figure
+            | Self::UnnamedFigure
             | Self::GroupNames
             | Self::ColumnNames
             | Self::ContestNames => self,
@@ -62,13 +62,13 @@ pub struct Headings {
     candidates: Vec<Candidate>,
     contests: Vec<Contest>,
     /// The rules, if they have contests.
-    pub(super) contest_rules: Option<Rules>,
+    pub(super) election_rules: Option<Rules>,
 }
 
 #[derive(Debug, Clone)]
 struct Candidate {
     /// Its id in reports, and within its contest.
-    report_id: GroupId,
+    qualified_id: GroupId,
     id: GroupId,
     name: Name,
 }
@@ -117,7 +117,7 @@ const LONG_TABLE_HEADINGS: [(&str, Heading); 3] = [
         Heading::GroupNames,
     ),
     ("set, column, round, alignment", Heading::ColumnNames),
-    ("figure, count, value, votes", Heading::Figure),
+    ("figure, count, value, votes", Heading::UnnamedFigure),
 ];
 
 impl Headings {
@@ -133,15 +133,15 @@ impl Headings {
         }
         let mut headings = Self::default();
         let mut contests = Vec::new();
-        for (part, contest) in rules.parts().filter_map(|it| Some((it, it.contest()?))) {
+        for (contest_rules, contest) in rules.parts().filter_map(|it| Some((it, it.contest()?))) {
             let keys = [heading_key(contest.id.as_str()), heading_key(&contest.name)];
-            let contest_headings = Self::for_contest(part, &keys);
+            let contest_headings = Self::for_contest(contest_rules, &keys);
             if default_contest == Some(contest.id) {
                 headings.names.clone_from(&contest_headings.names);
             }
             // Other contests may have the same short ids.
             let candidates = contest_headings.candidates.iter().map(|it| Candidate {
-                id: it.report_id.clone(),
+                id: it.qualified_id.clone(),
                 ..it.clone()
             });
             headings.candidates.extend(candidates);
@@ -156,7 +156,7 @@ impl Headings {
         headings.add(contest_keys.map(|key| (key, Heading::ContestNames)));
         Self {
             contests,
-            contest_rules: Some(rules.clone()),
+            election_rules: Some(rules.clone()),
             ..headings
         }
     }
@@ -165,10 +165,12 @@ impl Headings {
     fn for_contest(rules: &Rules, keys: &[String; 2]) -> Self {
         let mut headings = Self::for_single_count(rules);
         for meaning in headings.names.values_mut() {
-            *meaning = meaning.take().map(|heading| heading.with_report_ids(rules));
+            *meaning = meaning
+                .take()
+                .map(|heading| heading.with_qualified_ids(rules));
         }
         for candidate in &mut headings.candidates {
-            candidate.report_id = rules.whole_group(&candidate.id);
+            candidate.qualified_id = rules.whole_group(&candidate.id);
         }
         let names = headings.names.clone().into_iter();
         let names = names
@@ -221,7 +223,7 @@ impl Headings {
                 .flat_map(move |key| group_headings(rules, group, key))
         }));
         let candidates = groups().map(|group| Candidate {
-            report_id: group.id.clone(),
+            qualified_id: group.id.clone(),
             id: group.id.clone(),
             name: Name::parse(&group.name),
         });
@@ -255,18 +257,18 @@ impl Headings {
             return Some(group);
         }
         let (all, parsed_name) = (|| self.candidates.iter(), Name::parse(name));
-        let has_id = |it: &&Candidate| it.id.as_str() == name || it.report_id.as_str() == name;
+        let has_id = |it: &&Candidate| it.id.as_str() == name || it.qualified_id.as_str() == name;
         let is_shared = matches!(meaning, Some(None));
         let candidate = only_item(all().filter(has_id)).or_else(|| {
             only_item(all().filter(|it| !is_shared && parsed_name.is_compatible(&it.name)))
         });
-        candidate.map(|it| &it.report_id)
+        candidate.map(|it| &it.qualified_id)
     }
 
     /// The line for write-ins, if there is just one.
     pub(super) fn write_ins(&self) -> Option<&GroupId> {
         let lines = self.candidates.iter().filter(|it| it.id.is_write_ins());
-        only_item(lines).map(|it| &it.report_id)
+        only_item(lines).map(|it| &it.qualified_id)
     }
 
     /// What a name means in the first contest that has it.

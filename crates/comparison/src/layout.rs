@@ -40,16 +40,17 @@ pub struct Layout<'a> {
     /// The columns with figures, each with its index.
     pub(super) figures: Vec<(usize, &'a Heading)>,
     pub(super) group_column: Option<usize>,
-    pub(super) round_column: Option<usize>,
+    /// Its cells name a column of the sheet, such as `final`.
+    pub(super) column_name_column: Option<usize>,
     pub(super) contest_column: Option<usize>,
     /// The same column, which a table may also have if the election has no contests.
-    pub(super) office_column: Option<usize>,
+    pub(super) any_contest_column: Option<usize>,
     pub(super) district_column: Option<usize>,
     pub(super) splits: SplitColumns,
     /// The sheet's column if neither heading nor row names one.
-    pub(super) default_column: Option<ColumnId>,
+    pub(super) default_sheet_column: Option<ColumnId>,
     /// Whether the sheet has one figure for each candidate.
-    pub(super) has_one_column: bool,
+    pub(super) form_has_one_column: bool,
     is_export: bool,
     /// What messages call each column.
     labels: Vec<String>,
@@ -89,13 +90,13 @@ impl<'a> Layout<'a> {
             precinct_columns,
             figures: Vec::new(),
             group_column: index_of(Heading::GroupNames),
-            round_column: index_of(Heading::ColumnNames),
+            column_name_column: index_of(Heading::ColumnNames),
             contest_column: index_of(Heading::ContestNames),
-            office_column: None,
+            any_contest_column: None,
             district_column: None,
             splits: SplitColumns::default(),
-            default_column: default_column(headings, rules, choices)?,
-            has_one_column: rules.form().columns().len() == 1,
+            default_sheet_column: default_sheet_column(headings, rules, choices)?,
+            form_has_one_column: rules.form().columns().len() == 1,
             is_export: export.is_some(),
             labels: labels(table),
         };
@@ -117,7 +118,7 @@ impl<'a> Layout<'a> {
             indexes.find(|index| header.get(*index).is_some_and(|name| fits(name)))
         };
         let contest_column = self.contest_column;
-        self.office_column = contest_column.or_else(|| find_heading(is_contest_heading));
+        self.any_contest_column = contest_column.or_else(|| find_heading(is_contest_heading));
         self.district_column = contest_column.and_then(|_| find_heading(is_district_heading));
         if !self.is_export {
             self.splits = SplitColumns::new(self.table, self.other_columns().into_iter());
@@ -128,7 +129,7 @@ impl<'a> Layout<'a> {
     fn other_columns(&self) -> Vec<usize> {
         let label_columns = [
             self.group_column,
-            self.round_column,
+            self.column_name_column,
             self.contest_column,
             self.district_column,
         ];
@@ -144,18 +145,23 @@ impl<'a> Layout<'a> {
 
     /// Whether a unit is expected to have several rows, which then repeat the numbers of the room or of a contest.
     pub(super) fn has_several_rows_for_unit(&self) -> bool {
-        let label_columns = [self.group_column, self.round_column, self.contest_column];
+        let label_columns = [
+            self.group_column,
+            self.column_name_column,
+            self.contest_column,
+        ];
         label_columns.iter().any(Option::is_some) || !self.splits.modes.is_empty()
     }
 
     /// Whether rows supply what this heading lacks to name a cell.
     fn can_name_cell(&self, heading: &Heading) -> bool {
-        let has_column = self.round_column.is_some() || self.default_column.is_some();
+        let has_sheet_column =
+            self.column_name_column.is_some() || self.default_sheet_column.is_some();
         match heading {
             Heading::Cell(_) => true,
-            Heading::Group(_) => has_column,
+            Heading::Group(_) => has_sheet_column,
             Heading::Column(_) => self.group_column.is_some(),
-            Heading::Figure => has_column && self.group_column.is_some(),
+            Heading::UnnamedFigure => has_sheet_column && self.group_column.is_some(),
             Heading::GroupNames | Heading::ColumnNames | Heading::ContestNames => false,
         }
     }
@@ -167,7 +173,7 @@ impl<'a> Layout<'a> {
     ) -> Result<(), String> {
         let lacks_column = |heading: &Heading| {
             let has_group = matches!(heading, Heading::Group(_))
-                || *heading == Heading::Figure && self.group_column.is_some();
+                || *heading == Heading::UnnamedFigure && self.group_column.is_some();
             has_group && !self.can_name_cell(heading)
         };
         let is_shared = |it: &Heading| matches!(it, Heading::Cell(cell) if cell.group.is_none());
@@ -270,9 +276,9 @@ fn guess_precinct_columns(
     // In a table that is sorted by way of voting, that column has blocks as counties do.
     let county = guess.place(ColumnKind::County);
     let county = county.and_then(|index| table.header().get(index));
-    let has_parts = county.is_some_and(|name| is_split_heading(name));
+    let has_splits = county.is_some_and(|name| is_split_heading(name));
     let misread_kinds = PLACE_KINDS.iter().filter(|kind| {
-        guess.places(**kind).iter().any(has_figures) || (has_parts && **kind == ColumnKind::County)
+        guess.places(**kind).iter().any(has_figures) || (has_splits && **kind == ColumnKind::County)
     });
     let opt_outs: Vec<Choice> = misread_kinds
         .filter_map(|kind| Choice::among(PLACE_KINDS, &format!("{kind}=")).ok())
@@ -283,7 +289,7 @@ fn guess_precinct_columns(
     Columns::among(PLACE_KINDS, table, &[&opt_outs, chosen].concat())
 }
 
-fn default_column(
+fn default_sheet_column(
     headings: &Headings,
     rules: &Rules,
     choices: &Choices,

@@ -11,6 +11,7 @@
 //! An empty cell is no figure. Every other row, column or cell that is not compared is named, and so are the rows that
 //! are added up.
 
+mod blank;
 mod cells;
 mod comparison;
 mod contest_name;
@@ -20,7 +21,6 @@ mod headings;
 mod layout;
 mod listing;
 mod names;
-mod no_figure;
 mod occurrences;
 mod published;
 mod splits;
@@ -31,7 +31,7 @@ pub use counts::{Counts, LeftOut};
 pub use effect::{Effect, Lead, Shift};
 pub use headings::{Headings, PLACE_KINDS, cell_name};
 pub use layout::{Choices, Layout};
-pub use listing::{Listing, PartListing};
+pub use listing::{ContestListing, Listing};
 pub use occurrences::AddedRows;
 pub use published::PublishedSheets;
 pub use template::{template, template_of};

@@ -32,12 +32,12 @@ pub struct Listing<'a> {
     /// The rows that were added up.
     pub added: &'a [AddedRows],
     /// One for each contest that the file has; only one in an election without contests.
-    pub parts: Vec<PartListing<'a>>,
+    pub contests: Vec<ContestListing<'a>>,
 }
 
 /// The comparison of one count.
 #[derive(Debug)]
-pub struct PartListing<'a> {
+pub struct ContestListing<'a> {
     published: &'a PublishedSheets,
     comparison: &'a Comparison<'a>,
     listed_units: &'a [DifferingUnit<'a>],
@@ -48,13 +48,17 @@ impl Serialize for Listing<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut map = serializer.serialize_map(None)?;
         map.serialize_entry("tree_size", &self.tree_size)?;
-        if let [only] = self.parts.as_slice() {
+        if let [only] = self.contests.as_slice() {
             for (name, value) in only.json_fields() {
                 map.serialize_entry(name, &value)?;
             }
         }
-        if self.parts.iter().any(|it| it.rules().contest().is_some()) {
-            map.serialize_entry("contests", &self.parts)?;
+        if self
+            .contests
+            .iter()
+            .any(|it| it.rules().contest().is_some())
+        {
+            map.serialize_entry("contests", &self.contests)?;
         }
         map.serialize_entry("unread_columns", &self.layout.unread_columns())?;
         // `json!` sorts the fields by name, as the released format has them.
@@ -64,7 +68,7 @@ impl Serialize for Listing<'_> {
     }
 }
 
-impl Serialize for PartListing<'_> {
+impl Serialize for ContestListing<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_map(self.json_fields())
     }
@@ -75,10 +79,10 @@ impl<'a> Listing<'a> {
     pub fn differences(&self) -> Vec<(&'a Unit, Vec<Difference>)> {
         let mut units: Vec<(&Unit, Vec<Difference>)> = Vec::new();
         let mut indexes: BTreeMap<&UnitId, usize> = BTreeMap::new();
-        for part in &self.parts {
-            for DifferingUnit { unit, cells, .. } in part.listed_units {
+        for contest in &self.contests {
+            for DifferingUnit { unit, cells, .. } in contest.listed_units {
                 let cells = cells.iter().map(|it| Difference {
-                    cell: part.rules().whole_cell(&it.cell),
+                    cell: contest.rules().whole_cell(&it.cell),
                     ..*it
                 });
                 let index = *indexes.entry(&unit.id).or_insert(units.len());
@@ -94,7 +98,7 @@ impl<'a> Listing<'a> {
     /// The text, and how to dispute the differences.
     pub fn text_with_next_step(&self) -> String {
         let text = self.text();
-        if self.parts.iter().all(|it| it.listed_units.is_empty()) {
+        if self.contests.iter().all(|it| it.listed_units.is_empty()) {
             return text;
         }
         let next_step = "To dispute them, add `--dispute REASON --key FILE`.";
@@ -103,22 +107,27 @@ impl<'a> Listing<'a> {
 
     /// The summary is last, where it stays on the screen.
     pub fn text(&self) -> String {
-        let units = self.parts.iter();
-        let units = units.flat_map(|part| part.listed_units.iter().map(|it| part.unit_lines(it)));
+        let units = self.contests.iter();
+        let units =
+            units.flat_map(|contest| contest.listed_units.iter().map(|it| contest.unit_lines(it)));
         let key_columns = self.layout.place_columns().join("`, `");
-        let parts = units
-            .chain([self.added_lines(), self.omitted_lines()])
-            .chain(self.parts.iter().map(|part| part.summary(&key_columns)))
+        let sections = units
+            .chain([self.added_lines(), self.not_compared_lines()])
+            .chain(
+                self.contests
+                    .iter()
+                    .map(|contest| contest.summary(&key_columns)),
+            )
             .filter(|lines| !lines.is_empty());
-        let paragraphs: Vec<String> = parts.map(|lines| lines.join("\n")).collect();
+        let paragraphs: Vec<String> = sections.map(|lines| lines.join("\n")).collect();
         paragraphs.join("\n\n")
     }
 
     fn added_lines(&self) -> Vec<String> {
         let mut lines = Vec::from_iter(self.added.first().map(|_| "Added up:".to_owned()));
         for added in self.added {
-            let (parts, column) = (line_numbers(&added.lines), &added.column);
-            lines.push(format!("  {parts}: rows that differ in `{column}`"));
+            let (numbers, column) = (line_numbers(&added.lines), &added.column);
+            lines.push(format!("  {numbers}: rows that differ in `{column}`"));
             if !added.totals.is_empty() {
                 let totals = line_numbers(&added.totals);
                 lines.push(format!("  {totals}: their totals, not counted again"));
@@ -127,7 +136,7 @@ impl<'a> Listing<'a> {
         lines
     }
 
-    fn omitted_lines(&self) -> Vec<String> {
+    fn not_compared_lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for (state, units) in [
             ("not published", self.units(|it| &it.withheld)),
@@ -153,13 +162,16 @@ impl<'a> Listing<'a> {
 
     /// The units that any comparison has in one of its lists, ascending by id.
     fn units(&self, list: for<'c> fn(&'c Comparison<'a>) -> &'c Vec<&'a Unit>) -> Vec<&'a Unit> {
-        let units = self.parts.iter().flat_map(|part| list(part.comparison));
+        let units = self
+            .contests
+            .iter()
+            .flat_map(|contest| list(contest.comparison));
         let units: BTreeMap<_, _> = units.map(|unit| (&unit.id, *unit)).collect();
         units.into_values().collect()
     }
 }
 
-impl<'a> PartListing<'a> {
+impl<'a> ContestListing<'a> {
     /// Lists the first `top` units that differ, or all.
     pub fn new(
         published: &'a PublishedSheets,
@@ -248,11 +260,11 @@ impl<'a> PartListing<'a> {
         });
         let undecided = (effect.undecided > 0)
             .then(|| counted(effect.undecided, "delegate") + " left to chance or to the room");
-        let parts: Vec<String> = shifts.chain(undecided).collect();
-        if parts.is_empty() {
+        let phrases: Vec<String> = shifts.chain(undecided).collect();
+        if phrases.is_empty() {
             "none".to_owned()
         } else {
-            parts.join(", ")
+            phrases.join(", ")
         }
     }
 

@@ -19,7 +19,7 @@ struct Person {
 
 impl Name {
     pub(super) fn parse(name: &str) -> Self {
-        let plain = split_remarks(name).0.to_lowercase().replace(" and ", "/");
+        let plain = split_brackets(name).0.to_lowercase().replace(" and ", "/");
         Self(plain.split(['/', '&']).filter_map(Person::parse).collect())
     }
 
@@ -92,18 +92,18 @@ fn is_alike(one: &str, other: &str) -> bool {
 }
 
 /// A text without what it has in brackets or quotation marks, and that rest.
-pub(super) fn split_remarks(text: &str) -> (String, String) {
-    let (mut plain, mut remarks, mut is_remark) = (String::new(), String::new(), false);
+pub(super) fn split_brackets(text: &str) -> (String, String) {
+    let (mut plain, mut bracketed, mut is_bracketed) = (String::new(), String::new(), false);
     for character in text.chars() {
         match character {
-            '(' | '[' | '“' => is_remark = true,
-            ')' | ']' | '”' => is_remark = false,
-            '"' => is_remark = !is_remark,
-            _ if is_remark => remarks.push(character),
+            '(' | '[' | '“' => is_bracketed = true,
+            ')' | ']' | '”' => is_bracketed = false,
+            '"' => is_bracketed = !is_bracketed,
+            _ if is_bracketed => bracketed.push(character),
             _ => plain.push(character),
         }
     }
-    (plain, remarks)
+    (plain, bracketed)
 }
 
 #[cfg(test)]

@@ -9,14 +9,14 @@ use spreadsheet::Row;
 use text::words;
 
 use super::layout::Layout;
-use super::names::{Name, split_remarks};
-use super::splits::part_name;
+use super::names::{Name, split_brackets};
+use super::splits::split_label;
 
 /// One place at which the table states a cell.
 #[derive(Clone, Copy)]
 pub(super) struct Occurrence<'a> {
     pub(super) row: Row<'a>,
-    pub(super) index: usize,
+    pub(super) column_index: usize,
     pub(super) figure: u64,
 }
 
@@ -74,7 +74,7 @@ impl FigureResolver<'_> {
         let mut addends = Vec::new();
         let figure = self.sum(occurrences, columns, &mut addends)?;
         if !addends.is_empty()
-            && let Some(column) = self.ambiguous_column(occurrences)
+            && let Some(column) = self.conflicting_name_column(occurrences)
         {
             self.leave_out_unclear(occurrences, column);
             return None;
@@ -106,18 +106,18 @@ impl FigureResolver<'_> {
             Some(split) if occurrences.len() > 1 => split,
             Some(_) | None => return self.agreed_figure(occurrences),
         };
-        let mut parts: BTreeMap<Option<Vec<String>>, Vec<Occurrence<'_>>> = BTreeMap::new();
+        let mut by_label: BTreeMap<Option<Vec<String>>, Vec<Occurrence<'_>>> = BTreeMap::new();
         for it in occurrences {
-            let name = part_name(it.row.cell(column));
-            parts.entry(name).or_default().push(*it);
+            let name = split_label(it.row.cell(column));
+            by_label.entry(name).or_default().push(*it);
         }
-        if parts.len() == 1 {
+        if by_label.len() == 1 {
             return self.sum(occurrences, rest, addends);
         }
         let (mut sum, mut total) = (0_u64, None);
-        for (name, part) in &parts {
-            let figure = self.sum(part, rest, addends)?;
-            addends.extend(line_numbers(part).map(|line| (column, line, name.is_none())));
+        for (name, labelled) in &by_label {
+            let figure = self.sum(labelled, rest, addends)?;
+            addends.extend(line_numbers(labelled).map(|line| (column, line, name.is_none())));
             if name.is_some() {
                 sum = sum.saturating_add(figure);
             } else {
@@ -140,7 +140,7 @@ impl FigureResolver<'_> {
     fn agreed_figure(&mut self, occurrences: &[Occurrence<'_>]) -> Option<u64> {
         let (first, later) = occurrences.split_first()?;
         let mut rows = later.iter().filter(|_| !self.may_repeat);
-        if let Some(column) = rows.find_map(|it| self.unclear_column(first.row, it.row)) {
+        if let Some(column) = rows.find_map(|it| self.possible_split_column(first.row, it.row)) {
             self.leave_out_unclear(occurrences, column);
             return None;
         }
@@ -152,7 +152,8 @@ impl FigureResolver<'_> {
         };
         for other in later {
             let why = if first.row.line() == other.row.line() {
-                let [one, other] = [first.index, other.index].map(|it| self.layout.label(it));
+                let [one, other] =
+                    [first.column_index, other.column_index].map(|it| self.layout.label(it));
                 format!("`{other}` repeats `{one}`; {outcome}")
             } else {
                 format!("`{}` is listed more than once; {outcome}", self.unit)
@@ -164,17 +165,24 @@ impl FigureResolver<'_> {
     }
 
     /// A column that may make two rows parts of one count: one without a known meaning, or `Ruiz (absentee)`.
-    fn unclear_column(&self, one: Row<'_>, other: Row<'_>) -> Option<usize> {
+    fn possible_split_column(&self, one: Row<'_>, other: Row<'_>) -> Option<usize> {
         let differs = |index: &usize| words(one.cell(*index)) != words(other.cell(*index));
-        let remarks = |row: Row<'_>, index: usize| words(&split_remarks(row.cell(index)).1);
-        let unclear = self.layout.splits.unclear.iter().copied().find(differs);
+        let bracketed = |row: Row<'_>, index: usize| words(&split_brackets(row.cell(index)).1);
+        let unclassified = self
+            .layout
+            .splits
+            .unclassified
+            .iter()
+            .copied()
+            .find(differs);
         let name_column = self.layout.group_column;
-        unclear
-            .or_else(|| name_column.filter(|index| remarks(one, *index) != remarks(other, *index)))
+        unclassified.or_else(|| {
+            name_column.filter(|index| bracketed(one, *index) != bracketed(other, *index))
+        })
     }
 
     /// A column by which rows of one cell may be about two offices, or two people with one last name.
-    fn ambiguous_column(&self, occurrences: &[Occurrence<'_>]) -> Option<usize> {
+    fn conflicting_name_column(&self, occurrences: &[Occurrence<'_>]) -> Option<usize> {
         let layout = self.layout;
         let (first, later) = occurrences.split_first()?;
         let differs = |index: usize, is_equal: fn(&str, &str) -> bool| {
@@ -182,11 +190,11 @@ impl FigureResolver<'_> {
             let mut values = later.iter().map(|it| it.row.cell(index));
             values.any(|value| value != first_value && !is_equal(first_value, value))
         };
-        let office_column = layout.office_column.filter(|index| {
+        let any_contest_column = layout.any_contest_column.filter(|index| {
             layout.contest_column.is_none() && differs(*index, str::eq_ignore_ascii_case)
         });
         let name_column = layout.group_column.filter(|_| !self.may_repeat);
-        office_column.or_else(|| name_column.filter(|index| differs(*index, is_same_name)))
+        any_contest_column.or_else(|| name_column.filter(|index| differs(*index, is_same_name)))
     }
 
     fn leave_out_unclear(&mut self, occurrences: &[Occurrence<'_>], column: usize) {

@@ -4,9 +4,9 @@
 //! only if its name or its values say so.
 
 use spreadsheet::{Table, is_sum_word};
-use text::{has_any, words};
+use text::{has_listed_word, words};
 
-use super::no_figure::is_no_figure;
+use super::blank::is_blank;
 
 /// Words in the name of a column that tells how a row was made. Rows that differ only there are copies.
 const COPY_WORDS: &str = "by captain chair comment comments date email entered note notes observer phone received \
@@ -29,7 +29,7 @@ const SAMPLE_SIZE: usize = 1_000;
 
 /// Of each kind so many columns are used. Each one is read for every repeated figure.
 const MAX_SPLIT_COLUMNS: usize = 4;
-const MAX_UNCLEAR_COLUMNS: usize = 32;
+const MAX_UNCLASSIFIED_COLUMNS: usize = 32;
 
 /// The indexes of the columns that have neither figures nor their names, by what they say about two rows.
 #[derive(Debug, Default)]
@@ -39,7 +39,7 @@ pub(super) struct SplitColumns {
     /// They name a party.
     pub(super) parties: Vec<usize>,
     /// Rows that differ in them may be parts or copies.
-    pub(super) unclear: Vec<usize>,
+    pub(super) unclassified: Vec<usize>,
 }
 
 impl SplitColumns {
@@ -49,27 +49,33 @@ impl SplitColumns {
         for index in columns {
             let name = words(table.header().get(index).map_or("", String::as_str));
             let cells = table.rows().map(|row| row.cell(index));
-            let values = cells.filter(|cell| !is_no_figure(cell));
-            let values: Vec<Vec<String>> = values.filter_map(part_name).take(SAMPLE_SIZE).collect();
+            let values = cells.filter(|cell| !is_blank(cell));
+            let values: Vec<Vec<String>> =
+                values.filter_map(split_label).take(SAMPLE_SIZE).collect();
             let mut all_words = values.iter().flatten();
             let has_words = all_words.any(|word| word.contains(char::is_alphabetic));
             let most_values_have = |known: &str| {
-                let matching = values.iter().filter(|value| has_any(value, known)).count();
+                let matching = values
+                    .iter()
+                    .filter(|value| has_listed_word(value, known))
+                    .count();
                 matching > 0 && matching * 2 >= values.len()
             };
-            let has_figures = !has_words && has_any(&name, MODE_NAMES);
-            if has_figures || has_any(&name, COPY_WORDS) || most_values_have(VERSION_WORDS) {
+            let has_figures = !has_words && has_listed_word(&name, MODE_NAMES);
+            if has_figures || has_listed_word(&name, COPY_WORDS) || most_values_have(VERSION_WORDS)
+            {
                 continue;
             }
             let can_split = has_words || name == ["mode"] || name == ["party"];
-            let is_party = can_split && has_any(&name, PARTY_WORDS);
-            let is_mode = can_split && (has_any(&name, MODE_WORDS) || most_values_have(MODE_NAMES));
+            let is_party = can_split && has_listed_word(&name, PARTY_WORDS);
+            let is_mode =
+                can_split && (has_listed_word(&name, MODE_WORDS) || most_values_have(MODE_NAMES));
             if is_party && splits.parties.len() < MAX_SPLIT_COLUMNS {
                 splits.parties.push(index);
             } else if is_mode && splits.modes.len() < MAX_SPLIT_COLUMNS {
                 splits.modes.push(index);
-            } else if splits.unclear.len() < MAX_UNCLEAR_COLUMNS {
-                splits.unclear.push(index);
+            } else if splits.unclassified.len() < MAX_UNCLASSIFIED_COLUMNS {
+                splits.unclassified.push(index);
             }
         }
         splits
@@ -84,13 +90,14 @@ impl SplitColumns {
 /// Whether a column's name says only that it splits counts.
 pub(super) fn is_split_heading(name: &str) -> bool {
     let name = words(name);
-    (has_any(&name, PARTY_WORDS) || has_any(&name, MODE_WORDS)) && !has_any(&name, "county condado")
+    (has_listed_word(&name, PARTY_WORDS) || has_listed_word(&name, MODE_WORDS))
+        && !has_listed_word(&name, "county condado")
 }
 
 /// The part that a value of a splitting column names. `None` for the whole: `Total`, `All`, or nothing.
-pub(super) fn part_name(value: &str) -> Option<Vec<String>> {
+pub(super) fn split_label(value: &str) -> Option<Vec<String>> {
     let name = words(value);
     let is_whole =
-        is_no_figure(value) || name.iter().any(is_sum_word) || has_any(&name, "all combined");
+        is_blank(value) || name.iter().any(is_sum_word) || has_listed_word(&name, "all combined");
     (!is_whole).then_some(name)
 }

@@ -25,7 +25,7 @@ use std::time::{Duration, Instant};
 
 use client_core::connection::NodeAddress;
 use futures::stream::{FuturesUnordered, StreamExt as _};
-use headquarters::{Desk, DeskRequest, Photograph, Signable, signed_text};
+use headquarters::{Desk, DeskRequest, Photograph, Signable, text_to_sign};
 use merkle::{Hash, sha256};
 use note::{NoteError, SignedNote, SignerKey};
 use reqwest::{RequestBuilder, StatusCode};
@@ -313,7 +313,7 @@ async fn send_request(request: RequestBuilder) -> Result<Vec<u8>, NotDone> {
 
 /// Signs the text of `request` with `key`.
 fn sign_note(request: &impl Signable, key: &SignerKey) -> Result<String, NoteError> {
-    let text = signed_text(request);
+    let text = text_to_sign(request);
     let note = SignedNote::assemble(&text, vec![key.sign(&text)])?;
     Ok(String::from_utf8_lossy(note.bytes()).into_owned())
 }
@@ -330,7 +330,7 @@ fn sign_as_lists<T: Clone, S: Signable>(
     let (mut notes, mut chunk) = (Vec::new(), Vec::new());
     for item in items {
         chunk.push(item);
-        if chunk.len() > 1 && signed_text(&make_list(chunk.clone())).len() > MAX_LIST_BYTES {
+        if chunk.len() > 1 && text_to_sign(&make_list(chunk.clone())).len() > MAX_LIST_BYTES {
             let remaining = chunk.split_off(chunk.len().saturating_sub(1));
             notes.push(sign_note(&make_list(chunk), key)?);
             chunk = remaining;

@@ -15,7 +15,7 @@ use desk_client::{Desks, NotDone, request};
 use drill::{Action, Step};
 use futures::channel::oneshot;
 use futures::{Stream, StreamExt as _, stream};
-use headquarters::{MailedImage, Wish};
+use headquarters::{ImageInfo, Wish};
 use merkle::leaf_hash;
 use note::SignedNote;
 use receipt::Receipt;
@@ -188,7 +188,7 @@ impl Chairs<'_> {
     /// Sends a request to headquarters. The nodes recognise one that is sent again.
     async fn send_request(&self, step: Step<'_>) -> Result<Answer, Error> {
         let pictures = self.album.read(step.unit)?;
-        let describe = |picture: &Vec<u8>| MailedImage::of(JPEG, picture);
+        let describe = |picture: &Vec<u8>| ImageInfo::of(JPEG, picture);
         let wish = match step.action {
             Action::Photograph => Wish::Photo {
                 images: pictures.iter().map(describe).collect(),

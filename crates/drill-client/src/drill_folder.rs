@@ -145,7 +145,7 @@ impl Drill {
     }
 
     /// The notes in the outbox, with their receipts.
-    pub fn notes(&self) -> Result<Vec<Entry>, FolderError> {
+    pub fn outbox_entries(&self) -> Result<Vec<Entry>, FolderError> {
         self.outbox()?.list().map_err(unreadable(&self.folder))
     }
 

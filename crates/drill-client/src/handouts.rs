@@ -13,7 +13,7 @@ use crate::units::TelephoneCodes;
 use crate::words::{self, format_clock, unit_label};
 
 /// The file with the timetable and the answers.
-pub const LEADER_PDF: &str = "leader.pdf";
+pub const DRILL_LEADER_PDF: &str = "leader.pdf";
 /// The file with the figures that players read on the telephone.
 pub const CALLERS_PDF: &str = "callers.pdf";
 
@@ -58,7 +58,7 @@ impl Handouts<'_> {
         const FOOTER: &str = "Do not show this to headquarters. All figures are for practice.";
         let drill = self.drill;
         let blocks = [self.timetable(), self.answers()].concat();
-        drill.write_pdf(LEADER_PDF, &document(FOOTER, blocks))?;
+        drill.write_pdf(DRILL_LEADER_PDF, &document(FOOTER, blocks))?;
         let units = drill.saved.plan.units.iter();
         let calls = units.filter_map(|unit_plan| Some((unit_plan.player.as_ref()?, unit_plan)));
         let mut calls: Vec<_> = calls.collect();
@@ -208,7 +208,11 @@ fn figure_blocks(rules: &Rules, sheet: &Worksheet) -> Vec<Block> {
         blocks.extend(contest.map(|contest| Block::Heading(contest.name.clone())));
         blocks.push(candidate_table(part, sheet));
         let row = contest.map(|contest| contest.id.row());
-        blocks.extend(part.each_columns().iter().map(|it| line(it, row.as_ref())));
+        blocks.extend(
+            part.per_contest_columns()
+                .iter()
+                .map(|it| line(it, row.as_ref())),
+        );
     }
     blocks
 }

@@ -46,14 +46,14 @@ pub fn playable_units(
 
 /// The units of a plan that a run plays, and the others.
 #[derive(Debug, Default)]
-pub struct RunUnits {
+pub struct UnitsOfRun {
     /// The keys of the units to play.
     pub keys: BTreeMap<UnitId, UnitKeys>,
     /// The ids of the others.
     pub left_out: Vec<String>,
 }
 
-impl RunUnits {
+impl UnitsOfRun {
     /// The first run leaves out the units that have got a report, new cards or another drill since the plan was made.
     /// Later runs leave out the same units.
     pub fn choose(

@@ -4,7 +4,7 @@ use caucus::{Cell, MAX_WRITTEN, Rules, Unit, Worksheet};
 
 use crate::plan::{Channel, Mistake, Photograph, Plan, Player, UnitPlan};
 use crate::random::Random;
-use crate::sheets::{Race, first_error, plant_slip};
+use crate::sheets::{SeatRace, first_error, plant_slip};
 
 /// How often each of [`Mistake::ALL`] is planted after the first of each kind.
 const FREQUENCIES: [u64; 6] = [20, 4, 1, 1, 2, 2];
@@ -106,7 +106,7 @@ impl Planner<'_> {
         while let Some((_, sheet)) = draft.unassigned.pop() {
             let channel = channels.next().unwrap_or_else(|| Channel::Page {
                 typed: sheet.1.clone(),
-                second_entry: draft.random.chance(500),
+                second_entry: draft.random.chance_per_mille(500),
             });
             draft.add(sheet, channel, None);
         }
@@ -129,7 +129,7 @@ fn schedule(random: &mut Random, plan: &mut Plan) {
     let span = u64::try_from(plan.last_arrival().as_millis()).unwrap_or_default();
     for unit in &mut plan.units {
         let even = random.below(span);
-        unit.at_ms = if random.chance(500) {
+        unit.at_ms = if random.chance_per_mille(500) {
             even
         } else {
             even.midpoint(random.below(span))
@@ -159,7 +159,7 @@ fn needs_player(unit: &UnitPlan) -> bool {
 struct DraftPlan<'a> {
     planner: &'a Planner<'a>,
     sheets: &'a [(Unit, Worksheet)],
-    races: Vec<Race<'a>>,
+    races: Vec<SeatRace<'a>>,
     random: Random,
     /// In random order, each with its index in `sheets`.
     unassigned: Vec<(usize, &'a (Unit, Worksheet))>,
@@ -173,7 +173,7 @@ impl<'a> DraftPlan<'a> {
         let mut random = Random::fork(planner.seed, "parts");
         let mut unassigned: Vec<_> = sheets.iter().enumerate().collect();
         random.shuffle(&mut unassigned);
-        let races = Race::all(planner.rules, sheets);
+        let races = SeatRace::all(planner.rules, sheets);
         Self {
             planner,
             sheets,
@@ -228,7 +228,8 @@ impl<'a> DraftPlan<'a> {
                 neighbours_paper.clone()
             }
         };
-        let second_entry = mistake.needs_review() && (!can_photograph || self.random.chance(500));
+        let second_entry =
+            mistake.needs_review() && (!can_photograph || self.random.chance_per_mille(500));
         (figures != *paper).then_some(Channel::Page {
             typed: figures,
             second_entry,
@@ -236,7 +237,7 @@ impl<'a> DraftPlan<'a> {
     }
 
     /// All races. Each unit begins with another one, so that every contest gets mistakes.
-    fn races_from(&self, index: usize) -> impl Iterator<Item = &Race<'a>> {
+    fn races_from(&self, index: usize) -> impl Iterator<Item = &SeatRace<'a>> {
         self.races.iter().cycle().skip(index).take(self.races.len())
     }
 

@@ -43,7 +43,7 @@ impl Random {
     }
 
     /// True `per_mille` times in a thousand.
-    pub const fn chance(&mut self, per_mille: u64) -> bool {
+    pub const fn chance_per_mille(&mut self, per_mille: u64) -> bool {
         self.below(1000) < per_mille
     }
 

@@ -84,7 +84,7 @@ struct Wording {
     correction: Vec<caucus::Sentence>,
     /// Whether they name the winners of the current figures.
     names_winners: bool,
-    is_withheld: bool,
+    hides_outcome: bool,
 }
 
 impl Announcement {
@@ -100,7 +100,7 @@ impl Announcement {
         let delegates_can_change = open_precincts.can_change_delegates(summary);
         let can_change = lead_can_change || delegates_can_change;
         let outlook = match (can_change, wording.names_winners) {
-            _ if wording.is_withheld
+            _ if wording.hides_outcome
                 || summary.progress().included() == 0 && !wording.names_winners =>
             {
                 None
@@ -197,7 +197,7 @@ impl Wording {
         let certification = match summary.official() {
             _ if summary.progress().unpublished > 0 && view.certification()?.is_some() => {
                 wording.sentences = caucus::Sentence::outcome_withheld().into();
-                (wording.stage, wording.is_withheld) = ("counting", true);
+                (wording.stage, wording.hides_outcome) = ("counting", true);
                 return Ok(wording);
             }
             Official::Unofficial => None,
@@ -208,12 +208,12 @@ impl Wording {
             }
             Official::Corrected => view.certification()?,
         };
-        let scenario = certification
+        let certified_totals = certification
             .map(|it| view.certified_scenario(&it))
             .transpose()?
             .flatten();
         let Some((certified_ranking, changed_units)) =
-            scenario.and_then(|(it, changed_units)| Some((it.ranking()?, changed_units)))
+            certified_totals.and_then(|(it, changed_units)| Some((it.ranking()?, changed_units)))
         else {
             (wording.stage, wording.sentences) = ("counting", ranking.interim_sentences());
             let revoked = view.revoked_certification()?;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use caucus::{Basis, CountyId, DistrictId, PoolId, ResultRow, Results, Standing, Unit};
 use serde::Serialize;
 
-use crate::place::{Level, PlaceId, area_of};
+use crate::place::{Level, PlaceId, county_or_pool_of};
 use crate::publication::{Publication, Published, UnitRow};
 
 /// How many units of an area are in each state. Percent reporting and percent verified are different numbers,
@@ -67,18 +67,17 @@ pub(crate) struct Area<'a> {
     /// The district that it belongs to.
     pub(crate) district: Option<&'a DistrictId>,
     pub(crate) counts: Counts,
-    /// The same without the test line.
-    pub(crate) precincts: Counts,
+    pub(crate) counts_without_test_line: Counts,
 }
 
 impl Area<'_> {
     /// Whether it has only units of the test line.
     pub(crate) const fn is_test_line(&self) -> bool {
-        self.precincts.units == 0 && self.counts.units > 0
+        self.counts_without_test_line.units == 0 && self.counts.units > 0
     }
 
     /// Whether it is one of the counties and pools that make up the state or a district.
-    pub(crate) fn is_part_of(&self, parent: PlaceId<'_>) -> bool {
+    pub(crate) fn is_child_of(&self, parent: PlaceId<'_>) -> bool {
         let is_county_or_pool = matches!(self.place.level, Level::County | Level::Pool);
         let district = self.district.map(DistrictId::as_str);
         is_county_or_pool
@@ -103,11 +102,11 @@ pub(crate) fn areas(publication: &Publication) -> Vec<Area<'_>> {
         areas.push(empty_area(place, &pool.name, pool.district.as_ref()));
     }
     for (unit, row) in publication.unit_rows() {
-        let places = places_of(publication, unit);
+        let places = areas_of(publication, unit);
         for area in areas.iter_mut().filter(|area| places.contains(&area.place)) {
             area.counts.add_unit(row);
             if !publication.roster.is_test_line(unit) {
-                area.precincts.add_unit(row);
+                area.counts_without_test_line.add_unit(row);
             }
         }
     }
@@ -120,7 +119,7 @@ fn empty_area<'a>(place: PlaceId<'a>, name: &'a str, district: Option<&'a Distri
         name,
         district,
         counts: Counts::default(),
-        precincts: Counts::default(),
+        counts_without_test_line: Counts::default(),
     }
 }
 
@@ -134,10 +133,14 @@ fn districts(publication: &Publication) -> BTreeSet<&DistrictId> {
 }
 
 /// The areas that a unit belongs to: the state, its county or pool, and the district of that.
-pub(crate) fn places_of<'a>(publication: &'a Publication, unit: &'a Unit) -> Vec<PlaceId<'a>> {
+pub(crate) fn areas_of<'a>(publication: &'a Publication, unit: &'a Unit) -> Vec<PlaceId<'a>> {
     let district = publication.roster.district_of(&publication.rules, unit);
     let district = district.map(|district| Level::District.with_id(district.as_str()));
-    let places = [Some(PlaceId::STATE), district, Some(area_of(unit))];
+    let places = [
+        Some(PlaceId::STATE),
+        district,
+        Some(county_or_pool_of(unit)),
+    ];
     places.into_iter().flatten().collect()
 }
 
@@ -156,7 +159,11 @@ pub(crate) fn area_rows<'a>(
         Level::District => results.districts.get(&DistrictId::parse(id).ok()?),
         Level::County => results.counties.get(&CountyId::parse(id).ok()?),
         Level::Pool => results.pools.get(&PoolId::parse(id).ok()?),
-        Level::Whole | Level::Unit | Level::National | Level::Group | Level::Contest => None,
+        Level::Document
+        | Level::Unit
+        | Level::NationalDelegates
+        | Level::Group
+        | Level::Contest => None,
     };
     rows.map(Vec::as_slice)
 }

@@ -25,7 +25,7 @@ pub(crate) fn area_cells(rules: &Rules, basis: Basis, row: &ResultRow) -> Vec<Ce
 
 /// One group's figures at a unit: those reported, then those that the rules of an award give. The rules never
 /// change the numbers of people.
-pub(crate) fn unit_cells(rules: &Rules, figures: &Figures, group: &GroupId) -> Vec<Cell> {
+pub(crate) fn unit_group_cells(rules: &Rules, figures: &Figures, group: &GroupId) -> Vec<Cell> {
     let sheet = &figures.worksheet;
     let columns = rules.form().columns().iter();
     let mut cells: Vec<Cell> = columns

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use caucus::{Basis, ColumnId, GroupId, Rules, Sde, Standing};
 
 use crate::Format;
-use crate::areas::{Area, area_rows, areas, places_of};
+use crate::areas::{Area, area_rows, areas, areas_of};
 use crate::expected::{Column, Field, Key};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId};
@@ -82,7 +82,7 @@ fn sums(publication: &Publication) -> Sums<'_> {
         };
         // The test line has only the sums of its own county.
         let is_test = publication.roster.is_test_line(unit);
-        let places = places_of(publication, unit).into_iter();
+        let places = areas_of(publication, unit).into_iter();
         for place in places.filter(|it| !is_test || it.level == Level::County) {
             for basis in Basis::ALL {
                 let is_counted = match basis {
@@ -153,9 +153,9 @@ fn check_area_sum(
     for (group, columns) in row_layouts(rules) {
         let row = listed_rows.iter().find(|row| row.group.as_ref() == group);
         let sum = sums.get(&(place, basis, group));
-        let parts = areas.iter().filter(|part| part.is_part_of(place));
-        let parts = parts.filter_map(|part| area_rows(publication, basis, part.place));
-        let group_rows = parts.flatten().filter(|row| row.group.as_ref() == group);
+        let children = areas.iter().filter(|child| child.is_child_of(place));
+        let children = children.filter_map(|child| area_rows(publication, basis, child.place));
+        let group_rows = children.flatten().filter(|row| row.group.as_ref() == group);
         let summed_sde: Sde = if matches!(place.level, Level::State | Level::District) {
             group_rows.map(|row| row.sde.clone()).sum()
         } else {

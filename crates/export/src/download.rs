@@ -2,7 +2,7 @@
 
 use crate::fault::ExportFault;
 use crate::press_csv::{self, PressFault};
-use crate::{Format, Publication, Supplement};
+use crate::{Format, OutcomesAndFips, Publication};
 
 /// A file of results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,19 +64,19 @@ impl Download {
         }
     }
 
-    /// As [`Self::checked_with`], without outcomes and FIPS codes.
+    /// As [`Self::write_checked`], without outcomes and FIPS codes.
     pub fn checked(self, publication: &Publication) -> Result<Vec<u8>, DownloadFault> {
-        self.checked_with(publication, &Supplement::default())
+        self.write_checked(publication, &OutcomesAndFips::default())
     }
 
     /// Writes the file, reads it back and compares it with the publication and its supplement.
-    pub fn checked_with(
+    pub fn write_checked(
         self,
         publication: &Publication,
-        supplement: &Supplement,
+        supplement: &OutcomesAndFips,
     ) -> Result<Vec<u8>, DownloadFault> {
         Ok(match self {
-            Self::Data(format) => crate::checked_with(format, publication, supplement)?,
+            Self::Data(format) => crate::write_checked(format, publication, supplement)?,
             Self::Press => press_csv::write_checked(publication, supplement)?,
         })
     }

@@ -13,9 +13,9 @@ use caucus::{Basis, ColumnId, GroupId, Kind, Rules, Sde, Unit, words};
 use crate::Format;
 use crate::areas::{Area, area_rows, areas};
 use crate::fault::{Difference, ExportFault};
-use crate::place::{Level, PlaceId, area_of};
+use crate::outcomes_and_fips::OutcomesAndFips;
+use crate::place::{Level, PlaceId, county_or_pool_of};
 use crate::publication::{Figures, Publication, UnitRow};
-use crate::supplement::Supplement;
 
 words! {
     /// A value that is not a group's figure.
@@ -67,7 +67,7 @@ words! {
         /// Codes of findings.
         Findings "findings",
         /// Version of the sheet.
-        Seq "seq",
+        SheetVersion "seq",
         /// Index in the log.
         Leaf "leaf",
         /// Hash of the leaf.
@@ -77,9 +77,9 @@ words! {
         /// Units of an area.
         Units "units",
         /// Units released.
-        Reported "reported",
+        UnitsReleased "reported",
         /// Units verified.
-        Verified "verified",
+        UnitsVerified "verified",
         /// Units under review.
         Held "held",
         /// Units withheld.
@@ -114,7 +114,7 @@ words! {
 }
 
 impl Field {
-    /// The values about the outcome, in the order of [`Supplement::outcome_cells`].
+    /// The values about the outcome, in the order of [`OutcomesAndFips::outcome_cells`].
     pub(crate) const OUTCOME_FIELDS: [Self; 4] =
         [Self::Outcome, Self::Elected, Self::Passed, Self::Final];
 
@@ -135,12 +135,12 @@ impl Field {
         matches!(
             self,
             Self::LogSize
-                | Self::Seq
+                | Self::SheetVersion
                 | Self::Leaf
                 | Self::Undecided
                 | Self::Units
-                | Self::Reported
-                | Self::Verified
+                | Self::UnitsReleased
+                | Self::UnitsVerified
                 | Self::Held
                 | Self::Withheld
                 | Self::PercentReporting
@@ -179,7 +179,7 @@ pub(crate) struct Key<'a> {
 pub(crate) struct ExpectedValues<'a> {
     format: Format,
     /// Without a supplement, its values in a file are not compared.
-    supplement: Option<&'a Supplement>,
+    supplement: Option<&'a OutcomesAndFips>,
     values: BTreeMap<Key<'a>, ExpectedValue>,
 }
 
@@ -192,7 +192,7 @@ impl<'a> ExpectedValues<'a> {
     /// Splits a publication into the values of a format.
     pub(crate) fn new(
         publication: &'a Publication,
-        supplement: Option<&'a Supplement>,
+        supplement: Option<&'a OutcomesAndFips>,
         format: Format,
     ) -> Self {
         let mut expected = Self {
@@ -207,7 +207,7 @@ impl<'a> ExpectedValues<'a> {
             expected.add_unit(unit, row);
             if format != Format::Json {
                 let is_test_line = publication.roster.is_test_line(unit);
-                expected.add_location(place, area_of(unit), is_test_line);
+                expected.add_location(place, county_or_pool_of(unit), is_test_line);
             }
             if let Some(figures) = row.report.figures() {
                 expected.add_figures(place, publication.rules.of_unit(unit), figures);
@@ -219,7 +219,11 @@ impl<'a> ExpectedValues<'a> {
         for (basis, rows) in &publication.national {
             for row in rows {
                 let column = Column::Cell(*basis, ColumnId::DELEGATES, row.group.as_str());
-                expected.add(Level::National.with_id(&row.part), column, row.delegates);
+                expected.add(
+                    Level::NationalDelegates.with_id(&row.part),
+                    column,
+                    row.delegates,
+                );
             }
         }
         expected
@@ -240,25 +244,25 @@ impl<'a> ExpectedValues<'a> {
     }
 
     fn add_header(&mut self, publication: &'a Publication) {
-        let whole = PlaceId::WHOLE;
-        self.add_field(whole, Field::Election, publication.election.as_str());
-        self.add_field(whole, Field::Title, publication.title.as_str());
-        self.add_field(whole, Field::Mode, publication.mode.as_str());
-        self.add_field(whole, Field::Day, publication.day);
-        self.add_field(whole, Field::Generated, publication.generated);
-        self.add_field(whole, Field::LogSize, publication.log.size);
-        self.add_field(whole, Field::LogRoot, publication.log.root.to_hex());
-        self.add_field(whole, Field::Build, publication.build.as_str());
-        self.add_field(whole, Field::RulesHash, publication.rules_hash.to_hex());
-        self.add_field(whole, Field::Issuer, publication.issuer.name.as_str());
-        self.add_field(whole, Field::ResultStatus, publication.status().as_str());
+        let document = PlaceId::DOCUMENT;
+        self.add_field(document, Field::Election, publication.election.as_str());
+        self.add_field(document, Field::Title, publication.title.as_str());
+        self.add_field(document, Field::Mode, publication.mode.as_str());
+        self.add_field(document, Field::Day, publication.day);
+        self.add_field(document, Field::Generated, publication.generated);
+        self.add_field(document, Field::LogSize, publication.log.size);
+        self.add_field(document, Field::LogRoot, publication.log.root.to_hex());
+        self.add_field(document, Field::Build, publication.build.as_str());
+        self.add_field(document, Field::RulesHash, publication.rules_hash.to_hex());
+        self.add_field(document, Field::Issuer, publication.issuer.name.as_str());
+        self.add_field(document, Field::ResultStatus, publication.status().as_str());
         if let Some(certified) = publication.certified {
-            self.add_field(whole, Field::CertifiedAt, certified.at);
+            self.add_field(document, Field::CertifiedAt, certified.at);
         }
         let rules = &publication.rules;
         if let Some(contest) = rules.contest() {
-            self.add_field(whole, Field::Contest, contest.id.as_str());
-            self.add_field(whole, Field::ContestName, contest.name.as_str());
+            self.add_field(document, Field::Contest, contest.id.as_str());
+            self.add_field(document, Field::ContestName, contest.name.as_str());
         }
         if rules.has_contests() {
             for contest_rules in rules.parts() {
@@ -283,7 +287,7 @@ impl<'a> ExpectedValues<'a> {
         let cells = supplement.outcome_cells(rules);
         for (field, text) in Field::OUTCOME_FIELDS.into_iter().zip(cells) {
             if !text.is_empty() {
-                self.add_field(PlaceId::WHOLE, field, text);
+                self.add_field(PlaceId::DOCUMENT, field, text);
             }
         }
         let winners = rules
@@ -314,7 +318,7 @@ impl<'a> ExpectedValues<'a> {
         let reported = units.iter().filter(|row| row.report.figures().is_some());
         self.add_field(place, Field::Name, contest.name.as_str());
         self.add_field(place, Field::Units, units.len());
-        self.add_field(place, Field::Reported, reported.count());
+        self.add_field(place, Field::UnitsReleased, reported.count());
         if units.len() < publication.units.len() {
             let ids = join_words(units.iter().map(|row| &row.unit));
             self.add_field(place, Field::ContestUnits, ids);
@@ -346,7 +350,7 @@ impl<'a> ExpectedValues<'a> {
             self.add_field(place, Field::Findings, join_words(&row.findings));
         }
         if let Some(head) = row.report.head() {
-            self.add_field(place, Field::Seq, head.seq);
+            self.add_field(place, Field::SheetVersion, head.seq);
             self.add_field(place, Field::Leaf, head.leaf);
             self.add_field(place, Field::LeafHash, head.hash.to_hex());
         }
@@ -396,13 +400,13 @@ impl<'a> ExpectedValues<'a> {
             self.add_field(place, Field::Within, district.as_str());
         }
         self.add_field(place, Field::Units, counts.units);
-        self.add_field(place, Field::Reported, counts.reported);
-        self.add_field(place, Field::Verified, counts.verified);
+        self.add_field(place, Field::UnitsReleased, counts.reported);
+        self.add_field(place, Field::UnitsVerified, counts.verified);
         self.add_field(place, Field::Held, counts.held);
         self.add_field(place, Field::Withheld, counts.withheld);
         self.add_field(place, Field::PercentReporting, counts.percent_reporting());
         self.add_field(place, Field::PercentVerified, counts.percent_verified());
-        let precincts = area.precincts;
+        let precincts = area.counts_without_test_line;
         self.add_field(place, Field::Precincts, precincts.units);
         self.add_field(place, Field::PrecinctsReported, precincts.reported);
         self.add_field(place, Field::PrecinctsConfirmed, precincts.verified);
@@ -440,7 +444,7 @@ impl<'a> ExpectedValues<'a> {
         column: Column<'_>,
         written: &str,
     ) -> Result<(), ExportFault> {
-        if self.check_repeated(place, column, written)? {
+        if self.check_repeatable(place, column, written)? {
             return Err(self.fault(place, column, Difference::Twice));
         }
         Ok(())
@@ -448,7 +452,7 @@ impl<'a> ExpectedValues<'a> {
 
     /// Like [`ExpectedValues::check_value`], for values that a table repeats in each of its rows. Returns whether the value
     /// was found before.
-    pub(crate) fn check_repeated(
+    pub(crate) fn check_repeatable(
         &self,
         place: PlaceId<'_>,
         column: Column<'_>,
@@ -532,7 +536,7 @@ fn format_has_value(format: Format, place: PlaceId<'_>, column: Column<'_>) -> b
         Format::Json => !matches!(column, Column::Total(_) | Column::Field(Field::Winner)),
         Format::CsvTidy => is_in_tables(place, column),
         Format::CsvWide => {
-            matches!(place.level, Level::Whole | Level::Unit) && is_in_tables(place, column)
+            matches!(place.level, Level::Document | Level::Unit) && is_in_tables(place, column)
         }
         Format::Nist => is_in_nist(place, column),
     }
@@ -544,7 +548,9 @@ fn is_in_tables(place: PlaceId<'_>, column: Column<'_>) -> bool {
     match (place.level, column) {
         (Level::Group, _) | (_, Column::Fraction(..) | Column::Total(_)) => false,
         (_, Column::Cell(..)) => true,
-        (Level::Whole, Column::Field(field)) => field.is_in_every_row() || field.is_of_supplement(),
+        (Level::Document, Column::Field(field)) => {
+            field.is_in_every_row() || field.is_of_supplement()
+        }
         (_, Column::Field(field)) => !matches!(
             field,
             Field::Held | Field::Withheld | Field::PercentReporting | Field::PercentVerified
@@ -561,7 +567,7 @@ fn is_in_nist(place: PlaceId<'_>, column: Column<'_>) -> bool {
         // The room's numbers for areas are sums. The checker adds them up instead.
         Column::Cell(basis, _, group) => {
             let is_area_sum = group.is_empty() && place.level != Level::Unit;
-            basis == Basis::Reported && place.level != Level::National && !is_area_sum
+            basis == Basis::Reported && place.level != Level::NationalDelegates && !is_area_sum
         }
         Column::Field(field) if field.is_of_supplement() => field == Field::Winner,
         Column::Field(field) => !matches!(
@@ -577,7 +583,7 @@ fn is_in_nist(place: PlaceId<'_>, column: Column<'_>) -> bool {
                 | Field::ResultStatus
                 | Field::CertifiedAt
                 | Field::Undecided
-                | Field::Verified
+                | Field::UnitsVerified
                 | Field::Held
                 | Field::Withheld
                 | Field::PercentReporting

@@ -32,7 +32,8 @@ impl Publication {
     /// manifest.
     pub fn of<T: Tables>(view: &View<'_, T>, edition: Edition) -> Result<Option<Self>, Fault> {
         let manifest = view.manifest_at(view.tree_size()?)?;
-        let night = Night::read(view, Shown::Released, true)?;
+        let with_units = true;
+        let night = Night::read(view, Shown::Released, with_units)?;
         let Some((manifest, night)) = manifest.zip(night) else {
             return Ok(None);
         };
@@ -77,8 +78,8 @@ impl Publication {
     }
 
     /// The delegates of a count that no group has.
-    pub(crate) fn national_open(&self) -> Option<u64> {
-        self.rules.delegation()?;
+    pub(crate) fn open_national_delegates(&self) -> Option<u64> {
+        self.rules.delegate_rule()?;
         let results = self.results.get(&Basis::Reported)?;
         Some(caucus::national(&self.rules, results)?.open().get())
     }

@@ -41,6 +41,7 @@ mod night;
 mod nist;
 mod official;
 mod open_precincts;
+mod outcomes_and_fips;
 pub mod page;
 mod place;
 mod press_csv;
@@ -48,7 +49,6 @@ mod progress;
 mod publication;
 mod read_csv;
 mod summary;
-mod supplement;
 mod tidy_csv;
 mod wide_csv;
 
@@ -65,6 +65,7 @@ pub use night::{Night, NightUnit, Shown};
 pub use nist::{Problem, ProblemKind, check as check_nist};
 pub use official::Official;
 pub use open_precincts::OpenPrecincts;
+pub use outcomes_and_fips::OutcomesAndFips;
 pub use press_csv::PressFault;
 pub use progress::Progress;
 pub use publication::{
@@ -72,7 +73,6 @@ pub use publication::{
     Report, ResultStatus, Set, UnitRow,
 };
 pub use summary::{Summary, precincts};
-pub use supplement::Supplement;
 
 use std::borrow::Cow;
 
@@ -115,15 +115,15 @@ impl Format {
 }
 
 /// Writes the file of a publication, reads it back and checks that it contains exactly what was published. The file
-/// has no outcome; see [`Download::checked_with`].
+/// has no outcome; see [`Download::write_checked`].
 pub fn checked(format: Format, publication: &Publication) -> Result<Vec<u8>, ExportFault> {
-    checked_with(format, publication, &Supplement::default())
+    write_checked(format, publication, &OutcomesAndFips::default())
 }
 
-fn checked_with(
+fn write_checked(
     format: Format,
     publication: &Publication,
-    supplement: &Supplement,
+    supplement: &OutcomesAndFips,
 ) -> Result<Vec<u8>, ExportFault> {
     if publication.rules.has_contests() && !Download::Data(format).has_all_contests() {
         let what = Difference::Broken(fault::ONE_CONTEST.to_owned());
@@ -137,7 +137,7 @@ fn checked_with(
 }
 
 /// Checks that a file contains exactly what a publication contains: no cell is missing, added or different. What
-/// comes from a [`Supplement`] is not compared.
+/// comes from a [`OutcomesAndFips`] is not compared.
 pub fn reimport(
     format: Format,
     publication: &Publication,
@@ -160,15 +160,15 @@ fn part_for_format(
 fn compare(
     format: Format,
     publication: &Publication,
-    supplement: Option<&Supplement>,
+    supplement: Option<&OutcomesAndFips>,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
     let expected = ExpectedValues::new(publication, supplement, format);
     match format {
-        Format::CsvTidy | Format::CsvWide => read_csv::read(format, &expected, bytes)?,
-        Format::Json => json::read(&expected, bytes)?,
+        Format::CsvTidy | Format::CsvWide => read_csv::verify(format, &expected, bytes)?,
+        Format::Json => json::verify(&expected, bytes)?,
         Format::Nist => {
-            nist::read(&expected, bytes)?;
+            nist::verify(&expected, bytes)?;
             if let Some(problem) = nist::check(bytes).into_iter().next() {
                 return Err(problem.into_fault());
             }
@@ -187,7 +187,7 @@ fn csv_table() -> csv::Writer<Vec<u8>> {
 fn write(
     format: Format,
     publication: &Publication,
-    supplement: &Supplement,
+    supplement: &OutcomesAndFips,
 ) -> Result<Vec<u8>, ExportFault> {
     let unreadable = |error: &dyn std::fmt::Display| ExportFault::unreadable(format, &error);
     match format {

@@ -37,11 +37,11 @@ struct State {
     codes: BTreeMap<String, String>,
 }
 
-/// The outline of each county of an election.
+/// The FIPS code of each county of an election, by which the page finds its outline.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Map {
     state: &'static str,
-    outlines: BTreeMap<CountyId, &'static str>,
+    fips_codes: BTreeMap<CountyId, &'static str>,
 }
 
 /// Why an election has no map.
@@ -97,19 +97,19 @@ impl Map {
             }
             _ => return Err(NoMap::NoState),
         };
-        let (mut outlines, mut names) = (BTreeMap::new(), Vec::new());
+        let (mut fips_codes, mut names) = (BTreeMap::new(), Vec::new());
         for (county, county_key) in counties.iter().zip(&keys) {
             match state.fips_code(county_key) {
                 None => names.push(county.name.clone()),
-                Some(code) if outlines.values().any(|other| *other == code) => {
+                Some(code) if fips_codes.values().any(|other| *other == code) => {
                     return Err(NoMap::Divided(county.name.clone()));
                 }
-                Some(code) => outlines.extend([(county.id.clone(), code)]),
+                Some(code) => fips_codes.extend([(county.id.clone(), code)]),
             }
         }
         let state = state.name.as_str();
         if names.is_empty() {
-            Ok(Self { state, outlines })
+            Ok(Self { state, fips_codes })
         } else {
             Err(NoMap::Unknown { state, names })
         }
@@ -120,9 +120,9 @@ impl Map {
         self.state
     }
 
-    /// The five digits by which the page finds a county's outline.
+    /// The FIPS code: five digits by which the page finds a county's outline.
     pub fn outline(&self, county: &CountyId) -> Option<&'static str> {
-        self.outlines.get(county).copied()
+        self.fips_codes.get(county).copied()
     }
 }
 

@@ -106,8 +106,8 @@ impl Night {
         let mut withheld = BTreeMap::new();
         for county in roster.counties() {
             let gate = view.gate(&Scope::County(county.id.clone()))?;
-            if let (Release::Withheld, Some(by)) = (gate.release, gate.by) {
-                let reason = view.public_reason_of(by)?;
+            if let (Release::Withheld, Some(hold_leaf)) = (gate.release, gate.by) {
+                let reason = view.public_reason_of(hold_leaf)?;
                 withheld.extend(reason.map(|reason| (county.id.clone(), reason)));
             }
         }

@@ -8,7 +8,7 @@ words! {
     /// The kind of a place.
     pub(crate) Level {
         /// The whole publication.
-        Whole "publication",
+        Document "publication",
         /// The state.
         State "state",
         /// A congressional district.
@@ -20,7 +20,7 @@ words! {
         /// A precinct or satellite.
         Unit "unit",
         /// A part of the national delegation.
-        National "national",
+        NationalDelegates "national",
         /// A preference group.
         Group "group",
         /// One of several contests, and the units that have it.
@@ -44,7 +44,7 @@ impl Level {
 }
 
 impl PlaceId<'_> {
-    pub(crate) const WHOLE: Self = Level::Whole.with_id("");
+    pub(crate) const DOCUMENT: Self = Level::Document.with_id("");
     pub(crate) const STATE: Self = Level::State.with_id("");
 }
 
@@ -58,7 +58,7 @@ impl fmt::Display for PlaceId<'_> {
 }
 
 /// The county or pool of a unit.
-pub(crate) fn area_of(unit: &Unit) -> PlaceId<'_> {
+pub(crate) fn county_or_pool_of(unit: &Unit) -> PlaceId<'_> {
     match &unit.kind {
         Kind::Precinct { county, .. } => Level::County.with_id(county.as_str()),
         Kind::Satellite { pool } => Level::Pool.with_id(pool.as_str()),
@@ -73,7 +73,7 @@ pub(crate) fn place_of<'a>(level: &str, id: &'a str) -> Option<PlaceId<'a>> {
         "district" => Level::District,
         "county" => Level::County,
         "pool" => Level::Pool,
-        "national" => Level::National,
+        "national" => Level::NationalDelegates,
         _ => return None,
     };
     Some(level.with_id(id))

@@ -17,9 +17,9 @@ use caucus::{Basis, Column, ColumnId, Group, GroupId, Rules, Standing, Unit};
 use crate::areas::{area_rows, percent_rounded_down};
 use crate::expected::sde_decimal;
 use crate::names::{area_name, as_name, as_text};
-use crate::place::{PlaceId, area_of};
+use crate::outcomes_and_fips::OutcomesAndFips;
+use crate::place::{PlaceId, county_or_pool_of};
 use crate::publication::{Mode, Publication, Report, UnitRow};
-use crate::supplement::Supplement;
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
@@ -68,7 +68,7 @@ type UnitWithRow<'a> = (&'a Unit, &'a UnitRow);
 /// Writes the file, reads it back, and compares its figures with the sheets.
 pub(crate) fn write_checked(
     publication: &Publication,
-    supplement: &Supplement,
+    supplement: &OutcomesAndFips,
 ) -> Result<Vec<u8>, PressFault> {
     if publication.rules.has_contests() {
         return Err(PressFault::SeveralContests);
@@ -78,7 +78,7 @@ pub(crate) fn write_checked(
     Ok(bytes)
 }
 
-fn write(publication: &Publication, supplement: &Supplement) -> Result<Vec<u8>, csv::Error> {
+fn write(publication: &Publication, supplement: &OutcomesAndFips) -> Result<Vec<u8>, csv::Error> {
     let columns = figure_columns(publication);
     let mut table = crate::csv_table();
     let headings = columns.iter().map(|column| column.heading.as_str());
@@ -89,7 +89,7 @@ fn write(publication: &Publication, supplement: &Supplement) -> Result<Vec<u8>, 
     let units: Vec<UnitWithRow<'_>> = publication.precincts().collect();
     let mut areas: BTreeMap<(&str, PlaceId<'_>), Vec<UnitWithRow<'_>>> = BTreeMap::new();
     for (unit, row) in &units {
-        let place = area_of(unit);
+        let place = county_or_pool_of(unit);
         let name = area_name(&publication.roster, &publication.rules, unit);
         areas.entry((name, place)).or_default().push((unit, row));
     }
@@ -118,7 +118,7 @@ fn write(publication: &Publication, supplement: &Supplement) -> Result<Vec<u8>, 
 /// The last cells of a row about these precincts of the state or a county.
 fn extra_cells(
     publication: &Publication,
-    supplement: &Supplement,
+    supplement: &OutcomesAndFips,
     place: PlaceId<'_>,
     units: &[UnitWithRow<'_>],
 ) -> Vec<String> {
@@ -154,8 +154,9 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
         column: column.id,
         group: None,
     });
-    let name =
-        |group: &Group| caucus::marked_name(&group.name, publication.withdrawn.contains(&group.id));
+    let name = |group: &Group| {
+        caucus::name_with_withdrawal(&group.name, publication.withdrawn.contains(&group.id))
+    };
     let columns = total_column
         .into_iter()
         .chain(form.columns().iter().map(id_and_name));
@@ -283,7 +284,7 @@ fn unit_row(
 fn is_impossible(unit: &Unit, row: &UnitRow) -> bool {
     let is_settled = row.standing != Standing::Held;
     let mut codes = row.findings.iter();
-    codes.any(|code| code.is_impossible() && !(is_settled && unit.is_excused_from(*code)))
+    codes.any(|code| code.is_impossible() && !(is_settled && unit.is_excused_once_accepted(*code)))
 }
 
 /// The cells that every row repeats, so that a row that was copied still says what it is.

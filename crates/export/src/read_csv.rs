@@ -13,7 +13,7 @@ use crate::place::{Level, PlaceId, place_of};
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Heading<'a> {
     /// A value about the whole, in every row.
-    Whole(Field),
+    Document(Field),
     /// A value about the row's place.
     Field(Field),
     /// A figure of the row's place.
@@ -22,7 +22,7 @@ enum Heading<'a> {
     Key,
 }
 
-pub(crate) fn read(
+pub(crate) fn verify(
     format: Format,
     expected: &ExpectedValues<'_>,
     bytes: &[u8],
@@ -76,24 +76,24 @@ impl Heading<'_> {
     ) -> Result<(), ExportFault> {
         let (place, column) = match self {
             Self::Key => return Ok(()),
-            Self::Field(_) | Self::Figure(..) | Self::Whole(Field::CertifiedAt)
+            Self::Field(_) | Self::Figure(..) | Self::Document(Field::CertifiedAt)
                 if text.is_empty() =>
             {
                 return Ok(());
             }
             Self::Field(field) if Field::OUTCOME_FIELDS.contains(&field) => {
-                (PlaceId::WHOLE, Column::Field(field))
+                (PlaceId::DOCUMENT, Column::Field(field))
             }
-            Self::Whole(field) => (PlaceId::WHOLE, Column::Field(field)),
-            Self::Field(Field::Level) if place.level == Level::National => return Ok(()),
+            Self::Document(field) => (PlaceId::DOCUMENT, Column::Field(field)),
+            Self::Field(Field::Level) if place.level == Level::NationalDelegates => return Ok(()),
             Self::Field(field) => (place, Column::Field(field)),
             Self::Figure(basis, column_id, group) => (place, Column::Cell(basis, column_id, group)),
         };
         let check_value = |text| {
-            if is_wide && place != PlaceId::WHOLE {
+            if is_wide && place != PlaceId::DOCUMENT {
                 return expected.check_value(place, column, text);
             }
-            expected.check_repeated(place, column, text).map(drop)
+            expected.check_repeatable(place, column, text).map(drop)
         };
         // A name that begins like a formula is written with an apostrophe.
         match text.strip_prefix('\'') {
@@ -118,7 +118,7 @@ fn heading(text: &str) -> Option<Heading<'_>> {
         return Some(Heading::Key);
     }
     match Field::parse(text) {
-        Some(field) if field.is_in_every_row() => Some(Heading::Whole(field)),
+        Some(field) if field.is_in_every_row() => Some(Heading::Document(field)),
         Some(field) => Some(Heading::Field(field)),
         None => {
             // A figure of the room has no group.

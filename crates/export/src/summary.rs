@@ -76,7 +76,7 @@ impl Summary {
             let is_impossible = is_shown && summary.is_impossible;
             let is_impossible = is_impossible && view.has_impossible_cells(summary.unit)?;
             progress.add_unit(summary.standing, is_shown, is_impossible);
-            let may_be_doubted = is_impossible || is_shown && rules.has_ballot_base();
+            let may_be_doubted = is_impossible || is_shown && rules.threshold_counts_ballots();
             let is_doubted =
                 may_be_doubted && results.is_some() && view.is_in_doubt(summary.unit)?;
             if is_doubted {
@@ -135,7 +135,7 @@ impl Summary {
 
     /// The national delegates of a caucus or a count. A count has none while sheets that cannot be right decide them.
     pub fn national(&self) -> Option<NationalDelegates> {
-        match self.rules.delegation() {
+        match self.rules.delegate_rule() {
             Some(_) => self.ranking()?.delegates(),
             None => caucus::national(&self.rules, self.results()?),
         }

@@ -26,12 +26,12 @@ use caucus::{Basis, DistrictId, GroupId, Rules};
 use serde::Serialize;
 
 use crate::areas::{Area, area_rows, areas};
-use crate::cells::{Cell, area_cells, unit_cells};
+use crate::cells::{Cell, area_cells, unit_group_cells};
 use crate::expected::{certified_at, join_words};
 use crate::names::as_text;
-use crate::place::{PlaceId, area_of};
+use crate::outcomes_and_fips::OutcomesAndFips;
+use crate::place::{PlaceId, county_or_pool_of};
 use crate::publication::{Figures, Publication};
-use crate::supplement::Supplement;
 
 /// A row; its fields are the columns, in their order.
 #[derive(Default, Serialize)]
@@ -72,12 +72,12 @@ struct CsvRow<'a> {
 }
 
 /// A figure: basis, group, set and number. The group is empty for a figure of the room.
-type Figure<'a> = (Basis, &'a str, Cow<'a, str>, String);
+type LabelledFigure<'a> = (Basis, &'a str, Cow<'a, str>, String);
 
 /// The table's bytes.
 pub(crate) fn write(
     publication: &Publication,
-    supplement: &Supplement,
+    supplement: &OutcomesAndFips,
 ) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let result_status = publication.status().as_str();
@@ -124,7 +124,7 @@ pub(crate) fn write(
             leaf: head.map(|head| head.leaf.get()),
             leaf_hash: head.map(|head| head.hash.to_hex()).unwrap_or_default(),
             test_line: publication.roster.is_test_line(unit).then_some(true),
-            fips_code: supplement.fips(area_of(unit)),
+            fips_code: supplement.fips(county_or_pool_of(unit)),
             ..base_row(unit.kind.as_str(), unit.id.as_str())
         };
         let figures = unit_row.report.figures();
@@ -138,7 +138,7 @@ pub(crate) fn write(
 /// A row with the facts about an area.
 fn area_row<'a>(
     publication: &Publication,
-    supplement: &Supplement,
+    supplement: &OutcomesAndFips,
     area: &Area<'a>,
     row: CsvRow<'a>,
 ) -> CsvRow<'a> {
@@ -147,10 +147,10 @@ fn area_row<'a>(
     let [outcome_text, outcome_elected, outcome_passed, outcome_final] =
         outcome.unwrap_or_default().map(|it| as_text(&it));
     CsvRow {
-        precincts_total: Some(area.precincts.units),
-        precincts_reported: Some(area.precincts.reported),
-        precincts_confirmed: Some(area.precincts.verified),
-        precincts_percent_reported: area.precincts.percent_reporting(),
+        precincts_total: Some(area.counts_without_test_line.units),
+        precincts_reported: Some(area.counts_without_test_line.reported),
+        precincts_confirmed: Some(area.counts_without_test_line.verified),
+        precincts_percent_reported: area.counts_without_test_line.percent_reporting(),
         test_line: area.is_test_line().then_some(true),
         fips_code: supplement.fips(area.place),
         outcome_text,
@@ -167,7 +167,7 @@ fn area_row<'a>(
 }
 
 /// The figures of a unit: those of the room, then group by group.
-fn sheet_figures<'a>(rules: &'a Rules, figures: &Figures) -> Vec<Figure<'a>> {
+fn sheet_figures<'a>(rules: &'a Rules, figures: &Figures) -> Vec<LabelledFigure<'a>> {
     let sheet_wide = rules.form().room().iter().map(|column| {
         let number = figures.worksheet.number(column.id, None).to_string();
         (Basis::Reported, "", column.id.as_str().into(), number)
@@ -177,13 +177,17 @@ fn sheet_figures<'a>(rules: &'a Rules, figures: &Figures) -> Vec<Figure<'a>> {
         (Basis::Recomputed, "", "undecided".into(), undecided)
     });
     let groups = rules.groups().iter();
-    let groups = groups
-        .flat_map(|group| group_figures(group.id.as_str(), unit_cells(rules, figures, &group.id)));
+    let groups = groups.flat_map(|group| {
+        group_figures(
+            group.id.as_str(),
+            unit_group_cells(rules, figures, &group.id),
+        )
+    });
     sheet_wide.chain(undecided).chain(groups).collect()
 }
 
 /// Cells as figures of a group.
-fn group_figures(group: &str, cells: Vec<Cell>) -> impl Iterator<Item = Figure<'_>> {
+fn group_figures(group: &str, cells: Vec<Cell>) -> impl Iterator<Item = LabelledFigure<'_>> {
     let cells = cells.into_iter();
     cells.map(move |(basis, column, figure)| (basis, group, column.to_string().into(), figure))
 }
@@ -192,7 +196,7 @@ fn group_figures(group: &str, cells: Vec<Cell>) -> impl Iterator<Item = Figure<'
 fn write_rows<'a>(
     table: &mut csv::Writer<Vec<u8>>,
     mut row: CsvRow<'a>,
-    figures: Vec<Figure<'a>>,
+    figures: Vec<LabelledFigure<'a>>,
 ) -> Result<(), csv::Error> {
     if figures.is_empty() {
         return table.serialize(row);

@@ -15,12 +15,12 @@
 
 use caucus::{Column, Rules, Unit};
 
-use crate::cells::unit_cells;
+use crate::cells::unit_group_cells;
 use crate::expected::{Field, certified_at, join_words};
 use crate::names::as_text;
-use crate::place::area_of;
+use crate::outcomes_and_fips::OutcomesAndFips;
+use crate::place::county_or_pool_of;
 use crate::publication::{Figures, Publication, UnitRow};
-use crate::supplement::Supplement;
 
 const HEADER: [&str; 14] = [
     "election",
@@ -42,7 +42,7 @@ const HEADER: [&str; 14] = [
 /// The table's bytes.
 pub(crate) fn write(
     publication: &Publication,
-    supplement: &Supplement,
+    supplement: &OutcomesAndFips,
 ) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let rules = &publication.rules;
@@ -63,8 +63,8 @@ pub(crate) fn write(
             .into_iter()
             .chain(figures);
         let test_line = publication.roster.is_test_line(unit).then_some("true");
-        let location =
-            [test_line, supplement.fips(area_of(unit))].map(|it| it.unwrap_or_default().to_owned());
+        let location = [test_line, supplement.fips(county_or_pool_of(unit))]
+            .map(|it| it.unwrap_or_default().to_owned());
         let cells = cells.chain(status.clone()).chain(location);
         table.write_record(cells.chain(outcome.clone()))?;
     }
@@ -73,7 +73,7 @@ pub(crate) fn write(
         .map_err(|error| error.into_error().into())
 }
 
-/// The headings of all figures. Those of a group are in the order of [`unit_cells`].
+/// The headings of all figures. Those of a group are in the order of [`unit_group_cells`].
 fn figure_headings(rules: &Rules) -> Vec<String> {
     let (form, name) = (rules.form(), |column: &Column| column.id.to_string());
     let mut headings: Vec<String> = form.room().iter().map(name).collect();
@@ -96,7 +96,7 @@ fn figure_cells(rules: &Rules, figures: &Figures) -> Vec<String> {
     let sheet_wide = rules.form().room().iter().map(number);
     let undecided = rules.award().map(|_| figures.recomputed.undecided);
     let groups = rules.groups().iter();
-    let groups = groups.flat_map(|group| unit_cells(rules, figures, &group.id));
+    let groups = groups.flat_map(|group| unit_group_cells(rules, figures, &group.id));
     sheet_wide
         .chain(undecided.map(|it| it.to_string()))
         .chain(groups.map(|(.., figure)| figure))

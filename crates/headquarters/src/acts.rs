@@ -1,14 +1,14 @@
-//! Dispatches the acts of signed-in people, with or without a proof.
+//! Dispatches the acts of signed-in people, whether or not their session's key has signed them.
 
 use ledger::Tables;
 
 use crate::answer::Answer;
 use crate::command::Act;
 use crate::failure::Failure;
-use crate::people::staff::Author;
+use crate::people::staff::Actor;
 use crate::state::secret::SecretHash;
 
-impl<T: Tables> Author<'_, '_, T> {
+impl<T: Tables> Actor<'_, '_, T> {
     /// Carries out one act, which came with `session`.
     pub(crate) fn act(&mut self, session: &SecretHash, act: Act) -> Result<Answer, Failure> {
         match act {
@@ -23,7 +23,7 @@ impl<T: Tables> Author<'_, '_, T> {
             Act::RemoveSecurityKey { id } => self.remove_security_key(&id),
             Act::Unlock { person } => self.unlock(person),
             Act::Assign { people, queue } => self.assign_people(&people, queue),
-            Act::Open { item } => self.open_waiting(item),
+            Act::Open { item } => self.take_waiting(item),
             Act::Give { item, person } => self.reserve_item(item, person),
             Act::Comment { unit, text } => self.comment(&unit, text),
             Act::Dismiss { person } => self.dismiss(person),
@@ -33,7 +33,7 @@ impl<T: Tables> Author<'_, '_, T> {
             Act::TakeCall => self.start_call(),
             Act::Identify { item, unit, code } => self.identify(item, &unit, &code),
             Act::Reach { item, contact } => self.set_contact(item, contact),
-            Act::AddNote { item, text } => self.add_note(item, &text),
+            Act::AddNote { item, text } => self.leave_remark(item, &text),
             Act::Mail(mail) => self.add_mail(mail),
             Act::Keep { item, cells } => self.save_cells(item, cells),
             Act::Place { item, unit } => self.set_unit(item, &unit),
@@ -59,7 +59,7 @@ impl<T: Tables> Author<'_, '_, T> {
             } => self.record_answer(item, about, figures, &said),
             Act::CallChairs { units } => self.call_chairs(&units),
             Act::TellChairs { note } => self.send_message(note),
-            Act::Countersign { item, note } => self.countersign(item, note),
+            Act::Countersign { item, note } => self.request_countersignature(item, note),
             Act::Disagree { item, why } => self.disagree(item, &why),
             Act::Later { item, minutes } => self.postpone(item, minutes),
             Act::HandOver { item, why } => self.hand_over(item, &why),

@@ -31,7 +31,7 @@ fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(Answer, Ch
     let refused = |refusal| (Answer::Refused(refusal), Changes::default());
     let (answer, changes) = Failure::split_refusal(outcome)?.unwrap_or_else(refused);
     let mut rows = Rows::new(tables, now);
-    rows.add_and_count_changes(changes)?;
+    rows.add_changes_and_bump_version(changes)?;
     Ok((answer, rows.into_changes()))
 }
 
@@ -70,7 +70,7 @@ fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer
             person,
             session,
             station,
-        } => rows.sign_in_vouched(person, &session, station),
+        } => rows.sign_in_checked_by_node(person, &session, station),
         Command::AskAdmission {
             session,
             station,
@@ -101,13 +101,13 @@ fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer
         // [`apply`] handles this command before it gets here, because it creates its own rows.
         Command::ProvenAct { .. } => Err(Refusal::BadSignature.into()),
         Command::Act { session, act } => {
-            let mut author = rows.author(&session)?;
+            let mut actor = rows.actor(&session)?;
             // A session with a key accepts signed acts only: every node knows the session's hash and could otherwise
             // act for its owner.
-            if author.session.key.is_some() {
+            if actor.session.key.is_some() {
                 return Err(Refusal::BadSignature.into());
             }
-            author.act(&session, act)
+            actor.act(&session, act)
         }
     }
 }

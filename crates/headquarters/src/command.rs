@@ -407,7 +407,7 @@ pub struct Mail {
     #[serde(default)]
     pub text: String,
     /// Its images.
-    pub images: Vec<MailedImage>,
+    pub images: Vec<ImageInfo>,
     /// What the message contained that is not displayed, and why: one sentence each.
     pub remarks: Vec<String>,
 }
@@ -415,7 +415,7 @@ pub struct Mail {
 /// An image of a message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "ScanCopy"))]
-pub struct MailedImage {
+pub struct ImageInfo {
     /// SHA-256 of its bytes, in base64.
     pub hash: String,
     /// Its media type.
@@ -424,7 +424,7 @@ pub struct MailedImage {
     pub bytes: u64,
 }
 
-impl MailedImage {
+impl ImageInfo {
     /// Describes the image with these bytes.
     pub fn of(media_type: &str, bytes: &[u8]) -> Self {
         Self {

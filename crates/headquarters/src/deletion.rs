@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
 use crate::signed_requests::Signable;
-use crate::state::rows::{COUNTS, DELETIONS, Deletions, Rows};
+use crate::state::rows::{DELETIONS, Deletions, ITEM_COUNTS, Rows};
 
 /// How many registrars must sign the request.
 const MIN_REGISTRARS: usize = 2;
@@ -33,24 +33,24 @@ pub struct Forget {
 }
 
 impl Signable for Forget {
-    const HEAD: &'static str = "precinct-tally/forget/v1";
+    const FIRST_LINE: &'static str = "precinct-tally/forget/v1";
 }
 
 impl<T: Tables> Rows<'_, T> {
     /// Deletes all personal data, unless the election or a dispute is open.
     pub(crate) fn delete_personal_data(&mut self, note: &str) -> Result<Answer, Failure> {
-        if !self.has_rule(RuleChange::Forgetting)? {
+        if !self.has_rule_level(RuleChange::Forgetting)? {
             let why =
                 "a node of an earlier release cannot delete it: upgrade all nodes first".to_owned();
             return Err(Refusal::StillOpen { why }.into());
         }
-        let Forget { time, .. } = self.verify_registrars(note, MIN_REGISTRARS)?;
+        let Forget { time: number, .. } = self.verify_registrars(note, MIN_REGISTRARS)?;
         let deletions = self.get(DELETIONS, "")?.unwrap_or_default();
-        if time == deletions.times {
+        if number == deletions.times {
             // The same request came again, because its answer was lost.
             return Ok(Answer::DONE);
         }
-        if Some(time) != deletions.times.checked_add(1) {
+        if Some(number) != deletions.times.checked_add(1) {
             let next = deletions.times.saturating_add(1);
             let why = format!("this was signed for the wrong deletion: sign for number {next}");
             return Err(Refusal::malformed(why).into());
@@ -59,10 +59,10 @@ impl<T: Tables> Rows<'_, T> {
             return Err(Refusal::StillOpen { why }.into());
         }
         let mut kept_rows = self.keep_released_scans()?;
-        kept_rows.extend([COUNTS.full_key(""), DELETIONS.full_key("")]);
+        kept_rows.extend([ITEM_COUNTS.full_key(""), DELETIONS.full_key("")]);
         self.remove_all_but(&kept_rows)?;
         let at = self.now;
-        self.put(DELETIONS, "", &Deletions { times: time, at });
+        self.put(DELETIONS, "", &Deletions { times: number, at });
         Ok(Answer::DONE)
     }
 

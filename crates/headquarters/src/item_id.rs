@@ -1,4 +1,4 @@
-//! Ids of items.
+//! Ids of work items: the calls, photographs and reviews in the queues.
 
 use serde::{Deserialize, Serialize};
 

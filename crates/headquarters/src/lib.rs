@@ -23,7 +23,7 @@
 //! work/door/<code>       AdmissionRequest work/image/<hash>  KnownImage
 //! work/scan/<unit>/<photograph>  Scan           work/scan-copy/<hash>  key of the scan's row
 //! work/chair/<unit>      Chair                  work/message/<number> SentMessage
-//! work/counts            Counts                 work/forgotten     Deletions
+//! work/counts            ItemCounts             work/forgotten     Deletions
 //! work/proposal/<hash>   Proposal
 //! ```
 //! A row is JSON. Fields may be added, but an existing field never changes its meaning. The time comes from the
@@ -56,7 +56,7 @@ pub use apply::{apply, find_refusal};
 pub use calls::telephone_code::FoundCode;
 pub use chairs::messages::{Addressees, ChairMessage, MessageView, Messages, SentMessage};
 pub use chairs::phone_list::{CallOfChair, ChairContact, ChairList, ChairView, ListedChair};
-pub use command::{Act, Command, Contact, Mail, MailedImage, NewCall};
+pub use command::{Act, Command, Contact, ImageInfo, Mail, NewCall};
 pub use deletion::Forget;
 pub use item_id::ItemId;
 pub use items::comments::CommentView;
@@ -67,17 +67,17 @@ pub use people::proof::{
 pub use photos::scans::{COPY_MEDIA_TYPES, Scan, ScanRelease, ScanState, ScanView, SignedCopy};
 pub use proposals::ProposalView;
 pub use queries::{
-    AdmissionRequestView, CallProgress, DecisionView, Headquarters, KeyStatus, QueueView,
-    StationView,
+    AdmissionRequestView, CallProgress, DecisionView, Headquarters, KeyStatus, PersonView,
+    QueueView,
 };
 pub use queue::Queue;
 pub use signed_requests::{
     CallQuestion, ChairRequest, ListedCard, ListedPerson, Signable, Staff, Wish, parse_signed_text,
-    signed_text,
+    text_to_sign,
 };
 pub use state::item::{
-    Caller, DisplaySettings, End, Ending, Holder, Image, Item, ItemContent, Message, Question,
-    Reading, Remark, RowMarks, Turn, TypedCells, Zoom,
+    Caller, DisplaySettings, EndRecord, Ending, Holder, Image, Item, ItemContent, Message,
+    Question, Reading, Remark, RowMarks, Turn, TypedCells, Zoom,
 };
 pub use state::person::{Decision, Person, PersonNumber, Role, Session};
 pub use state::rows::{Deletions, KnownImage};
@@ -85,7 +85,7 @@ pub use state::secret::SecretHash;
 pub use state::security_key::{AddedKey, SecurityKey, Touch};
 pub use views::card_holders::{CardHolder, CardHolders};
 pub use views::desk::{
-    ChairsOverview, Desk, DeskRequest, ForgottenHere, Me, Offer, OfferedKey, SecurityKeyView,
+    ChairsOverview, Desk, DeskRequest, Me, NodeDeletion, Offer, OfferedKey, SecurityKeyView,
 };
 pub use views::forecast::{Forecast, Pace};
 pub use views::history::ItemOfUnit;

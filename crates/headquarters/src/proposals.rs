@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
-use crate::people::staff::Author;
+use crate::people::staff::Actor;
 use crate::queries::Headquarters;
 use crate::signed_requests::has_signed;
 use crate::state::person::{Decision, PersonNumber, Role};
@@ -50,10 +50,10 @@ pub struct ProposalView {
     pub note: String,
 }
 
-impl<T: Tables> Author<'_, '_, T> {
+impl<T: Tables> Actor<'_, '_, T> {
     /// Stores a note for a second publisher.
     pub(crate) fn propose(&mut self, note: String) -> Result<Answer, Failure> {
-        self.rows.require_rule(RuleChange::Publishers)?;
+        self.rows.require_rule_level(RuleChange::Publishers)?;
         self.require_role(Role::Publisher)?;
         let parsed_note = SignedNote::parse(note.as_bytes());
         let parsed_note = parsed_note.map_err(|error| Refusal::malformed(error.to_string()))?;
@@ -74,7 +74,7 @@ impl<T: Tables> Author<'_, '_, T> {
                 waiting_count = waiting_count.saturating_add(1);
             }
         }
-        let max = if self.rows.has_rule(RuleChange::ManyProposals)? {
+        let max = if self.rows.has_rule_level(RuleChange::ManyProposals)? {
             MAX_PROPOSALS
         } else {
             OLD_MAX_PROPOSALS
@@ -94,7 +94,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Drops a waiting note. Any publisher may do this, because nobody is obliged to sign it.
     pub(crate) fn drop_proposal(&mut self, id: &str) -> Result<Answer, Failure> {
-        self.rows.require_rule(RuleChange::Publishers)?;
+        self.rows.require_rule_level(RuleChange::Publishers)?;
         self.require_role(Role::Publisher)?;
         if self.rows.get(PROPOSALS, id)?.is_none() {
             return Err(Refusal::NoItem.into());

@@ -56,7 +56,7 @@ pub struct QueueView {
 /// A person at headquarters, as displayed to supervisors.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Station"))]
-pub struct StationView {
+pub struct PersonView {
     /// The number on the card.
     pub number: PersonNumber,
     /// The name.
@@ -273,11 +273,11 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let present = self.rows.present_people()?;
         let mut people = self.rows.all(PEOPLE)?;
         people.retain(|person| present.contains(&person.number));
-        let [chairs, others, photos, reviews] = self.rows.counts()?.ended;
+        let [chair_calls, other_calls, photos, reviews] = self.rows.counts()?.ended;
         let unassigned_reviews = self.rows.unassigned_reviews(&items)?;
         let queues = Queue::ALL.into_iter().map(|queue| {
             let ended = match queue {
-                Queue::Calls => add_totals(chairs, others),
+                Queue::Calls => add_totals(chair_calls, other_calls),
                 Queue::Photos => photos,
                 Queue::Review => reviews,
             };
@@ -332,12 +332,12 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// Everybody with a card, and what they work on.
-    pub fn stations(&self) -> Result<Vec<StationView>, Fault> {
+    pub fn staff(&self) -> Result<Vec<PersonView>, Fault> {
         let (sessions, now) = (self.rows.all(SESSIONS)?, self.rows.now);
         let people = self.rows.all(PEOPLE)?.into_iter();
-        let stations = people.map(|person| {
+        let staff = people.map(|person| {
             let own_sessions = sessions.iter().filter(|it| it.person == person.number);
-            let live_sessions = own_sessions.filter(|session| session.is_live(now));
+            let live_sessions = own_sessions.filter(|session| session.is_present(now));
             let session = live_sessions
                 .max_by_key(|session| session.last_seen)
                 .cloned();
@@ -345,7 +345,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
             let idle_since = session.as_ref().map(|it| it.since.max(person.free_since));
             let holder = item.as_ref().and_then(|item| item.holder);
             let since = holder.map(|holder| holder.since).or(idle_since);
-            Ok(StationView {
+            Ok(PersonView {
                 number: person.number,
                 name: person.name,
                 role: person.role,
@@ -361,7 +361,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 for_seconds: since.map(|since| now.saturating_sub(since) / 1_000),
             })
         });
-        stations.collect()
+        staff.collect()
     }
 
     /// A decision with the name of the supervisor.

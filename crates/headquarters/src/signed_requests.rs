@@ -20,7 +20,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::answer::Refusal;
-use crate::command::MailedImage;
+use crate::command::ImageInfo;
 use crate::failure::Failure;
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::Rows;
@@ -29,7 +29,7 @@ use crate::state::secret::SecretHash;
 /// A text to sign. Its JSON names its election, in `election` and `genesis`.
 pub trait Signable: Serialize + DeserializeOwned {
     /// Its first line.
-    const HEAD: &'static str;
+    const FIRST_LINE: &'static str;
 }
 
 /// The election of a text: the hash of its first manifest in base64.
@@ -118,7 +118,7 @@ pub enum Wish {
     /// Photographs of her sheet are to be read.
     Photo {
         /// The images, which are uploaded afterwards.
-        images: Vec<MailedImage>,
+        images: Vec<ImageInfo>,
     },
     /// She wants an answer to a question, on her page or by telephone.
     Answer {
@@ -148,21 +148,21 @@ pub struct CallQuestion {
 }
 
 impl Signable for Staff {
-    const HEAD: &'static str = "precinct-tally/staff/v1";
+    const FIRST_LINE: &'static str = "precinct-tally/staff/v1";
 }
 
 impl Signable for ChairRequest {
-    const HEAD: &'static str = "precinct-tally/request/v1";
+    const FIRST_LINE: &'static str = "precinct-tally/request/v1";
 }
 
 impl Signable for CallQuestion {
-    const HEAD: &'static str = "precinct-tally/call/v1";
+    const FIRST_LINE: &'static str = "precinct-tally/call/v1";
 }
 
 /// Returns the text to sign.
-pub fn signed_text<S: Signable>(payload: &S) -> String {
+pub fn text_to_sign<S: Signable>(payload: &S) -> String {
     let json = serde_json::to_string(payload).unwrap_or_default();
-    let mut text = format!("{}\n", S::HEAD);
+    let mut text = format!("{}\n", S::FIRST_LINE);
     for character in json.chars() {
         if character.is_ascii() {
             text.push(character);
@@ -183,7 +183,7 @@ pub fn parse_signed_text<S: Signable>(text: &str) -> Option<S> {
 }
 
 fn read_json<S: Signable, V: DeserializeOwned>(text: &str) -> Option<V> {
-    let json = text.strip_prefix(S::HEAD)?.strip_prefix('\n')?;
+    let json = text.strip_prefix(S::FIRST_LINE)?.strip_prefix('\n')?;
     serde_json::from_str(json).ok()
 }
 
@@ -201,7 +201,7 @@ impl<T: Tables> Rows<'_, T> {
             let name = line.name.as_str();
             keys.extend(self.ledger().keys_named(KeyRole::Registrar, name)?);
         }
-        let (payload, _) = self.verify(note, min_signers, |_| Ok(keys))?;
+        let (payload, _) = self.verify_signers(note, min_signers, |_| Ok(keys))?;
         Ok(payload)
     }
 
@@ -211,16 +211,17 @@ impl<T: Tables> Rows<'_, T> {
         note: &str,
         unit: impl Fn(&S) -> &str,
     ) -> Result<S, Failure> {
-        let (payload, _) = self.verify(note, 1, |payload| match UnitId::parse(unit(payload)) {
-            Ok(unit) => self.ledger().keys_of_unit(&unit),
-            Err(_) => Ok(Vec::new()),
-        })?;
+        let (payload, _) =
+            self.verify_signers(note, 1, |payload| match UnitId::parse(unit(payload)) {
+                Ok(unit) => self.ledger().keys_of_unit(&unit),
+                Err(_) => Ok(Vec::new()),
+            })?;
         Ok(payload)
     }
 
     /// Reads a note that at least `min_signers` people have signed with these keys, and counts these people. The keys come
     /// from the state, which contains only valid ones.
-    pub(crate) fn verify<S: Signable>(
+    pub(crate) fn verify_signers<S: Signable>(
         &self,
         note: &str,
         min_signers: usize,

@@ -12,8 +12,8 @@ use futures::future::join_all;
 use reqwest::{Certificate, Client, ClientBuilder, Response};
 use tokio::time::timeout;
 
+use crate::observation::{MachineProbe, SiteProbe};
 use crate::site::Site;
-use crate::snapshot::{AddressProbe, MachineProbe};
 use crate::wording;
 
 /// How long a machine may take to send a page.
@@ -38,7 +38,7 @@ pub async fn check_results(site: &Site, ca_pem: &[u8]) -> Result<(), String> {
 pub(crate) struct Browser {
     /// Trusted beside this machine's authorities.
     ca_certificates: Vec<Certificate>,
-    certificates: CertificateReader,
+    certificate_reader: CertificateReader,
     /// By the name and the machine that they call. Making one reads all authorities from the disk.
     clients: Mutex<BTreeMap<(String, Option<SocketAddr>), Client>>,
     /// The node that last answered on each machine.
@@ -49,7 +49,7 @@ impl Browser {
     pub(crate) fn new(ca_pem: &[u8]) -> Self {
         Self {
             ca_certificates: Certificate::from_pem_bundle(ca_pem).unwrap_or_default(),
-            certificates: CertificateReader::new(ca_pem),
+            certificate_reader: CertificateReader::new(ca_pem),
             clients: Mutex::default(),
             nodes: Mutex::default(),
         }
@@ -62,21 +62,21 @@ impl Browser {
         }
     }
 
-    pub(crate) async fn probe_address(&self, site: &Site) -> AddressProbe {
+    pub(crate) async fn probe_site(&self, site: &Site) -> SiteProbe {
         let machines = match resolve(site).await {
             Ok(addresses) => {
                 Ok(join_all(addresses.into_iter().map(|it| self.probe_machine(site, it))).await)
             }
             Err(cause) => Err(cause),
         };
-        AddressProbe {
+        SiteProbe {
             site: site.clone(),
             machines,
         }
     }
 
     /// Reads only the certificates of the machines behind an address.
-    pub(crate) async fn certificates_at(&self, site: &Site) -> AddressProbe {
+    pub(crate) async fn certificates_at(&self, site: &Site) -> SiteProbe {
         let probe = async |address| MachineProbe {
             address,
             node: None,
@@ -87,7 +87,7 @@ impl Browser {
             Ok(addresses) => Ok(join_all(addresses.into_iter().map(probe)).await),
             Err(cause) => Err(cause),
         };
-        AddressProbe {
+        SiteProbe {
             site: site.clone(),
             machines,
         }
@@ -95,7 +95,7 @@ impl Browser {
 
     async fn expiry_at(&self, site: &Site, address: SocketAddr) -> Option<u64> {
         let host = site.0.host_str().filter(|_| site.0.scheme() == "https")?;
-        Some(self.certificates.expiry(host, address).await?.get())
+        Some(self.certificate_reader.expiry(host, address).await?.get())
     }
 
     async fn probe_machine(&self, site: &Site, address: SocketAddr) -> MachineProbe {

@@ -11,7 +11,7 @@ pub struct Health {
     pub(crate) problems: Vec<Problem>,
     pub(crate) title: String,
     pub(crate) is_rehearsal: bool,
-    /// The time of the look, in the election's zone.
+    /// The time of the poll, in the election's zone.
     pub(crate) time: String,
     /// Which node leads, as a sentence.
     pub(crate) leader: String,
@@ -81,7 +81,7 @@ pub(crate) struct ChartData {
     pub(crate) labels: [String; 2],
 }
 
-/// The 60 seconds before the last look in a minute. A figure is `None` if it is unknown.
+/// The 60 seconds before the last poll in a minute. A figure is `None` if it is unknown.
 #[derive(Debug, Clone)]
 pub(crate) struct ChartMinute {
     /// In Unix seconds.

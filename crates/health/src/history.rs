@@ -1,4 +1,4 @@
-//! What earlier looks have seen. It is kept in memory only.
+//! What earlier polls have seen. It is kept in memory only.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -6,7 +6,7 @@ use admin::members::outage::Outage;
 use jiff::tz::TimeZone;
 
 use crate::health::ChartMinute;
-use crate::snapshot::Snapshot;
+use crate::observation::Observation;
 
 /// The length of the charts.
 pub(crate) const CHART_MINUTES: u64 = 60;
@@ -26,29 +26,30 @@ pub(crate) struct History {
 pub(crate) struct LastAnswer {
     pub(crate) unix_seconds: u64,
     pub(crate) was_leader: bool,
-    /// The number of looks since then.
+    /// The number of polls since then.
     pub(crate) missed_polls: u64,
     /// An idle node tells none, so the last figure is kept.
     pub(crate) flush_microseconds: Option<u64>,
 }
 
 impl History {
-    pub(crate) fn add(&mut self, snapshot: &Snapshot) {
-        if let Some(activity) = snapshot.newest_activity() {
+    pub(crate) fn add(&mut self, observation: &Observation) {
+        if let Some(activity) = observation.newest_activity() {
             self.title.clone_from(&activity.title);
             self.zone = TimeZone::get(&activity.time_zone).ok();
         }
-        if snapshot.view.responding().next().is_some() {
-            self.is_rehearsal = snapshot.view.statuses().any(|it| it.rehearsal);
+        if observation.view.responding().next().is_some() {
+            self.is_rehearsal = observation.view.statuses().any(|it| it.rehearsal);
         }
-        let stopped = self.record_answers(snapshot);
-        let start = snapshot.now - snapshot.now % 60;
+        let stopped = self.record_answers(observation);
+        let start = observation.now - observation.now % 60;
         self.minutes
             .retain(|it| it.start <= start && start - it.start < CHART_MINUTES * 60);
         let old_minute = self.minutes.pop_back_if(|it| it.start == start);
-        let answers = snapshot.answer_counts();
+        let answers = observation.answer_counts();
         let with_receipts = answers.as_ref().filter(|it| it.receipts > 0);
-        let outage_ms = Outage::detect(&snapshot.view).map(|it| it.seconds().saturating_mul(1_000));
+        let outage_ms =
+            Outage::detect(&observation.view).map(|it| it.seconds().saturating_mul(1_000));
         self.minutes.push_back(ChartMinute {
             start,
             receipts: answers.as_ref().map(|it| it.receipts),
@@ -62,16 +63,16 @@ impl History {
         self.zone.clone().unwrap_or_else(TimeZone::system)
     }
 
-    /// Returns the nodes that have stopped answering since the last look.
-    fn record_answers(&mut self, snapshot: &Snapshot) -> Vec<String> {
+    /// Returns the nodes that have stopped answering since the last poll.
+    fn record_answers(&mut self, observation: &Observation) -> Vec<String> {
         let mut stopped = Vec::new();
-        for (node, (_, status)) in snapshot.nodes.iter().zip(&snapshot.view.nodes) {
+        for (node, (_, status)) in observation.nodes.iter().zip(&observation.view.nodes) {
             if let Ok(status) = status {
                 let flush = node.activity.as_ref().map(|it| it.flush_microseconds);
                 let previous = self.last_answers.get(&node.name);
                 let last_flush = previous.and_then(|it| it.flush_microseconds);
                 let last_answer = LastAnswer {
-                    unix_seconds: snapshot.now,
+                    unix_seconds: observation.now,
                     was_leader: status.role == "leader",
                     missed_polls: 0,
                     flush_microseconds: flush.filter(|it| *it > 0).or(last_flush),

@@ -4,11 +4,11 @@
 //! ```text
 //! monitor    asks the nodes (`members`), the addresses on the cards and for readers (`browser`), and the backups' folder
 //! history    remembers the last hour, and when each node last answered
-//! diagnosis  turns one look into `Health`: a headline, problems with their runbooks, and rows
+//! diagnosis  turns one observation into `Health`: a headline, problems with their runbooks, and rows
 //! text       `Health` for a terminal
 //! page       `Health` as a web page, and the runbooks
 //! metrics    what Prometheus cannot learn from the nodes
-//! server     serves the newest look
+//! server     serves the newest poll
 //! download   fetches the pages from every machine behind an address
 //! ```
 
@@ -20,10 +20,10 @@ mod history;
 mod members;
 mod metrics;
 mod monitor;
+mod observation;
 mod page;
 mod server;
 mod site;
-mod snapshot;
 mod text;
 mod wording;
 
@@ -31,6 +31,6 @@ pub use browser::check_results;
 pub use download::{Download, FileResponse, download};
 pub use health::Health;
 pub use monitor::{Monitor, Targets};
+pub use observation::{CanaryState, Comparison, Comparisons};
 pub use server::LatestHealth;
 pub use site::Site;
-pub use snapshot::{CanaryState, Comparison, Comparisons};

@@ -8,13 +8,13 @@ use client_core::connection::{Connections, Error, NodeAddress};
 use proto::v1::activity_client::ActivityClient;
 use proto::v1::{GetActivityRequest, NodeStatus};
 
-use crate::snapshot::NodeSnapshot;
+use crate::observation::NodeObservation;
 
 /// As long as a request for the status may take.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// How often a node that is healthy tests the path of a report. Each test costs an entry of the Raft log.
-const TEST_AGE_SECONDS: u64 = 10;
+const MAX_SELF_TEST_AGE_SECONDS: u64 = 10;
 
 #[derive(Debug)]
 pub(crate) struct Members {
@@ -36,7 +36,7 @@ impl Members {
     }
 
     /// Asks every node, and once more if the answers name other voters.
-    pub(crate) async fn fetch(&mut self) -> (View, Vec<NodeSnapshot>) {
+    pub(crate) async fn fetch(&mut self) -> (View, Vec<NodeObservation>) {
         let answers = self.fetch_known().await;
         let voters = self.update_voters(&answers.0);
         if self.connections.addresses().eq(&voters) {
@@ -49,13 +49,13 @@ impl Members {
         self.fetch_known().await
     }
 
-    async fn fetch_known(&self) -> (View, Vec<NodeSnapshot>) {
+    async fn fetch_known(&self) -> (View, Vec<NodeObservation>) {
         let activity = |channel| async move {
             let mut client = ActivityClient::new(channel);
             client.get_activity(GetActivityRequest {}).await
         };
         let (view, activities) = futures::join!(
-            View::fetch_tested_within(&self.connections, TEST_AGE_SECONDS),
+            View::fetch_with_recent_self_test(&self.connections, MAX_SELF_TEST_AGE_SECONDS),
             self.connections.all(STATUS_TIMEOUT, activity)
         );
         let nodes = view.nodes.iter().zip(activities);
@@ -63,7 +63,7 @@ impl Members {
             let name = status.as_ref().ok().map(|status| &status.node);
             let name = name.or_else(|| self.names.get(address.as_str())).cloned();
             let known = || admin::members::links::name_at(&view, address).map(str::to_owned);
-            NodeSnapshot {
+            NodeObservation {
                 name: name.or_else(known).unwrap_or_else(|| address.to_string()),
                 activity: activity.ok(),
             }

@@ -2,11 +2,11 @@
 
 use std::fmt::Display;
 
-use crate::snapshot::{AddressProbe, Comparison, Snapshot};
+use crate::observation::{Comparison, Observation, SiteProbe};
 
-pub(crate) fn encode(snapshot: &Snapshot) -> String {
-    let (external, comparisons) = (&snapshot.external, &snapshot.comparisons);
-    let addresses = || external.addresses.iter().flatten();
+pub(crate) fn encode(observation: &Observation) -> String {
+    let (external, comparisons) = (&observation.external, &observation.comparisons);
+    let card_sites = || external.card_sites.iter().flatten();
     let diff_series = |it: &Comparison| (String::new(), it.differs().into());
     let results_age = external.results_age.iter();
     let is_up = results_age
@@ -17,12 +17,12 @@ pub(crate) fn encode(snapshot: &Snapshot) -> String {
         gauge(
             "tally_canary_machine_up",
             "1 if the chairs' page loads from this machine behind an address of the cards.",
-            addresses().flat_map(machine_series),
+            card_sites().flat_map(machine_series),
         ),
         gauge(
             "tally_canary_certificate_expiry_timestamp_seconds",
             "When the certificate of this machine behind an address of the cards or for readers expires.",
-            external.watched_addresses().flat_map(expiry_series),
+            external.card_and_results_sites().flat_map(expiry_series),
         ),
         gauge(
             "tally_canary_scripts_changed",
@@ -49,24 +49,24 @@ pub(crate) fn encode(snapshot: &Snapshot) -> String {
 }
 
 /// A name that leads to no machine has one series, so that it raises the same alert.
-fn machine_series(address: &AddressProbe) -> Vec<(String, u64)> {
-    let Ok(machines) = &address.machines else {
-        return vec![(labels(address, "none"), 0)];
+fn machine_series(site_probe: &SiteProbe) -> Vec<(String, u64)> {
+    let Ok(machines) = &site_probe.machines else {
+        return vec![(labels(site_probe, "none"), 0)];
     };
     let series = machines.iter().map(|it| {
         let is_up = it.fault.is_none();
-        (labels(address, it.address.ip()), is_up.into())
+        (labels(site_probe, it.address.ip()), is_up.into())
     });
     series.collect()
 }
 
-fn expiry_series(address: &AddressProbe) -> impl Iterator<Item = (String, u64)> {
-    let machines = address.machines.iter().flatten();
-    machines.filter_map(|it| Some((labels(address, it.address.ip()), it.expiry?)))
+fn expiry_series(site_probe: &SiteProbe) -> impl Iterator<Item = (String, u64)> {
+    let machines = site_probe.machines.iter().flatten();
+    machines.filter_map(|it| Some((labels(site_probe, it.address.ip()), it.expiry?)))
 }
 
-fn labels(address: &AddressProbe, machine: impl Display) -> String {
-    let site = address.site.to_string();
+fn labels(site_probe: &SiteProbe, machine: impl Display) -> String {
+    let site = site_probe.site.to_string();
     format!("{{address={site:?},machine=\"{machine}\"}}")
 }
 

@@ -1,4 +1,4 @@
-//! Takes one look after the other.
+//! Polls the targets again and again.
 
 use std::convert::Infallible;
 use std::path::{Path, PathBuf};
@@ -14,9 +14,9 @@ use crate::browser::Browser;
 use crate::health::Health;
 use crate::history::History;
 use crate::members::Members;
+use crate::observation::{BackupState, CanaryState, Comparisons, ExternalChecks, Observation};
 use crate::server::LatestHealth;
 use crate::site::Site;
-use crate::snapshot::{BackupState, CanaryState, Comparisons, ExternalChecks, Snapshot};
 use crate::{diagnosis, metrics};
 
 /// The pause between two visits of the addresses. Each costs the machines new connections.
@@ -30,7 +30,7 @@ pub struct Targets {
     /// The authority of the nodes' certificates, in PEM.
     pub ca_pem: Vec<u8>,
     /// The first and the second address on the cards.
-    pub addresses: [Option<Site>; 2],
+    pub card_sites: [Option<Site>; 2],
     /// The address for readers of the results.
     pub results_site: Option<Site>,
     /// The folder of the backups.
@@ -63,17 +63,17 @@ impl Monitor {
         })
     }
 
-    /// The result of its last look, from now on.
-    pub fn latest(&self) -> LatestHealth {
+    /// The result of its last poll, from now on.
+    pub fn latest_health(&self) -> LatestHealth {
         self.latest.clone()
     }
 
-    /// Where the caller puts the results of its own checks. Each look shows the newest ones.
+    /// Where the caller puts the results of its own checks. Each poll shows the newest ones.
     pub fn comparisons(&self) -> watch::Sender<Comparisons> {
         self.comparisons.clone()
     }
 
-    /// Looks every two seconds until it is dropped. `canary` gives the state of this process's own test reports.
+    /// Polls every two seconds until it is dropped. `canary` gives the state of this process's own test reports.
     pub async fn watch(mut self, canary: impl Fn() -> Option<CanaryState>) -> Infallible {
         loop {
             self.poll(canary()).await;
@@ -94,7 +94,7 @@ impl Monitor {
         if view.statuses().any(|it| it.tree_size > 0 && !it.rehearsal) {
             self.browser.distrust_private_ca();
         }
-        let snapshot = Snapshot {
+        let observation = Observation {
             now: SystemClock::start().unix().get(),
             view,
             nodes,
@@ -102,23 +102,23 @@ impl Monitor {
             canary,
             comparisons: self.comparisons.borrow().clone(),
         };
-        self.history.add(&snapshot);
-        let health = diagnosis::evaluate(&snapshot, &self.history);
-        self.latest.replace(health, metrics::encode(&snapshot))
+        self.history.add(&observation);
+        let health = diagnosis::evaluate(&observation, &self.history);
+        self.latest.replace(health, metrics::encode(&observation))
     }
 }
 
 async fn probe_external(browser: &Browser, targets: &Targets) -> ExternalChecks {
-    let [first, second] = &targets.addresses;
-    let probe = |site| OptionFuture::from(Option::as_ref(site).map(|it| browser.probe_address(it)));
+    let [first, second] = &targets.card_sites;
+    let probe = |site| OptionFuture::from(Option::as_ref(site).map(|it| browser.probe_site(it)));
     let results_site = targets.results_site.as_ref();
     let results_age = OptionFuture::from(results_site.map(|it| browser.results_age(it)));
     let certificates = OptionFuture::from(results_site.map(|it| browser.certificates_at(it)));
     let (first, second, results_age, results_probe) =
         futures::join!(probe(first), probe(second), results_age, certificates);
     ExternalChecks {
-        addresses: [first, second],
-        results_site: targets.results_site.iter().map(Site::to_string).collect(),
+        card_sites: [first, second],
+        results_url: targets.results_site.iter().map(Site::to_string).collect(),
         results_probe,
         results_age,
         backup: targets.backups.as_deref().map(newest_backup),

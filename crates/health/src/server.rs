@@ -16,7 +16,7 @@ const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; conn
                       base-uri 'none'; form-action 'none'";
 const HTML_TYPE: &str = "text/html; charset=utf-8";
 
-/// The result of a monitor's last look. Clones share it.
+/// The result of a monitor's last poll. Clones share it.
 #[derive(Debug, Clone, Default)]
 pub struct LatestHealth(Arc<Mutex<Option<Observation>>>);
 
@@ -40,7 +40,7 @@ impl LatestHealth {
             .with_state(self.clone())
     }
 
-    /// The metrics for Prometheus; empty without a current look.
+    /// The metrics for Prometheus; empty without a current poll.
     pub fn metrics(&self) -> String {
         self.current().map(|it| it.metrics).unwrap_or_default()
     }

@@ -167,22 +167,22 @@ impl Queue {
     /// a call.
     pub fn expected_wait(&self, call: CallId, at: Duration, planned: Duration) -> Option<Duration> {
         let (lane, _) = *self.waiting.get(&call)?;
-        let (own_lane, other_lane) = match lane {
+        let (own_lane, opposite_lane) = match lane {
             Lane::Chair => (&self.chairs, &self.others),
             Lane::Other => (&self.others, &self.chairs),
         };
         let calls_ahead = u32::try_from(self.calls_ahead(call)?).unwrap_or(u32::MAX);
         // Of ten turns, nine go to chairs and one to another caller.
-        let other_calls = match lane {
+        let opposite_calls = match lane {
             Lane::Chair => calls_ahead / (TURN_CYCLE - 1),
             Lane::Other => calls_ahead.saturating_add(1).saturating_mul(TURN_CYCLE - 1),
         };
-        let other_calls =
-            other_calls.min(u32::try_from(other_lane.calls.len()).unwrap_or(u32::MAX));
+        let opposite_calls =
+            opposite_calls.min(u32::try_from(opposite_lane.calls.len()).unwrap_or(u32::MAX));
         let own_time = own_lane.average_length(planned).saturating_mul(calls_ahead);
-        let other_length = other_lane.average_length(planned);
-        let total_time = own_time.saturating_add(other_length.saturating_mul(other_calls));
-        let turns = calls_ahead.saturating_add(other_calls);
+        let opposite_length = opposite_lane.average_length(planned);
+        let total_time = own_time.saturating_add(opposite_length.saturating_mul(opposite_calls));
+        let turns = calls_ahead.saturating_add(opposite_calls);
         let length = total_time.checked_div(turns).unwrap_or_default();
 
         // The stations become free one after the other, and again after each call that they take meanwhile.
@@ -299,7 +299,7 @@ mod tests {
     /// A restored queue returns the same calls in the same order, and forecasts the same waits.
     #[test]
     fn a_queue_goes_on_where_it_stood() {
-        let mut calls_ahead = queue((0..30).map(|number| {
+        let mut original = queue((0..30).map(|number| {
             let lane = if number % 3 == 0 {
                 Lane::Other
             } else {
@@ -322,7 +322,7 @@ mod tests {
             })
             .collect();
         for _ in 0..12 {
-            let id = calls_ahead.take(at(50)).unwrap();
+            let id = original.take(at(50)).unwrap();
             let call = calls.iter_mut().find(|call| call.id == id).unwrap();
             call.state = CallState::Taken { since: at(50) };
         }
@@ -333,13 +333,13 @@ mod tests {
         let mut after = Queue::restore(calls, history);
         let last = CallId(29);
         let planned = Duration::from_mins(8);
-        assert!(calls_ahead.expected_wait(last, at(60), planned).is_some());
+        assert!(original.expected_wait(last, at(60), planned).is_some());
         assert_eq!(
-            calls_ahead.expected_wait(last, at(60), planned),
+            original.expected_wait(last, at(60), planned),
             after.expected_wait(last, at(60), planned)
         );
         for _ in 0..18 {
-            assert_eq!(calls_ahead.take(at(60)), after.take(at(60)));
+            assert_eq!(original.take(at(60)), after.take(at(60)));
         }
     }
 

@@ -16,7 +16,7 @@ pub fn read(path: &Path) -> Result<KeyFile, Error> {
     let file = SecretFile::read(path).map_err(read_error)?;
     let key = KeyFile::parse(file.text().map_err(read_error)?)?;
     Ok(KeyFile {
-        exposed: file.exposed().cloned(),
+        exposure: file.exposure().cloned(),
         ..key
     })
 }

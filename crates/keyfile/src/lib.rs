@@ -27,7 +27,7 @@ use note::{Algorithm, CosignerKey, KeyError, SecretKeyError, SignerKey, Verifier
 
 pub use card::{BadCard, CardForm, TypedCard, card_chunks, card_seed, parse_card};
 pub use disk::{overwrite, read, write_new};
-pub use passphrase::{CREDENTIAL, Passphrase, credential_file};
+pub use passphrase::{Passphrase, SYSTEMD_CREDENTIAL, credential_file};
 pub use sealed::{SaltAndIv, is_sealed_pem, open_pem, seal_pem};
 pub use secret_file::{ExposedSecret, SecretFile};
 
@@ -49,7 +49,7 @@ pub enum SecretKey {
 pub struct KeyFile {
     verifier: VerifierKey,
     content: Content,
-    exposed: Option<ExposedSecret>,
+    exposure: Option<ExposedSecret>,
 }
 
 /// Whether a passphrase is needed.
@@ -132,14 +132,14 @@ impl KeyFile {
             return Ok(Self {
                 verifier,
                 content: Content::Plain(Box::new(key)),
-                exposed: None,
+                exposure: None,
             });
         }
         let (first, rest) = text.split_once('\n').unwrap_or((text, ""));
         Ok(Self {
             verifier: VerifierKey::parse(first.trim_end()).map_err(Error::BadPublicKey)?,
             content: Content::Sealed(rest.to_owned()),
-            exposed: None,
+            exposure: None,
         })
     }
 
@@ -150,8 +150,8 @@ impl KeyFile {
 
     /// Set if every user of the machine may read the key file. This matters for an encrypted key too, because
     /// its passphrase can be guessed.
-    pub const fn exposed(&self) -> Option<&ExposedSecret> {
-        self.exposed.as_ref()
+    pub const fn exposure(&self) -> Option<&ExposedSecret> {
+        self.exposure.as_ref()
     }
 
     /// Whether a passphrase is needed.

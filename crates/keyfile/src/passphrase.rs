@@ -10,14 +10,14 @@ use pkcs8::der::zeroize::Zeroizing;
 use crate::{Error, ExposedSecret, SecretFile};
 
 /// The name of the service manager's credential.
-pub const CREDENTIAL: &str = "tally-passphrase";
+pub const SYSTEMD_CREDENTIAL: &str = "tally-passphrase";
 
 /// A passphrase; wiped from memory when dropped.
 #[derive(derive_more::Debug)]
 #[debug("Passphrase(not shown)")]
 pub struct Passphrase {
     line: Zeroizing<String>,
-    exposed: Option<ExposedSecret>,
+    exposure: Option<ExposedSecret>,
 }
 
 impl Passphrase {
@@ -36,7 +36,7 @@ impl Passphrase {
         if is_valid {
             Ok(Self {
                 line: Zeroizing::new(line.to_owned()),
-                exposed: None,
+                exposure: None,
             })
         } else {
             Err(Error::BadPassphrase)
@@ -52,14 +52,14 @@ impl Passphrase {
         let file = SecretFile::read(path).map_err(read_error)?;
         let passphrase = Self::parse(file.text().map_err(read_error)?)?;
         Ok(Self {
-            exposed: file.exposed().cloned(),
+            exposure: file.exposure().cloned(),
             ..passphrase
         })
     }
 
     /// Set if every user of the machine may read the passphrase's file.
-    pub const fn exposed(&self) -> Option<&ExposedSecret> {
-        self.exposed.as_ref()
+    pub const fn exposure(&self) -> Option<&ExposedSecret> {
+        self.exposure.as_ref()
     }
 
     pub(crate) fn as_bytes(&self) -> &[u8] {
@@ -71,7 +71,7 @@ impl Passphrase {
 /// `LoadCredential=tally-passphrase:…`.
 pub fn credential_file() -> Option<PathBuf> {
     let folder = std::env::var_os("CREDENTIALS_DIRECTORY")?;
-    let file = PathBuf::from(folder).join(CREDENTIAL);
+    let file = PathBuf::from(folder).join(SYSTEMD_CREDENTIAL);
     file.exists().then_some(file)
 }
 

@@ -22,10 +22,10 @@ const MAX_BYTES: u64 = 1024 * 1024;
 
 /// The content of a secret file; wiped from memory when dropped.
 #[derive(derive_more::Debug)]
-#[debug("SecretFile({exposed:?})")]
+#[debug("SecretFile({exposure:?})")]
 pub struct SecretFile {
     bytes: Zeroizing<Vec<u8>>,
-    exposed: Option<ExposedSecret>,
+    exposure: Option<ExposedSecret>,
 }
 
 /// A secret file that every user of the machine may read or change, and how to fix that.
@@ -41,7 +41,7 @@ impl SecretFile {
     pub fn read(path: &Path) -> io::Result<Self> {
         let file = File::open(path)?;
         let metadata = file.metadata()?;
-        let exposed = ExposedSecret::detect(path, &file, &metadata);
+        let exposure = ExposedSecret::detect(path, &file, &metadata);
         // Space for the whole file is reserved first, because a growing buffer would leave copies in memory.
         let capacity = metadata.len().min(MAX_BYTES).saturating_add(1);
         let mut bytes = Zeroizing::new(Vec::new());
@@ -49,7 +49,7 @@ impl SecretFile {
         file.take(MAX_BYTES.saturating_add(1))
             .read_to_end(&mut bytes)?;
         if u64::try_from(bytes.len()).is_ok_and(|length| length <= MAX_BYTES) {
-            Ok(Self { bytes, exposed })
+            Ok(Self { bytes, exposure })
         } else {
             Err(io::Error::from(io::ErrorKind::FileTooLarge))
         }
@@ -67,8 +67,8 @@ impl SecretFile {
     }
 
     /// Set if every user of the machine may read or change the file.
-    pub const fn exposed(&self) -> Option<&ExposedSecret> {
-        self.exposed.as_ref()
+    pub const fn exposure(&self) -> Option<&ExposedSecret> {
+        self.exposure.as_ref()
     }
 }
 
@@ -135,7 +135,7 @@ mod tests {
         let link = folder.path().join("link");
         std::fs::write(&path, "secret\n").unwrap();
         symlink(&path, &link).unwrap();
-        for (mode, exposed) in [
+        for (mode, is_exposed) in [
             (0o600, false),
             (0o400, false),
             (0o640, false),
@@ -148,7 +148,7 @@ mod tests {
             set(&path, mode);
             for name in [&path, &link] {
                 let read = SecretFile::read(name).unwrap();
-                assert_eq!(read.exposed().is_some(), exposed, "{mode:o}");
+                assert_eq!(read.exposure().is_some(), is_exposed, "{mode:o}");
                 assert_eq!(read.text().unwrap(), "secret\n");
             }
         }
@@ -163,11 +163,11 @@ mod tests {
             std::fs::write(&path, "secret\n").unwrap();
             set(&path, 0o644);
             let said = SecretFile::read(&path).unwrap();
-            let said = said.exposed().unwrap().to_string();
+            let said = said.exposure().unwrap().to_string();
             let command = said.split('`').nth(1).unwrap();
             let ran = Command::new("sh").args(["-c", command]).status().unwrap();
             assert!(ran.success(), "{command}");
-            assert!(SecretFile::read(&path).unwrap().exposed().is_none());
+            assert!(SecretFile::read(&path).unwrap().exposure().is_none());
         }
     }
 

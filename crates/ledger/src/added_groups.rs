@@ -20,8 +20,8 @@ pub(crate) fn is_canary_report<T: Tables>(
         return Ok(false);
     };
     let county = rows::COUNTIES.get(tables, county)?;
-    let has_no_weight = county.is_some_and(|county| county.ratio().0 == 0);
-    Ok(has_no_weight && (unit.id.is_canary() || worksheet.is_zero()))
+    let worth_numerator = county.map(|county| county.ratio().0);
+    Ok(worth_numerator == Some(0) && (unit.id.is_canary() || worksheet.is_zero()))
 }
 
 /// Refuses a sheet unless it has exactly the cells of its unit. Only whole rows of added groups may be missing.

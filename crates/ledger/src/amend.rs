@@ -14,27 +14,27 @@ use crate::added_groups::is_canary_report;
 use crate::apply_error::ApplyError;
 use crate::assess::sums::{self, CountedHead};
 use crate::codec::RawBytes;
-use crate::draft::Draft;
 use crate::examined::Examined;
 use crate::intake::{self, Admission, AuthenticAct};
 use crate::outcome::Outcome;
 use crate::roster::bad_amendment;
 use crate::rows;
 use crate::tables::{Fault, Tables};
+use crate::transaction::Transaction;
 use crate::view::View;
 
 /// Applies all edits of an amendment. It writes nothing before its last refusal.
 pub(crate) fn record<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     amend: &Amend,
 ) -> Result<Outcome, ApplyError> {
-    let mut amendments = rows::AMENDMENTS.get(draft)?.unwrap_or_default();
+    let mut amendments = rows::AMENDMENTS.get(txn)?.unwrap_or_default();
     if amendments.len() >= Amend::MAX_LEAVES {
         let what = format!("an election has at most {} amendments", Amend::MAX_LEAVES);
         return Err(bad_amendment(what));
     }
-    let view = View::new(&*draft);
+    let view = View::new(&*txn);
     let old_rules = view.rules()?.ok_or(Refusal::NoManifest)?;
     let mut roster = view.roster()?.ok_or(Refusal::NoManifest)?;
     let (mut rules, mut edits) = (old_rules.clone(), view.edits()?);
@@ -46,31 +46,34 @@ pub(crate) fn record<T: Tables>(
         edits.push(applied_edit);
     }
     if rules.groups().len() != old_rules.groups().len() {
-        widen_sums(draft, &roster, &old_rules, &rules)?;
+        widen_sums(txn, &roster, &old_rules, &rules)?;
     }
 
-    let leaf = draft.append_note(act)?;
+    let leaf = txn.append_act(act)?;
     let file = rules.to_string().into_bytes();
     let hash = merkle::sha256(&file);
-    draft.put(rows::FILES, &hash, RawBytes(file));
-    draft.set(rows::RULES, hash);
+    txn.put(rows::FILES, &hash, RawBytes(file));
+    txn.set(rows::RULES, hash);
     for edit in &amend.edits {
-        write_renamed_row(draft, &roster, edit);
+        write_renamed_row(txn, &roster, edit);
     }
     amendments.push((leaf.index, old_texts));
-    draft.set(rows::AMENDMENTS, amendments);
-    draft.finish_act(act, leaf)
+    txn.set(rows::AMENDMENTS, amendments);
+    txn.finish_act(act, leaf)
 }
 
 /// Records the amendments among the files of a recovering manifest, directly after it. A report between the two could
 /// keep a lost candidate from being added again. An amendment that is refused changes nothing.
-pub(crate) fn restore<T: Tables>(draft: &mut Draft<'_, T>, files: &[Vec<u8>]) -> Result<(), Fault> {
+pub(crate) fn restore<T: Tables>(
+    txn: &mut Transaction<'_, T>,
+    files: &[Vec<u8>],
+) -> Result<(), Fault> {
     for file in files.iter().filter(|file| Amend::begins(file)) {
-        let examined = Examined::from_cache(&*draft, file);
-        if let Admission::Authentic(act) = intake::admit(&*draft, examined)?
+        let examined = Examined::from_cache(&*txn, file);
+        if let Admission::Authentic(act) = intake::admit(&*txn, examined)?
             && let Leaf::Amend(amend) = &*act.leaf
             && let Err(ApplyError::Fault(fault)) =
-                intake::check_id(draft, &act).and_then(|()| record(draft, &act, amend))
+                intake::check_id(txn, &act).and_then(|()| record(txn, &act, amend))
         {
             return Err(fault);
         }
@@ -79,36 +82,36 @@ pub(crate) fn restore<T: Tables>(draft: &mut Draft<'_, T>, files: &[Vec<u8>]) ->
 }
 
 /// Writes the row of the county or unit that an edit has renamed.
-fn write_renamed_row<T: Tables>(draft: &mut Draft<'_, T>, roster: &Roster, edit: &Edit) {
+fn write_renamed_row<T: Tables>(txn: &mut Transaction<'_, T>, roster: &Roster, edit: &Edit) {
     if let EditSubject::County(id) = edit.subject()
         && let Some(county) = roster.county(id)
     {
-        draft.put(rows::COUNTIES, id, county.clone());
+        txn.put(rows::COUNTIES, id, county.clone());
     }
     if let EditSubject::Unit(id) = edit.subject()
         && let Some(unit) = roster.unit(id)
     {
-        draft.put(rows::UNITS, id, unit.clone());
+        txn.put(rows::UNITS, id, unit.clone());
     }
 }
 
 /// Makes room for added groups in the sums, which have their rows by position. Refuses unless the night is open and
 /// only canaries have a current report.
 fn widen_sums<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     roster: &Roster,
     old_rules: &Rules,
     rules: &Rules,
 ) -> Result<(), ApplyError> {
-    if rows::FIRST_CLOSE.get(draft)?.is_some() {
+    if rows::FIRST_CLOSE.get(txn)?.is_some() {
         let what = "the night is closed, so no candidate can be added";
         return Err(bad_amendment(what));
     }
     let mut canaries = Vec::new();
-    for (id, status) in rows::STATUSES.all(draft)? {
+    for (id, status) in rows::STATUSES.all(txn)? {
         if let Some((head, unit)) = status.head.as_ref().zip(roster.unit(&id)) {
-            let worksheet = rows::head_figures(draft, head)?;
-            if !is_canary_report(draft, unit, &worksheet)? {
+            let worksheet = rows::head_figures(txn, head)?;
+            if !is_canary_report(txn, unit, &worksheet)? {
                 return Err(bad_amendment(format!(
                     "precinct `{id}` has reported, so no candidate can be added; if that was a trial, void it first with `tally void`"
                 )));
@@ -119,10 +122,10 @@ fn widen_sums<T: Tables>(
     let heads = canaries.iter();
     let heads = heads.map(|(unit, figures, standing)| CountedHead::new(unit, figures, *standing));
     for head in heads.clone() {
-        sums::replace_unit(draft, old_rules, Some(head), None)?;
+        sums::replace_unit(txn, old_rules, Some(head), None)?;
     }
     for head in heads {
-        sums::replace_unit(draft, rules, None, Some(head))?;
+        sums::replace_unit(txn, rules, None, Some(head))?;
     }
     Ok(())
 }

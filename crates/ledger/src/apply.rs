@@ -8,12 +8,12 @@ use receipt::Leaf;
 use crate::apply_error::ApplyError;
 use crate::changes::Changes;
 use crate::command::{Act, Command, UnixMillis};
-use crate::draft::Draft;
 use crate::examined::Examined;
 use crate::intake::{self, Admission, AuthenticAct};
 use crate::outcome::Outcome;
 use crate::rows::{self, CountKind, Release};
 use crate::tables::{Fault, Tables};
+use crate::transaction::Transaction;
 use crate::{
     amend, attest, close, dispute, keys, manifest, publish, recount, review, roster, side_state,
     staleness, submit,
@@ -53,22 +53,22 @@ pub fn apply_examined<T: Tables>(
     examined: Examined,
     files: &[Vec<u8>],
 ) -> Result<(Outcome, Changes), Fault> {
-    let mut draft = Draft::new(tables);
+    let mut txn = Transaction::new(tables);
     let outcome = match intake::admit(tables, examined)? {
         Admission::Decided(outcome) => outcome,
-        Admission::Authentic(act) => match dispatch(&mut draft, &act, files) {
+        Admission::Authentic(act) => match dispatch(&mut txn, &act, files) {
             Ok(outcome) => {
                 if (act.leaf.manifest()).is_some_and(|it| it.recovered.is_some()) {
-                    amend::restore(&mut draft, files)?;
+                    amend::restore(&mut txn, files)?;
                 }
-                side_state::record_leaf_time(&mut draft, time, &outcome)?;
+                side_state::record_leaf_time(&mut txn, time, &outcome)?;
                 outcome
             }
             Err(ApplyError::Fault(fault)) => return Err(fault),
             Err(ApplyError::Refused(refusal)) => {
                 // Drop everything that the refused act has written so far.
-                draft = Draft::new(tables);
-                side_state::record_refusal(&mut draft, time, &act, &refusal)?;
+                txn = Transaction::new(tables);
+                side_state::record_refusal(&mut txn, time, &act, &refusal)?;
                 Outcome::Refused {
                     refusal,
                     head: rows::head_of(tables, intake::subject_unit(&act.leaf))?,
@@ -76,38 +76,38 @@ pub fn apply_examined<T: Tables>(
             }
         },
     };
-    side_state::advance_time(&mut draft, time)?;
-    draft.seal_side_state()?;
-    Ok((outcome, draft.into_changes()))
+    side_state::advance_time(&mut txn, time)?;
+    txn.update_side_digest()?;
+    Ok((outcome, txn.into_changes()))
 }
 
 /// Calls the function for each type of note.
 pub(crate) fn dispatch<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     files: &[Vec<u8>],
 ) -> Result<Outcome, ApplyError> {
-    intake::check_id(draft, act)?;
-    staleness::check(draft, &act.leaf)?;
+    intake::check_id(txn, act)?;
+    staleness::check(txn, &act.leaf)?;
     match &*act.leaf {
-        Leaf::Manifest(manifest) => manifest::put_in_force(draft, act, manifest, files),
-        Leaf::Activate(activate) => manifest::activate(draft, act, activate),
-        Leaf::Submission(submission) => submit::record(draft, act, submission),
-        Leaf::Attest(attest) => attest::record(draft, act, attest),
-        Leaf::Enrol(enrol) => keys::enrol(draft, act, enrol),
-        Leaf::Revoke(revoke) => keys::revoke(draft, act, revoke),
-        Leaf::Close(close) => close::close(draft, act, close),
-        Leaf::Review(review) => review::review(draft, act, review),
-        Leaf::Void(void) => review::void(draft, act, void),
-        Leaf::Dispute(dispute) => dispute::dispute(draft, act, dispute),
-        Leaf::Answer(answer) => dispute::answer(draft, act, answer),
-        Leaf::Recanvass(count) => recount::record(draft, act, count, CountKind::Recanvass),
-        Leaf::Recount(count) => recount::record(draft, act, count, CountKind::Recount),
-        Leaf::Publish(gate) => publish::set_gate(draft, act, gate, Release::Released),
-        Leaf::Hold(gate) => publish::set_gate(draft, act, gate, Release::Withheld),
-        Leaf::Vouchers(vouchers) => roster::add_vouchers(draft, act, vouchers),
-        Leaf::Roster(change) => roster::amend(draft, act, change),
-        Leaf::Amend(amend) => amend::record(draft, act, amend),
+        Leaf::Manifest(manifest) => manifest::put_in_force(txn, act, manifest, files),
+        Leaf::Activate(activate) => manifest::activate(txn, act, activate),
+        Leaf::Submission(submission) => submit::record(txn, act, submission),
+        Leaf::Attest(attest) => attest::record(txn, act, attest),
+        Leaf::Enrol(enrol) => keys::enrol(txn, act, enrol),
+        Leaf::Revoke(revoke) => keys::revoke(txn, act, revoke),
+        Leaf::Close(close) => close::close(txn, act, close),
+        Leaf::Review(review) => review::review(txn, act, review),
+        Leaf::Void(void) => review::void(txn, act, void),
+        Leaf::Dispute(dispute) => dispute::dispute(txn, act, dispute),
+        Leaf::Answer(answer) => dispute::answer(txn, act, answer),
+        Leaf::Recanvass(count) => recount::record(txn, act, count, CountKind::Recanvass),
+        Leaf::Recount(count) => recount::record(txn, act, count, CountKind::Recount),
+        Leaf::Publish(gate) => publish::set_gate(txn, act, gate, Release::Released),
+        Leaf::Hold(gate) => publish::set_gate(txn, act, gate, Release::Withheld),
+        Leaf::Vouchers(vouchers) => roster::add_vouchers(txn, act, vouchers),
+        Leaf::Roster(change) => roster::amend(txn, act, change),
+        Leaf::Amend(amend) => amend::record(txn, act, amend),
         // Intake refuses signed totals.
         Leaf::Totals(_) => Err(Refusal::WrongRole.into()),
     }

@@ -19,43 +19,43 @@ use merkle::{Hash, LeafIndex};
 use crate::added_groups;
 use crate::apply_error::ApplyError;
 use crate::count_hashes::{self, CountHashes};
-use crate::draft::Draft;
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, Counts, HeadRow, RecordSet, RivalStanding, Signer, StatusRow};
 use crate::second_entry;
 use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::transaction::Transaction;
 use sums::CountedHead;
 
 /// Writes a unit's status with its review reasons and its agreeing second entries recomputed. Then it updates
 /// everything that depends on them: counts, sums, hashes, and the units with the same counts. Sums change nowhere
 /// else. `figures` are the head's, if the caller has them.
 pub(crate) fn update_unit<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     unit: &Unit,
     rules: &Rules,
     status: StatusRow,
     figures: Option<&Worksheet>,
 ) -> Result<(), ApplyError> {
-    update_changed_unit(draft, unit, unit, rules, status, figures)
+    update_changed_unit(txn, unit, unit, rules, status, figures)
 }
 
 /// As [`update_unit`], for a unit whose roster line changes at the same time: a merge changes its delegates.
 pub(crate) fn update_changed_unit<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     old_unit: &Unit,
     unit: &Unit,
     rules: &Rules,
     status: StatusRow,
     figures: Option<&Worksheet>,
 ) -> Result<(), ApplyError> {
-    let old_status = rows::status(draft, &unit.id)?;
-    let (is_same_head, old_figures) = old_figures(draft, &old_status, &status)?;
+    let old_status = rows::status(txn, &unit.id)?;
+    let (is_same_head, old_figures) = old_figures(txn, &old_status, &status)?;
     let stored_figures;
     let figures = match (&status.head, figures) {
         (None, _) => None,
         (Some(_), Some(figures)) => Some(figures),
         (Some(head), None) => {
-            stored_figures = rows::head_figures(draft, head)?;
+            stored_figures = rows::head_figures(txn, head)?;
             Some(&stored_figures)
         }
     };
@@ -65,16 +65,16 @@ pub(crate) fn update_changed_unit<T: Tables>(
         let hashes_and_leaf = new_hashes
             .as_ref()
             .zip(status.head().map(|head| head.index));
-        replace_hashes(draft, &unit.id, old_hashes.as_ref(), hashes_and_leaf);
+        replace_hashes(txn, &unit.id, old_hashes.as_ref(), hashes_and_leaf);
     }
 
-    let hash = new_hashes.and_then(|it| it.all);
-    let duplicates = count_hashes::duplicates(draft, &unit.id, hash)?;
-    let new_status = reassess(draft, unit, rules, status, figures, &duplicates)?;
+    let hash = new_hashes.and_then(|it| it.whole_sheet);
+    let duplicates = count_hashes::duplicates(txn, &unit.id, hash)?;
+    let new_status = reassess(txn, unit, rules, status, figures, &duplicates)?;
     let [before, after] = [&old_status, &new_status].map(UnitState::from_status);
-    draft.put(rows::STATUSES, &unit.id, new_status);
-    draft.set_states(&unit.id, before, after);
-    update_counts(draft, before.standing, after.standing)?;
+    txn.put(rows::STATUSES, &unit.id, new_status);
+    txn.set_states(&unit.id, before, after);
+    update_unit_counts(txn, before.standing, after.standing)?;
     let old_figures = if is_same_head {
         figures
     } else {
@@ -82,12 +82,12 @@ pub(crate) fn update_changed_unit<T: Tables>(
     };
     let old_head = old_figures.map(|it| CountedHead::new(old_unit, it, before.standing));
     let new_head = figures.map(|it| CountedHead::new(unit, it, after.standing));
-    sums::replace_unit(draft, rules, old_head, new_head)?;
+    sums::replace_unit(txn, rules, old_head, new_head)?;
     if !is_same_head {
-        let old_hash = old_hashes.and_then(|it| it.all);
-        let old_duplicates = count_hashes::duplicates(draft, &unit.id, old_hash)?;
-        update_duplicates(draft, rules, old_hash, old_duplicates)?;
-        update_duplicates(draft, rules, hash, duplicates)?;
+        let old_hash = old_hashes.and_then(|it| it.whole_sheet);
+        let old_duplicates = count_hashes::duplicates(txn, &unit.id, old_hash)?;
+        update_duplicates(txn, rules, old_hash, old_duplicates)?;
+        update_duplicates(txn, rules, hash, duplicates)?;
     }
     Ok(())
 }
@@ -105,42 +105,42 @@ fn old_figures<T: Tables>(
     }
 }
 
-/// Replaces the hash rows of a unit's old head by those of the new head, which is the leaf `head`.
+/// Replaces the hash rows of a unit's old head by those of the new head, which is the leaf `head_index`.
 fn replace_hashes<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     unit: &UnitId,
     old_hashes: Option<&CountHashes>,
     new_hashes: Option<(&CountHashes, LeafIndex)>,
 ) {
     for hash in old_hashes.into_iter().flat_map(CountHashes::iter) {
-        draft.delete(rows::COUNT_HASHES, &(hash, unit.clone()));
+        txn.delete(rows::COUNT_HASHES, &(hash, unit.clone()));
     }
-    if let Some((new_hashes, head)) = new_hashes {
+    if let Some((new_hashes, head_index)) = new_hashes {
         for hash in new_hashes.iter() {
-            draft.put(rows::COUNT_HASHES, &(hash, unit.clone()), head);
+            txn.put(rows::COUNT_HASHES, &(hash, unit.clone()), head_index);
         }
     }
 }
 
 /// Updates the other units that have this hash. Most are under review for it already and stay so; they are skipped.
 fn update_duplicates<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     rules: &Rules,
     hash: Option<Hash>,
     duplicates: Vec<(UnitId, LeafIndex)>,
 ) -> Result<(), ApplyError> {
     for (duplicate, _) in duplicates {
-        let status = rows::status(draft, &duplicate)?;
-        let other_units = count_hashes::duplicates(draft, &duplicate, hash)?;
+        let status = rows::status(txn, &duplicate)?;
+        let other_units = count_hashes::duplicates(txn, &duplicate, hash)?;
         let is_open = status.open_codes.contains(&FindingCode::DuplicateRow);
         let is_unchanged = is_open != other_units.is_empty();
-        if is_unchanged && status.settled_by(FindingCode::DuplicateRow).is_none() {
+        if is_unchanged && status.settlement_leaf(FindingCode::DuplicateRow).is_none() {
             continue;
         }
-        if let Some(unit) = rows::UNITS.get(draft, &duplicate)? {
-            draft.add_event(&duplicate, UnitEvent::Compared);
+        if let Some(unit) = rows::UNITS.get(txn, &duplicate)? {
+            txn.add_event(&duplicate, UnitEvent::Compared);
             // Its head stays the same, so this does not recurse further.
-            update_unit(draft, &unit, rules, status, None)?;
+            update_unit(txn, &unit, rules, status, None)?;
         }
     }
     Ok(())
@@ -148,7 +148,7 @@ fn update_duplicates<T: Tables>(
 
 /// The status with its review reasons, second entries and accepting review recomputed.
 fn reassess<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     unit: &Unit,
     rules: &Rules,
     mut status: StatusRow,
@@ -157,18 +157,18 @@ fn reassess<T: Tables>(
 ) -> Result<StatusRow, Fault> {
     status.open_codes = Vec::new();
     status.confirmations = Vec::new();
-    status.accepted_by = None;
+    status.acceptance_leaf = None;
     let (Some(head), Some(worksheet)) = (&status.head, figures) else {
         return Ok(status);
     };
     let mut reasons = ReviewReasons::default();
-    let head_index = head.head.index;
+    let head_index = head.leaf.index;
     for finding in caucus::findings(unit, rules, worksheet) {
         if finding.severity() == Severity::Error {
             reasons.raise(finding.code, head_index);
         }
     }
-    if !added_groups::missing_added_groups(draft, unit, rules, worksheet)?.is_empty() {
+    if !added_groups::missing_added_groups(txn, unit, rules, worksheet)?.is_empty() {
         reasons.raise(FindingCode::MissingGroup, head_index);
     }
     for (_, duplicate) in duplicates {
@@ -176,13 +176,13 @@ fn reassess<T: Tables>(
         reasons.raise(FindingCode::DuplicateRow, later);
     }
     let head_keys = second_entry::keys_of(&head.signers);
-    if let Some(leaf) = second_entry::last_theft_revocation(draft, head_keys)? {
+    if let Some(leaf) = second_entry::last_theft_revocation(txn, head_keys)? {
         reasons.raise(FindingCode::KeyDoubted, leaf);
     }
-    if let Some(leaf) = status.asked_by {
+    if let Some(leaf) = status.question_leaf {
         reasons.raise(FindingCode::Asked, leaf);
     }
-    if let Some(leaf) = status.held_by {
+    if let Some(leaf) = status.hold_leaf {
         reasons.raise(FindingCode::HeldByReview, leaf);
     }
     let mut comparison = Comparison {
@@ -192,8 +192,8 @@ fn reassess<T: Tables>(
         reasons,
         confirmations: Vec::new(),
     };
-    comparison.compare_rivals(draft)?;
-    comparison.compare_attests(draft, rules)?;
+    comparison.compare_rivals(txn)?;
+    comparison.compare_second_entries(txn, rules)?;
     let (mut reasons, mut confirmations) = (comparison.reasons, comparison.confirmations);
     confirmations.sort_unstable();
     status.confirmations = confirmations;
@@ -201,15 +201,15 @@ fn reassess<T: Tables>(
     let mut settlements = BTreeMap::new();
     for (code, leaf) in &status.settlements {
         // A settlement signed with a stolen key does not count, and a reviewer must look at it.
-        let signers = second_entry::signers_of_leaf(draft, *leaf)?;
-        match second_entry::last_theft_revocation(draft, &signers)? {
+        let signers = second_entry::signers_of_leaf(txn, *leaf)?;
+        match second_entry::last_theft_revocation(txn, &signers)? {
             Some(revocation) => reasons.raise(FindingCode::KeyDoubted, revocation),
             None => {
                 settlements.insert(*code, *leaf);
             }
         }
     }
-    status.accepted_by = settlements.values().copied().max();
+    status.acceptance_leaf = settlements.values().copied().max();
     status.open_codes = reasons.into_open_codes(&settlements);
     Ok(status)
 }
@@ -243,17 +243,17 @@ struct Comparison<'s> {
 }
 
 impl Comparison<'_> {
-    fn compare_rivals<T: Tables>(&mut self, draft: &mut Draft<'_, T>) -> Result<(), Fault> {
-        for (index, mut rival) in rows::rivals(draft, &self.unit.id)? {
+    fn compare_rivals<T: Tables>(&mut self, txn: &mut Transaction<'_, T>) -> Result<(), Fault> {
+        for (index, mut rival) in rows::rivals(txn, &self.unit.id)? {
             if rival.standing == RivalStanding::Agrees
-                && !second_entry::same_cells(&rows::leaf_figures(draft, index)?, self.worksheet)
+                && !second_entry::same_cells(&rows::leaf_figures(txn, index)?, self.worksheet)
             {
                 rival.standing = RivalStanding::Differs;
                 let key = (RecordSet::Rivals(self.unit.id.clone()), index);
-                draft.put(rows::RIVALS, &key, rival.clone());
+                txn.put(rows::OTHER_RECORDS, &key, rival.clone());
             }
             match rival.standing {
-                RivalStanding::Agrees => self.add_confirmation(draft, index, &rival.signers)?,
+                RivalStanding::Agrees => self.add_confirmation(txn, index, &rival.signers)?,
                 RivalStanding::Differs => self.reasons.raise(FindingCode::RivalDiffers, index),
                 RivalStanding::Superseded | RivalStanding::Voided | RivalStanding::Stray => {}
             }
@@ -261,14 +261,14 @@ impl Comparison<'_> {
         Ok(())
     }
 
-    fn compare_attests<T: Tables>(
+    fn compare_second_entries<T: Tables>(
         &mut self,
-        draft: &Draft<'_, T>,
+        txn: &Transaction<'_, T>,
         rules: &Rules,
     ) -> Result<(), Fault> {
-        for (signer, index) in rows::attests(draft, &self.unit.id)? {
+        for (signer, index) in rows::attests(txn, &self.unit.id)? {
             let entries =
-                second_entry::compared_entries(draft, rules, &self.unit.id, (&signer, index))?;
+                second_entry::compared_entries(txn, rules, &self.unit.id, (&signer, index))?;
             let mut newest_first = entries.iter().rev();
             let mismatch =
                 newest_first.find(|(_, it)| second_entry::differs_from(it, self.worksheet));
@@ -277,7 +277,7 @@ impl Comparison<'_> {
             } else if let Some((_, newest)) = entries.last()
                 && second_entry::can_confirm(newest, self.unit, rules)
             {
-                self.add_confirmation(draft, index, &[signer])?;
+                self.add_confirmation(txn, index, &[signer])?;
             }
         }
         Ok(())
@@ -287,12 +287,12 @@ impl Comparison<'_> {
     /// and a reviewer must look at it.
     fn add_confirmation<T: Tables>(
         &mut self,
-        draft: &Draft<'_, T>,
+        txn: &Transaction<'_, T>,
         index: LeafIndex,
         signers: &[Signer],
     ) -> Result<(), Fault> {
         if let Some(revocation) =
-            second_entry::last_theft_revocation(draft, second_entry::keys_of(signers))?
+            second_entry::last_theft_revocation(txn, second_entry::keys_of(signers))?
         {
             self.reasons.raise(FindingCode::KeyDoubted, revocation);
         } else if second_entry::are_independent(&self.head.signers, signers) {
@@ -302,31 +302,34 @@ impl Comparison<'_> {
     }
 }
 
-fn update_counts<T: Tables>(
-    draft: &mut Draft<'_, T>,
+fn update_unit_counts<T: Tables>(
+    txn: &mut Transaction<'_, T>,
     before: Standing,
     after: Standing,
 ) -> Result<(), Fault> {
     if before == after {
         return Ok(());
     }
-    let counts = rows::COUNTS.get(draft)?.unwrap_or_default();
+    let counts = rows::UNIT_COUNTS.get(txn)?.unwrap_or_default();
     let counts = counts.minus_unit(before).and_then(|it| it.plus_unit(after));
-    put_counts(draft, counts)
+    put_unit_counts(txn, counts)
 }
 
 /// Updates the count of disputed units when a unit gets its first open dispute or loses its last.
 pub(crate) fn adjust_disputed_count<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     adjust: impl Fn(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
-    let counts = rows::COUNTS.get(draft)?.unwrap_or_default();
+    let counts = rows::UNIT_COUNTS.get(txn)?.unwrap_or_default();
     let counts = adjust(counts.disputed).map(|disputed| Counts { disputed, ..counts });
-    put_counts(draft, counts)
+    put_unit_counts(txn, counts)
 }
 
-fn put_counts<T: Tables>(draft: &mut Draft<'_, T>, counts: Option<Counts>) -> Result<(), Fault> {
+fn put_unit_counts<T: Tables>(
+    txn: &mut Transaction<'_, T>,
+    counts: Option<Counts>,
+) -> Result<(), Fault> {
     let counts = counts.ok_or(corrupt(Table::Meta, "a count is below zero"))?;
-    draft.set(rows::COUNTS, counts);
+    txn.set(rows::UNIT_COUNTS, counts);
     Ok(())
 }

@@ -7,7 +7,6 @@ use receipt::leaf::Attest;
 use crate::added_groups;
 use crate::apply_error::ApplyError;
 use crate::assess;
-use crate::draft::Draft;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::override_limits;
@@ -15,39 +14,40 @@ use crate::rows::history::UnitEvent;
 use crate::rows::{self, AttestRow, MAX_RIVALS};
 use crate::stray_notes;
 use crate::tables::Tables;
+use crate::transaction::Transaction;
 
 /// Records an attestation. It replaces an older one of the same signer.
 pub(crate) fn record<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     attest: &Attest,
 ) -> Result<Outcome, ApplyError> {
-    let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
+    let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     let mut cells = attest.figures.worksheet.cells().iter();
     let has_votes = cells.any(|(_, number)| *number > Some(0));
-    let unit = stray_notes::counted_unit(draft, &rules, &attest.unit, has_votes)?;
+    let unit = stray_notes::unit_unless_stray(txn, &rules, &attest.unit, has_votes)?;
     if unit.is_none() {
-        stray_notes::check_limit(draft, act, &attest.unit)?;
+        stray_notes::check_limit(txn, act, &attest.unit)?;
     } else if rules.has_safeguards() {
-        check_entry_limit(draft, act, attest)?;
+        check_entry_limit(txn, act, attest)?;
     }
-    added_groups::check_cells(draft, &rules, &attest.unit, &attest.figures.worksheet)?;
+    added_groups::check_cells(txn, &rules, &attest.unit, &attest.figures.worksheet)?;
     let Some(unit) = unit else {
-        return stray_notes::record(draft, act, &attest.unit);
+        return stray_notes::record(txn, act, &attest.unit);
     };
 
-    let leaf = draft.append_note(act)?;
+    let leaf = txn.append_act(act)?;
     for signer in &act.signers {
         let row = AttestRow {
             leaf: leaf.index,
             slot: signer.slot,
         };
-        draft.put(rows::ATTESTS, &(unit.id.clone(), signer.key.clone()), row);
+        txn.put(rows::ATTESTS, &(unit.id.clone(), signer.key.clone()), row);
     }
-    draft.add_event(&unit.id, UnitEvent::Attested);
-    let status = rows::status(draft, &unit.id)?;
-    assess::update_unit(draft, &unit, &rules, status, None)?;
-    draft.finish_act(act, leaf)
+    txn.add_event(&unit.id, UnitEvent::Attested);
+    let status = rows::status(txn, &unit.id)?;
+    assess::update_unit(txn, &unit, &rules, status, None)?;
+    txn.finish_act(act, leaf)
 }
 
 /// Limits a signer to as many entries as a chair may send rivals. Each one overtakes a waiting decision, and may be
@@ -59,10 +59,10 @@ fn check_entry_limit<T: Tables>(
 ) -> Result<(), ApplyError> {
     for signer in &act.signers {
         if signer.slot.is_none() {
-            override_limits::check_operator(tables, &attest.unit, &signer.key)?;
+            override_limits::check_operator_entry(tables, &attest.unit, &signer.key)?;
         }
         if signer.slot == Some(Slot::S)
-            && rows::SIGNER_IDS.with_prefix(tables, &signer.key)?.len() >= MAX_RIVALS
+            && rows::USED_NOTE_IDS.with_prefix(tables, &signer.key)?.len() >= MAX_RIVALS
         {
             return Err(Refusal::TooMany.into());
         }

@@ -67,7 +67,7 @@ fn certification_barrier<T: Tables>(
     let end = rows::next_index(tables)?.get();
     for index in (totals.get()..end).rev().map(LeafIndex::new) {
         let changes = rows::UNIT_CHANGES.get(tables, &index)?.unwrap_or_default();
-        if changes.iter().any(changes_review)
+        if changes.iter().any(enters_or_leaves_review)
             || ends_certification(&*rows::parsed_leaf(tables, index)?)
         {
             return Ok(Some(index));
@@ -76,7 +76,7 @@ fn certification_barrier<T: Tables>(
     Ok(None)
 }
 
-fn changes_review(change: &UnitChange) -> bool {
+fn enters_or_leaves_review(change: &UnitChange) -> bool {
     (change.before.standing == Standing::Held) != (change.after.standing == Standing::Held)
 }
 

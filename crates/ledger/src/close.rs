@@ -11,47 +11,47 @@ use receipt::Leaf;
 use receipt::leaf::{Close, DerivedTotals, Scope, TotalsRow};
 
 use crate::apply_error::ApplyError;
-use crate::draft::Draft;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows;
 use crate::tables::Tables;
 use crate::totals;
+use crate::transaction::Transaction;
 use crate::view::View;
 
 /// Closes the night. A second close only derives the totals again. With safeguards a certification must name current
 /// totals.
 pub(crate) fn close<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     close: &Close,
 ) -> Result<Outcome, ApplyError> {
     if let Some(totals) = close.certified()
-        && rows::has_safeguards(draft)?
-        && !View::new(&*draft).are_current(&totals)?
+        && rows::has_safeguards(txn)?
+        && !View::new(&*txn).are_current(&totals)?
     {
         return Err(Refusal::Stale.into());
     }
-    let leaf = draft.append_note(act)?;
-    if rows::FIRST_CLOSE.get(draft)?.is_none() {
-        draft.set(rows::FIRST_CLOSE, leaf.index);
+    let leaf = txn.append_act(act)?;
+    if rows::FIRST_CLOSE.get(txn)?.is_none() {
+        txn.set(rows::FIRST_CLOSE, leaf.index);
     }
-    draft.set_scope(Scope::All);
-    draft.seal_leaf(leaf.index)?;
-    derive_totals(draft, leaf.index, act)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    txn.set_leaf_scope(Scope::All);
+    txn.finish_leaf(leaf.index)?;
+    derive_totals(txn, leaf.index, act)?;
+    Ok(txn.applied_outcome(act, leaf)?)
 }
 
 /// Appends the totals after `act`, which is the leaf `act_index`. They are not signed: the same leaves always give the same bytes.
 pub(crate) fn derive_totals<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act_index: LeafIndex,
     act: &AuthenticAct,
 ) -> Result<(), ApplyError> {
-    let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-    let contest_results = totals::results(draft, &rules, Basis::Reported)?;
-    let genesis = rows::GENESIS.get(draft)?.ok_or(Refusal::NoManifest)?;
-    let election = rows::ELECTION.get(draft)?.ok_or(Refusal::NoManifest)?;
+    let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
+    let contest_results = totals::results(txn, &rules, Basis::Reported)?;
+    let genesis = rows::GENESIS.get(txn)?.ok_or(Refusal::NoManifest)?;
+    let election = rows::ELECTION.get(txn)?.ok_or(Refusal::NoManifest)?;
     let mut file = heading(&election, &genesis, act_index);
     if rules.has_safeguards() && rules.embargo().is_some() {
         write_salt(&mut file, act.note.bytes());
@@ -77,8 +77,8 @@ pub(crate) fn derive_totals<T: Tables>(
         let what = "the totals are longer than a leaf may be".into();
         return Err(Refusal::Malformed { line: 1, what }.into());
     }
-    let leaf = draft.append_leaf(text, merkle::leaf_hash(text), &merkle::sha256(text))?;
-    Ok(draft.seal_leaf(leaf.index)?)
+    let leaf = txn.append_leaf(text, merkle::leaf_hash(text), &merkle::sha256(text))?;
+    Ok(txn.finish_leaf(leaf.index)?)
 }
 
 fn totals_row(row: &ResultRow) -> TotalsRow {

@@ -21,7 +21,7 @@ pub(crate) const MAX_DUPLICATES: usize = 8;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct CountHashes {
     /// The hash of all columns. Units that share it are under review.
-    pub(crate) all: Option<Hash>,
+    pub(crate) whole_sheet: Option<Hash>,
     pub(crate) columns: Vec<(ColumnId, Hash)>,
 }
 
@@ -31,7 +31,7 @@ impl CountHashes {
         let hash = |text: String| merkle::sha256(text.as_bytes());
         let columns = columns.into_iter();
         Self {
-            all: all.map(hash),
+            whole_sheet: all.map(hash),
             columns: columns.map(|(column, text)| (column, hash(text))).collect(),
         }
     }
@@ -39,7 +39,7 @@ impl CountHashes {
     /// Every hash.
     pub(crate) fn iter(&self) -> impl Iterator<Item = Hash> {
         let columns = self.columns.iter().map(|(_, hash)| *hash);
-        self.all.into_iter().chain(columns)
+        self.whole_sheet.into_iter().chain(columns)
     }
 }
 
@@ -55,7 +55,7 @@ pub(crate) fn duplicates<T: Tables>(
     // Read one more, because the unit itself may be among them.
     let limit = MAX_DUPLICATES.saturating_add(1);
     let matches = rows::COUNT_HASHES.scan(tables, hash.as_bytes(), limit)?;
-    let duplicates = matches.into_iter().map(|((_, unit), head)| (unit, head));
+    let duplicates = matches.into_iter().map(|((_, unit), leaf)| (unit, leaf));
     let other_units = duplicates.filter(|(duplicate, _)| duplicate != unit);
     Ok(other_units.take(MAX_DUPLICATES).collect())
 }

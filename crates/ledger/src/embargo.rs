@@ -11,17 +11,20 @@ use crate::tables::{Fault, Tables};
 /// When the figures are expected, while the embargo lasts.
 pub(crate) fn expected_end<T: Tables>(tables: &T) -> Result<Option<LocalTime>, Fault> {
     let rules = rows::rules(tables)?;
-    let Some(release_time) = rules.as_deref().and_then(Rules::embargo) else {
+    let Some(expected_time) = rules.as_deref().and_then(Rules::embargo) else {
         return Ok(None);
     };
     let gate = rows::GATES.get(tables, &Scope::All)?;
     let has_ended = gate.is_some_and(GateRow::was_released);
-    Ok((!has_ended).then(|| release_time.clone()))
+    Ok((!has_ended).then(|| expected_time.clone()))
 }
 
-/// The refusal of a leaf that names a reader in an election without an embargo. Earlier releases cannot parse the role,
+/// The refusal of a leaf that names a reader in an election without an embargo. Earlier versions cannot parse the role,
 /// so no node may record anything about such a note.
-pub(crate) fn reader_refusal<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<Refusal>, Fault> {
+pub(crate) fn reader_role_refusal<T: Tables>(
+    tables: &T,
+    leaf: &Leaf,
+) -> Result<Option<Refusal>, Fault> {
     let manifest = leaf.manifest();
     let listed_key = manifest.and_then(|it| it.keys_of(Role::Reader).next());
     let enrols_reader =

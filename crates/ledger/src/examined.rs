@@ -18,7 +18,7 @@ use receipt::leaf::{Leaf, LeafKind};
 
 use crate::tables::{Tables, parse_cached};
 
-/// The result of reading bytes as a note, whether they are one or not.
+/// The result of parsing bytes as a note and verifying the signatures of known keys. The bytes may be no note.
 #[derive(Debug)]
 pub struct Examined {
     hash: LeafHash,

@@ -5,15 +5,15 @@ use merkle::LeafIndex;
 
 use crate::apply_error::ApplyError;
 use crate::assess;
-use crate::draft::Draft;
 use crate::publish_gates;
 use crate::rows::{self, HeadRow, RecordSet, RivalStanding, StatusRow};
 use crate::tables::{Fault, Tables};
+use crate::transaction::Transaction;
 
 /// Which rivals are compared with the new head as if they had just arrived. Each other rival keeps the unit under
 /// review if it ever differed from a head.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ReviewedRivals {
+pub(crate) enum RivalsToReset {
     /// Those that a reviewer had seen when accepting the old head.
     Accepted,
     /// All: the person who made the new head had seen the records before it.
@@ -33,25 +33,27 @@ pub(crate) struct HeadChange<'c> {
     pub(crate) figures: Option<&'c Worksheet>,
     /// The leaf that changes the head.
     pub(crate) leaf: LeafIndex,
-    pub(crate) reviewed_rivals: ReviewedRivals,
+    pub(crate) rivals_to_reset: RivalsToReset,
 }
 
 impl HeadChange<'_> {
-    /// Replaces the head and settles the unit.
-    pub(crate) fn apply<T: Tables>(self, draft: &mut Draft<'_, T>) -> Result<(), ApplyError> {
-        self.reset_reviewed_rivals(draft)?;
+    /// Replaces the head and recomputes the unit's standing.
+    pub(crate) fn apply<T: Tables>(self, txn: &mut Transaction<'_, T>) -> Result<(), ApplyError> {
+        self.reset_rivals(txn)?;
         let old_status = self.old_status;
         // Whether the old figures were shown matters only now. A first head needs no lookup.
         let was_published = match old_status.head() {
-            Some(old_head) => publish_gates::was_shown(draft, self.unit, old_head.index)?,
+            Some(old_head) => publish_gates::was_shown(txn, self.unit, old_head.index)?,
             None => false,
         };
-        let lifted_by = old_status.settled_by(FindingCode::HeldByReview);
+        let lifting_leaf = old_status.settlement_leaf(FindingCode::HeldByReview);
         let new_status = StatusRow {
             head: self.head,
             // A reviewer's question is about the old head and ends with it. A reviewer's hold ends only when a
             // reviewer settles it.
-            held_by: old_status.held_by.filter(|hold| lifted_by < Some(*hold)),
+            hold_leaf: old_status
+                .hold_leaf
+                .filter(|hold| lifting_leaf < Some(*hold)),
             changed_after_shown: if was_published {
                 Some(self.leaf)
             } else {
@@ -59,22 +61,23 @@ impl HeadChange<'_> {
             },
             ..StatusRow::default()
         };
-        assess::update_unit(draft, self.unit, self.rules, new_status, self.figures)
+        assess::update_unit(txn, self.unit, self.rules, new_status, self.figures)
     }
 
-    fn reset_reviewed_rivals<T: Tables>(&self, draft: &mut Draft<'_, T>) -> Result<(), Fault> {
-        let review_leaf = match self.reviewed_rivals {
-            ReviewedRivals::All => Some(self.leaf),
-            ReviewedRivals::Accepted => self.old_status.settled_by(FindingCode::RivalDiffers),
+    fn reset_rivals<T: Tables>(&self, txn: &mut Transaction<'_, T>) -> Result<(), Fault> {
+        let review_leaf = match self.rivals_to_reset {
+            RivalsToReset::All => Some(self.leaf),
+            RivalsToReset::Accepted => self.old_status.settlement_leaf(FindingCode::RivalDiffers),
         };
         let Some(review_leaf) = review_leaf else {
             return Ok(());
         };
-        for (index, mut rival) in rows::rivals(draft, &self.unit.id)? {
+        for (index, mut rival) in rows::rivals(txn, &self.unit.id)? {
             if index < review_leaf && rival.standing == RivalStanding::Differs {
+                // `assess` compares it again, and sets `Differs` if it differs from the new head.
                 rival.standing = RivalStanding::Agrees;
                 let key = (RecordSet::Rivals(self.unit.id.clone()), index);
-                draft.put(rows::RIVALS, &key, rival);
+                txn.put(rows::OTHER_RECORDS, &key, rival);
             }
         }
         Ok(())

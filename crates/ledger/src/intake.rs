@@ -24,7 +24,7 @@ use receipt::Manifest;
 use receipt::leaf::{Amendment, KeyReference, Leaf, Place, Scope};
 
 use crate::apply_error::ApplyError;
-use crate::embargo::reader_refusal;
+use crate::embargo::reader_role_refusal;
 use crate::examined::{Examined, KnownKeys, ParsedNote};
 use crate::outcome::{Effect, Outcome};
 use crate::rows::{self, Signer};
@@ -73,7 +73,7 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
     {
         return refuse(refusal, None);
     }
-    if let Some(refusal) = reader_refusal(tables, &parsed.leaf)? {
+    if let Some(refusal) = reader_role_refusal(tables, &parsed.leaf)? {
         return refuse(refusal, None);
     }
     let unit = subject_unit(&parsed.leaf).cloned();
@@ -126,7 +126,7 @@ pub(crate) fn subject_unit(leaf: &Leaf) -> Option<&UnitId> {
 pub(crate) fn check_id<T: Tables>(tables: &T, act: &AuthenticAct) -> Result<(), ApplyError> {
     for signer in &act.signers {
         let id = (signer.key.clone(), act.id);
-        if rows::SIGNER_IDS.has(tables, &id)? {
+        if rows::USED_NOTE_IDS.has(tables, &id)? {
             return Err(Refusal::IdReuse.into());
         }
     }
@@ -157,7 +157,7 @@ pub(crate) fn admit_unsigned<T: Tables>(
     leaf: &Leaf,
 ) -> Result<AuthenticAct, ApplyError> {
     if let Some(refusal) =
-        premature(tables, leaf.text().as_bytes())?.or(reader_refusal(tables, leaf)?)
+        premature(tables, leaf.text().as_bytes())?.or(reader_role_refusal(tables, leaf)?)
     {
         return Err(refusal.into());
     }

@@ -68,14 +68,14 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
     read_files(tables)?;
     let view = View::new(tables);
     let (size, root) = (view.tree_size()?, view.root()?);
-    if view.root_of_nodes(size)? != root {
+    if view.root_of_tree_nodes(size)? != root {
         return Err(violation(Table::Node, "the root does not match the nodes"));
     }
     let statuses = rows::STATUSES.all(tables)?.into_iter();
     let current_reports = statuses.filter_map(|(_, status)| status.head);
     // For most heads the two are the same leaf.
     let leaves: BTreeSet<_> = current_reports
-        .flat_map(|head| [head.head.index, head.figures_leaf])
+        .flat_map(|head| [head.leaf.index, head.figures_leaf])
         .collect();
     for index in leaves {
         let leaf = merkle::leaf_hash(&view.leaf(index)?.unwrap_or_default());
@@ -128,7 +128,7 @@ fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
         }
         for node in frontier.push(hash) {
             node_count = node_count.saturating_add(1);
-            if rows::NODES.get(tables, &(node.level, node.index))? != Some(node.hash) {
+            if rows::TREE_NODES.get(tables, &(node.level, node.index))? != Some(node.hash) {
                 let what = "a node is not the hash of its children";
                 return Err(violation(Table::Node, what));
             }
@@ -138,7 +138,7 @@ fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
         let what = "the frontier does not match the leaves";
         return Err(violation(Table::Meta, what));
     }
-    if rows::NODES.all(tables)?.len() != node_count {
+    if rows::TREE_NODES.all(tables)?.len() != node_count {
         return Err(violation(Table::Node, "there are nodes of missing leaves"));
     }
     Ok(())
@@ -168,7 +168,7 @@ fn check_heads<T: Tables>(tables: &T) -> Result<(), Broken> {
             let what = "a unit that is not on the roster has a head";
             return Err(violation(Table::UnitSheet, what));
         };
-        let head = row.head;
+        let head = row.leaf;
         let bytes = rows::leaf(tables, head.index)?.unwrap_or_default();
         if merkle::leaf_hash(&bytes) != head.hash {
             let what = "a head's hash does not match its leaf";
@@ -181,7 +181,7 @@ fn check_heads<T: Tables>(tables: &T) -> Result<(), Broken> {
     let open_disputes = disputes.filter(|(_, dispute)| dispute.answer.is_none());
     let disputed: BTreeSet<UnitId> = open_disputes.map(|((unit, _), _)| unit).collect();
     counts.disputed = u64::try_from(disputed.len()).unwrap_or(u64::MAX);
-    if rows::COUNTS.get(tables)?.unwrap_or_default() != counts {
+    if rows::UNIT_COUNTS.get(tables)?.unwrap_or_default() != counts {
         return Err(violation(Table::Meta, "the counts do not match the heads"));
     }
     check_sums(tables, &roster, &counted_heads)
@@ -194,7 +194,7 @@ fn check_sums<T: Tables>(
     counted_heads: &[(&Unit, Worksheet, Standing)],
 ) -> Result<(), Broken> {
     let scale = Scale::of(roster.counties());
-    if rows::SCALE.get(tables)?.as_ref() != Some(&scale) {
+    if rows::WORTH_SCALE.get(tables)?.as_ref() != Some(&scale) {
         let what = "the scale does not match the counties";
         return Err(violation(Table::Meta, what));
     }
@@ -263,14 +263,14 @@ fn checked_figures<T: Tables>(
     row: &HeadRow,
 ) -> Result<Worksheet, Broken> {
     let is_for_unit = |leaf: &Leaf| leaf.unit() == Some(unit);
-    let head = rows::parsed_leaf(tables, row.head.index)?;
+    let head = rows::parsed_leaf(tables, row.leaf.index)?;
     let is_valid = is_for_unit(&head)
         && match (row.origin, &*head) {
             (HeadOrigin::Submitted, Leaf::Submission(submission)) => {
-                submission.seq == row.head.seq && row.figures_leaf == row.head.index
+                submission.seq == row.leaf.seq && row.figures_leaf == row.leaf.index
             }
             (HeadOrigin::Adopted, Leaf::Recanvass(count) | Leaf::Recount(count)) => {
-                count.adopt == Answered::Yes && row.figures_leaf == row.head.index
+                count.adopt == Answered::Yes && row.figures_leaf == row.leaf.index
             }
             (HeadOrigin::Taken, Leaf::Review(review)) => {
                 let taken_leaf = rows::leaf(tables, row.figures_leaf)?.unwrap_or_default();

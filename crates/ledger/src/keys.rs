@@ -9,13 +9,13 @@ use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Revoke, Role};
 
 use crate::apply_error::ApplyError;
 use crate::assess;
-use crate::draft::Draft;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::person_keys;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, GrantState, KeyRow, Revocation, Signer, Usage};
 use crate::tables::{Fault, Tables};
+use crate::transaction::Transaction;
 
 /// The fewest active registrars that a note may leave, because enrol, revoke and roster notes need two.
 const MIN_REGISTRARS: usize = 2;
@@ -25,17 +25,17 @@ const MIN_REGISTRARS: usize = 2;
 /// A revoked key is never enrolled again. A key has only one place and one name: with two names it would count as two
 /// signers.
 pub(crate) fn enrol<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     enrol: &Enrol,
 ) -> Result<Outcome, ApplyError> {
     let place = enrol.place.clone();
     let key = KeyReference::from(&enrol.key);
-    let old_row = rows::KEYS.get(draft, &key)?;
+    let old_row = rows::KEYS.get(txn, &key)?;
     if old_row.as_ref().is_some_and(|row| row.revoked.is_some()) {
         return Err(Refusal::RevokedKey.into());
     }
-    if has_other_identity(draft, &enrol.key, &place)? {
+    if has_other_identity(txn, &enrol.key, &place)? {
         let line = match &enrol.place {
             Place::Slot { .. } => 8,
             Place::Role(_) => 7,
@@ -43,95 +43,95 @@ pub(crate) fn enrol<T: Tables>(
         let what = "the key has another place already".to_string();
         return Err(Refusal::Malformed { line, what }.into());
     }
-    person_keys::check_enrolment(draft, enrol)?;
+    person_keys::check_enrolment(txn, enrol)?;
     let old_key = match &enrol.replaces {
-        Some(reference) => Some(replaced_key(draft, reference, &place)?),
+        Some(reference) => Some(replaced_key(txn, reference, &place)?),
         None => None,
     };
 
-    let leaf = draft.append_note(act)?;
+    let leaf = txn.append_act(act)?;
     if let Place::Slot { unit, .. } = &place {
-        draft.add_event(unit, UnitEvent::Enrolled);
+        txn.add_event(unit, UnitEvent::Enrolled);
     }
     if let Some((old_key, mut row)) = old_key {
         row.end_grant(&place);
-        draft.put(rows::KEYS, &old_key, row);
+        txn.put(rows::KEYS, &old_key, row);
     }
     let is_registrar = place == Place::Role(Role::Registrar);
-    add_grant(draft, &enrol.key, place)?;
+    add_grant(txn, &enrol.key, place)?;
     // Replacing a registrar by a key that is a registrar already leaves one fewer.
     if is_registrar {
-        check_registrars(draft, None)?;
+        check_registrars(txn, None)?;
     }
-    draft.finish_act(act, leaf)
+    txn.finish_act(act, leaf)
 }
 
 /// Revokes a key for every place, from the next leaf on. If it was stolen, its earlier signatures are in doubt, and the
 /// units that they concern come under review.
 pub(crate) fn revoke<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     revoke: &Revoke,
 ) -> Result<Outcome, ApplyError> {
     let key = &revoke.key;
-    let mut row = rows::KEYS.get(draft, key)?.ok_or(Refusal::UnknownTarget)?;
+    let mut row = rows::KEYS.get(txn, key)?.ok_or(Refusal::UnknownTarget)?;
     // Only manifests change the authority's keys.
     if row.grant(&Place::Role(Role::Authority)).is_some() {
         return Err(Refusal::UnknownTarget.into());
     }
     let was_registrar = row.grant(&Place::Role(Role::Registrar)).is_some();
     if was_registrar {
-        check_registrars(draft, Some(key))?;
+        check_registrars(txn, Some(key))?;
     }
 
-    let leaf = draft.append_note(act)?;
+    let leaf = txn.append_act(act)?;
     // A key once in doubt stays in doubt.
     row.revoked = Some(match (row.revoked, revoke.earlier) {
         (Some(Revocation::Stolen(leaf)), _) => Revocation::Stolen(leaf),
         (Some(Revocation::NotStolen) | None, Earlier::Doubt) => Revocation::Stolen(leaf.index),
         (Some(Revocation::NotStolen) | None, Earlier::Stand) => Revocation::NotStolen,
     });
-    draft.put(rows::KEYS, key, row.clone());
+    txn.put(rows::KEYS, key, row.clone());
     for grant in &row.grants {
         if let Place::Slot { unit, .. } = &grant.place {
-            draft.add_event(unit, UnitEvent::Revoked);
+            txn.add_event(unit, UnitEvent::Revoked);
         }
     }
     if revoke.earlier == Earlier::Doubt {
-        let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-        for id in units_signed_by(draft, key)? {
-            if let Some(unit) = rows::UNITS.get(draft, &id)? {
-                draft.add_event(&id, UnitEvent::Doubted);
-                let status = rows::status(draft, &id)?;
-                assess::update_unit(draft, &unit, &rules, status, None)?;
+        let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
+        for id in units_signed_by(txn, key)? {
+            if let Some(unit) = rows::UNITS.get(txn, &id)? {
+                txn.add_event(&id, UnitEvent::Doubted);
+                let status = rows::status(txn, &id)?;
+                assess::update_unit(txn, &unit, &rules, status, None)?;
             }
         }
     }
-    draft.finish_act(act, leaf)
+    txn.finish_act(act, leaf)
 }
 
 /// Records the use of a spare key. Its first leaf suspends the chair's key, because from then on the two keys could be
 /// used by two people.
 pub(crate) fn record_spare_use<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     unit: &UnitId,
     signer: &Signer,
 ) -> Result<(), Fault> {
     if signer.slot != Some(Slot::B) {
         return Ok(());
     }
-    let Some(mut row) = rows::KEYS.get(draft, &signer.key)? else {
+    let Some(mut row) = rows::KEYS.get(txn, &signer.key)? else {
         return Ok(());
     };
     if !row.mark_used(&slot_place(unit, Slot::B)) {
         return Ok(());
     }
-    draft.put(rows::KEYS, &signer.key, row);
+    txn.put(rows::KEYS, &signer.key, row);
     let chair = slot_place(unit, Slot::A);
-    let name = slot_name(draft, unit, Slot::A)?;
-    for (key, mut row) in rows::keys_named(draft, &name)? {
+    let name = slot_name(txn, unit, Slot::A)?;
+    for (key, mut row) in rows::keys_named(txn, &name)? {
         if row.suspend(&chair) {
-            draft.put(rows::KEYS, &key, row);
+            txn.put(rows::KEYS, &key, row);
         }
     }
     Ok(())
@@ -164,27 +164,27 @@ pub(crate) fn slot_name<T: Tables>(tables: &T, unit: &UnitId, slot: Slot) -> Res
 
 /// Grants a key a place, or makes an earlier grant active again.
 pub(crate) fn add_grant<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     key: &VerifierKey,
     place: Place,
 ) -> Result<(), Fault> {
     let name = KeyReference::from(key);
-    let row = rows::KEYS.get(draft, &name)?;
+    let row = rows::KEYS.get(txn, &name)?;
     let mut row = row.unwrap_or_else(|| KeyRow::new(key.to_string()));
     row.activate_grant(place);
-    draft.put(rows::KEYS, &name, row);
+    txn.put(rows::KEYS, &name, row);
     Ok(())
 }
 
 /// Ends a key's grant for a place.
 pub(crate) fn end_grant<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     key: &KeyReference,
     place: &Place,
 ) -> Result<(), Fault> {
-    if let Some(mut row) = rows::KEYS.get(draft, key)? {
+    if let Some(mut row) = rows::KEYS.get(txn, key)? {
         row.end_grant(place);
-        draft.put(rows::KEYS, key, row);
+        txn.put(rows::KEYS, key, row);
     }
     Ok(())
 }
@@ -196,7 +196,7 @@ pub(crate) fn check_registrars<T: Tables>(
 ) -> Result<(), ApplyError> {
     let registrar = Place::Role(Role::Registrar);
     let mut keys = rows::KEYS.all(tables)?;
-    keys.retain(|(key, row)| Some(key) != leaving && row.is_active(&registrar));
+    keys.retain(|(key, row)| Some(key) != leaving && row.is_active_in(&registrar));
     if keys.len() < MIN_REGISTRARS {
         return Err(Refusal::FewRegistrars.into());
     }
@@ -234,10 +234,10 @@ pub(crate) fn public_key_text(vkey: &str) -> Option<&str> {
     vkey.splitn(3, '+').nth(2)
 }
 
-/// Every unit about which this key signed a leaf. [`rows::SIGNER_IDS`] has a row for each leaf that the key signed.
+/// Every unit about which this key signed a leaf. [`rows::USED_NOTE_IDS`] has a row for each leaf that the key signed.
 fn units_signed_by<T: Tables>(tables: &T, key: &KeyReference) -> Result<BTreeSet<UnitId>, Fault> {
     let mut units = BTreeSet::new();
-    for (_, index) in rows::SIGNER_IDS.with_prefix(tables, key)? {
+    for (_, index) in rows::USED_NOTE_IDS.with_prefix(tables, key)? {
         units.extend(rows::parsed_leaf(tables, index)?.unit().cloned());
     }
     Ok(units)

@@ -10,8 +10,9 @@
 //!   act   a signed note, or a manifest with its files
 //!   1     intake     parse, known text, election, unit, signers, signatures, id
 //!   2     one file for each type of note: first its refusals, then its changes.
-//!         `head_change` replaces a unit's head; `assess` then recomputes the unit's standing, counts and sums
-//!   3     sealing the leaf: all rows that it changed enter the leaf digest under its index,
+//!         `head_change` replaces a unit's head (its current report);
+//!         `assess` then recomputes the unit's standing, counts and sums
+//!   3     finishing the leaf: all rows that it changed enter the leaf digest under its index,
 //!         the changed units and their trails included
 //!   4     time and refused notes have no leaf; they enter the side digest
 //! ```
@@ -22,7 +23,7 @@
 //! [`Refusal`](caucus::Refusal). A [`Fault`] means that the state cannot be read.
 //!
 //! If the rules have [safeguards](caucus::Rules::has_safeguards), more reports are rivals and more acts are refused.
-//! These rules also read the tables of trails and moves. `docs/guarantees.md` lists what they promise.
+//! These rules also read the trails and the unit changes. `docs/guarantees.md` lists what they promise.
 //!
 //! The state is plain rows ([`Table`], [`Tables`]). [`Memory`] keeps them in maps; a node keeps them in its database.
 //! [`Overlay`] puts unwritten changes on top of either. [`View`] reads typed values, [`check`] verifies the
@@ -53,7 +54,6 @@ mod codec;
 mod command;
 mod count_hashes;
 mod dispute;
-mod draft;
 mod embargo;
 mod examined;
 mod head_change;
@@ -85,6 +85,7 @@ mod stray_notes;
 mod submit;
 mod tables;
 mod totals;
+mod transaction;
 mod value;
 mod view;
 

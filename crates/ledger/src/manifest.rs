@@ -17,65 +17,65 @@ use receipt::{Effect, Manifest, NodeLine, PersonKey, Policy};
 
 use crate::apply_error::ApplyError;
 use crate::codec::RawBytes;
-use crate::draft::Draft;
-use crate::embargo::reader_refusal;
+use crate::embargo::reader_role_refusal;
 use crate::examined::KnownKeys;
 use crate::intake::AuthenticAct;
 use crate::keys;
 use crate::outcome::Outcome;
 use crate::rows::{self, Area, ManifestRow, VoucherRow};
 use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::transaction::Transaction;
 
 /// Puts a manifest version in force. `sent_files` are the files that came with it.
 pub(crate) fn put_in_force<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     manifest: &Manifest,
     sent_files: &[Vec<u8>],
 ) -> Result<Outcome, ApplyError> {
-    let previous = rows::manifest_in_force(draft)?;
+    let previous = rows::manifest_in_force(txn)?;
     if let Some(previous) = &previous {
-        check_succession(draft, previous, manifest, &act.text_hash)?;
+        check_succession(txn, previous, manifest, &act.text_hash)?;
     }
-    let files = Files::gather(draft, manifest, sent_files)?;
+    let files = Files::gather(txn, manifest, sent_files)?;
     let roll = parse_roll(&act.known_keys, manifest, &files)?;
 
-    let leaf = draft.append_note(act)?;
+    let leaf = txn.append_act(act)?;
     let old_keys = match &previous {
         None => {
-            create_election(draft, act, manifest, &files);
+            create_election(txn, act, manifest, &files);
             Vec::new()
         }
-        Some(previous) => keys_in_version(draft, previous)?,
+        Some(previous) => keys_in_version(txn, previous)?,
     };
-    change_keys(draft, &old_keys, &unique_keys(manifest, &roll)?)?;
-    change_vouchers(draft, previous.as_ref(), &roll)?;
-    keys::check_registrars(draft, None)?;
+    change_keys(txn, &old_keys, &unique_keys(manifest, &roll)?)?;
+    change_vouchers(txn, previous.as_ref(), &roll)?;
+    keys::check_registrars(txn, None)?;
     for (hash, bytes) in files.by_hash {
-        draft.put(rows::FILES, &hash, RawBytes(bytes));
+        txn.put(rows::FILES, &hash, RawBytes(bytes));
     }
     // Intake cannot check version 1, which brings the rules.
-    if let Some(refusal) = reader_refusal(draft, &act.leaf)? {
+    if let Some(refusal) = reader_role_refusal(txn, &act.leaf)? {
         return Err(refusal.into());
     }
-    draft.set(rows::VERSION, manifest.version);
+    txn.set(rows::VERSION, manifest.version);
     let row = ManifestRow {
         index: leaf.index,
         text_hash: act.text_hash,
     };
-    draft.put(rows::MANIFESTS, &manifest.version, row);
-    draft.finish_act(act, leaf)
+    txn.put(rows::MANIFESTS, &manifest.version, row);
+    txn.finish_act(act, leaf)
 }
 
 /// Allows a later version that was signed before the night to be appended.
 pub(crate) fn activate<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     activate: &Activate,
 ) -> Result<Outcome, ApplyError> {
-    let leaf = draft.append_note(act)?;
-    draft.put(rows::ACTIVATIONS, &activate.manifest, leaf.index);
-    draft.finish_act(act, leaf)
+    let leaf = txn.append_act(act)?;
+    txn.put(rows::ACTIVATIONS, &activate.manifest, leaf.index);
+    txn.finish_act(act, leaf)
 }
 
 fn bad_manifest(what: impl Into<String>) -> ApplyError {
@@ -84,7 +84,7 @@ fn bad_manifest(what: impl Into<String>) -> ApplyError {
 
 /// Checks that a version may follow the one in force.
 fn check_succession<T: Tables>(
-    draft: &Draft<'_, T>,
+    txn: &Transaction<'_, T>,
     previous: &Manifest,
     manifest: &Manifest,
     text_hash: &Hash,
@@ -93,7 +93,7 @@ fn check_succession<T: Tables>(
         let what = format!("version {} is in force", previous.version);
         return Err(bad_manifest(what));
     }
-    let current = rows::MANIFESTS.get(draft, &previous.version)?;
+    let current = rows::MANIFESTS.get(txn, &previous.version)?;
     if manifest.previous != current.map(|row| row.text_hash) {
         return Err(bad_manifest("`previous` is not the version in force"));
     }
@@ -104,7 +104,7 @@ fn check_succession<T: Tables>(
         let what = "a rehearsal cannot become a live election, or the reverse";
         return Err(bad_manifest(what));
     }
-    let tree = rows::FRONTIER.get(draft)?.unwrap_or_default();
+    let tree = rows::FRONTIER.get(txn)?.unwrap_or_default();
     match &manifest.recovered {
         Some(recovered) if recovered.size != tree.size() || recovered.root != tree.root() => {
             let what = "the recovered log is not the one before this leaf";
@@ -118,8 +118,8 @@ fn check_succession<T: Tables>(
         }
         Some(_) | None => {}
     }
-    check_node_names(draft, manifest)?;
-    if manifest.effect == Effect::OnceActivated && !rows::ACTIVATIONS.has(draft, text_hash)? {
+    check_node_names(txn, manifest)?;
+    if manifest.effect == Effect::OnceActivated && !rows::ACTIVATIONS.has(txn, text_hash)? {
         return Err(Refusal::NotActivated.into());
     }
     Ok(())
@@ -128,11 +128,11 @@ fn check_succession<T: Tables>(
 /// Checks that a log never reuses a node's ordinal or id for other keys, and that the nodes of a recovered log have new
 /// keys.
 fn check_node_names<T: Tables>(
-    draft: &Draft<'_, T>,
+    txn: &Transaction<'_, T>,
     manifest: &Manifest,
 ) -> Result<(), ApplyError> {
-    for (_, row) in rows::MANIFESTS.all(draft)? {
-        let earlier = rows::manifest_at_leaf(draft, row.index)?;
+    for (_, row) in rows::MANIFESTS.all(txn)? {
+        let earlier = rows::manifest_at_leaf(txn, row.index)?;
         for old in earlier.nodes.iter().chain(&earlier.spares) {
             let conflicts = |new: &NodeLine| {
                 if earlier.origin == manifest.origin {
@@ -165,7 +165,7 @@ struct Files {
 impl Files {
     /// Finds each file among those sent and those stored, and reads it.
     fn gather<T: Tables>(
-        draft: &Draft<'_, T>,
+        txn: &Transaction<'_, T>,
         manifest: &Manifest,
         sent_files: &[Vec<u8>],
     ) -> Result<Self, ApplyError> {
@@ -183,7 +183,7 @@ impl Files {
         ] {
             let file = match sent_files.get(&hash) {
                 Some(file) => (*file).clone(),
-                None => rows::file(draft, &hash)?.ok_or(Refusal::MissingFile)?,
+                None => rows::file(txn, &hash)?.ok_or(Refusal::MissingFile)?,
             };
             by_hash.insert(hash, file);
         }
@@ -278,27 +278,27 @@ fn parse_roll(
 
 /// Creates the election and its units from version 1.
 fn create_election<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     manifest: &Manifest,
     files: &Files,
 ) {
-    draft.set(rows::ELECTION, manifest.header.election.clone());
-    draft.set(rows::GENESIS, act.text_hash);
-    draft.set(rows::RULES, manifest.rules);
+    txn.set(rows::ELECTION, manifest.header.election.clone());
+    txn.set(rows::GENESIS, act.text_hash);
+    txn.set(rows::RULES, manifest.rules);
     // Roster acts of the night change units and their delegates, never a county's numbers.
-    draft.set(rows::SCALE, Scale::of(files.roster.counties()));
+    txn.set(rows::WORTH_SCALE, Scale::of(files.roster.counties()));
     for county in files.roster.counties() {
-        draft.put(rows::COUNTIES, &county.id, county.clone());
+        txn.put(rows::COUNTIES, &county.id, county.clone());
     }
     let mut units = BTreeMap::new();
     for unit in files.roster.units() {
-        draft.put(rows::UNITS, &unit.id, unit.clone());
+        txn.put(rows::UNITS, &unit.id, unit.clone());
         let count = units.entry(Area::from_kind(&unit.kind)).or_insert(0_u64);
         *count = count.saturating_add(1);
     }
     for (area, count) in units {
-        draft.put(rows::AREA_UNITS, &area, count);
+        txn.put(rows::AREA_UNITS, &area, count);
     }
 }
 
@@ -319,11 +319,11 @@ fn unique_keys(manifest: &Manifest, roll: &ParsedRoll) -> Result<Vec<ListedKey>,
 
 /// The keys that the version in force and its roll list.
 fn keys_in_version<T: Tables>(
-    draft: &Draft<'_, T>,
+    txn: &Transaction<'_, T>,
     manifest: &Manifest,
 ) -> Result<Vec<ListedKey>, Fault> {
     let mut unit_keys = Vec::new();
-    for (unit, slot, vkey) in stored_roll(draft, manifest)?.keys() {
+    for (unit, slot, vkey) in stored_roll(txn, manifest)?.keys() {
         let key = VerifierKey::parse_enrolled(vkey)
             .map_err(|_| corrupt(Table::File, "a key of the roll does not parse"))?;
         unit_keys.push((unit.clone(), slot, key));
@@ -343,10 +343,10 @@ fn listed_keys(
     people.chain(unit_keys).collect()
 }
 
-fn stored_roll<T: Tables>(draft: &Draft<'_, T>, manifest: &Manifest) -> Result<Roll, Fault> {
+fn stored_roll<T: Tables>(txn: &Transaction<'_, T>, manifest: &Manifest) -> Result<Roll, Fault> {
     let corrupt = |what| corrupt(Table::File, what);
     let bytes =
-        rows::file(draft, &manifest.roll.hash)?.ok_or_else(|| corrupt("the roll is missing"))?;
+        rows::file(txn, &manifest.roll.hash)?.ok_or_else(|| corrupt("the roll is missing"))?;
     let text = core::str::from_utf8(&bytes).map_err(|_| corrupt("the roll is not text"))?;
     Roll::parse(text).map_err(|_| corrupt("the roll does not parse"))
 }
@@ -354,16 +354,16 @@ fn stored_roll<T: Tables>(draft: &Draft<'_, T>, manifest: &Manifest) -> Result<R
 /// Ends grants that are no longer listed and adds those that are newly listed. A grant in both versions keeps the state
 /// that later leaves gave it.
 fn change_keys<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     old: &[ListedKey],
     new: &[ListedKey],
 ) -> Result<(), ApplyError> {
     let old_set: BTreeSet<&ListedKey> = old.iter().collect();
     let new_set: BTreeSet<&ListedKey> = new.iter().collect();
     for (key, place) in old_set.difference(&new_set) {
-        keys::end_grant(draft, &KeyReference::from(key), place)?;
+        keys::end_grant(txn, &KeyReference::from(key), place)?;
     }
-    let names = names_of_keys(draft)?;
+    let names = names_of_keys(txn)?;
     for (key, place) in new_set.difference(&old_set) {
         let name = KeyReference::from(key);
         let vkey = key.to_string();
@@ -373,7 +373,7 @@ fn change_keys<T: Tables>(
             let what = format!("the key of `{name}` is known as that of `{other}`");
             return Err(bad_manifest(what));
         }
-        keys::add_grant(draft, key, place.clone())?;
+        keys::add_grant(txn, key, place.clone())?;
     }
     Ok(())
 }
@@ -393,27 +393,27 @@ fn names_of_keys<T: Tables>(tables: &T) -> Result<BTreeMap<String, Vec<KeyRefere
 
 /// Adds vouchers that are newly listed, and removes unused ones that are no longer listed.
 fn change_vouchers<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     previous: Option<&Manifest>,
     roll: &ParsedRoll,
 ) -> Result<(), ApplyError> {
     let mut old_set = BTreeSet::new();
     if let Some(previous) = previous {
-        for (unit, hash) in stored_roll(draft, previous)?.vouchers() {
+        for (unit, hash) in stored_roll(txn, previous)?.vouchers() {
             if let Some(hash) = b64::decode_hash(hash) {
                 old_set.insert((unit.clone(), hash));
             }
         }
     }
     for voucher in old_set.difference(&roll.vouchers) {
-        if rows::VOUCHERS.get(draft, voucher)? == Some(VoucherRow::Unused) {
-            draft.delete(rows::VOUCHERS, voucher);
+        if rows::VOUCHERS.get(txn, voucher)? == Some(VoucherRow::Unused) {
+            txn.delete(rows::VOUCHERS, voucher);
         }
     }
     for voucher in roll.vouchers.difference(&old_set) {
         // A voucher that was used, left out by a version and listed again stays used.
-        if !rows::VOUCHERS.has(draft, voucher)? {
-            draft.put(rows::VOUCHERS, voucher, VoucherRow::Unused);
+        if !rows::VOUCHERS.has(txn, voucher)? {
+            txn.put(rows::VOUCHERS, voucher, VoucherRow::Unused);
         }
     }
     Ok(())

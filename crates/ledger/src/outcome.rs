@@ -25,7 +25,7 @@ impl LeafRef {
     }
 }
 
-/// The current record of a unit. A client that corrects it takes `supersedes` and the next `seq` from here.
+/// The current report of a unit. A client that corrects it takes `supersedes` and the next `seq` from here.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Head {
     /// The head's index in the tree.

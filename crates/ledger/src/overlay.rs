@@ -30,8 +30,8 @@ type PendingRows = BTreeMap<Vec<u8>, PendingRow>;
 struct PendingRow {
     /// `None` if the row is deleted.
     value: Option<Value>,
-    /// Written since the last [`Overlay::seal`].
-    is_unsealed: bool,
+    /// Written since the last [`Overlay::mark_digested`].
+    is_undigested: bool,
 }
 
 impl<'a, T: Tables> Overlay<'a, T> {
@@ -66,28 +66,28 @@ impl<'a, T: Tables> Overlay<'a, T> {
     pub(crate) fn set_row(&mut self, table: Table, key: Vec<u8>, value: Option<Value>) {
         let row = PendingRow {
             value,
-            is_unsealed: true,
+            is_undigested: true,
         };
         if let Some(rows) = self.rows.get_mut(table.position()) {
             rows.insert(key, row);
         }
     }
 
-    /// The rows changed since the last [`Overlay::seal`], in ascending order of table and key.
-    pub(crate) fn unsealed_rows(&self) -> impl Iterator<Item = (Table, &[u8], Option<&[u8]>)> {
+    /// The rows changed since the last [`Overlay::mark_digested`], in ascending order of table and key.
+    pub(crate) fn undigested_rows(&self) -> impl Iterator<Item = (Table, &[u8], Option<&[u8]>)> {
         let tables = Table::ALL.iter().zip(self.rows.iter());
         tables
             .filter(|(_, rows)| !rows.is_empty())
             .flat_map(|(table, rows)| {
-                let rows = rows.iter().filter(|(_, row)| row.is_unsealed);
+                let rows = rows.iter().filter(|(_, row)| row.is_undigested);
                 rows.map(|(key, row)| (*table, key.as_slice(), row.value.as_deref()))
             })
     }
 
-    /// Marks all rows so far as sealed.
-    pub(crate) fn seal(&mut self) {
+    /// Marks all rows so far as covered by a digest. A row that is written again enters the next one.
+    pub(crate) fn mark_digested(&mut self) {
         for row in self.rows.iter_mut().flat_map(BTreeMap::values_mut) {
-            row.is_unsealed = false;
+            row.is_undigested = false;
         }
     }
 
@@ -179,18 +179,18 @@ mod tests {
 
     /// The rows of a scan that is stopped after `stop_after` rows.
     fn scanned<T: Tables>(tables: &T, prefix: &[u8], stop_after: usize) -> Vec<(Vec<u8>, Vec<u8>)> {
-        let mut staleness = Vec::new();
+        let mut visited_rows = Vec::new();
         tables
             .scan(Table::Unit, prefix, &mut |key, value| {
-                staleness.push((key.to_vec(), value.to_vec()));
-                if staleness.len() >= stop_after {
+                visited_rows.push((key.to_vec(), value.to_vec()));
+                if visited_rows.len() >= stop_after {
                     ControlFlow::Break(())
                 } else {
                     ControlFlow::Continue(())
                 }
             })
             .unwrap();
-        staleness
+        visited_rows
     }
 
     proptest! {

@@ -15,12 +15,12 @@ use crate::tables::{Fault, Tables};
 
 /// Refuses an operator's entry if she has sent too many for this unit, or if her paper entry differs from the current
 /// figures. Any new entry would replace it, and end the review.
-pub(crate) fn check_operator<T: Tables>(
+pub(crate) fn check_operator_entry<T: Tables>(
     tables: &T,
     unit: &UnitId,
     key: &KeyReference,
 ) -> Result<(), ApplyError> {
-    if !RuleLevel::OVERRIDE_LIMITS.applies_with_safeguards(tables)? {
+    if !RuleLevel::OVERRIDE_LIMITS.holds_and_has_safeguards(tables)? {
         return Ok(());
     }
     let is_this_operator = |signer: &KeyReference| is_same_person(signer, key);
@@ -53,7 +53,7 @@ pub(crate) fn may_overturn_two_people<T: Tables>(
     review: &Review,
 ) -> Result<bool, Fault> {
     let decides = matches!(review.decision, Decision::Accept | Decision::Take(_));
-    if !decides || !RuleLevel::OVERRIDE_LIMITS.applies_with_safeguards(tables)? {
+    if !decides || !RuleLevel::OVERRIDE_LIMITS.holds_and_has_safeguards(tables)? {
         return Ok(false);
     }
     let mut people: Vec<KeyReference> = Vec::new();

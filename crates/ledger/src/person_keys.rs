@@ -31,7 +31,7 @@ struct Person<'k> {
 /// Which release named a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum NameScheme {
-    Desk,
+    Legacy,
     Person,
 }
 
@@ -39,7 +39,7 @@ fn parse_person(name: &KeyName) -> Option<(Person<'_>, NameScheme)> {
     let mut parts = name.as_str().splitn(3, '/');
     let (election, kind, number) = (parts.next()?, parts.next()?, parts.next()?);
     let scheme = match kind {
-        "desk" => NameScheme::Desk,
+        "desk" => NameScheme::Legacy,
         "person" => NameScheme::Person,
         _ => return None,
     };
@@ -55,7 +55,7 @@ pub(crate) fn is_same_person(one: &KeyReference, other: &KeyReference) -> bool {
     }
     match (parse_person(&one.name), parse_person(&other.name)) {
         (Some((one, scheme)), Some((other, other_scheme))) => {
-            one == other && (scheme, other_scheme) != (NameScheme::Desk, NameScheme::Desk)
+            one == other && (scheme, other_scheme) != (NameScheme::Legacy, NameScheme::Legacy)
         }
         (None, _) | (_, None) => false,
     }
@@ -75,9 +75,9 @@ pub(crate) fn count_people<'k, T: Tables>(
     if !has_safeguards && !RuleChange::OnePersonOneSigner.holds(tables)? {
         return Ok(count);
     }
-    let desk_keys: Vec<_> = keys.filter_map(|key| parse_person(&key.name)).collect();
-    let key_files = count.saturating_sub(desk_keys.len());
-    let people: BTreeSet<_> = desk_keys.into_iter().map(|(person, _)| person).collect();
+    let browser_keys: Vec<_> = keys.filter_map(|key| parse_person(&key.name)).collect();
+    let key_files = count.saturating_sub(browser_keys.len());
+    let people: BTreeSet<_> = browser_keys.into_iter().map(|(person, _)| person).collect();
     Ok(if has_safeguards && !matches!(leaf, Leaf::Hold(_)) {
         key_files.max(people.len())
     } else {
@@ -88,7 +88,7 @@ pub(crate) fn count_people<'k, T: Tables>(
 /// Refuses a second key of the older name for one person, because the two would count as two people.
 pub(crate) fn check_enrolment<T: Tables>(tables: &T, enrol: &Enrol) -> Result<(), ApplyError> {
     let name = enrol.key.name();
-    let Some((person, NameScheme::Desk)) = parse_person(name) else {
+    let Some((person, NameScheme::Legacy)) = parse_person(name) else {
         return Ok(());
     };
     let key = KeyReference::from(&enrol.key);

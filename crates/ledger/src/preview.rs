@@ -5,10 +5,10 @@ use receipt::Leaf;
 use receipt::leaf::Scope;
 
 use crate::apply_error::ApplyError;
-use crate::draft::Draft;
 use crate::overlay::Overlay;
 use crate::rows::{self, GateRow, Release};
 use crate::tables::{Fault, Tables};
+use crate::transaction::Transaction;
 use crate::{apply, intake};
 
 /// What an act would do.
@@ -30,11 +30,11 @@ pub fn as_if_signed<'a, T: Tables>(tables: &'a T, leaf: &Leaf) -> Result<Preview
     ) {
         return Ok(Preview::Unknown);
     }
-    let mut draft = Draft::new(tables);
+    let mut txn = Transaction::new(tables);
     let result =
-        intake::admit_unsigned(tables, leaf).and_then(|act| apply::dispatch(&mut draft, &act, &[]));
+        intake::admit_unsigned(tables, leaf).and_then(|act| apply::dispatch(&mut txn, &act, &[]));
     match result {
-        Ok(_) => Ok(Preview::Recorded(draft)),
+        Ok(_) => Ok(Preview::Recorded(txn)),
         Err(ApplyError::Refused(refusal)) => Ok(Preview::Refused(refusal)),
         Err(ApplyError::Fault(fault)) => Err(fault),
     }
@@ -55,12 +55,12 @@ pub fn as_if_each_decided<'a, 's, T: Tables>(
     scopes: impl IntoIterator<Item = &'s Scope>,
     release: Release,
 ) -> Result<Overlay<'a, T>, Fault> {
-    let mut draft = Overlay::new(tables);
-    let next_index = rows::next_index(&draft)?;
+    let mut txn = Overlay::new(tables);
+    let next_index = rows::next_index(&txn)?;
     for scope in scopes {
-        let old_row = rows::GATES.get(&draft, scope)?;
+        let old_row = rows::GATES.get(&txn, scope)?;
         let row = GateRow::after_act(old_row, release, next_index);
-        draft.put(rows::GATES, scope, row);
+        txn.put(rows::GATES, scope, row);
     }
-    Ok(draft)
+    Ok(txn)
 }

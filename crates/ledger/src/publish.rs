@@ -6,7 +6,6 @@ use receipt::leaf::{Gate, Scope};
 
 use crate::apply_error::ApplyError;
 use crate::close;
-use crate::draft::Draft;
 use crate::embargo;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
@@ -14,49 +13,48 @@ use crate::publish_gates;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, GateRow, Release};
 use crate::tables::Tables;
+use crate::transaction::Transaction;
 
 /// Sets a gate and derives the totals.
 pub(crate) fn set_gate<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     gate: &Gate,
     release: Release,
 ) -> Result<Outcome, ApplyError> {
     let scope = &gate.scope;
-    let old_gate = match scope {
-        Scope::All => rows::GATES.get(draft, scope)?,
+    let old_row = match scope {
+        Scope::All => rows::GATES.get(txn, scope)?,
         Scope::County(county) => {
-            if !rows::COUNTIES.has(draft, county)? {
+            if !rows::COUNTIES.has(txn, county)? {
                 return Err(Refusal::UnknownTarget.into());
             }
-            publish_gates::county_gate(draft, county)?
+            publish_gates::county_gate(txn, county)?
         }
         // Figures of a closed or merged unit are never shown, but its gate can still be set.
-        Scope::Unit(id) => match rows::UNITS.get(draft, id)? {
-            Some(unit) => publish_gates::unit_gate(draft, &unit)?,
-            None => rows::GATES.get(draft, &Scope::All)?,
+        Scope::Unit(id) => match rows::UNITS.get(txn, id)? {
+            Some(unit) => publish_gates::unit_gate(txn, &unit)?,
+            None => rows::GATES.get(txn, &Scope::All)?,
         },
     };
 
     // After a partial release, every answer would need a check of what can be subtracted from it.
-    if release == Release::Released
-        && *scope != Scope::All
-        && embargo::expected_end(draft)?.is_some()
+    if release == Release::Released && *scope != Scope::All && embargo::expected_end(txn)?.is_some()
     {
         return Err(Refusal::Embargoed.into());
     }
-    let leaf = draft.append_note(act)?;
-    let row = GateRow::after_act(old_gate, release, leaf.index);
-    draft.put(rows::GATES, scope, row);
+    let leaf = txn.append_act(act)?;
+    let row = GateRow::after_act(old_row, release, leaf.index);
+    txn.put(rows::GATES, scope, row);
     let event = match release {
         Release::Released => UnitEvent::Released,
         Release::Withheld => UnitEvent::Withheld,
     };
     match scope {
-        Scope::Unit(unit) => draft.add_event(unit, event),
-        Scope::All | Scope::County(_) => draft.set_scope(scope.clone()),
+        Scope::Unit(unit) => txn.add_event(unit, event),
+        Scope::All | Scope::County(_) => txn.set_leaf_scope(scope.clone()),
     }
-    draft.seal_leaf(leaf.index)?;
-    close::derive_totals(draft, leaf.index, act)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    txn.finish_leaf(leaf.index)?;
+    close::derive_totals(txn, leaf.index, act)?;
+    Ok(txn.applied_outcome(act, leaf)?)
 }

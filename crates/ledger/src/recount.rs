@@ -8,68 +8,68 @@ use caucus::Refusal;
 use receipt::leaf::{Answered, CountAgain};
 
 use crate::apply_error::ApplyError;
-use crate::draft::Draft;
-use crate::head_change::{HeadChange, ReviewedRivals};
+use crate::head_change::{HeadChange, RivalsToReset};
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, CountKind, HeadOrigin, HeadRow, RecountRow};
 use crate::stray_notes;
 use crate::tables::Tables;
+use crate::transaction::Transaction;
 
 /// Records a recanvass or recount. The unit needs no head: a unit without a report gets its head here if the count is
 /// adopted.
 pub(crate) fn record<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     count: &CountAgain,
     kind: CountKind,
 ) -> Result<Outcome, ApplyError> {
-    let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
+    let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     let has_votes = !count.figures.worksheet.is_zero();
-    let unit = stray_notes::counted_unit(draft, &rules, &count.unit, has_votes)?;
+    let unit = stray_notes::unit_unless_stray(txn, &rules, &count.unit, has_votes)?;
     if unit.is_none() {
-        stray_notes::check_limit(draft, act, &count.unit)?;
+        stray_notes::check_limit(txn, act, &count.unit)?;
     }
-    let unit_rules = rows::unit_rules(draft, &rules, &count.unit)?;
+    let unit_rules = rows::unit_rules(txn, &rules, &count.unit)?;
     if !count.figures.worksheet.lists_cells_of(unit_rules) {
         return Err(Refusal::WrongGroups.into());
     }
     let Some(unit) = unit else {
-        return stray_notes::record(draft, act, &count.unit);
+        return stray_notes::record(txn, act, &count.unit);
     };
-    let old_status = rows::status(draft, &unit.id)?;
+    let old_status = rows::status(txn, &unit.id)?;
 
-    let leaf = draft.append_note(act)?;
+    let leaf = txn.append_act(act)?;
     let row = RecountRow {
         hash: leaf.hash,
         kind,
         adopted: count.adopt,
     };
-    draft.put(rows::RECOUNTS, &(unit.id.clone(), leaf.index), row);
+    txn.put(rows::RECOUNTS, &(unit.id.clone(), leaf.index), row);
     let event = match kind {
         CountKind::Recanvass => UnitEvent::Recanvassed,
         CountKind::Recount => UnitEvent::Recounted,
     };
-    draft.add_event(&unit.id, event);
+    txn.add_event(&unit.id, event);
     if count.adopt == Answered::Yes {
         let old_seq = old_status.head().map_or(0, |head| head.seq);
-        draft.add_event(&unit.id, UnitEvent::Adopted);
+        txn.add_event(&unit.id, UnitEvent::Adopted);
         let change = HeadChange {
             unit: &unit,
             rules: &rules,
             old_status,
             head: Some(HeadRow {
-                head: leaf.to_head(old_seq.saturating_add(1)),
+                leaf: leaf.to_head(old_seq.saturating_add(1)),
                 figures_leaf: leaf.index,
                 origin: HeadOrigin::Adopted,
                 signers: act.signers.clone(),
             }),
             figures: Some(&count.figures.worksheet),
             leaf: leaf.index,
-            reviewed_rivals: ReviewedRivals::All,
+            rivals_to_reset: RivalsToReset::All,
         };
-        change.apply(draft)?;
+        change.apply(txn)?;
     }
-    draft.finish_act(act, leaf)
+    txn.finish_act(act, leaf)
 }

@@ -12,45 +12,45 @@ use receipt::leaf::{Decision, Leaf, Review, Void};
 
 use crate::apply_error::ApplyError;
 use crate::assess;
-use crate::draft::Draft;
-use crate::head_change::{HeadChange, ReviewedRivals};
+use crate::head_change::{HeadChange, RivalsToReset};
 use crate::intake::AuthenticAct;
 use crate::outcome::{LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{
-    self, HeadOrigin, HeadRow, RecordSet, RivalRow, RivalStanding, Signer, StatusRow,
+    self, HeadOrigin, HeadRow, OtherRecordRow, RecordSet, RivalStanding, Signer, StatusRow,
 };
 use crate::second_entry;
 use crate::submit;
 use crate::tables::{Table, Tables, corrupt};
+use crate::transaction::Transaction;
 
 /// Applies a review.
 pub(crate) fn review<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     review: &Review,
 ) -> Result<Outcome, ApplyError> {
-    let (unit, mut status, head) = require_unit_head(draft, &review.unit, review.of)?;
+    let (unit, mut status, head) = require_unit_head(txn, &review.unit, review.of)?;
     match &review.decision {
-        Decision::Accept => accept(draft, act, review, &unit, status),
-        Decision::Take(leaf) => take_record(draft, act, &unit, status, &head, leaf),
+        Decision::Accept => accept(txn, act, review, &unit, status),
+        Decision::Take(leaf) => take_record(txn, act, &unit, status, &head, leaf),
         Decision::Ask | Decision::Hold => {
-            let leaf = draft.append_note(act)?;
+            let leaf = txn.append_act(act)?;
             if review.decision == Decision::Ask {
-                status.asked_by = Some(leaf.index);
-                draft.add_event(&unit.id, UnitEvent::Asked);
+                status.question_leaf = Some(leaf.index);
+                txn.add_event(&unit.id, UnitEvent::Asked);
             } else {
-                status.held_by = Some(leaf.index);
-                draft.add_event(&unit.id, UnitEvent::HeldByReview);
+                status.hold_leaf = Some(leaf.index);
+                txn.add_event(&unit.id, UnitEvent::HeldByReview);
             }
-            finish_review(draft, act, leaf, &unit, status)
+            finish_review(txn, act, leaf, &unit, status)
         }
     }
 }
 
 /// Settles the named codes, each of which must be open.
 fn accept<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     review: &Review,
     unit: &Unit,
@@ -65,39 +65,39 @@ fn accept<T: Tables>(
         .filter(|codes: &Vec<_>| !codes.is_empty())
         .ok_or(Refusal::NotOpen)?;
 
-    let leaf = draft.append_note(act)?;
+    let leaf = txn.append_act(act)?;
     for code in codes {
         status.settle(code, leaf.index);
     }
-    draft.add_event(&unit.id, UnitEvent::Accepted);
-    finish_review(draft, act, leaf, unit, status)
+    txn.add_event(&unit.id, UnitEvent::Accepted);
+    finish_review(txn, act, leaf, unit, status)
 }
 
 fn finish_review<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     leaf: LeafRef,
     unit: &Unit,
     status: StatusRow,
 ) -> Result<Outcome, ApplyError> {
-    let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-    assess::update_unit(draft, unit, &rules, status, None)?;
-    draft.finish_act(act, leaf)
+    let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
+    assess::update_unit(txn, unit, &rules, status, None)?;
+    txn.finish_act(act, leaf)
 }
 
 /// Makes the figures of another record the head.
 fn take_record<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     unit: &Unit,
     old_status: StatusRow,
     head: &HeadRow,
     leaf_hash: &LeafHash,
 ) -> Result<Outcome, ApplyError> {
-    let taken = find_takable(draft, unit, leaf_hash)?.ok_or(Refusal::NotTakable)?;
-    let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
+    let taken = find_takable(txn, unit, leaf_hash)?.ok_or(Refusal::NotTakable)?;
+    let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
 
-    let leaf = draft.append_note(act)?;
+    let leaf = txn.append_act(act)?;
     let mut signers = taken.signers;
     signers.extend(act.signers.iter().cloned());
     let change = HeadChange {
@@ -105,18 +105,18 @@ fn take_record<T: Tables>(
         rules: &rules,
         old_status,
         head: Some(HeadRow {
-            head: leaf.to_head(head.head.seq.saturating_add(1)),
+            leaf: leaf.to_head(head.leaf.seq.saturating_add(1)),
             figures_leaf: taken.index,
             origin: HeadOrigin::Taken,
             signers,
         }),
         figures: Some(&taken.worksheet),
         leaf: leaf.index,
-        reviewed_rivals: ReviewedRivals::All,
+        rivals_to_reset: RivalsToReset::All,
     };
-    draft.add_event(&unit.id, UnitEvent::Taken);
-    change.apply(draft)?;
-    draft.finish_act(act, leaf)
+    txn.add_event(&unit.id, UnitEvent::Taken);
+    change.apply(txn)?;
+    txn.finish_act(act, leaf)
 }
 
 /// A record whose figures may become the head.
@@ -128,25 +128,27 @@ struct TakenRecord {
 
 /// A rival of the unit, or a signer's newest attestation of it that states every cell.
 fn find_takable<T: Tables>(
-    draft: &Draft<'_, T>,
+    txn: &Transaction<'_, T>,
     unit: &Unit,
     leaf: &LeafHash,
 ) -> Result<Option<TakenRecord>, ApplyError> {
-    let Some(index) = rows::LEAF_HASHES.get(draft, leaf)? else {
+    let Some(index) = rows::LEAF_HASHES.get(txn, leaf)? else {
         return Ok(None);
     };
-    if let Some(rival) = rows::RIVALS.get(draft, &(RecordSet::Rivals(unit.id.clone()), index))? {
+    if let Some(rival) =
+        rows::OTHER_RECORDS.get(txn, &(RecordSet::Rivals(unit.id.clone()), index))?
+    {
         return Ok(Some(TakenRecord {
             index,
-            worksheet: rows::leaf_figures(draft, index)?,
+            worksheet: rows::leaf_figures(txn, index)?,
             signers: rival.signers,
         }));
     }
-    let attests = rows::attests(draft, &unit.id)?;
+    let attests = rows::attests(txn, &unit.id)?;
     let Some((signer, _)) = attests.into_iter().find(|(_, it)| *it == index) else {
         return Ok(None);
     };
-    let content = rows::parsed_leaf(draft, index)?;
+    let content = rows::parsed_leaf(txn, index)?;
     let Leaf::Attest(attest) = &*content else {
         return Ok(None);
     };
@@ -163,35 +165,35 @@ fn find_takable<T: Tables>(
 /// Predecessors that the old head's chain names stay awaited: a late predecessor of a voided record must not become the
 /// unit's head either. Recanvasses and recounts stay as they are.
 pub(crate) fn void<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     void: &Void,
 ) -> Result<Outcome, ApplyError> {
-    let (unit, old_status, old_head) = require_unit_head(draft, &void.unit, void.of)?;
-    let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-    let mut rivals = rows::rivals(draft, &unit.id)?.into_iter();
+    let (unit, old_status, old_head) = require_unit_head(txn, &void.unit, void.of)?;
+    let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
+    let mut rivals = rows::rivals(txn, &unit.id)?.into_iter();
     let next_head =
         rivals.find(|(_, rival)| second_entry::are_independent(&old_head.signers, &rival.signers));
 
-    let leaf = draft.append_note(act)?;
-    let row = RivalRow {
-        hash: old_head.head.hash,
+    let leaf = txn.append_act(act)?;
+    let row = OtherRecordRow {
+        hash: old_head.leaf.hash,
         standing: RivalStanding::Voided,
         signers: old_head.signers,
     };
     let key = (
         RecordSet::VoidedOrStray(unit.id.clone()),
-        old_head.head.index,
+        old_head.leaf.index,
     );
-    draft.put(rows::RIVALS, &key, row);
-    draft.add_event(&unit.id, UnitEvent::Voided);
+    txn.put(rows::OTHER_RECORDS, &key, row);
+    txn.add_event(&unit.id, UnitEvent::Voided);
     let head = match next_head {
         None => None,
         Some((index, rival)) => {
             let key = (RecordSet::Rivals(unit.id.clone()), index);
-            draft.delete(rows::RIVALS, &key);
-            draft.add_event(&unit.id, UnitEvent::Promoted);
-            Some(promote(draft, &unit.id, index, rival)?)
+            txn.delete(rows::OTHER_RECORDS, &key);
+            txn.add_event(&unit.id, UnitEvent::Promoted);
+            Some(promote(txn, &unit.id, index, rival)?)
         }
     };
     let change = HeadChange {
@@ -201,28 +203,28 @@ pub(crate) fn void<T: Tables>(
         head,
         figures: None,
         leaf: leaf.index,
-        reviewed_rivals: ReviewedRivals::All,
+        rivals_to_reset: RivalsToReset::All,
     };
-    change.apply(draft)?;
-    draft.finish_act(act, leaf)
+    change.apply(txn)?;
+    txn.finish_act(act, leaf)
 }
 
 /// Turns a rival into a head, with its own leaf and `seq`.
 fn promote<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     unit: &UnitId,
     index: LeafIndex,
-    rival: RivalRow,
+    rival: OtherRecordRow,
 ) -> Result<HeadRow, ApplyError> {
-    let content = rows::parsed_leaf(draft, index)?;
+    let content = rows::parsed_leaf(txn, index)?;
     let Leaf::Submission(submission) = &*content else {
         return Err(corrupt(Table::Rival, "a rival is not a submission").into());
     };
     if let Some(predecessor) = submission.supersedes {
-        submit::link_predecessor(draft, unit, predecessor)?;
+        submit::link_predecessor(txn, unit, predecessor)?;
     }
     Ok(HeadRow {
-        head: LeafRef::new(index, rival.hash).to_head(submission.seq),
+        leaf: LeafRef::new(index, rival.hash).to_head(submission.seq),
         figures_leaf: index,
         origin: HeadOrigin::Submitted,
         signers: rival.signers,
@@ -231,12 +233,12 @@ fn promote<T: Tables>(
 
 /// The unit whose head is the leaf `head_hash`. An act about another leaf is stale.
 fn require_unit_head<T: Tables>(
-    draft: &Draft<'_, T>,
+    txn: &Transaction<'_, T>,
     unit: &UnitId,
     head_hash: LeafHash,
 ) -> Result<(Unit, StatusRow, HeadRow), ApplyError> {
-    let (status, head) = rows::require_head(draft, unit, head_hash)?;
+    let (status, head) = rows::require_head(txn, unit, head_hash)?;
     // A unit with a head is on the roster in force.
-    let unit = rows::UNITS.get(draft, unit)?.ok_or(Refusal::Stale)?;
+    let unit = rows::UNITS.get(txn, unit)?.ok_or(Refusal::Stale)?;
     Ok((unit, status, head))
 }

@@ -12,52 +12,52 @@ use receipt::leaf::{Amendment, RosterChange, Scope, Vouchers};
 
 use crate::apply_error::ApplyError;
 use crate::assess;
-use crate::draft::Draft;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, Area, RemovedRow, VoucherRow};
 use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::transaction::Transaction;
 
 /// Applies an amendment.
 pub(crate) fn amend<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     change: &RosterChange,
 ) -> Result<Outcome, ApplyError> {
-    let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
+    let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     match &change.amendment {
-        Amendment::Add(unit) => add(draft, act, &rules, unit),
-        Amendment::Close(unit) => close(draft, act, unit),
+        Amendment::Add(unit) => add(txn, act, &rules, unit),
+        Amendment::Close(unit) => close(txn, act, unit),
         Amendment::Merge {
             from,
             into,
             delegates,
         } => {
-            let (from, into) = (require_unit(draft, from)?, require_unit(draft, into)?);
-            merge(draft, act, &rules, &from, &into, *delegates)
+            let (from, into) = (require_unit(txn, from)?, require_unit(txn, into)?);
+            merge(txn, act, &rules, &from, &into, *delegates)
         }
-        Amendment::Withdraw(group) => withdraw(draft, act, &rules, group),
+        Amendment::Withdraw(group) => withdraw(txn, act, &rules, group),
     }
 }
 
 /// Gives a unit its first vouchers. A second list is refused, so a used voucher never becomes valid again.
 pub(crate) fn add_vouchers<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     vouchers: &Vouchers,
 ) -> Result<Outcome, ApplyError> {
-    let unit = require_unit(draft, &vouchers.unit)?.id;
-    if !rows::VOUCHERS.with_prefix(draft, &unit)?.is_empty() {
+    let unit = require_unit(txn, &vouchers.unit)?.id;
+    if !rows::VOUCHERS.with_prefix(txn, &unit)?.is_empty() {
         return Err(bad_amendment(format!(
             "unit `{unit}` has telephone codes already"
         )));
     }
-    let leaf = draft.append_note(act)?;
+    let leaf = txn.append_act(act)?;
     for hash in &vouchers.hashes {
-        draft.put(rows::VOUCHERS, &(unit.clone(), *hash), VoucherRow::Unused);
+        txn.put(rows::VOUCHERS, &(unit.clone(), *hash), VoucherRow::Unused);
     }
-    draft.finish_act(act, leaf)
+    txn.finish_act(act, leaf)
 }
 
 pub(crate) fn bad_amendment(what: impl Into<String>) -> ApplyError {
@@ -76,16 +76,16 @@ fn require_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<Unit, ApplyError> 
 }
 
 fn add<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     rules: &Rules,
     unit: &Unit,
 ) -> Result<Outcome, ApplyError> {
-    if rows::is_known_unit(draft, &unit.id)? {
+    if rows::is_known_unit(txn, &unit.id)? {
         return Err(bad_amendment(format!("unit `{}` exists already", unit.id)));
     }
     match &unit.kind {
-        Kind::Precinct { county, .. } if !rows::COUNTIES.has(draft, county)? => {
+        Kind::Precinct { county, .. } if !rows::COUNTIES.has(txn, county)? => {
             return Err(bad_amendment(format!("there is no county `{county}`")));
         }
         Kind::Satellite { pool } if rules.pool(pool).is_none() => {
@@ -96,38 +96,38 @@ fn add<T: Tables>(
         }
     }
 
-    let leaf = draft.append_note(act)?;
-    draft.put(rows::UNITS, &unit.id, unit.clone());
-    adjust_unit_count(draft, unit, |count| count.checked_add(1))?;
-    draft.add_event(&unit.id, UnitEvent::Added);
-    draft.finish_act(act, leaf)
+    let leaf = txn.append_act(act)?;
+    txn.put(rows::UNITS, &unit.id, unit.clone());
+    adjust_unit_count(txn, unit, |count| count.checked_add(1))?;
+    txn.add_event(&unit.id, UnitEvent::Added);
+    txn.finish_act(act, leaf)
 }
 
 fn close<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     id: &UnitId,
 ) -> Result<Outcome, ApplyError> {
-    let unit = require_unit(draft, id)?;
-    require_no_head(draft, id)?;
+    let unit = require_unit(txn, id)?;
+    require_no_head(txn, id)?;
 
-    let leaf = draft.append_note(act)?;
-    remove(draft, &unit, leaf.index, None)?;
-    draft.add_event(id, UnitEvent::Closed);
-    draft.finish_act(act, leaf)
+    let leaf = txn.append_act(act)?;
+    remove(txn, &unit, leaf.index, None)?;
+    txn.add_event(id, UnitEvent::Closed);
+    txn.finish_act(act, leaf)
 }
 
 /// Merges two precincts of one county. A delegate's worth stays the same; only the number of delegates of the remaining
 /// precinct changes.
 fn merge<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     rules: &Rules,
     from: &Unit,
     into: &Unit,
     delegates: Delegates,
 ) -> Result<Outcome, ApplyError> {
-    require_no_head(draft, &from.id)?;
+    require_no_head(txn, &from.id)?;
     let county = match (from.county(), into.county()) {
         (Some(one), Some(other)) if one == other => one.clone(),
         (Some(_), Some(_)) => return Err(bad_amendment("the two units are in different counties")),
@@ -142,8 +142,8 @@ fn merge<T: Tables>(
         )));
     }
 
-    let leaf = draft.append_note(act)?;
-    remove(draft, from, leaf.index, Some(&into.id))?;
+    let leaf = txn.append_act(act)?;
+    remove(txn, from, leaf.index, Some(&into.id))?;
     // In an election without delegates the number is that of the people who may vote in both precincts. There 0 means
     // that it is unknown.
     let size = Some(delegates.get()).filter(|size| rules.award().is_some() || *size > 0);
@@ -155,19 +155,19 @@ fn merge<T: Tables>(
         },
         ..into.clone()
     };
-    draft.put(rows::UNITS, &merged.id, merged.clone());
-    draft.add_event(&from.id, UnitEvent::Merged);
-    draft.add_event(&into.id, UnitEvent::Joined);
-    let status = rows::status(draft, &into.id)?;
+    txn.put(rows::UNITS, &merged.id, merged.clone());
+    txn.add_event(&from.id, UnitEvent::Merged);
+    txn.add_event(&into.id, UnitEvent::Joined);
+    let status = rows::status(txn, &into.id)?;
     if status.head.is_some() {
-        assess::update_changed_unit(draft, into, &merged, rules, status, None)?;
+        assess::update_changed_unit(txn, into, &merged, rules, status, None)?;
     }
-    draft.finish_act(act, leaf)
+    txn.finish_act(act, leaf)
 }
 
 /// Withdraws a group. From now on its non-zero cells are flagged on every sheet, but no sheet is refused for them.
 fn withdraw<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     rules: &Rules,
     group: &GroupId,
@@ -175,16 +175,16 @@ fn withdraw<T: Tables>(
     if rules.group(group).is_none() {
         return Err(bad_amendment(format!("there is no group `{group}`")));
     }
-    if rows::WITHDRAWALS.has(draft, group)? {
+    if rows::WITHDRAWALS.has(txn, group)? {
         return Err(bad_amendment(format!(
             "group `{group}` has withdrawn before"
         )));
     }
 
-    let leaf = draft.append_note(act)?;
-    draft.put(rows::WITHDRAWALS, group, leaf.index);
-    draft.set_scope(Scope::All);
-    draft.finish_act(act, leaf)
+    let leaf = txn.append_act(act)?;
+    txn.put(rows::WITHDRAWALS, group, leaf.index);
+    txn.set_leaf_scope(Scope::All);
+    txn.finish_act(act, leaf)
 }
 
 fn require_no_head<T: Tables>(tables: &T, unit: &UnitId) -> Result<(), ApplyError> {
@@ -196,30 +196,30 @@ fn require_no_head<T: Tables>(tables: &T, unit: &UnitId) -> Result<(), ApplyErro
 
 /// Removes a unit from the roster in force.
 fn remove<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     unit: &Unit,
     leaf: LeafIndex,
     merged_into: Option<&UnitId>,
 ) -> Result<(), Fault> {
-    draft.delete(rows::UNITS, &unit.id);
+    txn.delete(rows::UNITS, &unit.id);
     let row = RemovedRow {
-        line: unit.to_line(),
+        roster_line: unit.to_line(),
         leaf,
         merged_into: merged_into.cloned(),
     };
-    draft.put(rows::REMOVED_UNITS, &unit.id, row);
-    adjust_unit_count(draft, unit, |count| count.checked_sub(1))
+    txn.put(rows::REMOVED_UNITS, &unit.id, row);
+    adjust_unit_count(txn, unit, |count| count.checked_sub(1))
 }
 
 /// Updates the number of units in the unit's county or pool.
 fn adjust_unit_count<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     unit: &Unit,
     adjust: impl Fn(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
     let area = Area::from_kind(&unit.kind);
-    let old_count = rows::AREA_UNITS.get(draft, &area)?.unwrap_or(0);
+    let old_count = rows::AREA_UNITS.get(txn, &area)?.unwrap_or(0);
     let count = adjust(old_count).ok_or(corrupt(Table::AreaUnits, "a count is below zero"))?;
-    draft.put(rows::AREA_UNITS, &area, count);
+    txn.put(rows::AREA_UNITS, &area, count);
     Ok(())
 }

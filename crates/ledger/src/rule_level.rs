@@ -51,7 +51,7 @@ impl RuleLevel {
     }
 
     /// As [`Self::holds`], for a rule that only elections with safeguards have.
-    pub(crate) fn applies_with_safeguards<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
+    pub(crate) fn holds_and_has_safeguards<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
         Ok(self.holds(tables)? && rows::has_safeguards(tables)?)
     }
 }

@@ -10,8 +10,8 @@ use crate::person_keys;
 use crate::rows::{self, Revocation, Signer};
 use crate::tables::{Fault, Table, Tables, corrupt};
 
-/// Whether the two records have no signer in common. The chair's key and the spare count as one signer. So do the
-/// spare and the secretary's key, because the secretary may have the envelope with the spare.
+/// Whether the two records have no signer in common. The chair's key (A) and the spare (B) count as one signer. So do
+/// the spare and the secretary's key (S), because the secretary may have the envelope with the spare.
 pub(crate) fn are_independent(head: &[Signer], other: &[Signer]) -> bool {
     head.iter().all(|signer| {
         other.iter().all(|other_signer| {
@@ -88,8 +88,8 @@ pub(crate) fn compared_entries<T: Tables>(
 ) -> Result<Vec<(LeafIndex, AttestedFigures)>, Fault> {
     let mut entries = alloc::vec![newest];
     if rules.has_safeguards() && rules.embargo().is_some() && signer.slot == Some(Slot::S) {
-        let signed_ids = rows::SIGNER_IDS.with_prefix(tables, &signer.key)?;
-        entries = signed_ids.into_iter().map(|(_, leaf)| leaf).collect();
+        let signed_leaves = rows::USED_NOTE_IDS.with_prefix(tables, &signer.key)?;
+        entries = signed_leaves.into_iter().map(|(_, leaf)| leaf).collect();
         entries.sort_unstable();
     }
     if entries.len() > 1 {
@@ -119,7 +119,7 @@ pub(crate) fn signers_of_leaf<T: Tables>(
     tables: &T,
     index: LeafIndex,
 ) -> Result<Vec<KeyReference>, Fault> {
-    let (_, note) = rows::parsed_entry(tables, index)?;
+    let (_, note) = rows::parsed_leaf_and_note(tables, index)?;
     let lines = note.iter().flat_map(note::SignedNote::signatures);
     Ok(lines.map(KeyReference::of_line).collect())
 }

@@ -99,7 +99,7 @@ pub(crate) fn is_dated_early<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, 
     let Some(totals) = close.certified() else {
         return Ok(false);
     };
-    if !RuleLevel::BARRIERS.applies_with_safeguards(tables)?
+    if !RuleLevel::BARRIERS.holds_and_has_safeguards(tables)?
         || !certification::has_totals(tables, &totals, end)?
     {
         return Ok(false);
@@ -120,7 +120,7 @@ pub(crate) fn overtaking_leaf<T: Tables>(
     let knowledge = SignerKnowledge::of_act(tables, act)?;
     let mut later_leaves = Vec::new();
     let mut newest = None;
-    if RuleLevel::BARRIERS.applies_with_safeguards(tables)?
+    if RuleLevel::BARRIERS.holds_and_has_safeguards(tables)?
         && let Some(barrier) = barriers::newest(tables, act)?
         && !knowledge.has_seen_barrier(tables, barrier)?
     {

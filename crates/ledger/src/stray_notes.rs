@@ -3,15 +3,15 @@
 use caucus::{Refusal, Rules, Unit, UnitId};
 
 use crate::apply_error::ApplyError;
-use crate::draft::Draft;
 use crate::intake::AuthenticAct;
 use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, MAX_RIVALS, RecordSet, RivalRow, RivalStanding};
+use crate::rows::{self, MAX_RIVALS, OtherRecordRow, RecordSet, RivalStanding};
 use crate::tables::{Fault, Tables};
+use crate::transaction::Transaction;
 
 /// The unit for which a note counts; `None` makes the note a stray. `has_votes`: one of its figures is not zero.
-pub(crate) fn counted_unit<T: Tables>(
+pub(crate) fn unit_unless_stray<T: Tables>(
     tables: &T,
     rules: &Rules,
     id: &UnitId,
@@ -27,11 +27,11 @@ pub(crate) fn counted_unit<T: Tables>(
 
 /// Limits the strays of one key to as many as it may send rivals.
 pub(crate) fn check_limit<T: Tables>(
-    draft: &Draft<'_, T>,
+    txn: &Transaction<'_, T>,
     act: &AuthenticAct,
     unit: &UnitId,
 ) -> Result<(), ApplyError> {
-    let strays = rows::strays(draft, unit)?;
+    let strays = rows::strays(txn, unit)?;
     for signer in &act.signers {
         let own_strays = strays.iter().filter(|(_, row)| row.is_signed_by(signer));
         if own_strays.count() >= MAX_RIVALS {
@@ -43,20 +43,20 @@ pub(crate) fn check_limit<T: Tables>(
 
 /// Records a stray.
 pub(crate) fn record<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     unit: &UnitId,
 ) -> Result<Outcome, ApplyError> {
-    let leaf = draft.append_note(act)?;
-    let row = RivalRow {
+    let leaf = txn.append_act(act)?;
+    let row = OtherRecordRow {
         hash: leaf.hash,
         standing: RivalStanding::Stray,
         signers: act.signers.clone(),
     };
     let key = (RecordSet::VoidedOrStray(unit.clone()), leaf.index);
-    draft.put(rows::RIVALS, &key, row);
-    draft.add_event(unit, UnitEvent::Stray);
-    draft.seal_leaf(leaf.index)?;
+    txn.put(rows::OTHER_RECORDS, &key, row);
+    txn.add_event(unit, UnitEvent::Stray);
+    txn.finish_leaf(leaf.index)?;
     let (effect, head) = (Effect::Stray, None);
     Ok(Outcome::Recorded { effect, leaf, head })
 }

@@ -11,19 +11,19 @@ use crate::added_groups;
 use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::certification;
-use crate::draft::Draft;
-use crate::head_change::{HeadChange, ReviewedRivals};
+use crate::head_change::{HeadChange, RivalsToReset};
 use crate::intake::AuthenticAct;
 use crate::keys;
 use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::publish_gates;
 use crate::rows::history::UnitEvent;
 use crate::rows::{
-    self, HeadOrigin, HeadRow, MAX_RIVALS, RecordSet, Release, RivalRow, RivalStanding, StatusRow,
-    VoucherRow,
+    self, HeadOrigin, HeadRow, MAX_RIVALS, OtherRecordRow, RecordSet, Release, RivalStanding,
+    StatusRow, VoucherRow,
 };
 use crate::stray_notes;
 use crate::tables::{Fault, Tables};
+use crate::transaction::Transaction;
 
 /// How a report relates to the unit's head when it arrives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -34,49 +34,49 @@ enum ChainPosition {
     Extends,
     /// The head's own chain names it.
     Superseded,
-    /// None of these, or the unit [is settled](is_settled): it waits for reviewers.
+    /// None of these, or [`next_report_needs_review`]: it waits for reviewers.
     Rival,
 }
 
 /// Records a submission.
 pub(crate) fn record<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     submission: &Submission,
 ) -> Result<Outcome, ApplyError> {
-    let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
+    let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     let worksheet = &submission.figures.worksheet;
     let has_votes = !worksheet.is_zero();
-    let unit = stray_notes::counted_unit(draft, &rules, &submission.unit, has_votes)?;
-    let status = rows::status(draft, &submission.unit)?;
+    let unit = stray_notes::unit_unless_stray(txn, &rules, &submission.unit, has_votes)?;
+    let status = rows::status(txn, &submission.unit)?;
     let position = match &unit {
-        Some(unit) => Some(classify(draft, act, submission, unit, &status)?),
+        Some(unit) => Some(classify(txn, act, submission, unit, &status)?),
         None => None,
     };
 
-    let voucher = check_voucher(draft, submission)?;
+    let voucher = check_voucher(txn, submission)?;
     match position {
-        Some(ChainPosition::Rival) => check_rival_limit(draft, act, &submission.unit)?,
+        Some(ChainPosition::Rival) => check_rival_limit(txn, act, &submission.unit)?,
         Some(ChainPosition::First | ChainPosition::Extends | ChainPosition::Superseded) => {}
-        None => stray_notes::check_limit(draft, act, &submission.unit)?,
+        None => stray_notes::check_limit(txn, act, &submission.unit)?,
     }
-    added_groups::check_cells(draft, &rules, &submission.unit, worksheet)?;
+    added_groups::check_cells(txn, &rules, &submission.unit, worksheet)?;
     if matches!(submission.channel, Some(Channel::Paper | Channel::Photo))
         && submission.figures.evidence.is_empty()
     {
         return Err(Refusal::EvidenceMissing.into());
     }
     let Some((unit, position)) = unit.zip(position) else {
-        return stray_notes::record(draft, act, &submission.unit);
+        return stray_notes::record(txn, act, &submission.unit);
     };
 
-    let leaf = draft.append_note(act)?;
+    let leaf = txn.append_act(act)?;
     if let Some(voucher) = voucher {
         let key = (unit.id.clone(), voucher);
-        draft.put(rows::VOUCHERS, &key, VoucherRow::Used(leaf.index));
+        txn.put(rows::VOUCHERS, &key, VoucherRow::Used(leaf.index));
     }
     for signer in &act.signers {
-        keys::record_spare_use(draft, &unit.id, signer)?;
+        keys::record_spare_use(txn, &unit.id, signer)?;
     }
     let report = Report {
         unit: &unit,
@@ -86,30 +86,30 @@ pub(crate) fn record<T: Tables>(
         leaf,
     };
     let outcome = match position {
-        ChainPosition::First | ChainPosition::Extends => report.become_head(draft, status)?,
-        ChainPosition::Superseded => report.record_as_predecessor(draft)?,
-        ChainPosition::Rival => report.become_rival(draft)?,
+        ChainPosition::First | ChainPosition::Extends => report.become_head(txn, status)?,
+        ChainPosition::Superseded => report.record_as_predecessor(txn)?,
+        ChainPosition::Rival => report.become_rival(txn)?,
     };
-    draft.seal_leaf(leaf.index)?;
+    txn.finish_leaf(leaf.index)?;
     Ok(outcome)
 }
 
 fn classify<T: Tables>(
-    draft: &Draft<'_, T>,
+    txn: &Transaction<'_, T>,
     act: &AuthenticAct,
     submission: &Submission,
     unit: &Unit,
     status: &StatusRow,
 ) -> Result<ChainPosition, Fault> {
-    if rows::AWAITED_LEAVES.has(draft, &(submission.unit.clone(), act.leaf_hash))? {
+    if rows::AWAITED_LEAVES.has(txn, &(submission.unit.clone(), act.leaf_hash))? {
         return Ok(ChainPosition::Superseded);
     }
     for signer in &act.signers {
-        if keys::is_suspended(draft, &submission.unit, signer)? {
+        if keys::is_suspended(txn, &submission.unit, signer)? {
             return Ok(ChainPosition::Rival);
         }
     }
-    if is_settled(draft, unit, status)? {
+    if next_report_needs_review(txn, unit, status)? {
         return Ok(ChainPosition::Rival);
     }
     let Some(head) = status.head() else {
@@ -126,13 +126,13 @@ fn classify<T: Tables>(
 /// A chair alone cannot replace figures that come from a review, recanvass or recount, or that are both verified and
 /// released. With safeguards she cannot replace figures that a second person has agreed with, also after a rival or
 /// a replaced entry, and after a certification she changes no figure at all.
-pub(crate) fn is_settled<T: Tables>(
+pub(crate) fn next_report_needs_review<T: Tables>(
     tables: &T,
     unit: &Unit,
     status: &StatusRow,
 ) -> Result<bool, Fault> {
     if rows::has_safeguards(tables)? {
-        let is_confirmed = !status.confirmations.is_empty() || status.accepted_by.is_some();
+        let is_confirmed = !status.confirmations.is_empty() || status.acceptance_leaf.is_some();
         let is_guarded = is_confirmed
             || was_confirmed(tables, &unit.id, status)?
             || certification::newest(tables)?.is_some();
@@ -163,7 +163,7 @@ fn was_confirmed<T: Tables>(tables: &T, unit: &UnitId, status: &StatusRow) -> Re
 
 /// The hash of the voucher that the report uses, if it has one. A report taken by telephone must have one.
 fn check_voucher<T: Tables>(
-    draft: &Draft<'_, T>,
+    txn: &Transaction<'_, T>,
     submission: &Submission,
 ) -> Result<Option<Hash>, ApplyError> {
     let Some(code) = &submission.voucher else {
@@ -173,7 +173,7 @@ fn check_voucher<T: Tables>(
         };
     };
     let voucher = code.hash(&submission.unit);
-    match rows::VOUCHERS.get(draft, &(submission.unit.clone(), voucher))? {
+    match rows::VOUCHERS.get(txn, &(submission.unit.clone(), voucher))? {
         None => Err(Refusal::VoucherUnknown.into()),
         Some(VoucherRow::Used(leaf)) => Err(Refusal::VoucherUsed { leaf: leaf.get() }.into()),
         Some(VoucherRow::Unused) => Ok(Some(voucher)),
@@ -181,11 +181,11 @@ fn check_voucher<T: Tables>(
 }
 
 fn check_rival_limit<T: Tables>(
-    draft: &Draft<'_, T>,
+    txn: &Transaction<'_, T>,
     act: &AuthenticAct,
     unit: &UnitId,
 ) -> Result<(), ApplyError> {
-    let rivals = rows::rivals(draft, unit)?;
+    let rivals = rows::rivals(txn, unit)?;
     for signer in &act.signers {
         let own_rivals = rivals.iter().filter(|(_, row)| row.is_signed_by(signer));
         if own_rivals.count() >= MAX_RIVALS {
@@ -208,13 +208,13 @@ struct Report<'r> {
 impl Report<'_> {
     fn become_head<T: Tables>(
         &self,
-        draft: &mut Draft<'_, T>,
+        txn: &mut Transaction<'_, T>,
         old_status: StatusRow,
     ) -> Result<Outcome, ApplyError> {
         let is_first = old_status.head.is_none();
         let head = self.leaf.to_head(self.submission.seq);
         if is_first && let Some(predecessor) = self.submission.supersedes {
-            link_predecessor(draft, &self.unit.id, predecessor)?;
+            link_predecessor(txn, &self.unit.id, predecessor)?;
         }
         let leaf = self.leaf;
         let (event, effect) = if is_first {
@@ -222,22 +222,22 @@ impl Report<'_> {
         } else {
             (UnitEvent::Corrected, Effect::Corrected)
         };
-        draft.add_event(&self.unit.id, event);
+        txn.add_event(&self.unit.id, event);
         let change = HeadChange {
             unit: self.unit,
             rules: self.rules,
             old_status,
             head: Some(HeadRow {
-                head,
+                leaf: head,
                 figures_leaf: leaf.index,
                 origin: HeadOrigin::Submitted,
                 signers: self.act.signers.clone(),
             }),
             figures: Some(&self.submission.figures.worksheet),
             leaf: leaf.index,
-            reviewed_rivals: ReviewedRivals::Accepted,
+            rivals_to_reset: RivalsToReset::Accepted,
         };
-        change.apply(draft)?;
+        change.apply(txn)?;
         let head = Some(head);
         Ok(Outcome::Recorded { effect, leaf, head })
     }
@@ -245,72 +245,72 @@ impl Report<'_> {
     /// Records a predecessor that the head's chain names. It is not a rival.
     fn record_as_predecessor<T: Tables>(
         &self,
-        draft: &mut Draft<'_, T>,
+        txn: &mut Transaction<'_, T>,
     ) -> Result<Outcome, ApplyError> {
         let key = (self.unit.id.clone(), self.leaf.hash);
-        draft.delete(rows::AWAITED_LEAVES, &key);
-        self.put_rival_row(draft, RivalStanding::Superseded);
-        draft.add_event(&self.unit.id, UnitEvent::Superseded);
+        txn.delete(rows::AWAITED_LEAVES, &key);
+        self.put_other_record(txn, RivalStanding::Superseded);
+        txn.add_event(&self.unit.id, UnitEvent::Superseded);
         if let Some(predecessor) = self.submission.supersedes {
-            link_predecessor(draft, &self.unit.id, predecessor)?;
+            link_predecessor(txn, &self.unit.id, predecessor)?;
         }
-        self.update_unit(draft, Effect::Superseded)
+        self.update_unit(txn, Effect::Superseded)
     }
 
-    fn become_rival<T: Tables>(&self, draft: &mut Draft<'_, T>) -> Result<Outcome, ApplyError> {
-        self.put_rival_row(draft, RivalStanding::Agrees);
-        draft.add_event(&self.unit.id, UnitEvent::Rival);
-        self.update_unit(draft, Effect::Rival)
+    fn become_rival<T: Tables>(&self, txn: &mut Transaction<'_, T>) -> Result<Outcome, ApplyError> {
+        self.put_other_record(txn, RivalStanding::Agrees);
+        txn.add_event(&self.unit.id, UnitEvent::Rival);
+        self.update_unit(txn, Effect::Rival)
     }
 
     /// Recomputes the unit's standing with this report beside its head. A chain belongs to a head, so the unit has one,
     /// unless it was voided. Without a head the effect is [`Effect::Rival`].
     fn update_unit<T: Tables>(
         &self,
-        draft: &mut Draft<'_, T>,
+        txn: &mut Transaction<'_, T>,
         effect: Effect,
     ) -> Result<Outcome, ApplyError> {
-        let status = rows::status(draft, &self.unit.id)?;
+        let status = rows::status(txn, &self.unit.id)?;
         let head = status.head();
-        assess::update_unit(draft, self.unit, self.rules, status, None)?;
+        assess::update_unit(txn, self.unit, self.rules, status, None)?;
         let (effect, leaf) = (head.map_or(Effect::Rival, |_| effect), self.leaf);
         Ok(Outcome::Recorded { effect, leaf, head })
     }
 
     /// Records the report beside the head. [`assess::update_unit`] changes `Agrees` to `Differs` if the figures differ.
-    fn put_rival_row<T: Tables>(&self, draft: &mut Draft<'_, T>, standing: RivalStanding) {
+    fn put_other_record<T: Tables>(&self, txn: &mut Transaction<'_, T>, standing: RivalStanding) {
         let records = RecordSet::for_standing(standing, &self.unit.id);
-        let row = RivalRow {
+        let row = OtherRecordRow {
             hash: self.leaf.hash,
             standing,
             signers: self.act.signers.clone(),
         };
-        draft.put(rows::RIVALS, &(records, self.leaf.index), row);
+        txn.put(rows::OTHER_RECORDS, &(records, self.leaf.index), row);
     }
 }
 
 /// Handles a predecessor that a head's chain names. If it was recorded as a rival, it becomes superseded, and so do the
 /// predecessors that it names in turn. If it has not arrived, it is awaited.
 pub(crate) fn link_predecessor<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     unit: &UnitId,
     predecessor: LeafHash,
 ) -> Result<(), Fault> {
     let mut next_hash = Some(predecessor);
     while let Some(hash) = next_hash.take() {
-        let Some(index) = rows::LEAF_HASHES.get(draft, &hash)? else {
-            draft.put(rows::AWAITED_LEAVES, &(unit.clone(), hash), ());
+        let Some(index) = rows::LEAF_HASHES.get(txn, &hash)? else {
+            txn.put(rows::AWAITED_LEAVES, &(unit.clone(), hash), ());
             return Ok(());
         };
         let key = (RecordSet::Rivals(unit.clone()), index);
-        let Some(mut rival) = rows::RIVALS.get(draft, &key)? else {
+        let Some(mut rival) = rows::OTHER_RECORDS.get(txn, &key)? else {
             return Ok(());
         };
-        draft.delete(rows::RIVALS, &key);
+        txn.delete(rows::OTHER_RECORDS, &key);
         rival.standing = RivalStanding::Superseded;
         let key = (RecordSet::Superseded(unit.clone()), index);
-        draft.put(rows::RIVALS, &key, rival);
-        if let Leaf::Submission(submission) = &*rows::parsed_leaf(draft, index)? {
+        txn.put(rows::OTHER_RECORDS, &key, rival);
+        if let Leaf::Submission(submission) = &*rows::parsed_leaf(txn, index)? {
             next_hash = submission.supersedes;
         }
     }

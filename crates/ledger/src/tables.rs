@@ -100,7 +100,7 @@ tables! {
     LeafDigest = 20, "leaf_digest", Leaves;
     /// Facts that have no leaves: the last time, the rule level, the side digest, and when leaves were recorded.
     Side = 21, "side", Side;
-    /// Key and slot → an authentic note that was refused.
+    /// Key and position in its ring buffer → an authentic note that was refused.
     Refused = 22, "refused", Side;
     /// Key → how many of its refused notes were kept so far.
     RefusedBy = 23, "refused_by", Side;

@@ -28,7 +28,7 @@ pub(crate) fn read_sums<T: Tables>(tables: &T, key: SumsKey) -> Result<Totals, F
         pools: pools.into_iter().collect(),
         ..Totals::default()
     };
-    for (district, total) in rows::PRECINCTS_TOTALS.with_prefix(tables, &key)? {
+    for (district, total) in rows::DISTRICT_TOTALS.with_prefix(tables, &key)? {
         match district {
             None => totals.precincts = total,
             Some(id) => {
@@ -45,7 +45,7 @@ pub(crate) fn results<'r, T: Tables>(
     rules: &'r Rules,
     basis: Basis,
 ) -> Result<Vec<(&'r Rules, Results)>, ApplyError> {
-    let scale = rows::SCALE.get(tables)?;
+    let scale = rows::WORTH_SCALE.get(tables)?;
     let scale = scale.ok_or(corrupt(Table::Meta, "the scale is missing"))?;
     let counties = rows::counties(tables)?;
     let contest_results = |contest_rules: &'r Rules| {

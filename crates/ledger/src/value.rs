@@ -11,7 +11,7 @@ use once_cell::race::OnceBox;
 
 use crate::codec::{Codec, DecodeError};
 
-/// A parsed or computed value of any type.
+/// A parsed or computed value of any type, as caches keep it.
 pub type Shared = Arc<dyn Any + Send + Sync>;
 
 /// The bytes of a row.

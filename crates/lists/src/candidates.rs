@@ -72,7 +72,7 @@ pub fn rules_of_one_contest(
     let rules_error = |why| ListError::new("cannot make a rule file").why([why]);
     let rules = night.rules_won_by(names, ballot, winning);
     let rules = rules.map_err(rules_error)?;
-    names::rules(&rules.to_string()).map_err(|error| rules_error(error.what))?;
+    names::parse_rules(&rules.to_string()).map_err(|error| rules_error(error.what))?;
     Ok(rules)
 }
 
@@ -159,8 +159,9 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     let name_columns = CandidateColumns::find(&table, exact_column.map(|it| it.1), vague_column)
         .ok_or_else(no_names_error)?;
     let names = table.rows().map(|row| name_columns.name(row)).collect();
-    let terms = ContestColumns::of_one_contest(&table, name_columns).terms(&table);
-    let (winning, delegates, warnings) = terms.map_err(|why| read_error.why([why]))?;
+    let settings =
+        ContestColumns::of_one_contest(&table, name_columns).single_contest_settings(&table);
+    let (winning, delegates, warnings) = settings.map_err(|why| read_error.why([why]))?;
     for warning in warnings {
         warn(&warning);
     }

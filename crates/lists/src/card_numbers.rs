@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn check_owners_refuses_the_number_of_another_person() {
+    fn refuse_takeovers_refuses_the_number_of_another_person() {
         for (number, first_number) in [(Some(1), None), (None, Some(1))] {
             let cards = assigned(&[("Cy", number)], first_number).unwrap();
             let failure = refuse_takeovers(&cards).unwrap_err().why.concat();

@@ -11,7 +11,7 @@ use crate::Warn;
 use crate::error::{ListError, Result};
 use crate::import::{self, ChairReading, Choice, Clock, ColumnKind, Columns};
 use crate::table::{
-    GuessedColumns, describe_columns, named_lines, problems_error, read_list, with_sheet_choice,
+    GuessedColumns, describe_columns, named_lines, problems_error, read_list, with_tabs_as_counties,
 };
 
 /// A list of chairs whose columns are guessed.
@@ -26,18 +26,18 @@ impl<'f> ChairFile<'f> {
     /// Guesses the columns that are not `overrides`.
     pub fn open(
         file: &'f Path,
-        sheet: Option<&str>,
+        tab: Option<&str>,
         overrides: &[Choice],
         warn: Warn,
     ) -> Result<Self> {
         let kinds = ColumnKind::OF_CHAIRS;
-        let table = read_list(file, sheet, ("chairs", kinds), overrides, warn)?;
+        let table = read_list(file, tab, ("chairs", kinds), overrides, warn)?;
         let column_error = |what: &str| {
             ListError::new(what)
                 .why([describe_columns(&table)])
                 .advise("name the column with --column WHAT=HEADER; `tally headquarters chairs --help` lists every WHAT")
         };
-        let choices = with_sheet_choice(&table, sheet, overrides);
+        let choices = with_tabs_as_counties(&table, tab, overrides);
         let columns = Columns::among(kinds, &table, &choices).map_err(|it| column_error(&it))?;
         let has_column = |kind| columns.place(kind).is_some();
         if !has_column(ColumnKind::Name) && !has_column(ColumnKind::Id) {

@@ -9,7 +9,7 @@ use crate::import::{
     self, Choice, ColumnKind, Columns, Contest, ContestColumns, ContestMarks, List, Problem,
     SheetProblems, Sheets,
 };
-use crate::table::{check_table, has_several_sheets, problems_error};
+use crate::table::{check_table, has_several_tabs, problems_error};
 use crate::{Warn, names};
 
 /// The contests and their sheets.
@@ -25,9 +25,9 @@ pub struct ContestFile<'f> {
 
 impl<'f> ContestFile<'f> {
     /// Reads a table with a row for each candidate.
-    pub fn read(file: &'f Path, sheet: Option<&str>, warn: Warn) -> Result<Self> {
-        let opened = Table::read_any(file, sheet, ContestColumns::likeness);
-        let is_ambiguous = opened.as_ref().is_err_and(has_several_sheets);
+    pub fn read(file: &'f Path, tab: Option<&str>, warn: Warn) -> Result<Self> {
+        let opened = Table::read_any(file, tab, ContestColumns::likeness);
+        let is_ambiguous = opened.as_ref().is_err_and(has_several_tabs);
         let table = check_table(opened, file, "contests", warn).map_err(|failure| {
             if is_ambiguous {
                 // --sheet chooses the sheet with the precincts.
@@ -41,15 +41,15 @@ impl<'f> ContestFile<'f> {
                 "write `Contest` and `Candidate` above the columns, and give each candidate a row; if all run for one office, give the file with --candidates instead",
             )
         })?;
-        let contests = import::contests(&table, &columns, names::fault)
+        let contests = import::contests(&table, &columns, names::find_fault)
             .map_err(|problems| lines_error(file, &problems))?;
         let unused = columns.unused(&table);
         if !unused.is_empty() {
             let (file, unused) = (file.display(), unused.join(", "));
             warn(&format!("`{file}`: these columns are not used: {unused}"));
         }
-        for doubt in columns.doubts(&table, &contests) {
-            warn(&doubt);
+        for warning in columns.doubts(&table, &contests) {
+            warn(&warning);
         }
         Ok(Self { file, contests })
     }
@@ -101,7 +101,7 @@ impl<'f> ContestFile<'f> {
 }
 
 /// The names of the sheets with the precincts and with the contests, if a workbook has both.
-pub fn find_list_sheets(workbook: &Path) -> Option<[String; 2]> {
+pub fn find_list_tabs(workbook: &Path) -> Option<[String; 2]> {
     let precinct_likeness = |cell: &str| Columns::likeness(ColumnKind::OF_PRECINCTS, cell, &[]);
     let precincts = Table::read_any(workbook, None, precinct_likeness).ok()?;
     let precincts = precincts.sheet()?.to_owned();

@@ -98,7 +98,8 @@ impl ImportAttempt<'_> {
     fn roster(&self, extra_choice: Option<&Choice>, join: Option<JoinRows>) -> Option<Roster> {
         let choices: Vec<Choice> = self.choices.iter().chain(extra_choice).cloned().collect();
         let columns = Columns::guess(self.table, self.night, &choices).ok()?;
-        let reading = import::read_precincts(self.table, &columns, self.night, join, names::fault);
+        let reading =
+            import::read_precincts(self.table, &columns, self.night, join, names::find_fault);
         import::roster(&reading.ok()?.list.precincts, self.night, None).ok()
     }
 

@@ -9,15 +9,15 @@ pub struct ListError {
     /// The causes, one in each line.
     pub why: Vec<String>,
     /// What to do next.
-    pub now: Option<String>,
+    pub advice: Option<String>,
 }
 
 pub(crate) type Result<T> = std::result::Result<T, ListError>;
 
 impl ListError {
     pub(crate) fn new(what: impl Into<String>) -> Self {
-        let (what, why, now) = (what.into(), Vec::new(), None);
-        Self { what, why, now }
+        let (what, why, advice) = (what.into(), Vec::new(), None);
+        Self { what, why, advice }
     }
 
     pub(crate) fn why(mut self, causes: impl IntoIterator<Item = impl ToString>) -> Self {
@@ -26,7 +26,7 @@ impl ListError {
     }
 
     pub(crate) fn advise(mut self, remedy: impl Into<String>) -> Self {
-        self.now = Some(remedy.into());
+        self.advice = Some(remedy.into());
         self
     }
 }

@@ -8,7 +8,7 @@ use caucus::{LineError, Roster, Rules};
 const FORMULA_PREFIXES: [char; 5] = ['=', '+', '-', '@', '\t'];
 
 /// Reads the roster of a new election.
-pub fn roster(text: &str) -> Result<Roster, LineError> {
+pub fn parse_roster(text: &str) -> Result<Roster, LineError> {
     check_direction(text)?;
     let roster = Roster::parse(text)?;
     let counties = roster.counties().map(|county| county.name.as_str());
@@ -18,7 +18,7 @@ pub fn roster(text: &str) -> Result<Roster, LineError> {
 }
 
 /// Reads the rules of a new election.
-pub fn rules(text: &str) -> Result<Rules, LineError> {
+pub fn parse_rules(text: &str) -> Result<Rules, LineError> {
     check_direction(text)?;
     let rules = Rules::parse(text)?;
     let groups = rules.parts().flat_map(Rules::groups);
@@ -30,7 +30,7 @@ pub fn rules(text: &str) -> Result<Rules, LineError> {
 }
 
 /// Why a name is refused in a new election, and what to do; `None` if it is accepted.
-pub fn fault(name: &str) -> Option<String> {
+pub fn find_fault(name: &str) -> Option<String> {
     if let Some(first_char) = FORMULA_PREFIXES.iter().find(|it| name.starts_with(**it)) {
         return Some(format!(
             "`{name}` begins with `{first_char}`, and spreadsheets would calculate it as a formula; begin the name with a \
@@ -44,9 +44,9 @@ pub fn fault(name: &str) -> Option<String> {
     ))
 }
 
-/// As [`fault`], for a name that is also printed on cards.
+/// As [`find_fault`], for a name that is also printed on cards.
 pub fn card_name_fault(name: &str) -> Option<String> {
-    fault(name).or_else(|| {
+    find_fault(name).or_else(|| {
         let letters = pdf::unprintable_chars(name);
         let letters: String = letters.into_iter().collect();
         (!letters.is_empty()).then(|| {
@@ -61,7 +61,7 @@ pub fn card_name_fault(name: &str) -> Option<String> {
 /// The error for the first name with a fault, with its line.
 fn check_names<'n>(text: &str, names: impl Iterator<Item = &'n str>) -> Result<(), LineError> {
     let mut faults = names.filter_map(|name| {
-        let what = fault(name)?;
+        let what = find_fault(name)?;
         let ending = format!(" {name}");
         let before = text.lines().take_while(|it| !it.ends_with(&ending)).count();
         let line = u32::try_from(before).unwrap_or(u32::MAX).saturating_add(1);
@@ -75,7 +75,7 @@ fn check_direction(text: &str) -> Result<(), LineError> {
     for (line, number) in text.lines().zip(1..) {
         if line.contains(is_direction_mark) {
             let name = line.split(' ').rfind(|it| it.contains(is_direction_mark));
-            let what = name.and_then(fault).unwrap_or_default();
+            let what = name.and_then(find_fault).unwrap_or_default();
             return Err(LineError { line: number, what });
         }
     }
@@ -97,7 +97,7 @@ mod tests {
         let rules = Rules::iowa_2020();
         let made = ceremony::small_roster(4, &rules).unwrap().to_string();
         assert!(made.starts_with(ROSTER));
-        assert!(roster(&made).is_ok());
+        assert!(parse_roster(&made).is_ok());
         let unit = made
             .lines()
             .position(|line| line.starts_with("unit "))
@@ -116,13 +116,13 @@ mod tests {
         ] {
             let lines = made.lines().enumerate().map(|(at, line)| {
                 let (before, _) = line.split_at(if at == index {
-                    last_name(line)
+                    name_offset(line)
                 } else {
                     line.len()
                 });
                 format!("{before}{}\n", if at == index { name } else { "" })
             });
-            let error = roster(&lines.collect::<String>()).unwrap_err();
+            let error = parse_roster(&lines.collect::<String>()).unwrap_err();
             assert_eq!(
                 usize::try_from(error.line).unwrap(),
                 index + 1,
@@ -136,15 +136,15 @@ mod tests {
     }
 
     /// Where the last name in a line begins: after the five words before it in a unit's or county's line.
-    fn last_name(line: &str) -> usize {
+    fn name_offset(line: &str) -> usize {
         line.match_indices(' ').nth(4).unwrap().0 + 1
     }
 
     #[test]
     fn new_rules_have_no_such_group() {
         let good = Rules::iowa_2020().to_string();
-        assert!(rules(&good).is_ok());
-        let error = rules(&good.replacen(" Joe Biden\n", " =Joe Biden\n", 1)).unwrap_err();
+        assert!(parse_rules(&good).is_ok());
+        let error = parse_rules(&good.replacen(" Joe Biden\n", " =Joe Biden\n", 1)).unwrap_err();
         assert!(
             error.what.contains("`=Joe Biden` begins with `=`"),
             "{error}"

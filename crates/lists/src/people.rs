@@ -91,7 +91,7 @@ fn read_table(path: &Path) -> std::result::Result<Table, TableError> {
 fn whole_name(row: Row<'_>) -> String {
     let cell = |columns: &[&str]| {
         let mut cells = columns.iter().map(|column| row.text(column));
-        row.unwrapped(cells.find(|cell| !cell.is_empty()).unwrap_or_default())
+        row.on_one_line(cells.find(|cell| !cell.is_empty()).unwrap_or_default())
     };
     let (first, name, last) = (cell(&FIRST_NAMES), cell(&FULL_NAMES), cell(&LAST_NAMES));
     let name_words = words(&name);

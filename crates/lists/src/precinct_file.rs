@@ -13,7 +13,7 @@ use crate::import::{
     self, Choice, ColumnKind, Columns, ContestMarks, JoinRows, Night, Precinct, Problem, Reading,
 };
 use crate::table::{
-    GuessedColumns, describe_columns, problems_error, read_list, with_sheet_choice,
+    GuessedColumns, describe_columns, problems_error, read_list, with_tabs_as_counties,
 };
 use crate::{Warn, names};
 
@@ -35,14 +35,14 @@ impl<'a> PrecinctFile<'a> {
     /// Guesses the columns that are not `overrides`. No column with contests is left out without a word.
     pub fn open(
         file: &'a Path,
-        (sheet, overrides): (Option<&str>, &[Choice]),
+        (tab, overrides): (Option<&str>, &[Choice]),
         night: Night,
         contests: Option<&'a ContestFile<'a>>,
         warn: Warn,
     ) -> Result<Self> {
         let kinds = ("precincts", ColumnKind::OF_PRECINCTS);
-        let table = read_list(file, sheet, kinds, overrides, warn)?;
-        let choices = with_sheet_choice(&table, sheet, overrides);
+        let table = read_list(file, tab, kinds, overrides, warn)?;
+        let choices = with_tabs_as_counties(&table, tab, overrides);
         let mut columns = guess_columns(&table, night, &choices)?;
         let contests = contests.map(|it| Ok((it, it.find_marks(&table, &mut columns, overrides)?)));
         let contests = contests.transpose()?;
@@ -83,8 +83,9 @@ impl<'a> PrecinctFile<'a> {
         previous: Option<&Roster>,
     ) -> Result<(Reading, Roster, ContestsAndSheets)> {
         let (file, columns, night) = (self.file, &self.columns, self.night);
-        let mut reading = import::read_precincts(&self.table, columns, night, join, names::fault)
-            .map_err(|problems| lines_error(file, &problems))?;
+        let mut reading =
+            import::read_precincts(&self.table, columns, night, join, names::find_fault)
+                .map_err(|problems| lines_error(file, &problems))?;
         let sheets = match &self.contests {
             Some((it, marks)) => it.assign_sheets(file, &mut reading.list, columns, marks)?,
             None => ContestsAndSheets::default(),
@@ -93,7 +94,7 @@ impl<'a> PrecinctFile<'a> {
         let roster = import::roster(precincts, night, previous)
             .map_err(|problems| self.roster_error(join, precincts, &problems))?;
         // Checks the names as `tally election new` will.
-        names::roster(&roster.to_string()).map_err(|error| {
+        names::parse_roster(&roster.to_string()).map_err(|error| {
             ListError::new("cannot make a roster from this list").why(causes(&error))
         })?;
         Ok((reading, roster, sheets))

@@ -13,14 +13,12 @@ use crate::import::{Choice, ColumnKind, Columns, NamedLine, Problem};
 /// Reads a list of `what` with columns of these kinds, and warns of what was left out.
 pub fn read_list(
     file: &Path,
-    sheet: Option<&str>,
+    tab: Option<&str>,
     (contents, kinds): (&str, &[ColumnKind]),
     overrides: &[Choice],
     warn: Warn,
 ) -> Result<Table> {
-    let opened = Table::read_any(file, sheet, |cell| {
-        Columns::likeness(kinds, cell, overrides)
-    });
+    let opened = Table::read_any(file, tab, |cell| Columns::likeness(kinds, cell, overrides));
     check_table(opened, file, contents, warn)
 }
 
@@ -34,7 +32,7 @@ pub fn check_table(
     let table = opened.map_err(|error| {
         let failure =
             ListError::new(format!("the list of {contents} cannot be read")).why(causes(&error));
-        if has_several_sheets(&error) {
+        if has_several_tabs(&error) {
             return failure.advise(
                 "to read them as one list, such as a sheet for each county, give --sheet all; to read one of them, give --sheet NAME",
             );
@@ -49,7 +47,7 @@ pub fn check_table(
     Ok(table)
 }
 
-pub(crate) const fn has_several_sheets(error: &TableError) -> bool {
+pub(crate) const fn has_several_tabs(error: &TableError) -> bool {
     matches!(
         error,
         TableError::Workbook {
@@ -60,13 +58,13 @@ pub(crate) const fn has_several_sheets(error: &TableError) -> bool {
 }
 
 /// The columns that a person chose. With `--sheet all` the sheets are the counties, if no column has them.
-pub(crate) fn with_sheet_choice(
+pub(crate) fn with_tabs_as_counties(
     table: &Table,
-    sheet: Option<&str>,
+    tab: Option<&str>,
     overrides: &[Choice],
 ) -> Vec<Choice> {
-    let all_sheets = sheet.filter(|sheet| sheet.eq_ignore_ascii_case("all"));
-    let counties = all_sheets.and_then(|_| Choice::sheets_as_counties(table, overrides));
+    let all_tabs = tab.filter(|tab| tab.eq_ignore_ascii_case("all"));
+    let counties = all_tabs.and_then(|_| Choice::sheets_as_counties(table, overrides));
     overrides.iter().cloned().chain(counties).collect()
 }
 

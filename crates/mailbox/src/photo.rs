@@ -23,7 +23,7 @@ const MAX_PIXELS: u64 = 220_000_000;
 const MAX_BYTES: u64 = 3 * MAX_PIXELS;
 
 /// A picture with a shorter side than this is not a sheet, but for example a logo in a signature.
-pub(super) const SMALLEST_SIDE: u32 = 300;
+pub(super) const MIN_SHEET_SIDE: u32 = 300;
 
 /// Why a file is not shown. Each text completes a sentence that begins with the file's name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -81,7 +81,7 @@ pub(super) fn dimensions(bytes: &[u8]) -> Option<(u32, u32)> {
 
 /// The photograph in these bytes, as a JPEG file.
 pub fn upright(bytes: &[u8]) -> Result<Vec<u8>, Unfit> {
-    upright_with_min_side(bytes, SMALLEST_SIDE)
+    upright_with_min_side(bytes, MIN_SHEET_SIDE)
 }
 
 /// The same for pictures whose shorter side has at least this many pixels.
@@ -92,7 +92,7 @@ pub(super) fn upright_with_min_side(bytes: &[u8], min_side: u32) -> Result<Vec<u
 /// As [`upright`], for a copy on which names are covered. Every pixel that is not opaque becomes black, because an
 /// eraser leaves the colours in the file and only hides them.
 pub fn covered(bytes: &[u8]) -> Result<Vec<u8>, Unfit> {
-    to_jpeg(bytes, SMALLEST_SIDE, |image| {
+    to_jpeg(bytes, MIN_SHEET_SIDE, |image| {
         if !image.has_alpha() {
             return image;
         }
@@ -233,7 +233,7 @@ mod tests {
     }
 
     /// The same with the camera's data about the orientation and the place.
-    fn held(jpeg: &[u8], orientation: u8) -> Vec<u8> {
+    fn with_exif_orientation(jpeg: &[u8], orientation: u8) -> Vec<u8> {
         let mut exif = b"Exif\0\0MM\0\x2a\0\0\0\x08\0\x01\x01\x12\0\x03\0\0\0\x01\0".to_vec();
         exif.extend_from_slice(&[orientation, 0, 0, 0, 0, 0, 0]);
         exif.extend_from_slice(b"at the chair's home");
@@ -256,7 +256,7 @@ mod tests {
             let mut turned = upright_one.clone();
             turned.apply_orientation(image::metadata::Orientation::from_exif(inverse).unwrap());
             let jpeg = saved(&turned.to_rgb8(), ImageFormat::Jpeg);
-            let shown = upright(&held(&jpeg, orientation)).unwrap();
+            let shown = upright(&with_exif_orientation(&jpeg, orientation)).unwrap();
             let size = image::load_from_memory(&shown).unwrap();
             assert_eq!((size.width(), size.height()), (800, 600), "{orientation}");
             assert!(corner_is_red(&shown), "{orientation}");

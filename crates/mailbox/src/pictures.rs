@@ -8,12 +8,12 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use headquarters::MailedImage;
+use headquarters::ImageInfo;
 
 use super::convert::ExternalFormat;
 use super::one_line::one_line;
 use super::photo::{
-    MEDIA_TYPE, SMALLEST_SIDE, Unfit, dimensions, other_file_kind, upright_with_min_side,
+    MEDIA_TYPE, MIN_SHEET_SIDE, Unfit, dimensions, other_file_kind, upright_with_min_side,
 };
 use super::tnef;
 
@@ -33,7 +33,7 @@ const MAX_ICON_SIDE: u32 = 100;
 /// The pictures of a message, before it is decided which are shown.
 #[derive(Debug)]
 pub(super) struct Pictures {
-    decoded: Vec<Picture>,
+    collected: Vec<Picture>,
     /// One sentence for each file that is not shown, with the reason.
     remarks: Vec<String>,
     started: Instant,
@@ -53,14 +53,14 @@ impl Picture {
     }
 
     fn is_small(&self) -> bool {
-        self.width.min(self.height) < SMALLEST_SIDE
+        self.width.min(self.height) < MIN_SHEET_SIDE
     }
 }
 
 impl Pictures {
     pub(super) fn new() -> Self {
         Self {
-            decoded: Vec::new(),
+            collected: Vec::new(),
             remarks: Vec::new(),
             started: Instant::now(),
         }
@@ -103,9 +103,9 @@ impl Pictures {
     }
 
     fn add_picture(&mut self, name: &str, bytes: Vec<u8>, (width, height): (u32, u32)) {
-        let is_known = self.decoded.iter().any(|picture| picture.bytes == bytes);
+        let is_known = self.collected.iter().any(|picture| picture.bytes == bytes);
         if width.max(height) >= MAX_ICON_SIDE && !is_known {
-            self.decoded.push(Picture {
+            self.collected.push(Picture {
                 name: name.to_owned(),
                 bytes,
                 width,
@@ -122,8 +122,8 @@ impl Pictures {
 
     /// The pictures that are shown, as JPEG files, and the remarks on the others. Small pictures are
     /// shown only if there are no others, because then they are what the sender meant.
-    pub(super) fn select(mut self) -> (Vec<(MailedImage, Vec<u8>)>, Vec<String>) {
-        let (small, large): (Vec<Picture>, Vec<Picture>) = std::mem::take(&mut self.decoded)
+    pub(super) fn select(mut self) -> (Vec<(ImageInfo, Vec<u8>)>, Vec<String>) {
+        let (small, large): (Vec<Picture>, Vec<Picture>) = std::mem::take(&mut self.collected)
             .into_iter()
             .partition(Picture::is_small);
         let (eligible, left_out) = if large.is_empty() {
@@ -148,7 +148,7 @@ impl Pictures {
                 upright_with_min_side(&picture.bytes, 1)
             };
             match jpeg {
-                Ok(image) => images.push((MailedImage::of(MEDIA_TYPE, &image), image)),
+                Ok(image) => images.push((ImageInfo::of(MEDIA_TYPE, &image), image)),
                 Err(reason) => self.remark_unshowable(&picture.name, &reason),
             }
         }

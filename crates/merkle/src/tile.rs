@@ -83,7 +83,7 @@ impl Tile {
     pub fn fits(&self, size: TreeSize) -> bool {
         (1..=TILE_WIDTH).contains(&self.width)
             && self.level <= MAX_LEVEL
-            && is_tile_complete(self.index, self.width, node_count_at(self.level, size))
+            && ends_within(self.index, self.width, node_count_at(self.level, size))
     }
 
     /// The tree nodes in this tile, by tree level and index, from left to right.
@@ -128,8 +128,7 @@ impl EntryBundle {
 
     /// Whether a tree of that size has all entries of this bundle.
     pub fn fits(&self, size: TreeSize) -> bool {
-        (1..=TILE_WIDTH).contains(&self.width)
-            && is_tile_complete(self.index, self.width, size.get())
+        (1..=TILE_WIDTH).contains(&self.width) && ends_within(self.index, self.width, size.get())
     }
 
     /// The indexes of the leaves in this bundle.
@@ -179,7 +178,7 @@ fn split_into_tiles(count: u64) -> impl Iterator<Item = (u64, u16)> {
 }
 
 /// Whether `count` items reach the end of this piece.
-fn is_tile_complete(index: u64, width: u16, count: u64) -> bool {
+fn ends_within(index: u64, width: u16, count: u64) -> bool {
     index
         .checked_mul(u64::from(TILE_WIDTH))
         .and_then(|first| first.checked_add(u64::from(width)))
@@ -222,5 +221,5 @@ fn parse_tail(text: &str) -> Option<(u64, u16)> {
         index = index.checked_mul(1_000)?.checked_add(value)?;
     }
     // No tree has a piece whose items cannot be numbered.
-    is_tile_complete(index, width, u64::MAX).then_some((index, width))
+    ends_within(index, width, u64::MAX).then_some((index, width))
 }

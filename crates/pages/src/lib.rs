@@ -12,11 +12,11 @@ use note::b64;
 use rust_embed::RustEmbed;
 
 /// The script that is part of every page. It removes a card's secret from the address before anything else is loaded.
-pub const FIRST_SCRIPT: &str = include_str!("../../../client/web/pages/secret.js");
+pub const REMOVE_SECRET_SCRIPT: &str = include_str!("../../../client/web/pages/secret.js");
 
 /// The hash by which the policy allows this script.
 static FIRST_SCRIPT_HASH: LazyLock<String> =
-    LazyLock::new(|| b64::encode_hash(&merkle::sha256(FIRST_SCRIPT.as_bytes())));
+    LazyLock::new(|| b64::encode_hash(&merkle::sha256(REMOVE_SECRET_SCRIPT.as_bytes())));
 
 /// The content security policy of a page, wherever it is served: it may run its own scripts and connect to `origins`.
 pub fn policy(origins: &[String]) -> String {

@@ -35,7 +35,7 @@ const MAX_TYPE_SIZE: f32 = 12.5;
 const MIN_TYPE_SIZE: f32 = 8.0;
 
 impl PageContent for Guide {
-    fn texts(&self) -> Vec<&str> {
+    fn texts_to_check(&self) -> Vec<&str> {
         let details = self.details.iter();
         let items = self.sections.iter().flat_map(|section| &section.items);
         let pairs = details.chain(items).flat_map(|(name, text)| [name, text]);

@@ -18,7 +18,7 @@ use self::fonts::{Fonts, OBJECTS_PER_FONT, Typeface};
 use self::qr::QrTooLarge;
 
 pub use guide::{Guide, Section};
-pub use sheet::{PrintedSheets, ReportingSheet, banner, sheets, sheets_with_spares_of};
+pub use sheet::{PrintedSheets, ReportingSheet, banner, sheets, sheets_with_spare_kinds};
 
 /// The size of the sheets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -72,7 +72,7 @@ pub struct Card {
     pub second_qr: Option<SecondQr>,
     /// The text to type, in groups. Several groups are numbered. A single one is not, because people would type the
     /// number too.
-    pub code_chunks: Vec<String>,
+    pub secret_chunks: Vec<String>,
     /// Instructions, with a paragraph for each language.
     pub advice: Vec<String>,
 }
@@ -103,18 +103,19 @@ pub enum NoticeKind {
     /// Never. The rule is printed white on black.
     Secret,
     /// It is meant to be read aloud. The rule is printed in a frame.
-    Spoken,
+    ReadAloud,
 }
 
 /// Content that is printed on one page.
 trait PageContent {
-    fn texts(&self) -> Vec<&str>;
+    /// The texts that are refused if no font has their letters.
+    fn texts_to_check(&self) -> Vec<&str>;
     /// Draws the content of its page.
     fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge>;
 }
 
 impl PageContent for Card {
-    fn texts(&self) -> Vec<&str> {
+    fn texts_to_check(&self) -> Vec<&str> {
         let details = self.details.iter().flat_map(|(name, value)| [name, value]);
         let texts = [&self.banner, &self.title].into_iter().chain(details);
         let notice = self.notice.iter().flat_map(|notice| &notice.lines);
@@ -122,7 +123,7 @@ impl PageContent for Card {
         texts
             .chain(second_qr.flat_map(|it| it.advice.iter().chain([&it.address])))
             .chain(notice)
-            .chain(&self.code_chunks)
+            .chain(&self.secret_chunks)
             .chain(&self.advice)
             .map(String::as_str)
             .collect()
@@ -138,7 +139,7 @@ impl PageContent for Card {
 pub enum Error {
     /// The text of a code is too long for the largest code.
     #[error("the code of card {card} would be too large to scan")]
-    CodeTooLarge {
+    QrTooLarge {
         /// The card's number, from 1.
         card: usize,
     },
@@ -252,7 +253,7 @@ fn draw_pages(
     pages: &[impl PageContent],
     fonts: &mut Fonts,
 ) -> Result<Vec<Vec<u8>>, Error> {
-    for text in pages.iter().flat_map(PageContent::texts) {
+    for text in pages.iter().flat_map(PageContent::texts_to_check) {
         let characters = fonts.missing_letters(text);
         if !characters.is_empty() {
             let text = text.to_owned();
@@ -261,7 +262,7 @@ fn draw_pages(
     }
     let drawn = (1..).zip(pages).map(|(number, page)| {
         let drawn = page.draw(paper, fonts);
-        drawn.map_err(|QrTooLarge| Error::CodeTooLarge { card: number })
+        drawn.map_err(|QrTooLarge| Error::QrTooLarge { card: number })
     });
     drawn.collect()
 }
@@ -281,7 +282,7 @@ mod tests {
             details: vec![("unit".to_owned(), "Adair 1 (P-0001)".to_owned())],
             qr_text: Some(scan.to_owned()),
             second_qr: None,
-            code_chunks: (0..13).map(|number| format!("AB{number:02}X")).collect(),
+            secret_chunks: (0..13).map(|number| format!("AB{number:02}X")).collect(),
             advice: vec![
                 "Keep this card closed.".to_owned(),
                 "Guárdela cerrada.".to_owned(),
@@ -372,7 +373,7 @@ mod tests {
             banner: "REHEARSAL / ENSAYO".to_owned(),
             details: vec![("unit".to_owned(), "Cedar Rapids precinct ".repeat(9))],
             qr_text: None,
-            code_chunks: (0..10)
+            secret_chunks: (0..10)
                 .map(|n| format!("3K7Q-9M2X-7Q0W-1KZZ-{n:02}"))
                 .collect(),
             ..card("x")
@@ -454,7 +455,7 @@ mod tests {
         let long = "x".repeat(3000);
         assert_eq!(
             cards(Paper::A4, &[card("x"), card(&long)]),
-            Err(Error::CodeTooLarge { card: 2 })
+            Err(Error::QrTooLarge { card: 2 })
         );
     }
 }

@@ -65,7 +65,7 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
         page.draw_qr(qr_text, QR_SIDE)?;
         left += QR_SIDE + COLUMN_GAP;
     }
-    let columns = card.code_chunks.chunks(CHUNKS_PER_COLUMN);
+    let columns = card.secret_chunks.chunks(CHUNKS_PER_COLUMN);
     let characters: f32 = columns.clone().map(max_length).sum();
     let gaps = columns.clone().map(|_| NUMBER_WIDTH + COLUMN_GAP);
     let gaps = gaps.sum::<f32>() - COLUMN_GAP;
@@ -78,7 +78,7 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
             // The number is in another typeface, so that people don't read or type it with the chunk.
             let chunk_x = left + NUMBER_WIDTH;
             page.line(Typeface::Monospace, size, chunk_x, chunk);
-            if card.code_chunks.len() > 1 {
+            if card.secret_chunks.len() > 1 {
                 page.write_inline(Typeface::Plain, 10.0, left, &format!("{number}."));
             }
         }
@@ -168,7 +168,7 @@ impl<'f> Page<'f> {
                 self.content.fill_nonzero();
                 self.content.set_fill_gray(1.0);
             }
-            NoticeKind::Spoken => {
+            NoticeKind::ReadAloud => {
                 self.content.set_line_width(2.0);
                 self.content.stroke();
             }

@@ -38,8 +38,8 @@ pub struct ReportingSheet<'s> {
 }
 
 impl ReportingSheet<'_> {
-    /// The rules of each copy to draw.
-    fn rules_of_copies<'r>(
+    /// The rules of each variant to draw.
+    fn rules_of_variants<'r>(
         &self,
         all_rules: &'r Rules,
         sheet_rules: &[&'r Rules],
@@ -81,11 +81,11 @@ pub fn sheets(
 ) -> Result<PrintedSheets, Error> {
     let sheet_rules = election.latest().rules().sheets();
     let sheet_rules: Vec<&Rules> = sheet_rules.map(|(_, rules)| rules).collect();
-    sheets_with_spares_of(paper, election, sheets, &sheet_rules)
+    sheets_with_spare_kinds(paper, election, sheets, &sheet_rules)
 }
 
 /// Like [`sheets`], with spares of only these kinds of sheets. Without any, a spare has all contests.
-pub fn sheets_with_spares_of(
+pub fn sheets_with_spare_kinds(
     paper: Paper,
     election: &Election,
     sheets: &[ReportingSheet<'_>],
@@ -93,8 +93,8 @@ pub fn sheets_with_spares_of(
 ) -> Result<PrintedSheets, Error> {
     let (all_rules, fonts) = (election.latest().rules(), Fonts::new());
     let sheets = sheets.iter().flat_map(|&sheet| {
-        let copies = sheet.rules_of_copies(all_rules, sheet_rules).into_iter();
-        copies.map(move |rules| (sheet, rules))
+        let variants = sheet.rules_of_variants(all_rules, sheet_rules).into_iter();
+        variants.map(move |rules| (sheet, rules))
     });
     let mut pages = Vec::new();
     for (sheet, rules) in sheets {
@@ -139,7 +139,7 @@ struct SheetPage<'s> {
 
 impl PageContent for SheetPage<'_> {
     /// No text is refused, because an election may have candidates whose names no font has.
-    fn texts(&self) -> Vec<&str> {
+    fn texts_to_check(&self) -> Vec<&str> {
         Vec::new()
     }
 

@@ -204,7 +204,7 @@ const fn is_separator(character: char) -> bool {
 /// Decodes a code of `BYTES` bytes as people type it.
 pub(crate) fn decode<const BYTES: usize>(text: &str) -> Result<[u8; BYTES], BadCode> {
     let mut bytes = [0_u8; BYTES];
-    let mut slots = bytes.iter_mut();
+    let mut unfilled = bytes.iter_mut();
     let (mut pending, mut bits, mut symbols) = (0_u16, 0_u32, 0_usize);
     let length = (BYTES.saturating_mul(8) / 5).saturating_add(2);
     for character in text.chars().filter(|character| !is_separator(*character)) {
@@ -217,10 +217,10 @@ pub(crate) fn decode<const BYTES: usize>(text: &str) -> Result<[u8; BYTES], BadC
         bits = bits.saturating_add(5);
         // After the last byte, the check bits stay in `pending`.
         if bits >= 8
-            && let Some(slot) = slots.next()
+            && let Some(byte) = unfilled.next()
         {
             bits = bits.saturating_sub(8);
-            *slot = u8::try_from((pending >> bits) & 0xff).unwrap_or(0);
+            *byte = u8::try_from((pending >> bits) & 0xff).unwrap_or(0);
             pending &= 0xff;
         }
     }
@@ -282,11 +282,11 @@ mod tests {
     fn the_beginning_of_a_voucher_leaves_few_to_try() {
         let code = VoucherCode::from_bytes([0x5a, 7, 200, 3, 99, 250, 1, 77, 31, 160]);
         let symbols = code.to_string().to_lowercase().replace('-', " ");
-        for (typed, ends) in [(13, 32_768), (15, 32), (16, 1), (17, 1), (18, 1)] {
+        for (typed, expected_count) in [(13, 32_768), (15, 32), (16, 1), (17, 1), (18, 1)] {
             // A space follows every fourth symbol.
-            let (hash_prefix, _) = symbols.split_at(typed + (typed - 1) / 4);
-            let found = VoucherCode::beginning_with(hash_prefix).unwrap();
-            assert_eq!(found.len(), ends, "{typed}");
+            let (typed_prefix, _) = symbols.split_at(typed + (typed - 1) / 4);
+            let found = VoucherCode::beginning_with(typed_prefix).unwrap();
+            assert_eq!(found.len(), expected_count, "{typed}");
             assert!(found.contains(&code), "{typed}");
         }
         for wrong in ["", "5A07 C803 63FA", "5A07-C803-63FA-U"] {

@@ -32,7 +32,7 @@ use crate::proof_file::UnverifiedReceipt;
 use crate::verify::{ReceiptParts, Verification};
 
 const PREFIX: &str = "PT1:";
-const VERSION: u8 = 1;
+const FORMAT_VERSION: u8 = 1;
 const GENESIS_LEN: usize = 8;
 
 /// Bytes of a signature, and of the time before a cosignature.
@@ -122,7 +122,7 @@ impl CompactReceipt {
         }
         lines.sort_by_key(|line| line.signer);
         Ok(Self {
-            genesis: genesis_of(election),
+            genesis: genesis_prefix(election),
             leaf: receipt.leaf_hash(),
             index: to_u32(receipt.index().get())?,
             size: to_u32(checkpoint.size.get())?,
@@ -133,7 +133,7 @@ impl CompactReceipt {
 
     /// The text of the QR code: characters of its alphanumeric mode only.
     pub fn to_text(&self) -> String {
-        let mut bytes = Vec::from([VERSION]);
+        let mut bytes = Vec::from([FORMAT_VERSION]);
         bytes.extend_from_slice(&self.genesis);
         bytes.extend_from_slice(self.leaf.as_hash().as_bytes());
         bytes.extend_from_slice(&self.index.to_be_bytes());
@@ -144,7 +144,7 @@ impl CompactReceipt {
         }
         bytes.push(count_byte(self.lines.len()));
         for line in &self.lines {
-            bytes.push(line.signer.code());
+            bytes.push(line.signer.tag_byte());
             bytes.extend_from_slice(&line.body);
         }
         let mut text = String::from(PREFIX);
@@ -171,7 +171,7 @@ impl CompactReceipt {
     }
 
     fn read(reader: &mut ByteReader<'_>) -> Option<Self> {
-        if reader.byte()? != VERSION {
+        if reader.byte()? != FORMAT_VERSION {
             return None;
         }
         let genesis = reader.array()?;
@@ -219,7 +219,7 @@ impl CompactReceipt {
         let checkpoint = self.checkpoint(election)?;
         let parts = ReceiptParts {
             entry,
-            leaf: self.leaf,
+            leaf_hash: self.leaf,
             index: self.index(),
             proof: &self.proof,
             checkpoint: &checkpoint,
@@ -260,7 +260,7 @@ impl CompactReceipt {
     /// origin, the signature lines decide: the newest origin under which one of them verifies, or else the
     /// newest under which all their keys exist.
     fn checkpoint(&self, election: &Election) -> Result<SignedCheckpoint, CompactError> {
-        if self.genesis != genesis_of(election) {
+        if self.genesis != genesis_prefix(election) {
             return Err(CompactError::OtherElection);
         }
         let size = TreeSize::new(self.size.into());
@@ -318,19 +318,19 @@ impl CompactReceipt {
 }
 
 impl Signer {
-    const fn code(self) -> u8 {
+    const fn tag_byte(self) -> u8 {
         match self {
             Self::Log(ordinal) => ordinal,
             Self::Node(ordinal) => 0x40 | ordinal,
-            Self::Witness(line) => 0x80 | line,
+            Self::Witness(index) => 0x80 | index,
         }
     }
 
-    const fn parse(code: u8) -> Option<Self> {
-        match code {
-            0x01..=0x3F => Some(Self::Log(code)),
-            0x41..=0x7F => Some(Self::Node(code & 0x3F)),
-            0x80..=0xBF => Some(Self::Witness(code & 0x3F)),
+    const fn parse(tag: u8) -> Option<Self> {
+        match tag {
+            0x01..=0x3F => Some(Self::Log(tag)),
+            0x41..=0x7F => Some(Self::Node(tag & 0x3F)),
+            0x80..=0xBF => Some(Self::Witness(tag & 0x3F)),
             0x00 | 0x40 | 0xC0..=0xFF => None,
         }
     }
@@ -353,7 +353,7 @@ impl Signer {
                 (first.ordinal == u64::from(ordinal)).then_some(key)
             }
             Self::Node(ordinal) => Some(&manifest.node(ordinal.into())?.cosigner),
-            Self::Witness(line) => Some(&manifest.witnesses.get(usize::from(line))?.key),
+            Self::Witness(index) => Some(&manifest.witnesses.get(usize::from(index))?.key),
         }
     }
 }
@@ -378,7 +378,7 @@ fn signer_of(version: &Version, line: &SignatureLine) -> Option<Signer> {
         .map(|(index, _)| Signer::Witness(index))
 }
 
-fn genesis_of(election: &Election) -> [u8; GENESIS_LEN] {
+fn genesis_prefix(election: &Election) -> [u8; GENESIS_LEN] {
     first_bytes(election.genesis().as_bytes())
 }
 

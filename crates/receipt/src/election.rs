@@ -9,7 +9,7 @@ use merkle::{Hash, LeafIndex, TreeSize};
 use note::{Checkpoint, Origin, VerifierKey};
 
 use crate::leaf::manifest::{ElectionKind, Manifest, Recovered};
-use crate::leaf::parse_person_key;
+use crate::leaf::parse_ed25519_key;
 use crate::policy::Policy;
 
 /// A verified manifest chain with its files.
@@ -205,6 +205,6 @@ impl Version {
     /// The key of a unit's slot from the roll. `None` also if the key is unsafe: nothing may be verified with
     /// such a key.
     pub fn chair_key(&self, unit: &UnitId, slot: Slot) -> Option<VerifierKey> {
-        parse_person_key(self.roll.key(unit, slot)?)
+        parse_ed25519_key(self.roll.key(unit, slot)?)
     }
 }

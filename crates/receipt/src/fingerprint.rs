@@ -10,7 +10,7 @@ use crate::code::{self, BadCode, ShortCode};
 /// Bytes of the published code. The author of the first manifest could search for two manifests with the same
 /// code and show each to different people. With 160 bits that takes 2^80 tries. With the 80 bits of a
 /// [`ShortCode`] it takes only 2^40, which is hours.
-const CODE_BYTES: usize = 20;
+const LONG_CODE_BYTES: usize = 20;
 
 /// The pinned hash of the text of manifest version 1: the whole hash, or the code that party, campaigns and
 /// press publish.
@@ -20,7 +20,7 @@ pub struct Fingerprint(PinnedHash);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum PinnedHash {
     Whole(Hash),
-    Code([u8; CODE_BYTES]),
+    LongCode([u8; LONG_CODE_BYTES]),
     /// The short code that earlier releases published.
     Short(ShortCode),
 }
@@ -40,7 +40,7 @@ impl Fingerprint {
         }
         // If a symbol of the long code is missing, the error must say so and not call the short code wrong.
         if code::count_symbols(text) > 18 {
-            return code::decode(text).map(|bytes| Self(PinnedHash::Code(bytes)));
+            return code::decode(text).map(|bytes| Self(PinnedHash::LongCode(bytes)));
         }
         ShortCode::parse(text).map(|code| Self(PinnedHash::Short(code)))
     }
@@ -49,7 +49,7 @@ impl Fingerprint {
     pub fn matches(&self, genesis: &Hash) -> bool {
         match &self.0 {
             PinnedHash::Whole(hash) => hash == genesis,
-            PinnedHash::Code(bytes) => *bytes == hash_prefix(genesis),
+            PinnedHash::LongCode(bytes) => *bytes == hash_prefix(genesis),
             PinnedHash::Short(code) => code.names(genesis),
         }
     }
@@ -63,13 +63,13 @@ impl Fingerprint {
     pub fn code(&self) -> ShortCode {
         match &self.0 {
             PinnedHash::Whole(hash) => ShortCode::of(hash),
-            PinnedHash::Code(bytes) => ShortCode::from_prefix(bytes),
+            PinnedHash::LongCode(bytes) => ShortCode::from_prefix(bytes),
             PinnedHash::Short(code) => *code,
         }
     }
 }
 
-fn hash_prefix(hash: &Hash) -> [u8; CODE_BYTES] {
+fn hash_prefix(hash: &Hash) -> [u8; LONG_CODE_BYTES] {
     code::first_bytes(hash.as_bytes())
 }
 
@@ -78,7 +78,7 @@ impl fmt::Display for Fingerprint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.0 {
             PinnedHash::Whole(hash) => f.write_str(&code::encode(&hash_prefix(hash))),
-            PinnedHash::Code(bytes) => f.write_str(&code::encode(bytes)),
+            PinnedHash::LongCode(bytes) => f.write_str(&code::encode(bytes)),
             PinnedHash::Short(code) => code.fmt(f),
         }
     }

@@ -17,7 +17,9 @@ pub struct Arrival {
 /// one batch are sorted by id and a millisecond apart.
 pub fn arrivals(snapshot: &Snapshot) -> Vec<Arrival> {
     let units = snapshot.units.iter();
-    let mut order: Vec<(u64, &UnitId)> = units.map(|(id, it)| (it.batch.ms(), id)).collect();
+    let mut order: Vec<(u64, &UnitId)> = units
+        .map(|(id, it)| (it.first_published_at.ms(), id))
+        .collect();
     order.sort();
     let start = order.first().map_or(0, |(first_ms, _)| *first_ms);
     let arrival = |(position, (batch_ms, unit)): (u64, (u64, &UnitId))| Arrival {

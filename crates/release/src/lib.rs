@@ -6,9 +6,9 @@
 //! snapshots/…     precinct_id, county, code, candidate, first_alignment, final_alignment, sde, [attendees]
 //! ```
 //!
-//! [`Places`] reads the first two files, and [`Snapshot`] reads one of the third. A [`Series`] is all snapshots in the
-//! order of their numbers, with what each adds and changes. Columns are found by name and can have any order. Columns
-//! that are not named above are ignored.
+//! [`RosterFiles`] reads the first two files, and [`Snapshot`] reads one of the third. A [`Series`] is all snapshots in
+//! the order of their numbers, with what each adds and changes. Columns are found by name and can have any order.
+//! Columns that are not named above are ignored.
 //!
 //! A release contains less than a chair reports, so [`Sheets`] infers the rest. Attendance was never published. It is
 //! inferred as the total of a unit's first alignment, or of the final one if the first is empty. If a satellite's
@@ -22,27 +22,29 @@
 
 mod arrivals;
 mod audit;
+mod batch_time;
 mod night_count;
-mod places;
 mod pools;
 mod published;
+mod roster_files;
 mod series;
 mod sheets;
 mod snapshot;
-mod stamp;
 
 pub use arrivals::{Arrival, arrivals};
-pub use audit::{Audit, ExactSdes, Fraction, LocatedFinding, Population, Reproduction, Subject};
-pub use night_count::{CountState, NightCount, has_vote_files, is_vote_file};
-pub use places::{Places, UnitLabel};
-pub use published::Published;
+pub use audit::{
+    Audit, CountedUnits, ExactSdes, FindingSubject, Fraction, LocatedFinding, ReproducedAwards,
+};
+pub use batch_time::BatchTime;
+pub use night_count::{CountSnapshot, NightCount, has_vote_files, is_vote_file};
+pub use published::PublishedUnit;
+pub use roster_files::{RosterFiles, UnitLabel};
 pub use series::{Series, Step, snapshot_files};
 pub use sheets::Sheets;
 pub use snapshot::{Equivalents, Snapshot};
-pub use stamp::Stamp;
 
 // Released signatures of `client` name these types, and this crate, by these paths.
 pub use spreadsheet::{
     FieldError, Likeness, Limit, Place, Row, SkippedLines, Table, TableError as ReleaseError,
-    WorkbookError, Wrong, is_sum_label, is_sum_word, table_in,
+    WorkbookError, Wrong, is_sum_label, is_sum_word, table_path,
 };

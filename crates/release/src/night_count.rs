@@ -1,13 +1,13 @@
-//! Reads a night that was a simple count, from files that others have kept. The count went through several states. Each
-//! state is a file of votes, and possibly one of turnout.
+//! Reads a night that was a simple count, from files that others have kept. Each snapshot of the count
+//! is a file of votes, and possibly one of turnout.
 //!
 //! ```text
 //! votes-<state>.csv     county, [precinct_id], precinct, [office], candidate, votes
 //! turnout-<state>.csv   county, [precinct_id or precinct], attended or voters, [registered], [rejected]
 //! ```
 //!
-//! The name of a state contains its day, such as `20191020-1940`. The columns of the turnout files determine the form
-//! of the sheet. If a state has no attendance for a precinct, it is the number of votes and rejected ballots.
+//! The name of a snapshot contains its day, such as `20191020-1940`. The columns of the turnout files determine the
+//! form of the sheet. If a snapshot has no attendance for a precinct, it is the number of votes and rejected ballots.
 
 pub(crate) mod files;
 mod sums;
@@ -22,7 +22,7 @@ use caucus::{
     Worksheet,
 };
 
-use files::{state_files, stem_of, turnout_of};
+use files::{snapshot_paths, stem_of, turnout_of};
 use spreadsheet::{FieldError, Table, TableError};
 use votes::{ListedPrecinct, Turnout, VOTE_COLUMNS, VotesFile, name_key};
 
@@ -31,17 +31,17 @@ use votes::{ListedPrecinct, Turnout, VOTE_COLUMNS, VotesFile, name_key};
 pub struct NightCount {
     /// The rules, derived from the files.
     pub rules: Rules,
-    /// Every precinct that is in any state.
+    /// Every precinct that is in any snapshot.
     pub roster: Roster,
-    /// The states, in the order of their days.
-    pub states: Vec<CountState>,
+    /// The snapshots, in the order of their days.
+    pub snapshots: Vec<CountSnapshot>,
     /// Names of files from another vote on the same night, which were left out.
-    pub others: Vec<String>,
+    pub skipped_files: Vec<String>,
 }
 
-/// The sheets of one state of the count.
+/// The sheets of one snapshot of the count.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct CountState {
+pub struct CountSnapshot {
     /// The name of its file of votes.
     pub name: String,
     /// The sheets by precinct. A missing precinct has not reported yet, or has disappeared.
@@ -50,14 +50,14 @@ pub struct CountState {
     pub warnings: Vec<String>,
 }
 
-/// One precinct in one state, as read from the files.
+/// One precinct in one snapshot, as read from the files.
 struct PrecinctCount {
     votes: BTreeMap<GroupId, u64>,
     turnout: Turnout,
 }
 
-/// One state, as read from the files.
-struct ParsedState {
+/// One snapshot, as read from the files.
+struct ParsedSnapshot {
     name: String,
     precincts: BTreeMap<UnitId, PrecinctCount>,
     warnings: Vec<String>,
@@ -65,7 +65,7 @@ struct ParsedState {
 
 /// Whether a folder contains files of this kind.
 pub fn has_vote_files(folder: &Path) -> bool {
-    state_files(folder, "votes-").is_ok_and(|files| !files.is_empty())
+    snapshot_paths(folder, "votes-").is_ok_and(|files| !files.is_empty())
 }
 
 /// Whether a file of any name has the columns that mark a file of votes.
@@ -76,18 +76,18 @@ pub fn is_vote_file(file: &Path) -> bool {
 impl NightCount {
     /// Reads the first vote of a folder.
     pub fn read(folder: &Path) -> Result<Self, TableError> {
-        Self::from_files(folder, &state_files(folder, "votes-")?, None)
+        Self::from_files(folder, &snapshot_paths(folder, "votes-")?, None)
     }
 
-    /// Reads the count of a file in `folder`: all states if it is named as one, or else the file alone. `office`
+    /// Reads the count of a file in `folder`: all snapshots if it is named as one, or else the file alone. `office`
     /// chooses among several contests in one file.
     pub fn of_file(folder: &Path, file: &Path, office: Option<&str>) -> Result<Self, TableError> {
-        let mut states = state_files(folder, "votes-")?;
-        // The same state may also be there in another format.
-        let is_file = |state: &Path| state.file_name() == file.file_name();
-        states.retain(|state| is_file(state) || stem_of(state) != stem_of(file));
-        if states.iter().any(|state| is_file(state)) {
-            Self::from_files(folder, &states, office)
+        let mut snapshots = snapshot_paths(folder, "votes-")?;
+        // The same snapshot may also be there in another format.
+        let is_file = |snapshot: &Path| snapshot.file_name() == file.file_name();
+        snapshots.retain(|snapshot| is_file(snapshot) || stem_of(snapshot) != stem_of(file));
+        if snapshots.iter().any(|snapshot| is_file(snapshot)) {
+            Self::from_files(folder, &snapshots, office)
         } else {
             Self::from_files(folder, &[file], office)
         }
@@ -109,11 +109,11 @@ impl NightCount {
             ids_repeat: vote_files.iter().any(VotesFile::repeats_ids),
             ..NameRegistry::default()
         };
-        let turnouts = state_files(folder, "turnout-")?;
-        let (mut states, mut others) = (Vec::new(), Vec::new());
+        let turnouts = snapshot_paths(folder, "turnout-")?;
+        let (mut snapshots, mut skipped_files) = (Vec::new(), Vec::new());
         for mut votes in vote_files {
-            if !registry.is_same_vote(&votes) {
-                others.push(votes.name);
+            if !registry.is_same_contest(&votes) {
+                skipped_files.push(votes.name);
                 continue;
             }
             match turnout_of(&votes.name, &turnouts) {
@@ -125,13 +125,13 @@ impl NightCount {
                     votes.name
                 )),
             }
-            states.push(registry.parse_state(votes)?);
+            snapshots.push(registry.parse_snapshot(votes)?);
         }
-        if states.is_empty() {
+        if snapshots.is_empty() {
             let folder = folder.display().to_string();
             return Err(TableError::NoSnapshot { folder });
         }
-        registry.into_count(states, others)
+        registry.into_count(snapshots, skipped_files)
     }
 }
 
@@ -148,14 +148,14 @@ struct NameRegistry {
 }
 
 impl NameRegistry {
-    /// Whether a file belongs to the same vote as those before it: it shares a candidate with them.
-    fn is_same_vote(&self, votes: &VotesFile<'_>) -> bool {
+    /// Whether a file belongs to the same contest as those before it: it shares a candidate with them.
+    fn is_same_contest(&self, votes: &VotesFile<'_>) -> bool {
         let known: BTreeSet<String> = self.groups.values().map(|name| name_key(name)).collect();
         let mut candidates = votes.precincts.iter().flat_map(|it| it.votes.keys());
         known.is_empty() || candidates.any(|candidate| known.contains(candidate))
     }
 
-    fn parse_state(&mut self, file: VotesFile<'_>) -> Result<ParsedState, TableError> {
+    fn parse_snapshot(&mut self, file: VotesFile<'_>) -> Result<ParsedSnapshot, TableError> {
         let mut precincts = BTreeMap::new();
         for listed in &file.precincts {
             let mut votes = BTreeMap::new();
@@ -174,7 +174,7 @@ impl NameRegistry {
                     .wrong("precinct", FieldError::Twice(unit.to_string())));
             }
         }
-        Ok(ParsedState {
+        Ok(ParsedSnapshot {
             name: file.name,
             precincts,
             warnings: file.warnings,
@@ -214,10 +214,10 @@ impl NameRegistry {
 
     fn into_count(
         self,
-        states: Vec<ParsedState>,
-        others: Vec<String>,
+        snapshots: Vec<ParsedSnapshot>,
+        skipped_files: Vec<String>,
     ) -> Result<NightCount, TableError> {
-        let precincts = || states.iter().flat_map(|state| &state.precincts);
+        let precincts = || snapshots.iter().flat_map(|snapshot| &snapshot.precincts);
         let has = |field: fn(&Turnout) -> Option<u64>| {
             precincts().any(|(_, precinct)| field(&precinct.turnout).is_some())
         };
@@ -243,16 +243,16 @@ impl NameRegistry {
         });
         let roster = Roster::new(counties, units).map_err(election_error)?;
         let sheet = |(unit, count): (UnitId, PrecinctCount)| (unit, count.sheet(&rules));
-        let sheets = |state: ParsedState| CountState {
-            name: state.name,
-            warnings: state.warnings,
-            sheets: state.precincts.into_iter().map(sheet).collect(),
+        let sheets = |snapshot: ParsedSnapshot| CountSnapshot {
+            name: snapshot.name,
+            warnings: snapshot.warnings,
+            sheets: snapshot.precincts.into_iter().map(sheet).collect(),
         };
         Ok(NightCount {
-            states: states.into_iter().map(sheets).collect(),
+            snapshots: snapshots.into_iter().map(sheets).collect(),
             rules,
             roster,
-            others,
+            skipped_files,
         })
     }
 }

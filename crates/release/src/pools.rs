@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use caucus::{DelegateWorth, Kind, People, Pool, PoolId, Roster, Rules};
 
-use crate::published::Published;
+use crate::published::PublishedUnit;
 use crate::snapshot::Snapshot;
 
 /// The attendance of every pool that has a site in the snapshot.
@@ -18,14 +18,14 @@ pub(crate) fn infer_attendance(
     roster: &Roster,
     snapshot: &Snapshot,
 ) -> BTreeMap<PoolId, People> {
-    let mut sites: BTreeMap<&PoolId, Vec<&Published>> = BTreeMap::new();
+    let mut sites: BTreeMap<&PoolId, Vec<&PublishedUnit>> = BTreeMap::new();
     for (id, published) in &snapshot.units {
         match roster.unit(id).map(|unit| &unit.kind) {
             Some(Kind::Satellite { pool }) => sites.entry(pool).or_default().push(published),
             Some(Kind::Precinct { .. }) | None => {}
         }
     }
-    let pool_attendance = |(id, sites): (&PoolId, Vec<&Published>)| {
+    let pool_attendance = |(id, sites): (&PoolId, Vec<&PublishedUnit>)| {
         let attendance = best_attendance(rules, rules.pool(id)?, &sites);
         Some((id.clone(), People::of_sum(attendance)))
     };
@@ -34,8 +34,8 @@ pub(crate) fn infer_attendance(
 
 /// The number by which most sites' figures were divided. If several numbers explain as many sites, it is
 /// the one nearest to the counted heads.
-fn best_attendance(rules: &Rules, pool: &Pool, sites: &[&Published]) -> u64 {
-    let head_counts = sites.iter().map(|site| site.counted().get());
+fn best_attendance(rules: &Rules, pool: &Pool, sites: &[&PublishedUnit]) -> u64 {
+    let head_counts = sites.iter().map(|site| site.head_count().get());
     let head_count = head_counts.fold(0, u64::saturating_add);
     // Attendance and first alignment differ by a few percent. The search covers 20 percent in both
     // directions.
@@ -46,7 +46,7 @@ fn best_attendance(rules: &Rules, pool: &Pool, sites: &[&Published]) -> u64 {
             head_count.saturating_sub(distance),
             head_count.saturating_add(distance),
         ] {
-            let is_explained = |site: &&&Published| fits_site(rules, pool, attendance, site);
+            let is_explained = |site: &&&PublishedUnit| fits_site(rules, pool, attendance, site);
             let count = sites.iter().filter(is_explained).count();
             if count > best.0 {
                 best = (count, attendance);
@@ -57,11 +57,11 @@ fn best_attendance(rules: &Rules, pool: &Pool, sites: &[&Published]) -> u64 {
 }
 
 /// Whether a pool of `attendance` people explains every figure of a site.
-fn fits_site(rules: &Rules, pool: &Pool, attendance: u64, site: &Published) -> bool {
-    let attendees = site.counted();
+fn fits_site(rules: &Rules, pool: &Pool, attendance: u64, site: &PublishedUnit) -> bool {
+    let attendees = site.head_count();
     let delegates = rules.satellite_delegates(attendees).get();
     let numerator = [pool.worth.get(), attendees.get()];
-    let worth = DelegateWorth::new(numerator, [attendance, delegates]);
-    let is_exact = |worth: DelegateWorth, sde| worth.exactly(sde).is_some();
-    worth.is_some_and(|worth| site.cells.values().all(|cell| is_exact(worth, cell.sde)))
+    let delegate_worth = DelegateWorth::new(numerator, [attendance, delegates]);
+    let is_exact = |it: DelegateWorth, sde| it.exactly(sde).is_some();
+    delegate_worth.is_some_and(|it| site.cells.values().all(|cell| is_exact(it, cell.sde)))
 }

@@ -4,22 +4,22 @@ use caucus::{People, PublishedFigure, PublishedRow, RoundedSde};
 use spreadsheet::{FieldError, has_exponent};
 use text::is_digits;
 
-use crate::stamp::Stamp;
+use crate::batch_time::BatchTime;
 
 /// One unit's published figures.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Published {
+pub struct PublishedUnit {
     /// The id in the party's feed.
     pub precinct_id: String,
     /// When the batch that first showed the unit was published.
-    pub batch: Stamp,
+    pub first_published_at: BatchTime,
     /// Attendance, if the file has that column. The releases of 2020 do not have it.
     pub attendees: Option<People>,
     /// The figures by group, with every group of the rules.
     pub cells: PublishedRow,
 }
 
-impl Published {
+impl PublishedUnit {
     /// People in the first alignment.
     pub fn first_total(&self) -> People {
         self.total(|cell| cell.first)
@@ -32,7 +32,7 @@ impl Published {
 
     /// The stated attendance. If there is none, the first alignment's total, or the final one's if
     /// the first is 0.
-    pub fn counted(&self) -> People {
+    pub fn head_count(&self) -> People {
         match (self.attendees, self.first_total()) {
             (Some(attendees), _) => attendees,
             (None, People::ZERO) => self.final_total(),

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use caucus::{Finding, PublishedFigure, PublishedRow, Rules, UnitId, changed_after_publication};
 use spreadsheet::{TableError, is_table};
 
-use crate::places::Places;
+use crate::roster_files::RosterFiles;
 use crate::snapshot::{Equivalents, Snapshot};
 
 /// Snapshots in the order of their numbers.
@@ -31,9 +31,9 @@ pub struct Step {
 
 impl Series {
     /// Reads all numbered snapshots of `<dir>/snapshots`.
-    pub fn read(dir: &Path, places: &Places, rules: &Rules) -> Result<Self, TableError> {
+    pub fn read(dir: &Path, roster_files: &RosterFiles, rules: &Rules) -> Result<Self, TableError> {
         let files = snapshot_files(&dir.join("snapshots"))?;
-        let read = |file: &PathBuf| Snapshot::read(file, places, rules);
+        let read = |file: &PathBuf| Snapshot::read(file, roster_files, rules);
         let snapshots = files.iter().map(read).collect::<Result<Vec<_>, _>>()?;
         Ok(Self::of(snapshots))
     }
@@ -51,9 +51,9 @@ impl Series {
     }
 
     /// The series without the releases that have only counts, and the names of these releases.
-    pub fn with_equivalents(self) -> (Self, Vec<String>) {
+    pub fn only_with_equivalents(self) -> (Self, Vec<String>) {
         let snapshots = self.steps.into_iter().map(|step| step.snapshot);
-        let has_sdes = |snapshot: &Snapshot| snapshot.equivalents == Equivalents::Published;
+        let has_sdes = |snapshot: &Snapshot| snapshot.equivalents == Equivalents::Present;
         let (with_sdes, without_sdes): (Vec<Snapshot>, Vec<Snapshot>) =
             snapshots.partition(has_sdes);
         let names = without_sdes.into_iter().map(|snapshot| snapshot.name);
@@ -82,12 +82,12 @@ struct PublishedCells {
 fn cells_after(before: &CellsByUnit, snapshot: &Snapshot) -> CellsByUnit {
     let units = snapshot.units.iter().map(|(id, published)| {
         let earlier = match snapshot.equivalents {
-            Equivalents::Published => None,
+            Equivalents::Present => None,
             Equivalents::Absent => before.get(id),
         };
         let cells = PublishedCells {
             cells: match earlier {
-                Some(earlier) => with_equivalents(&published.cells, &earlier.cells),
+                Some(earlier) => merge_equivalents(&published.cells, &earlier.cells),
                 None => published.cells.clone(),
             },
             equivalents: earlier.map_or(snapshot.equivalents, |earlier| earlier.equivalents),
@@ -98,7 +98,7 @@ fn cells_after(before: &CellsByUnit, snapshot: &Snapshot) -> CellsByUnit {
 }
 
 /// The counts of one row with the equivalents of another.
-fn with_equivalents(counts: &PublishedRow, other: &PublishedRow) -> PublishedRow {
+fn merge_equivalents(counts: &PublishedRow, other: &PublishedRow) -> PublishedRow {
     let cells = counts.iter().map(|(group, cell)| {
         let sde = other.get(group).map(|other| other.sde).unwrap_or_default();
         (group.clone(), PublishedFigure { sde, ..*cell })
@@ -109,10 +109,11 @@ fn with_equivalents(counts: &PublishedRow, other: &PublishedRow) -> PublishedRow
 /// The changed figures. Equivalents that are published for the first time are not a change.
 fn change_finding(before: &PublishedCells, after: &PublishedCells) -> Option<Finding> {
     match (before.equivalents, after.equivalents) {
-        (Equivalents::Absent, Equivalents::Published) => {
-            changed_after_publication(&with_equivalents(&before.cells, &after.cells), &after.cells)
-        }
-        (Equivalents::Published, _) | (Equivalents::Absent, Equivalents::Absent) => {
+        (Equivalents::Absent, Equivalents::Present) => changed_after_publication(
+            &merge_equivalents(&before.cells, &after.cells),
+            &after.cells,
+        ),
+        (Equivalents::Present, _) | (Equivalents::Absent, Equivalents::Absent) => {
             changed_after_publication(&before.cells, &after.cells)
         }
     }

@@ -10,7 +10,7 @@ use caucus::{
 };
 
 use crate::pools;
-use crate::published::Published;
+use crate::published::PublishedUnit;
 use crate::snapshot::{Equivalents, Snapshot};
 
 /// The inferred sheets of a snapshot.
@@ -38,10 +38,10 @@ impl Sheets {
                 continue;
             };
             match snapshot.equivalents {
-                Equivalents::Published => sheets.add(rules, roster, unit, published),
+                Equivalents::Present => sheets.add(rules, roster, unit, published),
                 Equivalents::Absent => {
                     let delegates = nearest_delegates(None, published);
-                    let sheet = worksheet(published, published.counted(), delegates);
+                    let sheet = worksheet(published, published.head_count(), delegates);
                     sheets.units.insert(id.clone(), sheet);
                 }
             }
@@ -49,7 +49,7 @@ impl Sheets {
         sheets
     }
 
-    fn add(&mut self, rules: &Rules, roster: &Roster, unit: &Unit, published: &Published) {
+    fn add(&mut self, rules: &Rules, roster: &Roster, unit: &Unit, published: &PublishedUnit) {
         let report = match &unit.kind {
             Kind::Precinct { county, .. } => roster
                 .county(county)
@@ -77,7 +77,7 @@ struct InferredReport {
     finding: Option<Finding>,
 }
 
-fn infer_precinct(county: &County, published: &Published) -> InferredReport {
+fn infer_precinct(county: &County, published: &PublishedUnit) -> InferredReport {
     let (delegates, finding) = match published_precinct(county, &published.cells) {
         Ok(delegates) => (delegates, None),
         Err(finding) => {
@@ -87,7 +87,7 @@ fn infer_precinct(county: &County, published: &Published) -> InferredReport {
         }
     };
     InferredReport {
-        attendees: published.counted(),
+        attendees: published.head_count(),
         delegates,
         finding,
     }
@@ -97,11 +97,11 @@ fn infer_site(
     rules: &Rules,
     pool: &Pool,
     pool_attendance: People,
-    published: &Published,
+    published: &PublishedUnit,
 ) -> InferredReport {
     let site = published_site(rules, pool, pool_attendance, &[], &published.cells);
     let finding = site.finding();
-    let head_count = published.counted();
+    let head_count = published.head_count();
     let (attendees, delegates) = match site {
         PublishedSite::AsCounted { given } | PublishedSite::Stale { given, .. } => {
             (head_count, given)
@@ -125,7 +125,7 @@ fn infer_site(
 }
 
 /// The nearest whole numbers of delegates, if no whole number has the published equivalents.
-fn nearest_delegates(worth: Option<DelegateWorth>, published: &Published) -> Reported {
+fn nearest_delegates(worth: Option<DelegateWorth>, published: &PublishedUnit) -> Reported {
     let count = |sde| worth.and_then(|worth| worth.nearest(sde));
     let cells = published.cells.iter();
     cells
@@ -133,7 +133,7 @@ fn nearest_delegates(worth: Option<DelegateWorth>, published: &Published) -> Rep
         .collect()
 }
 
-fn worksheet(published: &Published, attendees: People, reported: Reported) -> Worksheet {
+fn worksheet(published: &PublishedUnit, attendees: People, reported: Reported) -> Worksheet {
     let cells = || published.cells.iter();
     let alignments = Alignments {
         attendees,

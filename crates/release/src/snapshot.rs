@@ -10,8 +10,8 @@ use spreadsheet::{FieldError, Row, SkippedLines, Table, TableError};
 use text::is_digits;
 
 use crate::night_count::files::stem_of;
-use crate::places::{Places, UnitLabel};
-use crate::published::{Published, parse_sde};
+use crate::published::{PublishedUnit, parse_sde};
+use crate::roster_files::{RosterFiles, UnitLabel};
 
 const REQUIRED_COLUMNS: [&str; 6] = [
     "precinct_id",
@@ -29,7 +29,7 @@ const SDE_COLUMN: &str = "sde";
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Equivalents {
     /// Every cell has its state delegate equivalents.
-    Published,
+    Present,
     /// No cell has them. They are read as 0, and nothing is concluded from them.
     Absent,
 }
@@ -40,7 +40,7 @@ pub struct Snapshot {
     /// The file's name without its ending.
     pub name: String,
     /// The units that it shows. All others had not reported.
-    pub units: BTreeMap<UnitId, Published>,
+    pub units: BTreeMap<UnitId, PublishedUnit>,
     /// Whether it has more than counts of people.
     pub equivalents: Equivalents,
     /// The skipped lines above its header.
@@ -48,25 +48,29 @@ pub struct Snapshot {
 }
 
 impl Snapshot {
-    /// Reads a snapshot. Every unit in it must be in `places` and must have every group of `rules`
+    /// Reads a snapshot. Every unit in it must be in `roster_files` and must have every group of `rules`
     /// exactly once.
-    pub fn read(path: &Path, places: &Places, rules: &Rules) -> Result<Self, TableError> {
+    pub fn read(
+        path: &Path,
+        roster_files: &RosterFiles,
+        rules: &Rules,
+    ) -> Result<Self, TableError> {
         let table = Table::read(path, &REQUIRED_COLUMNS)?.with_decimals_in(SDE_COLUMN);
         let equivalents = if table.lacks(SDE_COLUMN) {
             Equivalents::Absent
         } else {
-            Equivalents::Published
+            Equivalents::Present
         };
-        let mut units: BTreeMap<UnitId, (Published, Row<'_>)> = BTreeMap::new();
+        let mut units: BTreeMap<UnitId, (PublishedUnit, Row<'_>)> = BTreeMap::new();
         for row in table.rows() {
-            let (precinct_id, label) = find_unit(row, places)?;
+            let (precinct_id, label) = find_unit(row, roster_files)?;
             let attendees = parse_attendees(row)?;
             let cell = parse_figures(row, attendees, equivalents)?;
             let group = find_group(row, rules)?;
             let (published, last_row) = units.entry(label.unit.clone()).or_insert_with(|| {
-                let published = Published {
+                let published = PublishedUnit {
                     precinct_id: precinct_id.clone(),
-                    batch: label.batch.clone(),
+                    first_published_at: label.first_published_at.clone(),
                     attendees,
                     cells: PublishedRow::new(),
                 };
@@ -111,14 +115,14 @@ impl Snapshot {
 /// figures would pass every other check.
 fn find_unit<'a>(
     row: Row<'_>,
-    places: &'a Places,
+    roster_files: &'a RosterFiles,
 ) -> Result<(&'a String, &'a UnitLabel), TableError> {
     let id = row.text("precinct_id");
     if id.is_empty() {
         return Err(row.wrong("precinct_id", FieldError::NoUnit));
     }
     let unknown = || row.wrong("precinct_id", FieldError::UnknownUnit(id.to_owned()));
-    let (listed_id, label) = places.find_label(id).ok_or_else(unknown)?;
+    let (listed_id, label) = roster_files.find_label(id).ok_or_else(unknown)?;
     for (field, listed) in [("county", &label.county), ("code", &label.code)] {
         let here = row.text(field);
         if !matches_listed(here, listed) {
@@ -177,7 +181,7 @@ fn parse_figures(
         first: people("first_alignment")?,
         last: people("final_alignment")?,
         sde: match equivalents {
-            Equivalents::Published => {
+            Equivalents::Present => {
                 parse_sde(&row.decimal(SDE_COLUMN)).map_err(|error| row.wrong(SDE_COLUMN, error))?
             }
             Equivalents::Absent => RoundedSde::default(),
@@ -185,7 +189,7 @@ fn parse_figures(
     })
 }
 
-fn attendance_mismatch(here: Option<People>, before: &Published) -> FieldError {
+fn attendance_mismatch(here: Option<People>, before: &PublishedUnit) -> FieldError {
     let to_text = |people: Option<People>| people.map_or_else(String::new, |it| it.to_string());
     FieldError::OtherAttendance {
         here: to_text(here),

@@ -35,10 +35,10 @@ pub(crate) struct Candidacy {
     reason = "each reason comes and goes by itself"
 )]
 struct Blockers {
-    is_torn: bool,
+    has_torn_log: bool,
     is_drained: bool,
     /// A drained node stands nevertheless while reports wait or no node leads. It may be the only one with the whole log.
-    is_needed_to_lead: bool,
+    is_leader_needed: bool,
     is_saving_vote: bool,
     /// The term of the last saved vote, and when it was on disk.
     last_vote: Option<(u64, Instant)>,
@@ -49,11 +49,11 @@ struct Blockers {
 }
 
 impl Candidacy {
-    pub(crate) fn new(config: &ReplicaConfig, is_torn: bool) -> Self {
+    pub(crate) fn new(config: &ReplicaConfig, has_torn_log: bool) -> Self {
         Self {
             config: config.clone(),
             blockers: watch::Sender::new(Blockers {
-                is_torn,
+                has_torn_log,
                 ..Blockers::default()
             }),
         }
@@ -63,21 +63,21 @@ impl Candidacy {
         self.blockers.send_modify(|it| it.is_drained = is_drained);
     }
 
-    pub(crate) fn set_needed_to_lead(&self, is_needed_to_lead: bool) {
+    pub(crate) fn set_leader_needed(&self, is_leader_needed: bool) {
         let change = |it: &mut Blockers| {
-            std::mem::replace(&mut it.is_needed_to_lead, is_needed_to_lead) != is_needed_to_lead
+            std::mem::replace(&mut it.is_leader_needed, is_leader_needed) != is_leader_needed
         };
         self.blockers.send_if_modified(change);
     }
 
     #[cfg(test)]
-    pub(crate) fn mark_torn(&self) {
-        self.blockers.send_modify(|it| it.is_torn = true);
+    pub(crate) fn set_torn(&self) {
+        self.blockers.send_modify(|it| it.has_torn_log = true);
     }
 
     /// Records that a torn log is complete again.
-    pub(crate) fn mark_repaired(&self) {
-        self.blockers.send_modify(|it| it.is_torn = false);
+    pub(crate) fn set_repaired(&self) {
+        self.blockers.send_modify(|it| it.has_torn_log = false);
     }
 
     /// Runs `saving`, which puts `vote` on disk, and starts the pause after it.
@@ -107,8 +107,8 @@ impl Candidacy {
             let current = *blockers.borrow_and_update();
             let resume_at = current.last_vote.map(|(_, at)| at + current.pause);
             let resume_at = resume_at.filter(|resume_at| *resume_at > Instant::now());
-            let is_barred = current.is_torn
-                || (current.is_drained && !current.is_needed_to_lead)
+            let is_barred = current.has_torn_log
+                || (current.is_drained && !current.is_leader_needed)
                 || current.is_saving_vote;
             raft.runtime_config()
                 .elect(!is_barred && resume_at.is_none());
@@ -126,10 +126,13 @@ impl Candidacy {
 fn pause_after_vote(config: &ReplicaConfig, flush: Duration, failed_rounds: u32) -> Duration {
     // The other node flushes twice. If that takes longer than a lease, the new leader begins with one
     // silence.
-    let silence = config.quorum_loss_probe.unwrap_or_default() + config.election_max;
-    let disk_pause = flush.saturating_mul(2) + flush.saturating_mul(4).min(silence);
-    let rounds = 2_u32.saturating_pow(failed_rounds).saturating_sub(1);
-    let backoff = config.election_min.saturating_mul(rounds.min(MAX_BACKOFF));
+    let max_leader_silence =
+        config.quorum_loss_probe_interval.unwrap_or_default() + config.election_max;
+    let disk_pause = flush.saturating_mul(2) + flush.saturating_mul(4).min(max_leader_silence);
+    let backoff_factor = 2_u32.saturating_pow(failed_rounds).saturating_sub(1);
+    let backoff = config
+        .election_min
+        .saturating_mul(backoff_factor.min(MAX_BACKOFF));
     (disk_pause + backoff).min(config.vote_deadline)
 }
 

@@ -46,7 +46,7 @@ pub struct ReplicaConfig {
     /// Otherwise a follower that it still reaches would never stand for election, although it may
     /// reach a majority. At least twice `election_max`. With `None` the leader is never silent; the
     /// simulation uses that to show that the silence is needed.
-    pub quorum_loss_probe: Option<Duration>,
+    pub quorum_loss_probe_interval: Option<Duration>,
     /// How long a vote may take: three flushes of a slow disk. A node with a torn log waits as long at
     /// its start, so this must be the same on all nodes.
     pub vote_deadline: Duration,
@@ -55,7 +55,7 @@ pub struct ReplicaConfig {
     pub probe_period: Duration,
     /// An append stream with pending requests must make progress within this time, plus the time that
     /// the follower's disk needs.
-    pub append_progress: Duration,
+    pub append_stall_timeout: Duration,
     /// A proposal without an outcome after this time is reported as unavailable. It may still be
     /// recorded.
     pub proposal_deadline: Duration,
@@ -67,11 +67,11 @@ pub struct ReplicaConfig {
     pub membership_deadline: Duration,
 
     /// Most entries in one append request.
-    pub append_entries: u64,
+    pub max_request_entries: u64,
     /// Most bytes of entries in one append request. A single larger entry is still sent.
     pub max_append_bytes: usize,
     /// Most entries applied and written in one step.
-    pub apply_entries: usize,
+    pub max_apply_entries: usize,
     /// How long a written step waits before it is announced. Zero except in tests, where it exposes
     /// code that pairs data read from the state with an announced position.
     pub announce_delay: Duration,
@@ -102,17 +102,17 @@ impl ReplicaConfig {
             heartbeat: Duration::from_millis(40),
             election_min: Duration::from_millis(120),
             election_max: Duration::from_millis(160),
-            quorum_loss_probe: Some(Duration::from_millis(480)),
+            quorum_loss_probe_interval: Some(Duration::from_millis(480)),
             vote_deadline: Duration::from_secs(3),
             probe_period: Duration::from_secs(1),
-            append_progress: Duration::from_millis(320),
+            append_stall_timeout: Duration::from_millis(320),
             proposal_deadline: Duration::from_secs(5),
             snapshot_deadline: Duration::from_mins(2),
             transfer_deadline: Duration::from_secs(5),
             membership_deadline: Duration::from_secs(10),
-            append_entries: 1024,
+            max_request_entries: 1024,
             max_append_bytes: 1024 * 1024,
-            apply_entries: 128,
+            max_apply_entries: 128,
             announce_delay: Duration::ZERO,
             max_queued_proposals: 8192,
             snapshot_every: 20_000,
@@ -132,9 +132,9 @@ impl ReplicaConfig {
             heartbeat_interval: milliseconds(self.heartbeat),
             election_timeout_min: milliseconds(self.election_min),
             election_timeout_max: milliseconds(self.election_max),
-            quorum_loss_probe_interval: self.quorum_loss_probe.map(milliseconds),
+            quorum_loss_probe_interval: self.quorum_loss_probe_interval.map(milliseconds),
             install_snapshot_timeout: milliseconds(self.snapshot_deadline),
-            max_payload_entries: self.append_entries,
+            max_payload_entries: self.max_request_entries,
             max_append_entries: Some(4096),
             api_channel_size: Some(self.max_queued_proposals),
             api_batch_capacity: Some(4096),

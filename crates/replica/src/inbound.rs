@@ -118,23 +118,24 @@ impl<S: State> Inbound<S> {
         let answer = self.rng.run_seeded(self.raft.pre_vote(request)).await;
         let mut answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         // The caller still gets an answer, because a node with a torn log needs it before it can be probed.
-        answer.vote_granted &= !self.links.ignores(from);
+        answer.vote_granted &= !self.links.should_not_lead(from);
         Ok(wire::encode_vote_response(&answer))
     }
 
     /// Handles a probe, and answers with this node's report.
     pub fn probe(&self, from: u64, report: raft::LinkReport) -> raft::LinkReport {
         if from != self.ordinal {
-            self.links.record_probe(from, wire::decode_report(report));
+            self.links
+                .record_probe(from, wire::decode_link_report(report));
         }
-        links::own_probe(&self.links, &self.raft)
+        links::own_link_report(&self.links, &self.raft)
     }
 
     /// Refuses a leader or candidate that is cut off or deposed. One that was already replaced is let
     /// through, so that the answer tells it.
     fn check_links(&self, vote: &Vote) -> Result<(), RefusedMessage> {
         let caller = vote.leader_id;
-        if self.links.ignores(caller.node_id) && caller >= self.own_vote().leader_id {
+        if self.links.should_not_lead(caller.node_id) && caller >= self.own_vote().leader_id {
             return Err(RefusedMessage::CutOff);
         }
         Ok(())

@@ -31,7 +31,7 @@ pub struct Record {
 /// The first and last position of a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Bounds {
-    /// The label given with the last purge. All records up to that position were removed.
+    /// The encoded log id of the last purge. All records up to that position were removed.
     pub purged: Option<Bytes>,
     /// The last record, flushed or not; `None` when there are no records.
     pub last: Option<Position>,
@@ -70,8 +70,12 @@ pub trait Log: Send + Sync + 'static {
     fn truncate_after(&self, after: Option<u64>) -> impl Future<Output = io::Result<()>> + Send;
 
     /// Removes every record up to and including `to`, which may lie beyond the last one. The log
-    /// then continues at `to + 1`. [`Bounds::purged`] returns `label`.
-    fn purge_to(&self, to: Position, label: Bytes) -> impl Future<Output = io::Result<()>> + Send;
+    /// then continues at `to + 1`. [`Bounds::purged`] returns `encoded_log_id`.
+    fn purge_to(
+        &self,
+        to: Position,
+        encoded_log_id: Bytes,
+    ) -> impl Future<Output = io::Result<()>> + Send;
 
     /// The records of `range` that are in the log, without a gap, at least one if there is any.
     /// Stops after the record that reaches `max_bytes`.
@@ -91,12 +95,12 @@ pub trait Log: Send + Sync + 'static {
     fn meta(&self, key: MetaKey) -> io::Result<Option<Bytes>>;
 
     /// Whether a power cut tore off the end of the log, so that entries or a vote that this node
-    /// has acknowledged may be missing. True at every start until [`mark_repaired`](Log::mark_repaired) was
+    /// has acknowledged may be missing. True at every start until [`set_repaired`](Log::set_repaired) was
     /// called.
     fn is_torn(&self) -> bool;
 
     /// Records durably that the log again has every entry that this node may have acknowledged.
-    fn mark_repaired(&self) -> impl Future<Output = io::Result<()>> + Send;
+    fn set_repaired(&self) -> impl Future<Output = io::Result<()>> + Send;
 }
 
 /// The state that the log's commands have produced: the ledger's tables and the last applied
@@ -110,7 +114,7 @@ pub trait State: Tables + Send + Sync + 'static {
     /// A copy that is being received.
     type IncomingImage: IncomingImage<Image = Self::Image>;
 
-    /// The label of the last commit; `None` before the first commit.
+    /// The label of the last commit: its encoded log position and membership. `None` before the first commit.
     fn applied(&self) -> io::Result<Option<Bytes>>;
 
     /// Writes `changes` and the label atomically. Readers see them at once, but the end of the

@@ -30,7 +30,7 @@ const CHECKS_PER_PERIOD: u32 = 4;
 const WAIT_PERIODS: u32 = 4;
 
 /// The part of a node that turns log entries into receipts.
-pub trait ReceiptSource: Sync {
+pub trait LeaderHealthSource: Sync {
     /// The size of the newest checkpoint that a majority has signed. `None` while the log gets no checkpoints on
     /// purpose, as during a recovery.
     fn checkpoint_size(&self) -> Option<u64>;
@@ -38,12 +38,12 @@ pub trait ReceiptSource: Sync {
     /// Whether this node could use the lead.
     fn can_lead(&self) -> bool;
 
-    /// Sends [`test_entry`] to the leader in the same way as a report, and returns whether this node has applied it.
+    /// Sends [`leader_test_entry`] to the leader in the same way as a report, and returns whether this node has applied it.
     fn test_leader(&self) -> impl Future<Output = bool> + Send;
 }
 
 /// An entry that every release stores and applies like a report. The ledger refuses it, so it changes no state.
-pub fn test_entry() -> Command {
+pub fn leader_test_entry() -> Command {
     Command::note(UnixMillis::default(), Vec::new())
 }
 
@@ -66,12 +66,8 @@ impl WatchdogState {
 impl<S: State> Replica<S> {
     /// Judges the leader until the future is dropped. Run it on the threads that serve reports: if they stop, the other
     /// nodes learn that this one is unfit to lead.
-    pub async fn judge_leader(&self, receipts: &impl ReceiptSource) {
-        join(
-            self.watch_progress(receipts),
-            self.run_leader_tests(receipts),
-        )
-        .await;
+    pub async fn judge_leader(&self, health: &impl LeaderHealthSource) {
+        join(self.watch_progress(health), self.run_leader_tests(health)).await;
     }
 
     /// Waits for a leader's answer to a report. If that takes long, all nodes begin to test the leader. `None` if
@@ -111,14 +107,14 @@ impl<S: State> Replica<S> {
     }
 
     /// Counts checks instead of seconds, so that a node that was suspended does not blame the leader when it continues.
-    async fn watch_progress(&self, receipts: &impl ReceiptSource) {
+    async fn watch_progress(&self, health: &impl LeaderHealthSource) {
         let (watchdog, links) = (&self.inner.watchdog, &self.inner.links);
         let period = self.inner.config.probe_period;
         let interval = period / CHECKS_PER_PERIOD;
         let (mut last_checkpoint, mut last_applied, mut stalled_checks) = (None, None, 0_u32);
         let mut leaderless_checks = 0_u32;
         loop {
-            let (link_map, checkpoint) = (links.map(), receipts.checkpoint_size());
+            let (link_map, checkpoint) = (links.link_map(), health.checkpoint_size());
             let (own_id, leader, term, committed, applied) =
                 self.read_status(|it| (it.ordinal, it.leader, it.term, it.committed, it.applied));
             let is_stalled = committed > applied && applied == last_applied;
@@ -136,24 +132,24 @@ impl<S: State> Replica<S> {
             let mut complaint = *lock(&watchdog.complaint);
             if has_progress {
                 complaint.end();
-            } else if has_waiting_leaves || is_waiting || link_map.has_waiting_node() {
+            } else if has_waiting_leaves || is_waiting || link_map.has_waiting_submission() {
                 complaint.waiting_since.get_or_insert_with(Instant::now);
             }
             // A node that is cut off or cannot apply does not know whether the leader works.
             if is_stalled || link_map.is_cut_off(own_id) {
                 complaint.restart();
             }
-            let max_wait = (period + links.flushes.delay().min(STALL_LIMIT)) * WAIT_PERIODS;
+            let max_wait = (period + links.disk_flushes.delay().min(STALL_LIMIT)) * WAIT_PERIODS;
             let leader = leader.filter(|leader| *leader != own_id);
             complaint.advance(interval, max_wait, (leader, term), link_map.deposed);
             *lock(&watchdog.complaint) = complaint;
             let needs_leader_test = complaint.waiting_since.is_some() && !has_waiting_leaves;
             watchdog.needs_leader_test.store(needs_leader_test, Relaxed);
-            let is_needed_to_lead =
+            let is_leader_needed =
                 self.checkpoint_wait() >= period * 2 || leaderless_checks > CHECKS_PER_PERIOD * 2;
-            self.inner.candidacy.set_needed_to_lead(is_needed_to_lead);
+            self.inner.candidacy.set_leader_needed(is_leader_needed);
             // A node that has stopped cosigning may lack checkpoints for good.
-            let (can_lead, is_late) = (receipts.can_lead(), self.checkpoint_wait() >= period / 2);
+            let (can_lead, is_late) = (health.can_lead(), self.checkpoint_wait() >= period / 2);
             links.set_watchdog_status(WatchdogStatus {
                 is_waiting: (is_waiting && !has_progress)
                     || (has_waiting_leaves && is_late && can_lead),
@@ -165,7 +161,7 @@ impl<S: State> Replica<S> {
     }
 
     /// A test that has passed counts for one period, so that one node that always waits causes few entries.
-    async fn run_leader_tests(&self, receipts: &impl ReceiptSource) {
+    async fn run_leader_tests(&self, health: &impl LeaderHealthSource) {
         let (watchdog, period) = (&self.inner.watchdog, self.inner.config.probe_period);
         loop {
             sleep(period / CHECKS_PER_PERIOD).await;
@@ -173,7 +169,7 @@ impl<S: State> Replica<S> {
                 continue;
             }
             let new_leader = self.until_leader_after(self.read_status(|status| status.term));
-            let (testing, new_leader) = (pin!(receipts.test_leader()), pin!(new_leader));
+            let (testing, new_leader) = (pin!(health.test_leader()), pin!(new_leader));
             if let Either::Left((true, _)) = select(testing, new_leader).await {
                 watchdog.has_leader_passed.store(true, Relaxed);
                 sleep(period).await;

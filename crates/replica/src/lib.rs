@@ -64,9 +64,9 @@ pub use config::{BlockingExecutor, Observer, ReplicaConfig};
 pub use error::{Error, RefusedMessage};
 pub use fetch::{fetch_missing_state, last_stored, other_members};
 pub use inbound::Inbound;
-pub use leader_watchdog::{ReceiptSource, test_entry};
+pub use leader_watchdog::{LeaderHealthSource, leader_test_entry};
 pub use links::LinkMap;
-pub use membership::Members;
+pub use membership::MembersStatus;
 pub use membership_change::FormerVoter;
 pub use peer_node::PeerNode;
 pub use propose::deadline_for;
@@ -172,8 +172,8 @@ impl<S: State> Replica<S> {
         let log_state = store.get_log_state().await.map_err(Error::fatal)?;
         torn_log.record_flushed(log_state.last_log_id);
         let candidacy = Arc::clone(&store.candidacy);
-        let flushes = Arc::clone(&store.flushes);
-        let links = Arc::new(Links::new(&config, flushes, Arc::clone(&torn_log)));
+        let disk_flushes = Arc::clone(&store.disk_flushes);
+        let links = Arc::new(Links::new(&config, disk_flushes, Arc::clone(&torn_log)));
         let network = Network::<T, S>::new(Arc::clone(&transport), &links, &config);
         let raft_config = Arc::new(raft_config);
         let building = Raft::new(config.ordinal, raft_config, network, store, machine);
@@ -371,12 +371,12 @@ impl<S: State> Replica<S> {
 
     /// How long a flush of the log has lately taken; zero if there was none.
     pub fn flush_time(&self) -> Duration {
-        self.inner.links.flushes.typical()
+        self.inner.links.disk_flushes.typical()
     }
 
     /// The links between the members, as far as this node knows them.
     pub fn links(&self) -> Arc<LinkMap> {
-        self.inner.links.map()
+        self.inner.links.link_map()
     }
 
     /// Resolves when the replica has failed, with the reason: the process then ends. Never
@@ -453,7 +453,7 @@ async fn rejoin<L: Log, S: State, T: Transport>(
         tracing::warn!(
             "a power cut tore the log; the operator has accepted the loss, so this node votes at once"
         );
-        return log.mark_repaired().await.map_err(Error::fatal);
+        return log.set_repaired().await.map_err(Error::fatal);
     }
     torn_log::save_newest_vote(config, log, state, transport).await
 }

@@ -17,7 +17,7 @@ pub(crate) struct LinkReport {
     pub(crate) unreached_by: BTreeSet<u64>,
     /// The members that have told it that they are not [able to vote](Self::can_vote).
     pub(crate) unable_to_vote: BTreeSet<u64>,
-    pub(crate) is_torn: bool,
+    pub(crate) has_torn_log: bool,
     /// How long its disk has lately taken for a flush.
     pub(crate) flush_time: Duration,
     pub(crate) vote: Option<Vote>,
@@ -38,6 +38,6 @@ pub(crate) struct WatchdogStatus {
 impl LinkReport {
     /// Whether the sender votes and stores entries.
     pub(crate) fn can_vote(&self) -> bool {
-        !self.is_torn && self.flush_time < STALL_LIMIT
+        !self.has_torn_log && self.flush_time < STALL_LIMIT
     }
 }

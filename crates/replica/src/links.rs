@@ -19,7 +19,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
 pub use self::map::LinkMap;
-pub(crate) use self::probes::{own_probe, run};
+pub(crate) use self::probes::{own_link_report, run};
 use crate::config::ReplicaConfig;
 use crate::flush_times::FlushTimes;
 use crate::link_report::{LinkReport, WatchdogStatus};
@@ -36,7 +36,7 @@ const MAX_FAILURES: u32 = 3;
 pub(crate) struct Links {
     ordinal: u64,
     period: Duration,
-    pub(crate) flushes: Arc<FlushTimes>,
+    pub(crate) disk_flushes: Arc<FlushTimes>,
     torn_log: Arc<TornLogRecovery>,
     state: Mutex<LinkState>,
     map: watch::Sender<Arc<LinkMap>>,
@@ -59,13 +59,13 @@ struct LinkState {
 impl Links {
     pub(crate) fn new(
         config: &ReplicaConfig,
-        flushes: Arc<FlushTimes>,
+        disk_flushes: Arc<FlushTimes>,
         torn_log: Arc<TornLogRecovery>,
     ) -> Self {
         Self {
             ordinal: config.ordinal,
             period: config.probe_period,
-            flushes,
+            disk_flushes,
             torn_log,
             state: Mutex::default(),
             map: watch::Sender::default(),
@@ -74,13 +74,13 @@ impl Links {
     }
 
     /// The links as they were after the last probe, sent or received.
-    pub(crate) fn map(&self) -> Arc<LinkMap> {
+    pub(crate) fn link_map(&self) -> Arc<LinkMap> {
         Arc::clone(&self.map.borrow())
     }
 
     /// Whether this node refuses the entries of `node` and its requests for votes.
-    pub(crate) fn ignores(&self, node: u64) -> bool {
-        self.map.borrow().is_ignored(node)
+    pub(crate) fn should_not_lead(&self, node: u64) -> bool {
+        self.map.borrow().should_not_lead(node)
     }
 
     /// Records a probe from `node`.
@@ -183,8 +183,8 @@ impl Links {
             unable_to_vote: unable_to_vote.map(|(node, _)| *node).collect(),
             unreached: unreached.map(|(node, _)| *node).collect(),
             unreached_by: unreached_by.map(|(node, _)| *node).collect(),
-            is_torn: self.torn_log.is_torn(),
-            flush_time: self.flushes.delay(),
+            has_torn_log: self.torn_log.is_torn(),
+            flush_time: self.disk_flushes.delay(),
             vote: None,
         }
     }

@@ -27,7 +27,7 @@ pub(crate) struct LogStore<L> {
     log: Arc<L>,
     watermark: Arc<DurableWatermark>,
     torn_log: Arc<TornLogRecovery>,
-    pub(crate) flushes: Arc<FlushTimes>,
+    pub(crate) disk_flushes: Arc<FlushTimes>,
     pub(crate) candidacy: Arc<Candidacy>,
     /// Most bytes read for one append request.
     max_append_bytes: usize,
@@ -40,7 +40,7 @@ impl<L> Clone for LogStore<L> {
             log: Arc::clone(&self.log),
             watermark: Arc::clone(&self.watermark),
             torn_log: Arc::clone(&self.torn_log),
-            flushes: Arc::clone(&self.flushes),
+            disk_flushes: Arc::clone(&self.disk_flushes),
             candidacy: Arc::clone(&self.candidacy),
             max_append_bytes: self.max_append_bytes,
             observer: Arc::clone(&self.observer),
@@ -59,7 +59,7 @@ impl<L: Log> LogStore<L> {
             log: Arc::clone(log),
             watermark: Arc::clone(watermark),
             torn_log: Arc::clone(torn_log),
-            flushes: Arc::default(),
+            disk_flushes: Arc::default(),
             candidacy: Arc::new(Candidacy::new(config, torn_log.is_torn())),
             max_append_bytes: config.max_append_bytes,
             observer: Arc::clone(&config.observer),
@@ -188,10 +188,10 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
     }
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
-        self.flushes.begin();
+        self.disk_flushes.begin();
         let saving = self.log.save(MetaKey::Vote, wire::vote_to_bytes(vote));
         self.candidacy.while_saving(vote, saving).await?;
-        self.flushes.end();
+        self.disk_flushes.end();
         self.observer.on_event(&Event::Voted {
             term: vote.leader_id.term,
             node: vote.leader_id.node_id,
@@ -245,10 +245,10 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
                 term: last.leader_id.term,
             });
         }
-        let flushes = Arc::clone(&self.flushes);
-        flushes.begin();
+        let disk_flushes = Arc::clone(&self.disk_flushes);
+        disk_flushes.begin();
         let done = move |result: io::Result<()>| {
-            flushes.end();
+            disk_flushes.end();
             if let (Ok(()), Some(last)) = (&result, last) {
                 observer.on_event(&Event::Flushed {
                     index: last.index,
@@ -272,8 +272,8 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
     }
 
     async fn purge(&mut self, to: LogId) -> io::Result<()> {
-        let label = wire::log_id_to_bytes(to);
-        self.log.purge_to(position(to), label).await?;
+        let encoded_log_id = wire::log_id_to_bytes(to);
+        self.log.purge_to(position(to), encoded_log_id).await?;
         // Everything up to here is on disk, in the log or in a snapshot, even if the snapshot ends
         // beyond the log.
         self.torn_log.record_flushed(Some(to));

@@ -15,14 +15,14 @@ pub(crate) const MAX_NODES: usize = 10;
 
 /// The members as a status shows them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Members {
+pub struct MembersStatus {
     /// The voters. While the membership changes, these are the old and the new ones.
     pub voters: BTreeSet<u64>,
     /// All members, voters and learners, with their addresses.
     pub nodes: BTreeMap<u64, PeerNode>,
 }
 
-impl From<&Membership> for Members {
+impl From<&Membership> for MembersStatus {
     fn from(membership: &Membership) -> Self {
         let nodes = membership.nodes();
         Self {

@@ -51,7 +51,7 @@ use crate::wire::{self, Unreadable};
 #[derive(Clone, Copy, Debug)]
 struct LinkSettings {
     from: u64,
-    append_progress: Duration,
+    append_stall_timeout: Duration,
     heartbeat_deadline: Duration,
     vote_deadline: Duration,
     blocking: BlockingExecutor,
@@ -73,7 +73,7 @@ impl<T, S> Network<T, S> {
             transport,
             settings: LinkSettings {
                 from: config.ordinal,
-                append_progress: config.append_progress,
+                append_stall_timeout: config.append_stall_timeout,
                 heartbeat_deadline: config.election_max,
                 vote_deadline: config.vote_deadline,
                 blocking: config.blocking,
@@ -92,7 +92,7 @@ impl<T: Transport, S: State> Network<T, S> {
             stream: self.transport.peer(to, node, lane),
             follower: Follower {
                 ordinal: to,
-                max_wait: self.settings.append_progress,
+                max_wait: self.settings.append_stall_timeout,
                 acknowledged: Arc::clone(&self.acknowledged),
                 links: Arc::clone(&self.links),
             },

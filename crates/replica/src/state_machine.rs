@@ -65,7 +65,7 @@ impl<S: State> StateMachine<S> {
             digests: Arc::default(),
             blocking: config.blocking,
             observer: Arc::clone(&config.observer),
-            max_entries: config.apply_entries.max(1),
+            max_entries: config.max_apply_entries.max(1),
             announce_delay: config.announce_delay,
         }
     }
@@ -174,8 +174,8 @@ pub(crate) fn last_applied<S: State>(state: &S) -> io::Result<SnapshotMeta> {
 }
 
 /// Decodes the position in a state's label.
-pub(crate) fn read_position(label: Option<Bytes>) -> io::Result<SnapshotMeta> {
-    let Some(bytes) = label else {
+pub(crate) fn read_position(applied: Option<Bytes>) -> io::Result<SnapshotMeta> {
+    let Some(bytes) = applied else {
         return Ok(SnapshotMeta::default());
     };
     wire::applied_from_bytes(bytes).map_err(|unreadable| {
@@ -300,9 +300,9 @@ mod tests {
 
     /// Records all events.
     #[derive(Default)]
-    struct Told(Mutex<Vec<Event>>);
+    struct EventRecorder(Mutex<Vec<Event>>);
 
-    impl Observer for Told {
+    impl Observer for EventRecorder {
         fn on_applied(&self, _entries: usize, _took: Duration) {}
 
         fn on_event(&self, event: &Event) {
@@ -313,10 +313,10 @@ mod tests {
     /// With threads, a snapshot can be made after the commit of a step and before its announcement.
     #[tokio::test]
     async fn a_snapshot_is_told_after_what_it_contains() {
-        let told = Arc::new(Told::default());
+        let recorder = Arc::new(EventRecorder::default());
         let mut config = ReplicaConfig::new(1, 1);
         config.blocking = BlockingExecutor::InPlace;
-        config.observer = Arc::<Told>::clone(&told);
+        config.observer = Arc::<EventRecorder>::clone(&recorder);
         let state = Arc::new(SimDisk::new(1, 0..1).state());
         let watermark = Arc::new(DurableWatermark::new(AppliedPosition::default(), None));
         let mut machine = StateMachine::new(Arc::clone(&state), Arc::clone(&watermark), &config);
@@ -333,11 +333,11 @@ mod tests {
         let mut writer = machine.get_snapshot_builder().await;
         let mut building = writer.build_snapshot().boxed();
         assert!((&mut building).now_or_never().is_none());
-        assert!(told.0.lock().unwrap().is_empty());
+        assert!(recorder.0.lock().unwrap().is_empty());
 
         watermark.record_applied(&step.sizes);
         building.await.unwrap();
-        let told = told.0.lock().unwrap();
-        assert!(matches!(told[..], [Event::Snapshot { index: 1 }]));
+        let events = recorder.0.lock().unwrap();
+        assert!(matches!(events[..], [Event::Snapshot { index: 1 }]));
     }
 }

@@ -12,7 +12,7 @@ use tokio::time::timeout_at;
 
 use crate::config::{Observer, milliseconds};
 use crate::interfaces::State;
-use crate::membership::Members;
+use crate::membership::MembersStatus;
 use crate::state_machine::Raft;
 use crate::trace::Event;
 use crate::types::{LogId, Metrics};
@@ -54,7 +54,7 @@ pub struct ReplicaStatus {
     /// The last entry removed from the log.
     pub purged: Option<u64>,
     /// The members, as the last membership entry has them.
-    pub members: Members,
+    pub members: MembersStatus,
     /// The log position of that entry.
     pub membership_index: Option<u64>,
     /// Whether the membership is between two configurations.
@@ -121,7 +121,7 @@ impl From<&Metrics> for ReplicaStatus {
             applied: index(metrics.last_applied.as_ref()),
             snapshot: index(metrics.snapshot.as_ref()),
             purged: index(metrics.purged.as_ref()),
-            members: Members::from(membership),
+            members: MembersStatus::from(membership),
             membership_index: index(metrics.membership_config.log_id().as_ref()),
             joint: membership.get_joint_config().len() > 1,
             matched: matched

@@ -35,7 +35,7 @@ use sim::disk::{SimDisk, SimLog, SimState};
 /// A log that may begin at any index, as some of the suite's logs do. Our logs begin at 0, and one
 /// that does not counts as damaged when it is opened. So the missing beginning is purged first, and
 /// that purge is hidden from the suite. If the suite purges exactly up to there, the log need not
-/// do anything, so the suite's label is returned from here.
+/// do anything, so the suite's log id is returned from here.
 struct AnyStartLog<L>(L, Mutex<Option<Bytes>>);
 
 const HIDDEN_PURGE: &[u8] = b"the beginning that never was";
@@ -68,9 +68,9 @@ impl<L: Log> Log for AnyStartLog<L> {
         self.0.truncate_after(after).await
     }
 
-    async fn purge_to(&self, to: Position, label: Bytes) -> io::Result<()> {
-        self.1.lock().unwrap().replace(label.clone());
-        self.0.purge_to(to, label).await
+    async fn purge_to(&self, to: Position, encoded_log_id: Bytes) -> io::Result<()> {
+        self.1.lock().unwrap().replace(encoded_log_id.clone());
+        self.0.purge_to(to, encoded_log_id).await
     }
 
     async fn read(&self, range: Range<u64>, max_bytes: usize) -> io::Result<Vec<Record>> {
@@ -93,8 +93,8 @@ impl<L: Log> Log for AnyStartLog<L> {
         self.0.is_torn()
     }
 
-    async fn mark_repaired(&self) -> io::Result<()> {
-        self.0.mark_repaired().await
+    async fn set_repaired(&self) -> io::Result<()> {
+        self.0.set_repaired().await
     }
 }
 

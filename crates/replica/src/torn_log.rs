@@ -72,7 +72,7 @@ impl TornLogRecovery {
     }
 
     /// Records that the log is complete.
-    fn mark_repaired(&self) {
+    fn set_repaired(&self) {
         self.torn.store(false, Ordering::Release);
     }
 }
@@ -91,12 +91,12 @@ pub(crate) async fn recover<S: State, L: Log, T: Transport>(
         return;
     };
     torn_log.until_flushed(last).await;
-    if let Err(error) = log.mark_repaired().await {
+    if let Err(error) = log.set_repaired().await {
         tracing::error!(%error, "cannot save that the log is recovered; this node still does not vote");
         return;
     }
-    torn_log.mark_repaired();
-    candidacy.mark_repaired();
+    torn_log.set_repaired();
+    candidacy.set_repaired();
     tracing::info!("the log has caught up with the leader; this node votes again");
 }
 

@@ -39,22 +39,22 @@ pub(crate) struct DurableWatermark {
     applied: watch::Sender<AppliedPosition>,
     durable_size: watch::Sender<u64>,
     /// The log index up to which everything is on disk, in the log or in the state.
-    durable: watch::Sender<Option<u64>>,
+    durable_index: watch::Sender<Option<u64>>,
 }
 
 impl DurableWatermark {
-    /// `durable` is the state as opened, after its own write-ahead log was synced; `flushed` is
+    /// `opened_state` is the state as opened, after its own write-ahead log was synced; `flushed` is
     /// the last index in the log as opened.
-    pub(crate) fn new(durable: AppliedPosition, flushed: Option<u64>) -> Self {
-        let flushed = flushed.max(durable.log_index);
+    pub(crate) fn new(opened_state: AppliedPosition, flushed: Option<u64>) -> Self {
+        let flushed = flushed.max(opened_state.log_index);
         Self {
             pending: Mutex::new(Pending {
                 flushed,
                 sizes: VecDeque::new(),
             }),
-            applied: watch::Sender::new(durable),
-            durable_size: watch::Sender::new(durable.tree_size),
-            durable: watch::Sender::new(flushed),
+            applied: watch::Sender::new(opened_state),
+            durable_size: watch::Sender::new(opened_state.tree_size),
+            durable_index: watch::Sender::new(flushed),
         }
     }
 
@@ -72,7 +72,7 @@ impl DurableWatermark {
 
     /// Returns once every entry up to `index` is on this node's disk, in the log or in the state.
     pub(crate) async fn until_durable(&self, index: Option<u64>) {
-        let mut durable = self.durable.subscribe();
+        let mut durable = self.durable_index.subscribe();
         // This cannot fail, because `self` owns the sender.
         let _ = durable.wait_for(|durable| *durable >= index).await;
     }
@@ -134,7 +134,7 @@ impl DurableWatermark {
 
     /// Reports the new durable position to those who wait for it.
     fn notify_durable(&self, pending: &Pending) {
-        self.durable.send_if_modified(|durable| {
+        self.durable_index.send_if_modified(|durable| {
             let before = std::mem::replace(durable, pending.flushed);
             before != *durable
         });

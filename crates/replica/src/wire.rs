@@ -390,12 +390,12 @@ pub(crate) fn decode_transfer_result(
     })
 }
 
-pub(crate) fn encode_report(report: &LinkReport, padding: Bytes) -> raft::LinkReport {
+pub(crate) fn encode_link_report(report: &LinkReport, padding: Bytes) -> raft::LinkReport {
     raft::LinkReport {
         unreached: report.unreached.iter().copied().collect(),
         unreached_by: report.unreached_by.iter().copied().collect(),
         unable: report.unable_to_vote.iter().copied().collect(),
-        torn_log: report.is_torn,
+        torn_log: report.has_torn_log,
         flush_ms: milliseconds(report.flush_time),
         vote: report.vote.as_ref().map(encode_vote),
         waiting: report.watchdog.is_waiting,
@@ -405,12 +405,12 @@ pub(crate) fn encode_report(report: &LinkReport, padding: Bytes) -> raft::LinkRe
     }
 }
 
-pub(crate) fn decode_report(report: raft::LinkReport) -> LinkReport {
+pub(crate) fn decode_link_report(report: raft::LinkReport) -> LinkReport {
     LinkReport {
         unreached: report.unreached.into_iter().take(MAX_NODES).collect(),
         unreached_by: report.unreached_by.into_iter().take(MAX_NODES).collect(),
         unable_to_vote: report.unable.into_iter().take(MAX_NODES).collect(),
-        is_torn: report.torn_log,
+        has_torn_log: report.torn_log,
         flush_time: Duration::from_millis(report.flush_ms),
         vote: decode_vote(report.vote).ok(),
         watchdog: WatchdogStatus {

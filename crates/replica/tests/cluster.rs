@@ -94,8 +94,8 @@ fn settings(ordinal: u64) -> ReplicaConfig {
     config.heartbeat = Duration::from_millis(60);
     config.election_min = Duration::from_millis(240);
     config.election_max = Duration::from_millis(320);
-    config.quorum_loss_probe = Some(Duration::from_millis(700));
-    config.append_progress = Duration::from_millis(640);
+    config.quorum_loss_probe_interval = Some(Duration::from_millis(700));
+    config.append_stall_timeout = Duration::from_millis(640);
     config.snapshot_every = 20;
     config.keep_entries = 20;
     config.snapshot_behind = 30;
@@ -226,7 +226,7 @@ fn owner(ordinal: u64, genesis: &str) -> Owner {
 fn nodes(genesis: &str) -> Vec<Node> {
     let authority = Authority::new();
     let mut members = BTreeMap::new();
-    for (ordinal, address) in (1..).zip(ports::free(3).unwrap()) {
+    for (ordinal, address) in (1..).zip(ports::reserve(3).unwrap()) {
         let node = PeerNode {
             name: format!("n{ordinal}"),
             peer_address: address.to_string(),

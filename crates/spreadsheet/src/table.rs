@@ -24,7 +24,7 @@ use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 use caucus::{Delegates, MAX_WRITTEN};
-use text::{DecimalMark, NotText, whole_digits};
+use text::{DecimalMark, NotText, whole_number_digits};
 
 use crate::error::{FieldError, Limit, Location, SkippedLines, TableError, has_exponent};
 use body::Body;
@@ -136,8 +136,8 @@ impl Table {
         spec: HeaderSpec<'_>,
     ) -> Result<Self, TableError> {
         let (header, rows) = (body.header, body.rows);
-        let widths = rows.iter().map(Record::width);
-        let width = widths.fold(header.width(), usize::max);
+        let widths = rows.iter().map(Record::filled_width);
+        let width = widths.fold(header.filled_width(), usize::max);
         let names = header.cells.iter().take(width);
         let names: Vec<String> = names.map(|name| one_line(name)).collect();
         let table = Self {
@@ -169,11 +169,14 @@ impl Table {
     /// A row must have every named column. A spreadsheet writes a separator for every column that was ever touched, so
     /// values after the last name are a column without a name only if the header has separators for them.
     fn check_length(&self, row: &Record, header: &Record) -> Result<(), TableError> {
-        let named = self.columns.get(..header.width()).unwrap_or_default();
+        let named = self
+            .columns
+            .get(..header.filled_width())
+            .unwrap_or_default();
         if let Some(missing_column) = named.get(row.cells.len()) {
             return Err(self.field_error(row.line, missing_column, FieldError::RowTooShort));
         }
-        if row.width() > named.len() && row.cells.len() > header.cells.len() {
+        if row.filled_width() > named.len() && row.cells.len() > header.cells.len() {
             let last_column = named.last().map_or("", String::as_str);
             return Err(self.field_error(row.line, last_column, FieldError::RowTooLong));
         }
@@ -267,7 +270,7 @@ pub fn is_table(path: &Path) -> bool {
 }
 
 /// The table of this name in a folder; the CSV file if there is none.
-pub fn table_in(folder: &Path, name: &str) -> PathBuf {
+pub fn table_path(folder: &Path, name: &str) -> PathBuf {
     let path = |extension| folder.join(name).with_extension(extension);
     let existing = EXTENSIONS.into_iter().map(path).find(|it| it.exists());
     existing.unwrap_or_else(|| path("csv"))
@@ -318,7 +321,7 @@ impl<'a> Row<'a> {
     }
 
     /// A value of this row with spaces for its line breaks. They stay if the value seems to contain further rows.
-    pub fn unwrapped(self, value: &str) -> String {
+    pub fn on_one_line(self, value: &str) -> String {
         let Table { source, header, .. } = self.table;
         if source.has_rows_in(value, header.len()) {
             value.to_owned()
@@ -343,7 +346,7 @@ impl<'a> Row<'a> {
         self.optional(field).unwrap_or_default()
     }
 
-    /// A count, as [`whole_digits`] reads it.
+    /// A count, as [`whole_number_digits`] reads it.
     pub fn count(self, field: &str) -> Result<u64, TableError> {
         parse_count(self.text(field), self.table.decimal_mark)
             .map_err(|wrong| self.wrong(field, wrong))
@@ -366,7 +369,7 @@ impl<'a> Row<'a> {
 
     /// A name for people, such as that of a county or candidate.
     pub fn name(self, field: &str) -> Result<String, TableError> {
-        let name = |text| caucus::parse_name(&self.unwrapped(text));
+        let name = |text| caucus::parse_name(&self.on_one_line(text));
         self.parse(field, name, FieldError::NotAName)
     }
 
@@ -399,10 +402,10 @@ impl<'a> Row<'a> {
 /// Reads a count. Leading zeros are accepted, because spreadsheets write them.
 fn parse_count(text: &str, mark: DecimalMark) -> Result<u64, FieldError> {
     let unsigned = text.strip_prefix(['-', '\u{2212}']);
-    if unsigned.is_some_and(|text| whole_digits(text, mark).is_some()) {
+    if unsigned.is_some_and(|text| whole_number_digits(text, mark).is_some()) {
         return Err(FieldError::Negative(text.to_owned()));
     }
-    let digits = whole_digits(text, mark).ok_or_else(|| {
+    let digits = whole_number_digits(text, mark).ok_or_else(|| {
         if has_exponent(text) && text::without_exponent(text).is_none() {
             FieldError::Exponent(text.to_owned())
         } else {

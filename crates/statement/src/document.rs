@@ -82,7 +82,7 @@ impl<'v> Document<'v> {
             format!(
                 "The log was recovered from a copy on {}. Reports, decisions and certifications that the copy lacked \
                  count only if they were sent or signed again.",
-                in_words(recovery.signed, zone)
+                in_words(recovery.signed_at, zone)
             )
         }));
         lines.join("\n")
@@ -107,11 +107,11 @@ impl<'v> Document<'v> {
         for contest in &source.contests {
             blocks.extend(totals::contest_tables(source, contest));
         }
-        let marked_units = differing.units();
+        let contradicted_units = differing.units();
         blocks.extend(totals::area_tables(
             source,
             self.lists_precincts,
-            &marked_units,
+            &contradicted_units,
         ));
         blocks.extend(differing.table(source)?);
         blocks.extend(first_page::unchecked_precincts(source, &self.canvass)?);

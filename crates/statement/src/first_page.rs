@@ -38,7 +38,7 @@ pub(crate) fn outcome_section(source: &Source<'_>, new_outcomes: &[Announcement]
         };
         LabelledRow {
             label: contest.name.clone(),
-            caption: match contest.summary.rules().delegation() {
+            caption: match contest.summary.rules().delegate_rule() {
                 Some(it) => counted(it.total(), "national delegate"),
                 None => contest.summary.rules().method_in_words().join("; "),
             },

@@ -32,7 +32,8 @@ impl History {
     /// Walks from the newest leaf to the oldest.
     pub(crate) fn read(source: &Source<'_>) -> Result<Self, Fault> {
         let (view, mut history) = (source.view, Self::default());
-        let (closed, certification) = (view.closed()?, source.night.certification.map(|it| it.by));
+        let (close_leaf, certification_leaf) =
+            (view.closed()?, source.night.certification.map(|it| it.by));
         let rewinds = source.contests.iter().map(|contest| ContestRewind {
             contest,
             scenario: contest.scenario.clone(),
@@ -42,8 +43,8 @@ impl History {
         for index in (0..source.night.log.size.get()).rev().map(LeafIndex::new) {
             let leaf = source.leaf(index)?;
             let mut events = history.describe_act(source, index, &leaf)?;
-            let is_after_close = closed.is_some_and(|it| index >= it);
-            if is_after_close && Some(index) != certification {
+            let is_after_close = close_leaf.is_some_and(|it| index >= it);
+            if is_after_close && Some(index) != certification_leaf {
                 events.extend(history.describe_close(source, index, &leaf, &rewinds)?);
                 events.extend(undo_and_describe(source, index, &leaf, &mut rewinds)?);
             }
@@ -115,7 +116,7 @@ impl History {
             self.stolen_keys += 1;
             format!("the key {} was revoked as stolen", revoke.key.name)
         } else if matches!(leaf, Leaf::Manifest(_))
-            && source.view.recovery()?.is_some_and(|it| it.by == index)
+            && source.view.recovery()?.is_some_and(|it| it.leaf == index)
         {
             "the log was recovered from a copy".to_owned()
         } else {

@@ -40,7 +40,8 @@ impl<'v> Source<'v> {
         view: &'v View<'v, Memory>,
         zone: &'v TimeZone,
     ) -> Result<Option<Self>, Fault> {
-        let Some(night) = Night::read(view, Shown::Everything, true)? else {
+        let with_units = true;
+        let Some(night) = Night::read(view, Shown::Everything, with_units)? else {
             return Ok(None);
         };
         let mut contests = Vec::new();

@@ -23,7 +23,7 @@ type NamedSums = (String, Vec<ResultRow>);
 
 /// A number that each candidate has.
 #[derive(Clone, Copy)]
-enum Figure<'r> {
+enum Measure<'r> {
     /// A column of the sheet, by its position and name.
     Column(usize, &'r str),
     /// The sum of columns that ranks the candidates of a count.
@@ -36,7 +36,7 @@ enum Figure<'r> {
     Delegates(&'r NationalDelegates),
 }
 
-impl<'r> Figure<'r> {
+impl<'r> Measure<'r> {
     fn all(rules: &'r Rules) -> Vec<Self> {
         let form = rules.form();
         // Delegates are not added up, because their worth differs between counties.
@@ -44,11 +44,11 @@ impl<'r> Figure<'r> {
         let columns = form.columns().iter().enumerate();
         let columns = columns.filter(|(_, it)| is_shown(it.id));
         let columns = columns.map(|(position, it)| Self::Column(position, &it.name));
-        let result_figure = match rules.award() {
+        let result_measure = match rules.award() {
             Some(_) => Some(Self::Equivalents),
             None => (form.columns().len() > 1).then_some(Self::Result),
         };
-        columns.chain(result_figure).collect()
+        columns.chain(result_measure).collect()
     }
 
     fn name(self) -> String {
@@ -87,12 +87,12 @@ pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<
     let totals = summary.results().map_or(&[][..], |it| &it.statewide);
     let sum: Sde = lines.iter().map(|line| line.total.clone()).sum();
     let national = ranking.delegates();
-    let mut figures = Figure::all(rules);
-    figures.push(match ranking.threshold() {
-        Some(_) => Figure::ShareOfBase(ranking),
-        None => Figure::Share(&sum),
+    let mut measures = Measure::all(rules);
+    measures.push(match ranking.threshold() {
+        Some(_) => Measure::ShareOfBase(ranking),
+        None => Measure::Share(&sum),
     });
-    figures.extend(national.as_ref().map(Figure::Delegates));
+    measures.extend(national.as_ref().map(Measure::Delegates));
     let name_heading = if rules.is_question() {
         "Answer"
     } else {
@@ -100,16 +100,16 @@ pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<
     };
     let heading = rules.contest().map_or("Totals", |_| &contest.name);
     let mut blocks = vec![Block::Heading(heading.to_owned())];
-    for figures in figures.chunks(MAX_COLUMNS) {
+    for measures in measures.chunks(MAX_COLUMNS) {
         let rows = lines.iter().map(|line| {
             let remark = outcome_label(contest, line);
-            let numbers = figures.iter().map(|it| it.cell_text(rules, totals, line));
+            let numbers = measures.iter().map(|it| it.cell_text(rules, totals, line));
             let cells = once(line_name(line))
                 .chain(numbers)
                 .chain([remark.to_owned()]);
             (["Elected", "Passed"].contains(&remark), cells.collect())
         });
-        let headings = figures.iter().map(|it| it.name()).chain([String::new()]);
+        let headings = measures.iter().map(|it| it.name()).chain([String::new()]);
         blocks.push(table(name_heading, headings, rows));
     }
     let notes = footnotes(source, contest, totals);
@@ -120,7 +120,7 @@ pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<
 
 /// The table of the parts if there are several, and the rule. Empty in a count without delegates.
 fn delegate_section(contest: &Contest<'_>) -> Vec<Block> {
-    let Some(rule) = contest.summary.rules().delegation() else {
+    let Some(rule) = contest.summary.rules().delegate_rule() else {
         return Vec::new();
     };
     let mut blocks = match contest.ranking.delegates() {
@@ -145,14 +145,15 @@ fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<B
         };
         (name, it)
     });
-    let other_parts = [
+    let other_allocations = [
         ("At large", &delegates.at_large),
         ("Party leaders", &delegates.leaders),
     ];
-    let parts = districts.chain(other_parts.map(|(name, it)| (name.to_owned(), it)));
-    let parts: Vec<(String, &Allocation)> =
-        parts.filter(|(_, it)| it.seats > Delegates::ZERO).collect();
-    let rows = parts.iter().map(|(name, it)| {
+    let allocations = districts.chain(other_allocations.map(|(name, it)| (name.to_owned(), it)));
+    let allocations: Vec<(String, &Allocation)> = allocations
+        .filter(|(_, it)| it.seats > Delegates::ZERO)
+        .collect();
+    let rows = allocations.iter().map(|(name, it)| {
         let seats = winning_lines.clone().map(|line| it.of(&line.group));
         let seats = seats.chain([it.open_seats(), it.seats]);
         (false, name, seats.map(|it| it.to_string()).collect())
@@ -210,11 +211,11 @@ fn outcome_label(contest: &Contest<'_>, line: &Line) -> &'static str {
     }
 }
 
-/// The tables by county and by precinct. The `marked_units` precincts have a contrary record.
+/// The tables by county and by precinct. The `contradicted_units` precincts have a contrary record.
 pub(crate) fn area_tables(
     source: &Source<'_>,
     lists_precincts: bool,
-    marked_units: &BTreeSet<&UnitId>,
+    contradicted_units: &BTreeSet<&UnitId>,
 ) -> Vec<Block> {
     let (night, mut blocks) = (&source.night, Vec::new());
     let is_large = night.roster.precincts().count() > MAX_PRECINCTS && source.is_multi_area;
@@ -230,17 +231,17 @@ pub(crate) fn area_tables(
             units.filter_map(|it| Some((roster.unit(&it.row.unit)?, it.row.report.figures())));
         let units = units.filter(|(unit, _)| !roster.is_test_line(unit));
         let precinct = |(unit, figures): (&Unit, Option<&Figures>)| {
-            let mark = if marked_units.contains(&unit.id) {
+            let asterisk = if contradicted_units.contains(&unit.id) {
                 "*"
             } else {
                 ""
             };
             let rows = figures.map(|it| rows_of(contest.summary.rules(), it));
-            (source.unit_name(unit) + mark, rows.unwrap_or_default())
+            (source.unit_name(unit) + asterisk, rows.unwrap_or_default())
         };
         let precincts: Vec<NamedSums> = units.map(precinct).collect();
         if (lists_precincts || !is_large) && precincts.len() > 1 {
-            has_asterisks |= !marked_units.is_empty();
+            has_asterisks |= !contradicted_units.is_empty();
             blocks.extend(place_tables("Precinct", contest, &precincts));
         }
     }
@@ -258,9 +259,9 @@ fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<
     let (rules, lines) = (contest.summary.rules(), contest.ranking.lines());
     let statewide = contest.summary.results().map(|it| it.statewide.clone());
     let total = ("Total".to_owned(), statewide.unwrap_or_default());
-    let (figures, sheet_wide) = match rules.award() {
-        Some(_) => (Figure::all(rules), &[][..]),
-        None => (vec![Figure::Result], rules.form().room()),
+    let (measures, sheet_wide) = match rules.award() {
+        Some(_) => (Measure::all(rules), &[][..]),
+        None => (vec![Measure::Result], rules.form().room()),
     };
     let sheet_wide = sheet_wide.iter().enumerate();
     let sheet_wide = sheet_wide.filter(|(_, it)| rules.has_total_of(it.id));
@@ -271,10 +272,10 @@ fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<
         .chain(sheet_wide_names)
         .collect();
     let mut blocks = Vec::new();
-    for figure in figures {
+    for measure in measures {
         let mut heading = vec![format!("By {}", noun.to_lowercase())];
         heading.extend(rules.contest().map(|_| contest.name.clone()));
-        heading.extend(rules.award().map(|_| figure.name()));
+        heading.extend(rules.award().map(|_| measure.name()));
         blocks.push(Block::Heading(heading.join(": ")));
         let numbers = |rows: &[ResultRow]| -> Vec<String> {
             let sheet_wide_row = rows.iter().find(|it| it.group.is_none());
@@ -283,7 +284,9 @@ fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<
                     .and_then(|it| it.numbers.get(index))
                     .map_or_else(|| "-".to_owned(), with_commas)
             });
-            let cells = lines.iter().map(|line| figure.cell_text(rules, rows, line));
+            let cells = lines
+                .iter()
+                .map(|line| measure.cell_text(rules, rows, line));
             cells.chain(sheet_wide_cells).collect()
         };
         let all_rows = places.iter().map(|it| (false, it)).chain([(true, &total)]);
@@ -351,7 +354,7 @@ fn counties(roster: &Roster, summary: &Summary) -> Vec<NamedSums> {
 }
 
 fn line_name(line: &Line) -> String {
-    caucus::marked_name(&line.name, line.withdrawn)
+    caucus::name_with_withdrawal(&line.name, line.withdrawn)
 }
 
 fn table(

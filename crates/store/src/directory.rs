@@ -162,14 +162,14 @@ impl DataDir {
         DurableFile::new(self.root.join(name))
     }
 
-    /// The folder for checkpoints that are sent to other nodes. It is created if necessary.
+    /// The folder for copies of the state that are sent to other nodes. It is created if necessary.
     pub fn snapshots(&self) -> Result<PathBuf, Error> {
         let path = self.root.join("snapshots");
         make_directory(&path)?;
         Ok(path)
     }
 
-    /// The checkpoints that exist now, each in a folder of its own.
+    /// The copies of the state that exist now, each in a folder of its own.
     pub fn list_snapshots(&self) -> Result<BTreeSet<PathBuf>, Error> {
         Ok(files::list(&self.snapshots()?)?.into_iter().collect())
     }
@@ -187,7 +187,7 @@ impl DataDir {
         &self.cache
     }
 
-    pub(crate) fn mark_file(&self) -> DurableFile {
+    pub(crate) fn log_mark_file(&self) -> DurableFile {
         self.file("log.mark")
     }
 

@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sealed_text_comes_back_without_its_seal() {
+    fn a_checksummed_text_comes_back_without_its_checksum() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("identity"));
         file.replace_checksummed("one\ntwo\n").unwrap();
@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn every_flipped_bit_of_a_sealed_text_is_found() {
+    fn every_flipped_bit_of_a_checksummed_text_is_found() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("identity"));
         file.replace_checksummed("ordinal 1\norigin a\n").unwrap();
@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sealed_text_cut_anywhere_is_found() {
+    fn a_checksummed_text_cut_anywhere_is_found() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("identity"));
         file.replace_checksummed("ordinal 1\norigin a\n").unwrap();

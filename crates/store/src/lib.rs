@@ -11,7 +11,7 @@
 //!   log/            RocksDB: the Raft log, the vote                       [log]
 //!   CURRENT_STATE   the generation of the current state                   [state]
 //!   state/<n>/      RocksDB: the state machine's tables
-//!   snapshots/      checkpoints that are sent to other nodes
+//!   snapshots/      copies of the state that are sent to other nodes
 //!   damaged/<n>/    unreadable states that were set aside
 //!   images/         photographs of sheets, named by their hashes          [hashed_files]
 //! ```
@@ -46,5 +46,5 @@ pub use log::{
     BootId, Bounds, Callback, Entry, GroupCommit, LogDb, LogObserver, LogOptions, Position,
     PurgePoint, Recovery,
 };
-pub use state::{Change, CheckpointFile, StateDb, StateSnapshot, StateStore, Visit};
+pub use state::{Change, CopiedFile, RowVisitor, StateDb, StateSnapshot, StateStore};
 pub use stats::DatabaseStats;

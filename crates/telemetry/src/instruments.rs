@@ -40,20 +40,20 @@ pub struct Timer(Histogram);
 
 /// One counter for each value of a closed set.
 #[derive(Debug, Clone)]
-pub struct CounterBy<L>(IntCounterVec, PhantomData<L>);
+pub struct CounterByEnum<L>(IntCounterVec, PhantomData<L>);
 
 /// One gauge for each value of a closed set.
 #[derive(Debug, Clone)]
-pub struct GaugeBy<L>(IntGaugeVec, PhantomData<L>);
+pub struct GaugeByEnum<L>(IntGaugeVec, PhantomData<L>);
 
 /// One counter for each name from a set known at start (nodes, refusal codes), with an optional
 /// second label from a closed set.
 #[derive(Debug, Clone)]
-pub struct NamedCounter(IntCounterVec);
+pub struct CounterByName(IntCounterVec);
 
 /// One gauge for each name from a set known at start.
 #[derive(Debug, Clone)]
-pub struct NamedGauge(IntGaugeVec);
+pub struct GaugeByName(IntGaugeVec);
 
 impl Counter {
     /// Adds one.
@@ -97,14 +97,14 @@ impl Timer {
     }
 }
 
-impl<L: Label> CounterBy<L> {
+impl<L: Label> CounterByEnum<L> {
     /// Adds one to this label.
     pub fn increment(&self, label: L) {
         self.0.with_label_values(&[label.as_str()]).inc();
     }
 }
 
-impl<L: Label> GaugeBy<L> {
+impl<L: Label> GaugeByEnum<L> {
     /// The value of this label; zero before it was set.
     pub fn get(&self, label: L) -> u64 {
         let value = self.0.with_label_values(&[label.as_str()]).get();
@@ -119,7 +119,7 @@ impl<L: Label> GaugeBy<L> {
     }
 }
 
-impl NamedCounter {
+impl CounterByName {
     /// Adds one under `name`, which must be in the set given at start.
     pub fn increment(&self, name: &str) {
         self.0.with_label_values(&[name]).inc();
@@ -131,7 +131,7 @@ impl NamedCounter {
     }
 }
 
-impl NamedGauge {
+impl GaugeByName {
     /// Sets the value under `name`.
     pub fn set(&self, name: &str, value: i64) {
         self.0.with_label_values(&[name]).set(value);
@@ -176,9 +176,9 @@ impl Builder<'_> {
         name: &str,
         label: &str,
         help: &str,
-    ) -> Result<CounterBy<L>, MetricsError> {
-        let NamedCounter(family) = self.named_counter(name, label, &L::names(), help)?;
-        Ok(CounterBy(family, PhantomData))
+    ) -> Result<CounterByEnum<L>, MetricsError> {
+        let CounterByName(family) = self.named_counter(name, label, &L::names(), help)?;
+        Ok(CounterByEnum(family, PhantomData))
     }
 
     pub(crate) fn gauge_by<L: Label>(
@@ -186,9 +186,9 @@ impl Builder<'_> {
         name: &str,
         label: &str,
         help: &str,
-    ) -> Result<GaugeBy<L>, MetricsError> {
-        let NamedGauge(family) = self.named_gauge(name, label, &L::names(), help)?;
-        Ok(GaugeBy(family, PhantomData))
+    ) -> Result<GaugeByEnum<L>, MetricsError> {
+        let GaugeByName(family) = self.named_gauge(name, label, &L::names(), help)?;
+        Ok(GaugeByEnum(family, PhantomData))
     }
 
     pub(crate) fn named_counter(
@@ -197,12 +197,12 @@ impl Builder<'_> {
         label: &str,
         values: &[&str],
         help: &str,
-    ) -> Result<NamedCounter, MetricsError> {
+    ) -> Result<CounterByName, MetricsError> {
         let family = self.register(IntCounterVec::new(Opts::new(name, help), &[label]))?;
         for value in values {
             family.with_label_values(&[value]);
         }
-        Ok(NamedCounter(family))
+        Ok(CounterByName(family))
     }
 
     pub(crate) fn named_counter_by<L: Label>(
@@ -211,14 +211,14 @@ impl Builder<'_> {
         labels: [&str; 2],
         values: &[&str],
         help: &str,
-    ) -> Result<NamedCounter, MetricsError> {
+    ) -> Result<CounterByName, MetricsError> {
         let family = self.register(IntCounterVec::new(Opts::new(name, help), &labels))?;
         for value in values {
             for label in L::names() {
                 family.with_label_values(&[value, label]);
             }
         }
-        Ok(NamedCounter(family))
+        Ok(CounterByName(family))
     }
 
     pub(crate) fn named_gauge(
@@ -227,12 +227,12 @@ impl Builder<'_> {
         label: &str,
         values: &[&str],
         help: &str,
-    ) -> Result<NamedGauge, MetricsError> {
-        let NamedGauge(family) = self.empty_gauge(name, &[label], help)?;
+    ) -> Result<GaugeByName, MetricsError> {
+        let GaugeByName(family) = self.empty_gauge(name, &[label], help)?;
         for value in values {
             family.with_label_values(&[value]);
         }
-        Ok(NamedGauge(family))
+        Ok(GaugeByName(family))
     }
 
     /// A gauge whose labels' values become known later; it has no series until then.
@@ -241,9 +241,9 @@ impl Builder<'_> {
         name: &str,
         labels: &[&str],
         help: &str,
-    ) -> Result<NamedGauge, MetricsError> {
+    ) -> Result<GaugeByName, MetricsError> {
         self.register(IntGaugeVec::new(Opts::new(name, help), labels))
-            .map(NamedGauge)
+            .map(GaugeByName)
     }
 
     fn register<C: Collector + Clone + 'static>(

@@ -101,7 +101,7 @@ label! {
         /// It has not applied or flushed that much yet.
         NotYet = "not_yet",
         /// It has signed a larger size.
-        Behind = "behind",
+        SignedLarger = "behind",
         /// It computes another root.
         Mismatch = "mismatch",
         /// The tree it signed before is not a prefix of this one.
@@ -119,7 +119,7 @@ label! {
 
 label! {
     /// The level of a checkpoint.
-    Level {
+    ReceiptLevel {
         /// A majority of nodes cosigned.
         Receipt = "receipt",
         /// The strong quorum and an outside witness cosigned.
@@ -245,7 +245,7 @@ label! {
         /// The freeze lets its build take part.
         Build = "build",
         /// Its log has not been recovered elsewhere.
-        Log = "log",
+        LogNotReplaced = "log",
         /// There is a leader that a majority follows.
         Leader = "leader",
         /// That leader confirms the data that this node shows.

@@ -15,10 +15,10 @@ pub mod traces;
 
 pub use error::MetricsError;
 pub use instruments::{
-    Counter, CounterBy, DurationGauge, Gauge, GaugeBy, NamedCounter, NamedGauge, Timer,
+    Counter, CounterByEnum, CounterByName, DurationGauge, Gauge, GaugeByEnum, GaugeByName, Timer,
 };
 pub use labels::{
     CertificateUse, CosignResult, DeskAccess, ExportFormat, ForwardResult, ImageRefusal, Label,
-    Lane, Level, NodeCheck, RejectReason, Standing, SubmissionOutcome, WorkQueue,
+    Lane, NodeCheck, ReceiptLevel, RejectReason, Standing, SubmissionOutcome, WorkQueue,
 };
 pub use metrics::{LabelValues, Metrics};

@@ -7,11 +7,12 @@ use prometheus::{Registry, TextEncoder};
 
 use crate::error::MetricsError;
 use crate::instruments::{
-    Builder, Counter, CounterBy, DurationGauge, Gauge, GaugeBy, NamedCounter, NamedGauge, Timer,
+    Builder, Counter, CounterByEnum, CounterByName, DurationGauge, Gauge, GaugeByEnum, GaugeByName,
+    Timer,
 };
 use crate::labels::{
     CertificateUse, CosignResult, DeskAccess, ExportFormat, ForwardResult, ImageRefusal, Label,
-    Lane, Level, NodeCheck, RejectReason, Standing, SubmissionOutcome, WorkQueue,
+    Lane, NodeCheck, ReceiptLevel, RejectReason, Standing, SubmissionOutcome, WorkQueue,
 };
 use crate::output;
 
@@ -57,14 +58,14 @@ macro_rules! metrics {
 }
 
 metrics! { |names|
-    submissions: CounterBy<SubmissionOutcome> = counter_by("tally_submissions_total", "outcome"),
+    submissions: CounterByEnum<SubmissionOutcome> = counter_by("tally_submissions_total", "outcome"),
         "Calls to submit a note, by what became of them.";
-    refusals: NamedCounter = named_counter("tally_refusals_total", "code", names.refusal_codes),
+    refusals: CounterByName = named_counter("tally_refusals_total", "code", names.refusal_codes),
         "Notes refused, by the code of the refusal.";
-    admission_rejected: NamedCounter =
+    admission_rejected: CounterByName =
         named_counter_by::<RejectReason>("tally_admission_rejected_total", ["lane", "reason"], &Lane::names()),
         "Calls turned away before any work, by lane and reason.";
-    forwarded: CounterBy<ForwardResult> = counter_by("tally_forwarded_total", "result"),
+    forwarded: CounterByEnum<ForwardResult> = counter_by("tally_forwarded_total", "result"),
         "Submissions passed on to the leader, by result.";
     receipt_latency: Timer = timer("tally_receipt_latency_seconds"),
         "From the arrival of a note to its receipt.";
@@ -74,7 +75,7 @@ metrics! { |names|
         "Leaves above the newest checkpoint that a majority of nodes cosigned.";
     receipts_pending_since: Gauge = gauge("tally_receipts_pending_since_timestamp_seconds"),
         "By this node's clock, since when reports wait and none gets a receipt; 0 while none waits.";
-    check_failed: GaugeBy<NodeCheck> = gauge_by("tally_check_failed", "check"),
+    check_failed: GaugeByEnum<NodeCheck> = gauge_by("tally_check_failed", "check"),
         "1 while this line of /readyz?verbose is a failure or a warning.";
     ready: Gauge = gauge("tally_ready"),
         "1 while /readyz answers 200: this node can record reports.";
@@ -102,14 +103,14 @@ metrics! { |names|
         "Last entry covered by this node's snapshot.";
     raft_purged_index: Gauge = gauge("tally_raft_purged_index"),
         "Last entry purged from this node's log.";
-    raft_replication_lag: NamedGauge = named_gauge("tally_raft_replication_lag_entries", "peer", names.peers),
+    raft_replication_lag: GaugeByName = named_gauge("tally_raft_replication_lag_entries", "peer", names.peers),
         "Entries a member lacks, as the leader knows it; 0 on the others.";
-    witness_lag: NamedGauge = named_gauge("tally_witness_lag_entries", "witness", names.witnesses),
+    witness_lag: GaugeByName = named_gauge("tally_witness_lag_entries", "witness", names.witnesses),
         "Published leaves that an outside witness has not signed for; 0 where not leading.";
-    witness_pending_since: NamedGauge =
+    witness_pending_since: GaugeByName =
         named_gauge("tally_witness_pending_since_timestamp_seconds", "witness", names.witnesses),
         "By this node's clock, since when leaves wait and a witness signs nothing; 0 while none waits or where not leading.";
-    witness_conflict: NamedGauge = named_gauge("tally_witness_conflict", "witness", names.witnesses),
+    witness_conflict: GaugeByName = named_gauge("tally_witness_conflict", "witness", names.witnesses),
         "1 while an outside witness reports that it has signed another history of this log.";
     raft_quorum_ack_age: DurationGauge = duration_gauge("tally_raft_quorum_ack_age_seconds"),
         "Since a majority last acknowledged this leader; 0 on the others.";
@@ -117,13 +118,13 @@ metrics! { |names|
         "Voters that answer beyond the majority needed, as this node sees it; negative without a majority.";
     tree_size: Gauge = gauge("tally_tree_size"),
         "Leaves applied.";
-    checkpoint_size: GaugeBy<Level> = gauge_by("tally_checkpoint_size", "level"),
+    checkpoint_size: GaugeByEnum<ReceiptLevel> = gauge_by("tally_checkpoint_size", "level"),
         "Size of the newest published checkpoint, by level.";
     checkpoint_age: DurationGauge = duration_gauge("tally_checkpoint_age_seconds"),
         "Since the newest checkpoint of receipt level was published.";
     cosign_round: Timer = timer("tally_cosign_round_seconds"),
         "One cosigning round, from the first question to publication.";
-    cosignatures: NamedCounter =
+    cosignatures: CounterByName =
         named_counter_by::<CosignResult>("tally_cosignatures_total", ["node", "result"], names.peers),
         "Answers in cosigning rounds, by node and result.";
     cosigning_stopped: Gauge = gauge("tally_cosigning_stopped"),
@@ -136,19 +137,19 @@ metrics! { |names|
         "Times that another node's state differed from this node's after the same log entry, found again by a second comparison.";
     split_view_evidence: Counter = counter("tally_split_view_evidence_total"),
         "Evidence files written about two views of one log.";
-    peer_clock_skew: NamedGauge = named_gauge("tally_peer_clock_skew_seconds", "peer", names.peers),
+    peer_clock_skew: GaugeByName = named_gauge("tally_peer_clock_skew_seconds", "peer", names.peers),
         "How far a peer's clock leads this node's.";
-    units: GaugeBy<Standing> = gauge_by("tally_units", "standing"),
+    units: GaugeByEnum<Standing> = gauge_by("tally_units", "standing"),
         "Precincts by standing, without the canary's unit.";
     reports_stalled: Gauge = gauge("tally_reports_stalled_seconds"),
         "For how long no further precinct has reported although many are due; 0 outside the election's hours.";
-    queue_waiting: GaugeBy<WorkQueue> = gauge_by("tally_queue_waiting", "queue"),
+    queue_waiting: GaugeByEnum<WorkQueue> = gauge_by("tally_queue_waiting", "queue"),
         "Items at headquarters that wait for a person.";
-    queue_oldest: GaugeBy<WorkQueue> = gauge_by("tally_queue_oldest_seconds", "queue"),
+    queue_oldest: GaugeByEnum<WorkQueue> = gauge_by("tally_queue_oldest_seconds", "queue"),
         "How long the oldest item has waited; for reviews, how long units have been under review with nobody working on any.";
-    chairs: NamedGauge = empty_gauge("tally_chairs", &["county", "name"]),
+    chairs: GaugeByName = empty_gauge("tally_chairs", &["county", "name"]),
         "Chairs of a county; only in the 14 days before the caucuses begin.";
-    chairs_opened: NamedGauge = empty_gauge("tally_chairs_opened", &["county", "name"]),
+    chairs_opened: GaugeByName = empty_gauge("tally_chairs_opened", &["county", "name"]),
         "Those of them who have opened their cards.";
     election_opens: Gauge = gauge("tally_election_opens_timestamp_seconds"),
         "When the caucuses begin.";
@@ -156,34 +157,34 @@ metrics! { |names|
         "For how long an embargo has lasted beyond the time of the first results; otherwise 0.";
     mailbox_silent: Gauge = gauge("tally_mailbox_silent_seconds"),
         "For how long no program has looked into the mailbox of photographs; 0 where none is signed in.";
-    desk_access: CounterBy<DeskAccess> = counter_by("tally_desk_access_total", "event"),
+    desk_access: CounterByEnum<DeskAccess> = counter_by("tally_desk_access_total", "event"),
         "Sign-ins at headquarters through this node, refused ones, admissions, and cards that were unlocked or taken out of use.";
-    images_refused: CounterBy<ImageRefusal> = counter_by("tally_images_refused_total", "reason"),
+    images_refused: CounterByEnum<ImageRefusal> = counter_by("tally_images_refused_total", "reason"),
         "Photographs that this node's disk did not take: `no_room` below the mark that keeps room for reports, `disk` when writing failed.";
-    exports_failed: CounterBy<ExportFormat> = counter_by("tally_exports_failed_total", "format"),
+    exports_failed: CounterByEnum<ExportFormat> = counter_by("tally_exports_failed_total", "format"),
         "Files of results that failed their check and are not offered, by format.";
     store_free: Gauge = gauge("tally_store_free_bytes"),
         "Bytes free on the file system of the data directory.";
     disk_stall: DurationGauge = duration_gauge("tally_disk_stall_seconds"),
         "How long the disk has finished no write although one waits.";
-    certificate_expiry: GaugeBy<CertificateUse> = gauge_by("tally_certificate_expiry_timestamp_seconds", "use"),
+    certificate_expiry: GaugeByEnum<CertificateUse> = gauge_by("tally_certificate_expiry_timestamp_seconds", "use"),
         "When the certificate of a listener expires.";
-    certificate_reload_failed: GaugeBy<CertificateUse> = gauge_by("tally_certificate_reload_failed", "use"),
+    certificate_reload_failed: GaugeByEnum<CertificateUse> = gauge_by("tally_certificate_reload_failed", "use"),
         "1 while the files of a certificate cannot be used and the older one stays in use.";
-    log_lines_dropped: Counter = counter("tally_log_lines_dropped_total"),
+    output_lines_dropped: Counter = counter("tally_log_lines_dropped_total"),
         "Lines of the node's output that were dropped, because its reader did not keep up.";
     api_connections: Gauge = gauge("tally_api_connections"),
         "Connections open on the API's port.";
-    build_info: NamedGauge = named_gauge("tally_build_info", "version", &[names.version]),
+    build_info: GaugeByName = named_gauge("tally_build_info", "version", &[names.version]),
         "Constant 1 with the program's version.";
-    election_info: NamedGauge = empty_gauge("tally_election_info", &["election", "kind"]),
+    election_info: GaugeByName = empty_gauge("tally_election_info", &["election", "kind"]),
         "Constant 1 with the election and whether it is live or a rehearsal.";
 }
 
 impl Metrics {
     /// Everything in the Prometheus text format, version 0.0.4.
     pub fn encode(&self) -> Result<String, MetricsError> {
-        self.log_lines_dropped.add(output::take_dropped());
+        self.output_lines_dropped.add(output::take_dropped());
         Ok(TextEncoder::new().encode_to_string(&self.registry.gather())?)
     }
 

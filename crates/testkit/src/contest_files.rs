@@ -15,23 +15,23 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use caucus::{
-    Cell, ColumnId, ContestId, County, CountyId, CountyWorth, Delegation, GroupId, Kind, Method,
+    Cell, ColumnId, ContestId, County, CountyId, CountyWorth, DelegateRule, GroupId, Kind, Method,
     Needs, Roster, Rules, SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
 };
-use release::{CountState, FieldError, NightCount, ReleaseError, Row, Table, table_in};
+use release::{CountSnapshot, FieldError, NightCount, ReleaseError, Row, Table, table_path};
 
 /// Whether a folder contains files of this kind.
 pub(crate) fn has_contests(folder: &Path) -> bool {
-    table_in(folder, "contests").exists()
+    table_path(folder, "contests").exists()
 }
 
 /// Reads a folder with contests. The count has one state.
 pub(crate) fn read(folder: &Path) -> Result<NightCount, ReleaseError> {
-    let read_table = |name, columns: &[&str]| Table::read(&table_in(folder, name), columns);
+    let read_table = |name, columns: &[&str]| Table::read(&table_path(folder, name), columns);
     let contests = parse_contests(&read_table("contests", &["contest", "name", "candidate"])?)?;
     let precincts = read_table("precincts", &["county", "precinct_id", "precinct"])?;
     let (roster, sheets) = parse_roster(&precincts, &contests)?;
-    let turnout = table_in(folder, "turnout").exists();
+    let turnout = table_path(folder, "turnout").exists();
     let turnout = turnout
         .then(|| {
             read_table(
@@ -52,7 +52,7 @@ pub(crate) fn read(folder: &Path) -> Result<NightCount, ReleaseError> {
     for row in turnout.iter().flat_map(Table::rows) {
         figures.add_turnout(row)?;
     }
-    let state = CountState {
+    let state = CountSnapshot {
         name: "votes".to_owned(),
         sheets: figures.into_sheets(),
         warnings: Vec::new(),
@@ -60,8 +60,8 @@ pub(crate) fn read(folder: &Path) -> Result<NightCount, ReleaseError> {
     Ok(NightCount {
         rules,
         roster,
-        states: vec![state],
-        others: Vec::new(),
+        snapshots: vec![state],
+        skipped_files: Vec::new(),
     })
 }
 
@@ -69,7 +69,7 @@ struct ListedContest {
     id: ContestId,
     name: String,
     method: Method,
-    delegation: Option<Delegation>,
+    delegation: Option<DelegateRule>,
     /// The candidates' names by their ids.
     groups: BTreeMap<String, String>,
 }
@@ -119,13 +119,13 @@ fn parse_method(row: Row<'_>) -> Result<Method, ReleaseError> {
     Method::new(seats, seats, needs).map_err(line_error)
 }
 
-fn parse_delegation(row: Row<'_>) -> Result<Option<Delegation>, ReleaseError> {
+fn parse_delegation(row: Row<'_>) -> Result<Option<DelegateRule>, ReleaseError> {
     let text = Some(row.text("delegates")).filter(|it| !it.is_empty());
     let plain = text.and_then(text::without_exponent);
     let parsed = plain
         .as_deref()
         .or(text)
-        .map(|it| Delegation::default().with_parts(it, &[]));
+        .map(|it| DelegateRule::default().with_parsed_seats(it, &[]));
     parsed
         .transpose()
         .map_err(|what| build_error(format!("line {} of the contests: {what}", row.line())))

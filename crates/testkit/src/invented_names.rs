@@ -70,22 +70,22 @@ fn invented_id(group: &GroupId) -> GroupId {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Contest, Scale};
+    use crate::{NightKind, Scale};
 
     #[test]
     fn with_invented_names_leaves_no_real_name_and_changes_no_finding() {
-        for contest in [Contest::Iowa2020, Contest::Nevada2020, Contest::Count] {
-            let real = Night::generate_contest(contest, 7, &Scale::units(240));
+        for night_kind in [NightKind::Iowa2020, NightKind::Nevada2020, NightKind::Count] {
+            let real = Night::generate_of_kind(night_kind, 7, &Scale::units(240));
             let night = real.clone().with_invented_names();
             let text = format!("{} {:?}", night.rules, night.reports).to_lowercase();
             for (name, ..) in CANDIDATES {
-                assert!(!text.contains(name), "{contest:?}: {name}");
+                assert!(!text.contains(name), "{night_kind:?}: {name}");
             }
             let codes = |night: &Night| -> Vec<_> {
                 let reports = night.reports.iter();
-                let candidate = reports
+                let all_findings = reports
                     .flat_map(|it| caucus::findings(night.unit(it), &night.rules, &it.worksheet));
-                candidate.map(|finding| finding.code).collect()
+                all_findings.map(|finding| finding.code).collect()
             };
             assert_eq!(codes(&night), codes(&real));
         }

@@ -3,10 +3,10 @@
 //!
 //! ```text
 //! Night::generate(seed, &Scale::iowa_2020())   1,678 precincts in 99 counties and 87 satellites
-//! Night::generate_contest(Contest::Count, seed, &scale)      another contest: a count, or Nevada's caucus
+//! Night::generate_of_kind(NightKind::Count, seed, &scale)    another kind: a count, or Nevada's caucus
 //! Night::small(n)                              n units, for a test
 //! Night::straw_polls()                         12 precincts with four contests
-//! Night::from_release(dir)                     the releases of 2020 as they were published
+//! Night::from_published(dir)                   the releases of 2020 as they were published
 //! Fixture::new(night, nodes)                   keys, manifest, roll, roster, rules, policies
 //! MailServer::start(kind, secret, mails)       a mail server that answers as Exchange Online or Gmail
 //! Program::new(path).line("status").run()      the exit code and the output of a program
@@ -19,25 +19,25 @@
     reason = "whatever cannot be built here is a mistake in a test, and stops it"
 )]
 
-mod contest;
 mod contest_files;
 mod fixture;
 mod geography;
 mod invented_names;
 mod mail_server;
 mod night;
+mod night_kind;
 pub mod ports;
 mod program;
 mod scale;
 mod shared_data;
 
-pub use contest::Contest;
 pub use drill::Random;
 pub use drill::sheets::Slip;
 pub use fixture::{Fixture, Person};
 pub use mail_server::{MailFailure, MailProvider, MailServer};
 pub use night::{Night, Report};
+pub use night_kind::NightKind;
 pub use program::{Answer, Program};
-pub use release::{Published, ReleaseError};
+pub use release::{PublishedUnit, ReleaseError};
 pub use scale::Scale;
 pub use shared_data::{NoSharedData, shared_data};

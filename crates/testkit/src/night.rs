@@ -7,13 +7,13 @@ use caucus::{Roster, Rules, Unit, UnitId, Worksheet};
 use drill::Random;
 use drill::sheets::{Slip, plant_slip};
 use release::{
-    NightCount, Places, Published, ReleaseError, Sheets, Snapshot, arrivals, has_vote_files,
-    snapshot_files,
+    NightCount, PublishedUnit, ReleaseError, RosterFiles, Sheets, Snapshot, arrivals,
+    has_vote_files, snapshot_files,
 };
 
-use crate::contest::Contest;
 use crate::contest_files;
 use crate::geography;
+use crate::night_kind::NightKind;
 use crate::scale::Scale;
 
 /// All reports of one night, with the files that are fixed before it.
@@ -25,12 +25,12 @@ pub struct Night {
     pub roster: Roster,
     /// One report a unit, in the order of arrival.
     pub reports: Vec<Report>,
-    /// Corrections in the later states of the count, in their order. Each state has at most one for a unit.
+    /// Corrections in the later stages of the count, in their order. Each stage has at most one for a unit.
     pub corrections: Vec<Vec<Report>>,
     /// Events in the files of a real night that cannot be represented here.
     pub remarks: Vec<String>,
     /// The published results by unit. Empty for a generated night.
-    pub published: BTreeMap<UnitId, Published>,
+    pub published: BTreeMap<UnitId, PublishedUnit>,
 }
 
 /// One unit's sheet and when it arrives.
@@ -49,14 +49,14 @@ pub struct Report {
 impl Night {
     /// A generated night. The same seed and scale make the same night, to the last count.
     pub fn generate(seed: u64, scale: &Scale) -> Self {
-        Self::generate_contest(Contest::Iowa2020, seed, scale)
+        Self::generate_of_kind(NightKind::Iowa2020, seed, scale)
     }
 
-    /// A generated night of another contest.
-    pub fn generate_contest(contest: Contest, seed: u64, scale: &Scale) -> Self {
-        let rules = contest.rules();
-        let geography = geography::generate(seed, &contest.scale(scale));
-        let roster = contest.roster(&geography, &mut Random::fork(seed, "roster"));
+    /// A generated night of another kind.
+    pub fn generate_of_kind(night_kind: NightKind, seed: u64, scale: &Scale) -> Self {
+        let rules = night_kind.rules();
+        let geography = geography::generate(seed, &night_kind.scale(scale));
+        let roster = night_kind.roster(&geography, &mut Random::fork(seed, "roster"));
         let mut sheet_random = Random::fork(seed, "alignments");
         let mut slip_random = Random::fork(seed, "slips");
         let mut arrival_random = Random::fork(seed, "arrivals");
@@ -66,8 +66,8 @@ impl Night {
             .map(|(id, attendees)| {
                 let unit = roster.unit(id).expect("a size is of a unit");
                 let mut worksheet =
-                    contest.make_worksheet(&mut sheet_random, &rules, unit, *attendees);
-                let slip = if slip_random.chance(scale.slips_per_mille) {
+                    night_kind.make_worksheet(&mut sheet_random, &rules, unit, *attendees);
+                let slip = if slip_random.chance_per_mille(scale.slips_per_mille) {
                     plant_slip(&mut slip_random, &rules, unit, &mut worksheet)
                 } else {
                     None
@@ -98,15 +98,15 @@ impl Night {
 
     /// The night of the published releases. `dir` must contain `precincts.csv`, `counties.csv` and
     /// `snapshots/`. Only the last snapshot in the order of names is read.
-    pub fn from_release(dir: &Path) -> Result<Self, ReleaseError> {
+    pub fn from_published(dir: &Path) -> Result<Self, ReleaseError> {
         let rules = Rules::iowa_2020_published();
-        let places = Places::read(dir, &rules)?;
+        let roster_files = RosterFiles::read(dir, &rules)?;
         let files = snapshot_files(&dir.join("snapshots"))?;
         let last_snapshot = files
             .last()
             .expect("`snapshot_files` refuses an empty folder");
-        let snapshot = Snapshot::read(last_snapshot, &places, &rules)?;
-        let mut sheets = Sheets::infer(&rules, &places.roster, &snapshot).units;
+        let snapshot = Snapshot::read(last_snapshot, &roster_files, &rules)?;
+        let mut sheets = Sheets::infer(&rules, &roster_files.roster, &snapshot).units;
         let report = |arrival: release::Arrival| Report {
             worksheet: sheets
                 .remove(&arrival.unit)
@@ -118,7 +118,7 @@ impl Night {
         Ok(Self {
             reports: arrivals(&snapshot).into_iter().map(report).collect(),
             rules,
-            roster: places.roster,
+            roster: roster_files.roster,
             corrections: Vec::new(),
             remarks: Vec::new(),
             published: snapshot.units,
@@ -141,12 +141,12 @@ impl Night {
         } else if has_vote_files(folder) {
             Self::from_vote_files(folder)
         } else {
-            Self::from_release(folder)
+            Self::from_published(folder)
         }
     }
 
-    /// The states of the count: first the reports, then the corrections of each later state.
-    pub fn states(&self) -> impl Iterator<Item = &[Report]> {
+    /// The stages of the count: first the reports, then the corrections of each later stage.
+    pub fn count_stages(&self) -> impl Iterator<Item = &[Report]> {
         let corrections = self.corrections.iter().map(Vec::as_slice);
         std::iter::once(self.reports.as_slice()).chain(corrections)
     }
@@ -161,16 +161,16 @@ impl Night {
         let NightCount {
             rules,
             roster,
-            states,
-            others,
+            snapshots,
+            skipped_files,
         } = count;
-        let mut remarks: Vec<String> = others
+        let mut remarks: Vec<String> = skipped_files
             .into_iter()
             .map(|name| format!("{name} is another vote, which is an election of its own"))
             .collect();
         let mut current_sheets: BTreeMap<UnitId, Worksheet> = BTreeMap::new();
         let (mut reports, mut corrections) = (Vec::new(), Vec::new());
-        for state in states {
+        for state in snapshots {
             let missing = current_sheets
                 .keys()
                 .filter(|unit| !state.sheets.contains_key(unit));

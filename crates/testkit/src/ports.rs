@@ -27,13 +27,13 @@ struct ReservedPorts {
 }
 
 /// Reserves `count` different free ports for this process.
-pub fn free(count: usize) -> io::Result<Vec<SocketAddr>> {
+pub fn reserve(count: usize) -> io::Result<Vec<SocketAddr>> {
     let mut reserved = RESERVED.lock().unwrap_or_else(PoisonError::into_inner);
     (0..count).map(|_| reserved.next_free()).collect()
 }
 
 /// Reserves 32 free ports in a row for this process, and returns the first.
-pub fn free_block() -> io::Result<u16> {
+pub fn reserve_range() -> io::Result<u16> {
     let mut reserved = RESERVED.lock().unwrap_or_else(PoisonError::into_inner);
     loop {
         reserved.reserve_block()?;

@@ -9,24 +9,26 @@
 )]
 
 use caucus::{FindingCode, Rules};
-use release::{Audit, Fraction, Places, Series, Sheets, Snapshot};
+use release::{Audit, Fraction, RosterFiles, Series, Sheets, Snapshot};
 use testkit::shared_data;
 
-fn read() -> (Rules, Places, Series) {
+fn read() -> (Rules, RosterFiles, Series) {
     let folder = shared_data("iowa2020").unwrap();
     let rules = Rules::iowa_2020_published();
-    let places = Places::read(&folder, &rules).unwrap();
-    let series = Series::read(&folder, &places, &rules).unwrap();
-    (rules, places, series)
+    let roster_files = RosterFiles::read(&folder, &rules).unwrap();
+    let series = Series::read(&folder, &roster_files, &rules).unwrap();
+    (rules, roster_files, series)
 }
 
 /// The audit of the last of the first `releases` releases.
 fn audit(releases: usize) -> Audit {
-    let (rules, places, series) = read();
+    let (rules, roster_files, series) = read();
     let steps = series.steps.into_iter().take(releases);
     let snapshots: Vec<Snapshot> = steps.map(|step| step.snapshot).collect();
     let series = Series::of(snapshots);
-    Audit::of(&rules, &places.roster, &series).unwrap().unwrap()
+    Audit::of(&rules, &roster_files.roster, &series)
+        .unwrap()
+        .unwrap()
 }
 
 fn part(matching: u64, total: u64) -> Fraction {
@@ -72,7 +74,7 @@ fn six_releases_add_units_and_change_nothing() {
 #[test]
 #[ignore = "needs the shared data"]
 fn the_attendance_of_every_pool_is_found() {
-    let (rules, places, series) = read();
+    let (rules, roster_files, series) = read();
     let known = [
         ("CD1", 448),
         ("CD2", 943),
@@ -82,7 +84,7 @@ fn the_attendance_of_every_pool_is_found() {
     ];
     let mut seen = 0;
     for step in &series.steps {
-        let sheets = Sheets::infer(&rules, &places.roster, &step.snapshot);
+        let sheets = Sheets::infer(&rules, &roster_files.roster, &step.snapshot);
         for (pool, people) in sheets.pools {
             assert!(
                 known.contains(&(pool.as_str(), people.get())),
@@ -139,7 +141,7 @@ fn every_contradiction_of_the_last_release_is_counted() {
     for code in FindingCode::ALL {
         let listed = CONTRADICTIONS.iter().find(|(listed, ..)| *listed == code);
         let expected = listed.map_or((0, 0), |(_, count, beside)| (*count, *beside));
-        let found = (audit.count(code), audit.uncounted_satellites(code));
+        let found = (audit.count(code), audit.satellites_outside_analysis(code));
         if found != expected {
             wrong.push(format!("{code}: {found:?}, expected {expected:?}"));
         }

@@ -55,7 +55,7 @@ struct Audit {
 fn audit() -> Audit {
     let folder = shared_data("iowa2020").unwrap();
     let mut audit = Audit {
-        night: Night::from_release(&folder).unwrap(),
+        night: Night::from_published(&folder).unwrap(),
         codes: BTreeMap::new(),
         pools: Vec::new(),
     };
@@ -279,7 +279,9 @@ fn errors_came_late() {
     let audit = audit();
     let mut batches: BTreeMap<&str, [u32; 2]> = BTreeMap::new();
     for (unit, published) in &audit.night.published {
-        let [units, errors] = batches.entry(published.batch.as_str()).or_default();
+        let [units, errors] = batches
+            .entry(published.first_published_at.as_str())
+            .or_default();
         *units += 1;
         let mut codes = audit.codes[unit].iter();
         *errors += u32::from(codes.any(|code| code.severity() == Severity::Error));

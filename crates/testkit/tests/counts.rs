@@ -7,7 +7,7 @@ use caucus::{
     Basis, CountyId, FindingCode, Kind, ResultRow, Results, Severity, Standing, findings,
 };
 use testkit::Program;
-use testkit::{Contest, Night, Scale, shared_data};
+use testkit::{Night, NightKind, Scale, shared_data};
 
 /// Precincts, corrections and votes of each night, from the files' own sums.
 #[test]
@@ -43,7 +43,11 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
     ] {
         let folder = nights.join(name);
         let night = Night::from_vote_files(&folder).unwrap();
-        let newest: BTreeMap<_, _> = night.states().flatten().map(|it| (&it.unit, it)).collect();
+        let newest: BTreeMap<_, _> = night
+            .count_stages()
+            .flatten()
+            .map(|it| (&it.unit, it))
+            .collect();
         let sheets = newest
             .values()
             .map(|report| (night.unit(report), &report.worksheet, Standing::Received));
@@ -79,9 +83,9 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
 
 #[test]
 fn a_generated_count_and_nevada_obey_their_rules_but_for_the_slips() {
-    for contest in [Contest::Count, Contest::Nevada2020] {
+    for night_kind in [NightKind::Count, NightKind::Nevada2020] {
         let scale = Scale::units(300).with_slips_per_mille(100);
-        let night = Night::generate_contest(contest, 5, &scale);
+        let night = Night::generate_of_kind(night_kind, 5, &scale);
         assert_eq!(night.reports.len(), 300);
         night.roster.check(&night.rules).unwrap();
         let mut slips = 0;
@@ -106,7 +110,7 @@ fn a_generated_count_and_nevada_obey_their_rules_but_for_the_slips() {
 /// Clark County was in three districts.
 #[test]
 fn a_county_in_two_districts_is_two_lines() {
-    let night = Night::generate_contest(Contest::Nevada2020, 5, &Scale::units(200));
+    let night = Night::generate_of_kind(NightKind::Nevada2020, 5, &Scale::units(200));
     let mut districts: BTreeMap<&str, Vec<&CountyId>> = BTreeMap::new();
     for county in night.roster.counties() {
         districts.entry(&county.name).or_default().push(&county.id);

@@ -22,7 +22,7 @@ use testkit::{Night, Report, shared_data};
 
 /// The night of the last release.
 fn release() -> Night {
-    Night::from_release(&shared_data("iowa2020").unwrap()).unwrap()
+    Night::from_published(&shared_data("iowa2020").unwrap()).unwrap()
 }
 
 fn sheets(night: &Night) -> impl Iterator<Item = (&Unit, &Worksheet, Standing)> {
@@ -183,7 +183,7 @@ fn the_rules_reproduce_as_many_precincts_as_were_counted() {
         let groups = delegates_to_elect(&night.rules, unit, read.attendees).get() > 1;
         if groups && UNCLEAN.iter().all(|code| !codes.contains(code)) {
             count(&mut clean);
-            if night.published[&report.unit].batch.as_str() < "2020-02-05" {
+            if night.published[&report.unit].first_published_at.as_str() < "2020-02-05" {
                 count(&mut early);
             }
         }
@@ -234,7 +234,7 @@ fn a_release_makes_files_and_an_order() {
     let batches: BTreeSet<&str> = night
         .published
         .values()
-        .map(|published| published.batch.as_str())
+        .map(|published| published.first_published_at.as_str())
         .collect();
     assert_eq!(batches.len(), 10);
     for report in &night.reports {

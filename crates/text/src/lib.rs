@@ -15,6 +15,6 @@ mod words;
 
 pub use encoding::{NotText, decode, windows_1252};
 pub use lines::{Lines, lines};
-pub use number::{DecimalMark, is_digits, whole_digits, without_exponent};
+pub use number::{DecimalMark, is_digits, whole_number_digits, without_exponent};
 pub use typography::{normalize_name, straighten_quotes};
-pub use words::{has_any, is_among, words};
+pub use words::{has_listed_word, is_listed_word, words};

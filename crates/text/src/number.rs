@@ -34,7 +34,7 @@ impl DecimalMark {
 ///
 /// None for everything else. With a decimal point, `1.060` is refused, because some people mean 1060
 /// and others a little more than 1. An exponent is read as [`without_exponent`] does.
-pub fn whole_digits(text: &str, mark: DecimalMark) -> Option<String> {
+pub fn whole_number_digits(text: &str, mark: DecimalMark) -> Option<String> {
     let text = text.trim();
     if let Some(plain) = without_exponent(text) {
         return is_digits(&plain).then_some(plain);
@@ -103,10 +103,10 @@ mod tests {
             ("1\u{202f}234\u{202f}567", "1234567"),
             ("1'060", "1060"),
         ] {
-            let read = whole_digits(text, DecimalMark::Point);
+            let read = whole_number_digits(text, DecimalMark::Point);
             assert_eq!(read.as_deref(), Some(digits), "{text:?}");
         }
-        let comma = |text| whole_digits(text, DecimalMark::Comma);
+        let comma = |text| whole_number_digits(text, DecimalMark::Comma);
         assert_eq!(comma("1.060").as_deref(), Some("1060"));
         assert_eq!(comma("60,0").as_deref(), Some("60"));
     }
@@ -127,9 +127,9 @@ mod tests {
         ] {
             assert_eq!(without_exponent(text).as_deref(), plain, "{text}");
         }
-        assert_eq!(whole_digits("1.234E+00", DecimalMark::Comma), None);
+        assert_eq!(whole_number_digits("1.234E+00", DecimalMark::Comma), None);
         assert_eq!(
-            whole_digits("1,67E+02", DecimalMark::Comma).as_deref(),
+            whole_number_digits("1,67E+02", DecimalMark::Comma).as_deref(),
             Some("167")
         );
     }
@@ -156,10 +156,18 @@ mod tests {
             "60 people",
             "１２",
         ] {
-            assert_eq!(whole_digits(text, DecimalMark::Point), None, "{text:?}");
+            assert_eq!(
+                whole_number_digits(text, DecimalMark::Point),
+                None,
+                "{text:?}"
+            );
         }
         for text in ["1,060", "1,060.0", "0.123"] {
-            assert_eq!(whole_digits(text, DecimalMark::Comma), None, "{text:?}");
+            assert_eq!(
+                whole_number_digits(text, DecimalMark::Comma),
+                None,
+                "{text:?}"
+            );
         }
     }
 }

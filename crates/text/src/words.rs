@@ -27,13 +27,13 @@ pub fn words(text: &str) -> Vec<String> {
 }
 
 /// Whether the word is among those of `word_list`, which are separated by spaces.
-pub fn is_among(word: &str, word_list: &str) -> bool {
+pub fn is_listed_word(word: &str, word_list: &str) -> bool {
     word_list.split(' ').any(|it| it == word)
 }
 
-/// Whether one of the words [`is_among`] those of `word_list`.
-pub fn has_any(words: &[String], word_list: &str) -> bool {
-    words.iter().any(|word| is_among(word, word_list))
+/// Whether [`is_listed_word`] is true for one of the words.
+pub fn has_listed_word(words: &[String], word_list: &str) -> bool {
+    words.iter().any(|word| is_listed_word(word, word_list))
 }
 
 #[cfg(test)]

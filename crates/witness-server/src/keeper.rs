@@ -68,7 +68,7 @@ impl<D: Disk> Keeper<D> {
             Err(error) => return Answer::Malformed(error),
         };
         let signed = &request.checkpoint;
-        let Some(rules) = followed_log.judge(signed.checkpoint()) else {
+        let Some(pinned) = followed_log.judge(signed.checkpoint()) else {
             return Answer::Declined(Decline::UnknownOrigin);
         };
         if self.is_memory_stale(signed) {
@@ -76,7 +76,7 @@ impl<D: Disk> Keeper<D> {
             return Answer::Stopped(STALE_MEMORY);
         }
         if self.contradicts(signed)
-            && rules.signed_by_log(signed)
+            && pinned.signed_by_log(signed)
             && self.memory.keep_contradiction(signed).is_err()
         {
             self.stopped = Some(WRITE_FAILED);
@@ -84,7 +84,7 @@ impl<D: Disk> Keeper<D> {
         }
         let last = self.memory.last_seen();
         let now = now.max(self.memory.last_time());
-        match rules.witness.consider(last.as_ref(), &request, now) {
+        match pinned.witness.consider(last.as_ref(), &request, now) {
             Considered::Decline(decline) => Answer::Declined(decline),
             Considered::Cosign {
                 checkpoint, time, ..
@@ -102,9 +102,9 @@ impl<D: Disk> Keeper<D> {
 
     /// Whether this checkpoint has the size of the newest one, but another root.
     fn contradicts(&self, signed: &SignedCheckpoint) -> bool {
-        let head = signed.checkpoint();
+        let checkpoint = signed.checkpoint();
         let last = self.memory.last_seen();
-        last.is_some_and(|last| last.size == head.size && last.root != head.root)
+        last.is_some_and(|last| last.size == checkpoint.size && last.root != checkpoint.root)
     }
 
     /// Whether the checkpoint has this witness's own signature but is larger than the largest tree that
@@ -113,10 +113,10 @@ impl<D: Disk> Keeper<D> {
     fn is_memory_stale(&self, signed: &SignedCheckpoint) -> bool {
         let key = self.memory.key().verifier();
         let line = signed.line_of(key);
-        let head = signed.checkpoint();
+        let checkpoint = signed.checkpoint();
         let last = self.memory.last_seen();
-        line.is_some_and(|line| key.verify_cosignature(head, line).is_some())
-            && head.size > last.map_or(TreeSize::ZERO, |last| last.size)
+        line.is_some_and(|line| key.verify_cosignature(checkpoint, line).is_some())
+            && checkpoint.size > last.map_or(TreeSize::ZERO, |last| last.size)
     }
 }
 

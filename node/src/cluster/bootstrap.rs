@@ -116,7 +116,7 @@ impl InitialMembers {
             features.restores_amendments &= peer_features.restores_amendments;
         }
         tracing::info!(members = self.0.len(), "founding the cluster");
-        core.disk.allowed_builds.mark_synced();
+        core.disk.allowed_builds.mark_up_to_date();
         let founded = core.replica.initialize(self.0.clone()).await;
         founded.map_err(|error| Status::failed_precondition(error.to_string()))?;
         Ok(features)
@@ -133,7 +133,7 @@ pub(crate) fn agree(core: &Core, members_hash: Hash) -> Result<(), Status> {
     let agreed = core.disk.membership.agree(members_hash);
     agreed.map_err(|error| to_status(core, &error))?;
     // A cluster that begins now has no freeze yet.
-    core.disk.allowed_builds.mark_synced();
+    core.disk.allowed_builds.mark_up_to_date();
     Ok(())
 }
 

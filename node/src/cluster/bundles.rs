@@ -36,7 +36,7 @@ where
 
 /// Removes repeated versions from a bundle. The bundle is refused if a version is neither the pinned one nor signed by
 /// the authority. This costs a hash and a signature check for each version.
-pub(crate) fn dedup_and_verify(bundle: &mut v1::Bundle, genesis: Hash) -> Result<(), Status> {
+pub(crate) fn dedup_and_verify(bundle: &mut v1::Bundle, genesis_hash: Hash) -> Result<(), Status> {
     if bundle.manifests.len() > MAX_VERSIONS {
         return Err(Status::invalid_argument(
             "the bundle has too many manifest versions",
@@ -53,7 +53,7 @@ pub(crate) fn dedup_and_verify(bundle: &mut v1::Bundle, genesis: Hash) -> Result
         }
     }
     bundle.manifests = unique;
-    let first = notes.remove(&genesis).ok_or_else(|| {
+    let first = notes.remove(&genesis_hash).ok_or_else(|| {
         Status::permission_denied(
             "the bundle does not belong to this node's election; see `election.fingerprint` in the \
              node's configuration",
@@ -63,8 +63,11 @@ pub(crate) fn dedup_and_verify(bundle: &mut v1::Bundle, genesis: Hash) -> Result
 }
 
 /// Checks that every version is signed by the authority of the first one, or by an authority that follows from it.
-fn check_all_signed(genesis: Manifest, mut unverified: Vec<SignedNote>) -> Result<(), Status> {
-    let mut authorities = vec![genesis];
+fn check_all_signed(
+    first_manifest: Manifest,
+    mut unverified: Vec<SignedNote>,
+) -> Result<(), Status> {
+    let mut authorities = vec![first_manifest];
     // The number of authorities that the remaining versions were already checked against.
     let mut tried_count = 0;
     while !unverified.is_empty() {
@@ -145,8 +148,8 @@ mod tests {
         next
     }
 
-    fn said(sifted: Result<(), Status>) -> String {
-        sifted.map_or_else(|why| why.message().to_owned(), |()| String::new())
+    fn error_text(result: Result<(), Status>) -> String {
+        result.map_or_else(|why| why.message().to_owned(), |()| String::new())
     }
 
     /// A version without a valid signature is not even parsed, whether it is a manifest or not.
@@ -159,12 +162,15 @@ mod tests {
         let key = fixture.key(&Person::Staff(Role::Admin, 1));
         let strange = SignedNote::assemble("no manifest\n", vec![key.sign("no manifest\n")]);
         let strange = strange.unwrap();
-        let sifted =
-            |notes: &[&SignedNote]| said(dedup_and_verify(&mut bundle(notes), fixture.genesis()));
-        assert_eq!(sifted(&[first, &second]), "");
-        assert_eq!(sifted(&[&second, first]), "");
-        assert!(sifted(&[&second, &strange]).contains("does not belong to this node's election"));
-        let unsigned = sifted(&[first, &strange, &second]);
+        let verify_error = |notes: &[&SignedNote]| {
+            error_text(dedup_and_verify(&mut bundle(notes), fixture.genesis()))
+        };
+        assert_eq!(verify_error(&[first, &second]), "");
+        assert_eq!(verify_error(&[&second, first]), "");
+        assert!(
+            verify_error(&[&second, &strange]).contains("does not belong to this node's election")
+        );
+        let unsigned = verify_error(&[first, &strange, &second]);
         assert!(unsigned.contains("has not signed a version"), "{unsigned}");
     }
 
@@ -176,7 +182,7 @@ mod tests {
         assert_eq!(many.manifests.len(), 1);
         let mut too_many = bundle(&vec![&fixture.manifest; MAX_VERSIONS + 1]);
         assert!(
-            said(dedup_and_verify(&mut too_many, fixture.genesis()))
+            error_text(dedup_and_verify(&mut too_many, fixture.genesis()))
                 .contains("too many manifest versions")
         );
     }
@@ -191,10 +197,11 @@ mod tests {
         let [one, _] = authority();
         let third = fixture.sign(&third.into(), std::slice::from_ref(&one));
         let second = fixture.sign(&second.into(), &authority());
-        let sifted =
-            |notes: &[&SignedNote]| said(dedup_and_verify(&mut bundle(notes), fixture.genesis()));
-        assert_eq!(sifted(&[&third, &fixture.manifest, &second]), "");
-        let early = sifted(&[&third, &fixture.manifest]);
+        let verify_error = |notes: &[&SignedNote]| {
+            error_text(dedup_and_verify(&mut bundle(notes), fixture.genesis()))
+        };
+        assert_eq!(verify_error(&[&third, &fixture.manifest, &second]), "");
+        let early = verify_error(&[&third, &fixture.manifest]);
         assert!(
             early.contains("1 of the authority's keys signed"),
             "{early}"

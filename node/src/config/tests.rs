@@ -42,9 +42,9 @@ fn paths_are_relative_to_the_file() {
 fn a_file_is_read_as_editors_save_it() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("node.toml");
-    let units = SOUND.replace('\n', "\r\n");
-    let units = std::iter::once(0xfeff).chain(units.encode_utf16());
-    std::fs::write(&file, units.flat_map(u16::to_le_bytes).collect::<Vec<_>>()).unwrap();
+    let crlf_text = SOUND.replace('\n', "\r\n");
+    let utf16 = std::iter::once(0xfeff).chain(crlf_text.encode_utf16());
+    std::fs::write(&file, utf16.flat_map(u16::to_le_bytes).collect::<Vec<_>>()).unwrap();
     assert_eq!(Config::load(&file).unwrap().id, "n1");
     std::fs::write(&file, SOUND.replace("n1", "n\0")).unwrap();
     let error = Config::load(&file).unwrap_err().to_string();

@@ -14,7 +14,7 @@ use crate::Core;
 const TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Returns once this node has applied everything that any node recorded before the call. The future is boxed for the
-/// same reason as in `Core::read_as`.
+/// same reason as in `Core::read_with`.
 pub(crate) fn wait(core: &Arc<Core>) -> BoxFuture<'_, Result<(), replica::Error>> {
     Box::pin(async {
         match timeout(TIMEOUT, catch_up(core)).await {

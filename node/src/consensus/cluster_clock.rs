@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn agreed_ignores_one_wrong_clock_of_three() {
+    fn cluster_time_ignores_one_wrong_clock_of_three() {
         for error in [DAY, 30, -30, -DAY] {
             check(&[(99, 2, error, 0), (99, 3, 0, 0)], 0, Some(0));
             check(&[(99, 2, 0, error), (99, 3, 0, error)], error, Some(0));
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn agreed_ignores_two_wrong_clocks_of_five() {
+    fn cluster_time_ignores_two_wrong_clocks_of_five() {
         for error in [DAY, -DAY] {
             let right = [2, 3, 4].map(|peer| (99, peer, 0, error));
             let messages = [&right[..], &[(99, 5, error, error)]].concat();
@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn agreed_ignores_a_jump_since_the_last_message() {
+    fn cluster_time_ignores_a_jump_since_the_last_message() {
         for error in [DAY, -DAY] {
             check(&[(97, 2, 0, 0), (97, 3, 0, 0)], error, Some(0));
             check(&[(97, 2, 0, error), (97, 3, 0, error)], 0, Some(0));
@@ -186,20 +186,20 @@ mod tests {
     }
 
     #[test]
-    fn agreed_is_unknown_without_a_second_clock() {
+    fn cluster_time_is_unknown_without_a_second_clock() {
         check(&[], DAY, None);
         check(&[(10, 2, 0, DAY)], DAY, None);
     }
 
     #[test]
-    fn agreed_takes_the_earlier_of_two_clocks_that_never_agreed() {
+    fn cluster_time_takes_the_earlier_of_two_clocks_that_never_agreed() {
         check(&[(99, 2, DAY, 0)], 0, Some(0));
         check(&[(99, 2, 0, DAY)], DAY, Some(0));
         check(&[(99, 2, -DAY, 0)], 0, Some(-DAY));
     }
 
     #[test]
-    fn agreed_decides_between_two_clocks_by_the_last_agreement() {
+    fn cluster_time_decides_between_two_clocks_by_the_last_agreement() {
         for error in [DAY, -DAY] {
             check(&[(10, 3, 0, 0), (99, 2, error, 0)], 0, Some(0));
             check(&[(10, 3, 0, 0), (99, 2, 0, error)], error, Some(0));
@@ -209,14 +209,14 @@ mod tests {
     }
 
     #[test]
-    fn agreed_follows_clocks_that_were_all_corrected() {
+    fn cluster_time_follows_clocks_that_were_all_corrected() {
         for error in [DAY, -DAY] {
             check(&[(10, 3, error, error), (99, 2, 0, 0)], 0, Some(0));
         }
     }
 
     #[test]
-    fn agreed_keeps_the_milliseconds_of_a_right_clock() {
+    fn cluster_time_keeps_the_milliseconds_of_a_right_clock() {
         let (mut clocks, own) = (PeerClocks::default(), Duration::from_millis(9_750));
         for peer in [2, 3] {
             clocks.record(peer, UnixSeconds::new(9), own, Duration::ZERO);

@@ -11,7 +11,7 @@ use tokio::sync::watch;
 use crate::process::lock;
 
 /// Looks up a node's incarnation. A node that has left keeps its incarnation, because ordinals are never used again.
-pub(crate) fn member_lookup(status: watch::Receiver<ReplicaStatus>) -> IncarnationLookup {
+pub(crate) fn incarnation_lookup(status: watch::Receiver<ReplicaStatus>) -> IncarnationLookup {
     let cache = Mutex::new(KnownIncarnations::default());
     Arc::new(move |ordinal| {
         let mut cache = lock(&cache);
@@ -42,7 +42,7 @@ impl KnownIncarnations {
 
 #[cfg(test)]
 mod tests {
-    use replica::{Members, PeerNode, Role};
+    use replica::{MembersStatus, PeerNode, Role};
 
     use super::*;
 
@@ -64,7 +64,7 @@ mod tests {
             applied: None,
             snapshot: None,
             purged: None,
-            members: Members {
+            members: MembersStatus {
                 voters: nodes.iter().map(|(ordinal, _)| *ordinal).collect(),
                 nodes: nodes.iter().map(node).collect(),
             },
@@ -80,7 +80,7 @@ mod tests {
     #[test]
     fn only_what_is_committed_is_known_and_it_is_not_forgotten() {
         let (sender, receiver) = watch::channel(status(0, 0, &[(1, "a"), (2, "b")]));
-        let incarnation_of = member_lookup(receiver);
+        let incarnation_of = incarnation_lookup(receiver);
         assert_eq!(incarnation_of(2).as_deref(), Some("b"));
         assert_eq!(incarnation_of(3), None);
         sender.send_replace(status(5, 4, &[(1, "a"), (2, "b"), (3, "c")]));

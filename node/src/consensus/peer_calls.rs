@@ -255,7 +255,7 @@ impl PeerCalls {
         let request = AgreeRequest {
             members: members_hash.as_bytes().to_vec().into(),
         };
-        let call = self.call_node(peer, node, AGREE_TIMEOUT, |mut client| async move {
+        let call = self.call_at(peer, node, AGREE_TIMEOUT, |mut client| async move {
             client.agree(request).await
         });
         let response = call.await?;
@@ -273,10 +273,10 @@ impl PeerCalls {
     ) -> Result<T, String> {
         let node = self.status.borrow().members.nodes.get(&peer).cloned();
         let node = node.ok_or_else(|| format!("node {peer} is not a member"))?;
-        self.call_node(peer, &node, deadline, call).await
+        self.call_at(peer, &node, deadline, call).await
     }
 
-    async fn call_node<T, F: Future<Output = Result<tonic::Response<T>, Status>>>(
+    async fn call_at<T, F: Future<Output = Result<tonic::Response<T>, Status>>>(
         &self,
         peer: u64,
         node: &PeerNode,

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::runtime::{Handle, Runtime};
 
-use crate::process::start_error::StartError;
+use crate::process::node_error::NodeError;
 
 /// The nice value of the first thread, relative to the node's other threads. It has little work, which must be done
 /// immediately.
@@ -23,7 +23,7 @@ impl ConsensusRuntime {
     /// Starts the runtime. Its only worker is the first thread to start. If the system allows it, this thread gets
     /// priority over the node's other threads, because it would have to wait for them on a machine whose cores are all
     /// busy.
-    pub(crate) fn start() -> Result<Self, StartError> {
+    pub(crate) fn start() -> Result<Self, NodeError> {
         let (is_first_started, is_first_named) = (AtomicBool::new(true), AtomicBool::new(true));
         tokio::runtime::Builder::new_multi_thread()
             .worker_threads(1)
@@ -47,7 +47,7 @@ impl ConsensusRuntime {
                 handle: runtime.handle().clone(),
                 runtime: Some(runtime),
             })
-            .map_err(|source| StartError::System {
+            .map_err(|source| NodeError::System {
                 action: "start the consensus thread",
                 source,
             })

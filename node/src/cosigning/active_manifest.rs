@@ -10,7 +10,7 @@ use receipt::{ElectionKind, Manifest, NodeLine, Policy};
 use replica::VerifiedLines;
 use witness::gossip::NodeKeys;
 
-use crate::cosigning::checkpoints::Grade;
+use crate::cosigning::checkpoints::CheckpointLevel;
 use crate::process::lock;
 
 /// One manifest version, parsed and with its policies.
@@ -81,10 +81,10 @@ impl ActiveManifest {
 
     /// The keys of these nodes.
     pub(crate) fn node_keys(&self) -> Vec<NodeKeys> {
-        let keys = |line: &NodeLine| NodeKeys {
-            ordinal: line.ordinal,
-            log: line.log.clone(),
-            cosigner: line.cosigner.clone(),
+        let keys = |node: &NodeLine| NodeKeys {
+            ordinal: node.ordinal,
+            log: node.log.clone(),
+            cosigner: node.cosigner.clone(),
         };
         self.nodes().iter().map(keys).collect()
     }
@@ -143,18 +143,18 @@ impl ActiveManifest {
         lines.fold(filtered, SignedCheckpoint::with_line)
     }
 
-    /// The grade of a checkpoint that is [`ActiveManifest::has_quorum`].
-    pub(crate) fn grade(&self, signed: &SignedCheckpoint) -> Grade {
+    /// The level of a checkpoint that is [`ActiveManifest::has_quorum`].
+    pub(crate) fn level_of(&self, signed: &SignedCheckpoint) -> CheckpointLevel {
         let final_policy = self.final_policy.as_ref();
         if final_policy.is_some_and(|policy| self.satisfies(policy, signed)) {
-            return Grade::Final;
+            return CheckpointLevel::Final;
         }
         let nodes = self.nodes().iter();
         let cosigned = nodes.filter(|node| self.is_signed_by(signed, &node.cosigner));
         if cosigned.count() >= self.manifest.final_quorum() {
-            Grade::Witnessable
+            CheckpointLevel::Witnessable
         } else {
-            Grade::Receipt
+            CheckpointLevel::Majority
         }
     }
 
@@ -178,7 +178,7 @@ mod tests {
     fn a_checkpoint_is_receipted_by_a_majority_of_the_manifests_nodes() {
         let fixture = Fixture::small();
         let active = ActiveManifest::new(fixture.content.clone(), Arc::default());
-        let ordinals: Vec<u64> = active.nodes().iter().map(|line| line.ordinal).collect();
+        let ordinals: Vec<u64> = active.nodes().iter().map(|node| node.ordinal).collect();
         let signed = |nodes: &[u64]| fixture.checkpoint(TreeSize::new(7), EMPTY_ROOT, nodes);
         for count in 0..=ordinals.len() {
             let enough = count > ordinals.len() / 2;
@@ -196,7 +196,13 @@ mod tests {
         let crowded = signed(&ordinals).with_line(stranger);
         assert_eq!(active.retain_known_lines(crowded), signed(&ordinals));
         // The lines of all nodes do not replace an outside witness.
-        assert_eq!(active.grade(&signed(&ordinals)), Grade::Witnessable);
-        assert_eq!(active.grade(&signed(&ordinals[..2])), Grade::Receipt);
+        assert_eq!(
+            active.level_of(&signed(&ordinals)),
+            CheckpointLevel::Witnessable
+        );
+        assert_eq!(
+            active.level_of(&signed(&ordinals[..2])),
+            CheckpointLevel::Majority
+        );
     }
 }

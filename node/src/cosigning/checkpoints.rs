@@ -1,11 +1,11 @@
 //! The published checkpoints of this node's log. They are kept permanently, in the order in which they arrived, and are
-//! found by size and by grade. The caller decides which policy a checkpoint satisfies. This module verifies only the
+//! found by size and by level. The caller decides which policy a checkpoint satisfies. This module verifies only the
 //! file.
 //!
 //! ```text
 //! checkpoints.log = *record
 //! record          = length u32 (big-endian), first 8 bytes of SHA-256(content), content
-//! content         = grade u8, checkpoint
+//! content         = level u8, checkpoint
 //! ```
 //! A checkpoint that gained lines is written again as a whole. The newest record of a size counts.
 //!
@@ -31,7 +31,7 @@ mod times;
 
 pub(crate) use times::cosign_time;
 
-/// The largest record content: a grade and the largest checkpoint.
+/// The largest record content: a level and the largest checkpoint.
 const MAX_RECORD: usize = 1 + note::Limits::CHECKPOINT.bytes;
 
 /// Bytes before a record's content.
@@ -45,28 +45,32 @@ const READ_AHEAD: usize = 256 * 1024;
 
 /// How much the lines of a published checkpoint prove.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Grade {
+pub(crate) enum CheckpointLevel {
     /// A majority of the nodes has cosigned: enough for a receipt.
-    Receipt,
+    Majority,
     /// Enough nodes for the final level have cosigned, but an outside witness has not signed yet.
     Witnessable,
     /// The final level.
     Final,
 }
 
-impl Grade {
+impl CheckpointLevel {
     fn byte(self) -> u8 {
         match self {
-            Grade::Receipt => 1,
-            Grade::Witnessable => 2,
-            Grade::Final => 3,
+            CheckpointLevel::Majority => 1,
+            CheckpointLevel::Witnessable => 2,
+            CheckpointLevel::Final => 3,
         }
     }
 
     fn from_byte(byte: u8) -> Option<Self> {
-        [Grade::Receipt, Grade::Witnessable, Grade::Final]
-            .into_iter()
-            .find(|grade| grade.byte() == byte)
+        [
+            CheckpointLevel::Majority,
+            CheckpointLevel::Witnessable,
+            CheckpointLevel::Final,
+        ]
+        .into_iter()
+        .find(|level| level.byte() == byte)
     }
 }
 
@@ -94,13 +98,13 @@ struct RecordFile {
     positions: BTreeMap<TreeSize, RecordPosition>,
     /// The sizes whose checkpoint is final.
     final_sizes: BTreeSet<TreeSize>,
-    /// The newest size of at least the grade `Witnessable`.
+    /// The newest size of at least the level `Witnessable`.
     witnessable_size: TreeSize,
 }
 
 #[derive(Debug, Clone, Copy)]
 struct RecordPosition {
-    /// The offset of the checkpoint, after its grade.
+    /// The offset of the checkpoint, after its level.
     offset: u64,
     length: usize,
 }
@@ -169,11 +173,11 @@ impl Checkpoints {
     }
 
     /// Keeps a checkpoint and notifies the watchers. It is merged with the known lines of an equal checkpoint, and the
-    /// merged lines are graded.
+    /// merged lines get a level.
     pub(crate) fn insert(
         &self,
         signed: SignedCheckpoint,
-        grade: impl FnOnce(&SignedCheckpoint) -> Grade,
+        level_of: impl FnOnce(&SignedCheckpoint) -> CheckpointLevel,
     ) -> Result<InsertResult, InsertError> {
         let size = signed.checkpoint().size;
         let mut store = lock(&self.store);
@@ -193,7 +197,7 @@ impl Checkpoints {
                 merged
             }
         };
-        store.append(&merged, grade(&merged))?;
+        store.append(&merged, level_of(&merged))?;
         self.unflushed.notify_one();
         self.newest.send_if_modified(|newest| {
             let newest_size = newest.as_ref().map(|it| it.checkpoint().size);
@@ -289,7 +293,7 @@ impl Checkpoints {
         store.final_sizes.last().copied().unwrap_or_default()
     }
 
-    /// The newest checkpoint of at least the grade `Witnessable`, if it is larger than `size`.
+    /// The newest checkpoint of at least the level `Witnessable`, if it is larger than `size`.
     pub(crate) fn witnessable_above(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
         let store = lock(&self.store);
         if store.witnessable_size > size {
@@ -341,13 +345,13 @@ impl RecordFile {
             records.push((record, end));
         }
         for (record, end) in records {
-            self.index_record(record.size, record.grade, record.length, end);
+            self.index_record(record.size, record.level, record.length, end);
         }
         Ok(())
     }
 
-    fn append(&mut self, signed: &SignedCheckpoint, grade: Grade) -> io::Result<()> {
-        let mut content = vec![grade.byte()];
+    fn append(&mut self, signed: &SignedCheckpoint, level: CheckpointLevel) -> io::Result<()> {
+        let mut content = vec![level.byte()];
         content.extend_from_slice(&signed.to_bytes());
         let too_large = || io::Error::other("the checkpoint is too large");
         let length = u32::try_from(content.len()).map_err(|_| too_large())?;
@@ -359,22 +363,22 @@ impl RecordFile {
         self.unwritten.extend_from_slice(&content);
         let length = u64::from(length);
         let end = self.end.saturating_add(HEADER_BYTES).saturating_add(length);
-        self.index_record(signed.checkpoint().size, grade, length, end);
+        self.index_record(signed.checkpoint().size, level, length, end);
         Ok(())
     }
 
     /// Indexes a record with `length` bytes of content that ends at `end`.
-    fn index_record(&mut self, size: TreeSize, grade: Grade, length: u64, end: u64) {
+    fn index_record(&mut self, size: TreeSize, level: CheckpointLevel, length: u64, end: u64) {
         let length = length.saturating_sub(1);
         let position = RecordPosition {
             offset: end.saturating_sub(length),
             length: usize::try_from(length).unwrap_or(usize::MAX),
         };
         self.positions.insert(size, position);
-        if grade == Grade::Final {
+        if level == CheckpointLevel::Final {
             self.final_sizes.insert(size);
         }
-        if grade >= Grade::Witnessable {
+        if level >= CheckpointLevel::Witnessable {
             self.witnessable_size = self.witnessable_size.max(size);
         }
         self.end = end;
@@ -436,7 +440,7 @@ impl RecordFile {
 /// A record in the file.
 struct CheckpointRecord {
     size: TreeSize,
-    grade: Grade,
+    level: CheckpointLevel,
     /// The length of its content in bytes.
     length: u64,
 }
@@ -464,15 +468,16 @@ fn next_record(
     if checksum(content) != sum {
         return Ok(None);
     }
-    let Some((grade, checkpoint)) = content.split_first() else {
+    let Some((level, checkpoint)) = content.split_first() else {
         return Ok(None);
     };
-    let (Some(grade), Some(size)) = (Grade::from_byte(*grade), parse_size(checkpoint)) else {
+    let (Some(level), Some(size)) = (CheckpointLevel::from_byte(*level), parse_size(checkpoint))
+    else {
         return Ok(None);
     };
     Ok(Some(CheckpointRecord {
         size,
-        grade,
+        level,
         length: u64::from(length),
     }))
 }

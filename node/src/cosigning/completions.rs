@@ -26,7 +26,7 @@ struct CompletionState {
     /// The tree of the last request that contained this node's line.
     requested_size: TreeSize,
     /// The largest tree that each node has signed in answer to such a request, by the node's name.
-    signed: BTreeMap<String, TreeSize>,
+    completed_sizes: BTreeMap<String, TreeSize>,
     /// When each node last forwarded a note, by its ordinal.
     forwarded_at: BTreeMap<u64, Duration>,
     /// The checkpoint of the last request that this node signed without completing it, and its line.
@@ -40,9 +40,9 @@ impl CompletionTracker {
     }
 
     /// Records that a node has answered such a request with its line.
-    pub(crate) fn record_signature(&self, node: &str, size: TreeSize) {
+    pub(crate) fn record_completion(&self, node: &str, size: TreeSize) {
         let mut state = self.state();
-        let signed = state.signed.entry(node.to_owned()).or_default();
+        let signed = state.completed_sizes.entry(node.to_owned()).or_default();
         *signed = size.max(*signed);
     }
 
@@ -54,7 +54,10 @@ impl CompletionTracker {
     /// Whether a node has completed a checkpoint of at least this size.
     pub(crate) fn has_completed(&self, node: &str, size: TreeSize) -> bool {
         let state = self.state();
-        state.signed.get(node).is_some_and(|signed| *signed >= size)
+        state
+            .completed_sizes
+            .get(node)
+            .is_some_and(|signed| *signed >= size)
     }
 
     /// Records that a node has forwarded a note.

@@ -111,7 +111,7 @@ fn decide<T: Tables>(
     let Some(active) = active.filter(|active| active.manifest.origin == core.whoami.origin) else {
         return Ok(Err(Refusal::NotYet));
     };
-    if core.disk.retirement.is_retired() {
+    if core.disk.log_replaced.is_set() {
         return Ok(Err(Refusal::Stopped));
     }
     if core.state_agreement(active.nodes().len()) == Stand::InDoubt {

@@ -15,7 +15,7 @@ use witness::gate::{self, Asked, ClockMark, Clocks, Decision, OwnRoots};
 
 use crate::cosigning::stop::CosigningStop;
 use crate::process::lock;
-use crate::process::start_error::StartError;
+use crate::process::node_error::NodeError;
 
 #[cfg(test)]
 mod power_loss;
@@ -114,7 +114,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
         origin: Origin,
         files: (F, F),
         is_fresh: bool,
-    ) -> Result<Self, StartError> {
+    ) -> Result<Self, NodeError> {
         let (state, stop) = files;
         let text = state.read_checksummed()?;
         let last = match text.as_deref() {
@@ -123,7 +123,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
                 None
             }
             None => {
-                return Err(StartError::Identity {
+                return Err(NodeError::Identity {
                     what: "`cosigner.state` is missing, so the last signature of the cosigner key is unknown".to_owned(),
                     advice: "put the file back if it was moved; otherwise replace this node, its cosigner key must not sign again",
                 });
@@ -131,7 +131,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
             Some(EMPTY_STATE) => None,
             // Reading this text has made it durable, so this tree head can be signed again without another write.
             Some(text) => {
-                let last = LastSigned::parse(text).map_err(|error| StartError::Identity {
+                let last = LastSigned::parse(text).map_err(|error| NodeError::Identity {
                     what: format!("`cosigner.state` cannot be read: {error}"),
                     advice: "replace this node; its cosigner key must not sign again",
                 })?;
@@ -333,13 +333,13 @@ mod tests {
     use super::*;
     use crate::cosigning::stop::StopKind;
 
-    const NO_CACHE: UnixSeconds = UnixSeconds::new(1_000);
+    const NOW: UnixSeconds = UnixSeconds::new(1_000);
 
     fn root(size: TreeSize) -> Hash {
         merkle::sha256(&size.get().to_be_bytes())
     }
 
-    fn open(folder: &Path, is_fresh: bool) -> Result<Cosigner, StartError> {
+    fn open(folder: &Path, is_fresh: bool) -> Result<Cosigner, NodeError> {
         let origin = Origin::parse("tally.example/desk").unwrap();
         let key = CosignerKey::from_seed(origin.cosigner("n1").unwrap(), [3; 32]);
         let files =
@@ -355,13 +355,7 @@ mod tests {
         };
         let own = |size| Ok(Some(root(size)));
         cosigner
-            .sign_if_allowed(
-                tree,
-                TreeSize::new(50),
-                own,
-                clocks(NO_CACHE, vec![NO_CACHE]),
-                |_| {},
-            )
+            .sign_if_allowed(tree, TreeSize::new(50), own, clocks(NOW, vec![NOW]), |_| {})
             .unwrap()
     }
 
@@ -387,7 +381,7 @@ mod tests {
         assert_eq!((checkpoint.size, last == line), (size, true));
         assert_eq!(
             cosigner.verifier().verify_cosignature(&checkpoint, &line),
-            Some(NO_CACHE)
+            Some(NOW)
         );
 
         drop(cosigner);

@@ -25,7 +25,7 @@ use crate::cosigning::stop::StopKind;
 use crate::cosigning::{stale_directory, state_digests, tree_heads};
 use crate::orders::{restrict_builds, rule_level};
 use crate::process::tasks::every;
-use crate::{Core, ReadError, ReadFor};
+use crate::{Core, ReadError, ReadPriority};
 
 /// The pause between two rounds. A split view is detected within two rounds.
 const ROUND_INTERVAL: Duration = Duration::from_secs(1);
@@ -37,7 +37,7 @@ pub(crate) async fn run(core: Arc<Core>) {
         tick.tick().await;
         complete_deferred(&core);
         core.replica
-            .read_status(|it| core.peer_records.record_stored(it));
+            .read_status(|it| core.peer_records.record_acknowledged(it));
         round(&core).await;
         // If the state cannot be read, the read itself ends the node.
         drop(rule_level::raise_when_due(&core).await);
@@ -47,7 +47,7 @@ pub(crate) async fn run(core: Arc<Core>) {
 /// Exchanges information with all other nodes concurrently. Returns whether the states were equal, for each node.
 pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
     let mut matches = BTreeMap::new();
-    let Ok(own_gossip) = core.read_inline(own_gossip) else {
+    let Ok(own_gossip) = core.read_on_this_thread(own_gossip) else {
         return matches;
     };
     let newest = own_gossip.digests.unwrap_or_default();
@@ -73,7 +73,7 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
                 Ok(peer_gossip) => {
                     core.observations().record_answer(core.uptime());
                     record_presence(&core, peer, &peer_gossip);
-                    let is_unconfirmed = !core.observations().was_confirmed();
+                    let is_unconfirmed = !core.observations().was_confirmed_by_leader();
                     let disk = &core.disk;
                     if is_unconfirmed
                         && let Some(reason) = stale_directory::detect(
@@ -85,8 +85,9 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
                     {
                         exclude_this_node(&core, &reason);
                     }
-                    let outcome =
-                        core.read_inline(|core, tables| compare(core, tables, peer, peer_gossip));
+                    let outcome = core.read_on_this_thread(|core, tables| {
+                        compare(core, tables, peer, peer_gossip)
+                    });
                     // If the state cannot be read, the read itself ends the node.
                     Some((peer, outcome.ok()?))
                 }
@@ -152,20 +153,20 @@ pub(crate) fn handle_request(
     };
     let is_starting = peer_gossip.digests.is_none();
     core.replica
-        .read_status(|it| core.peer_records.record_stored(it));
+        .read_status(|it| core.peer_records.record_acknowledged(it));
     core.observations().record_call(core.uptime());
     record_presence(core, from, &peer_gossip);
-    core.read_tables(ReadFor::Node, move |core, tables| {
+    core.read_tables(ReadPriority::Immediate, move |core, tables| {
         compare(core, tables, from, peer_gossip)?;
         let mut own_gossip = own_gossip(core, tables)?;
         let view = &View::new(tables);
         if is_starting
             && let Some(active) = core.manifests.current(view)?
-            && let Some(line) = active.node(from)
+            && let Some(node) = active.node(from)
         {
             let checkpoints = &core.disk.checkpoints;
             core.peer_records
-                .record_newest_signature(from, &line.cosigner, checkpoints);
+                .record_newest_signature(from, &node.cosigner, checkpoints);
         }
         core.peer_records.fill_response(from, &mut own_gossip);
         if compare_at.is_empty() {
@@ -191,7 +192,7 @@ fn record_presence(core: &Core, peer: u64, peer_gossip: &GossipResponse) {
     core.observations()
         .record_hq_support(peer, peer_gossip.work);
     core.observations()
-        .record_excluded(peer, peer_gossip.excluded);
+        .record_build_excluded(peer, peer_gossip.excluded);
     core.record_rule_level(peer, peer_gossip.rule_level);
     core.record_clock(peer, UnixSeconds::new(peer_gossip.clock_unix_seconds));
 }
@@ -275,7 +276,11 @@ fn complete_deferred(core: &Core) {
 
 fn store_completed(core: &Core, signed: SignedCheckpoint) {
     // If the state cannot be read, the read itself ends the node.
-    drop(core.read_inline(|core, tables| receive_checkpoint(core, &View::new(tables), signed)));
+    drop(
+        core.read_on_this_thread(|core, tables| {
+            receive_checkpoint(core, &View::new(tables), signed)
+        }),
+    );
 }
 
 /// Keeps a checkpoint if enough nodes have signed it. Returns false if too few have.
@@ -325,8 +330,9 @@ pub(crate) fn store_published(
     active: &Arc<ActiveManifest>,
     signed: SignedCheckpoint,
 ) -> bool {
-    let result =
-        core.read_inline(|core, tables| store_checkpoint(core, &View::new(tables), active, signed));
+    let result = core.read_on_this_thread(|core, tables| {
+        store_checkpoint(core, &View::new(tables), active, signed)
+    });
     result.unwrap_or(false)
 }
 
@@ -339,7 +345,7 @@ fn store_checkpoint<T: Tables>(
 ) -> Result<bool, Fault> {
     let signed = active.retain_known_lines(signed);
     let checkpoints = &core.disk.checkpoints;
-    match checkpoints.insert(signed.clone(), |merged| active.grade(merged)) {
+    match checkpoints.insert(signed.clone(), |merged| active.level_of(merged)) {
         Ok(InsertResult::Added) => {
             core.observations().last_checkpoint_at = Some(core.uptime());
             Ok(true)
@@ -386,7 +392,7 @@ fn compare_signed<T: Tables>(
         return Ok(None);
     };
     let node = active.node(from);
-    if !node.is_some_and(|line| active.is_signed_by(&signed, &line.cosigner)) {
+    if !node.is_some_and(|node| active.is_signed_by(&signed, &node.cosigner)) {
         tracing::warn!(
             peer = from,
             "a peer shows a tree head that it has not signed"

@@ -12,7 +12,7 @@ use merkle::{ConsistencyProof, LeafHash, LeafIndex, ProveError, TreeSize};
 use receipt::{ReceiptLevel, UnverifiedReceipt};
 
 use crate::consensus::barrier;
-use crate::{Core, ReadError, ReadFor};
+use crate::{Core, ReadError, ReadPriority};
 
 /// The result of looking for a leaf's receipt.
 #[derive(Debug)]
@@ -30,22 +30,24 @@ pub(crate) enum ReceiptLookup {
 pub(crate) enum LeafLocation {
     At(LeafIndex),
     /// The current log of a majority lacks it.
-    Absent,
+    NotInLog,
     /// This node lacks it, and may be behind.
-    NotHere,
+    NotOnThisNode,
 }
 
-/// Looks a leaf up by its hash. A caller with a receipt takes [`LeafLocation::Absent`] for a loss.
+/// Looks a leaf up by its hash. A caller with a receipt takes [`LeafLocation::NotInLog`] for a loss.
 pub(crate) async fn locate(core: &Arc<Core>, hash: LeafHash) -> Result<LeafLocation, ReadError> {
-    let read = || core.read_as(ReadFor::Chair, move |_, view| view.leaf_by_hash(&hash));
+    let read = || core.read_with(ReadPriority::High, move |_, view| view.leaf_by_hash(&hash));
     if let Some(index) = read().await? {
         return Ok(LeafLocation::At(index));
     }
     let is_complete = core.gives_receipts() && !core.recovery_gate.is_closed();
     if !is_complete || barrier::wait(core).await.is_err() {
-        return Ok(LeafLocation::NotHere);
+        return Ok(LeafLocation::NotOnThisNode);
     }
-    Ok(read().await?.map_or(LeafLocation::Absent, LeafLocation::At))
+    Ok(read()
+        .await?
+        .map_or(LeafLocation::NotInLog, LeafLocation::At))
 }
 
 /// The receipt of a leaf, if this node can build it now. It uses the first published checkpoint that covers the leaf at
@@ -54,9 +56,9 @@ pub(crate) async fn find(
     core: &Arc<Core>,
     leaf: LeafIndex,
     level: ReceiptLevel,
-    reader: ReadFor,
+    priority: ReadPriority,
 ) -> Result<ReceiptLookup, ReadError> {
-    core.read_as(reader, move |core, view| build(core, view, leaf, level))
+    core.read_with(priority, move |core, view| build(core, view, leaf, level))
         .await
 }
 

@@ -94,11 +94,11 @@ pub(crate) async fn run(core: Arc<Core>) {
                 }
             }
             Some(_ended) = late_rounds.rounds.join_next() => {}
-            Some(extended) = late_rounds.lines.recv() => late_rounds.keep_if_newest(extended),
+            Some(extended) = late_rounds.receiver.recv() => late_rounds.keep_if_newest(extended),
             () = sleep_until(late_rounds.due), if late_rounds.extended.is_some() => {}
             () = sleep_until(repeat_at), if idle => {
                 repeat_at = Instant::now() + COMPLETION_INTERVAL;
-                late_rounds.complete_newest(&core).await;
+                late_rounds.republish_newest(&core).await;
             }
         }
     }
@@ -128,7 +128,7 @@ pub(crate) async fn sign_again(core: &Arc<Core>, size: TreeSize) -> bool {
 /// Rounds that are already published. They collect the lines for the final level while the next rounds run.
 struct LateRounds {
     rounds: JoinSet<()>,
-    lines: UnboundedReceiver<ExtendedCheckpoint>,
+    receiver: UnboundedReceiver<ExtendedCheckpoint>,
     sender: UnboundedSender<ExtendedCheckpoint>,
     /// The newest checkpoint that has gained lines and was not published again yet.
     extended: Option<ExtendedCheckpoint>,
@@ -144,10 +144,10 @@ struct ExtendedCheckpoint {
 
 impl LateRounds {
     fn new() -> Self {
-        let (sender, lines) = unbounded_channel();
+        let (sender, receiver) = unbounded_channel();
         Self {
             rounds: JoinSet::new(),
-            lines,
+            receiver,
             sender,
             extended: None,
             due: Instant::now(),
@@ -156,7 +156,7 @@ impl LateRounds {
 
     /// Asks again about the newest published tree if fewer nodes have signed it than the final level needs. The
     /// previous leader may have been replaced, or a node may have been unreachable, and no new leaf may come for hours.
-    async fn complete_newest(&mut self, core: &Arc<Core>) {
+    async fn republish_newest(&mut self, core: &Arc<Core>) {
         let Some(newest) = core.disk.checkpoints.newest() else {
             return;
         };
@@ -193,7 +193,7 @@ impl LateRounds {
 
     /// Publishes the checkpoint with its new lines again, if it is time.
     fn publish_due(&mut self, core: &Arc<Core>) {
-        while let Ok(extended) = self.lines.try_recv() {
+        while let Ok(extended) = self.receiver.try_recv() {
             self.keep_if_newest(extended);
         }
         let now = Instant::now();
@@ -237,7 +237,7 @@ impl Round {
 
     /// Asks every node of the manifest, including this one, about the tree of `size`.
     async fn start(core: &Arc<Core>, size: TreeSize) -> Option<Self> {
-        let found = core.read_inline(|core, tables| {
+        let found = core.read_on_this_thread(|core, tables| {
             let view = View::new(tables);
             Ok((core.manifests.at(&view, size)?, view.root_at(size)?))
         });
@@ -246,7 +246,7 @@ impl Round {
         let (Some(active), Some(root)) = found.ok()? else {
             return None;
         };
-        if active.manifest.origin != core.whoami.origin || core.disk.retirement.is_retired() {
+        if active.manifest.origin != core.whoami.origin || core.disk.log_replaced.is_set() {
             return None;
         }
         let checkpoint = Checkpoint {
@@ -284,7 +284,7 @@ impl Round {
     /// published checkpoint.
     async fn request_all(&mut self, core: &Arc<Core>, tree: Asked, max_wait: Duration) {
         let active = Arc::clone(&self.active);
-        let is_own = |line: &&NodeLine| line.ordinal == core.whoami.ordinal;
+        let is_own = |node: &&NodeLine| node.ordinal == core.whoami.ordinal;
         if let Some(own) = active.nodes().iter().find(is_own) {
             let (task_core, ordinal) = (Arc::clone(core), own.ordinal);
             let mut own_task =
@@ -312,9 +312,9 @@ impl Round {
                 }
             }
         }
-        for line in active.nodes().iter().filter(|line| !is_own(line)) {
+        for node in active.nodes().iter().filter(|node| !is_own(node)) {
             let (core, signed) = (Arc::clone(core), self.signed.clone());
-            let (ordinal, name, key) = (line.ordinal, line.id.to_string(), line.cosigner.clone());
+            let (ordinal, name, key) = (node.ordinal, node.id.to_string(), node.cosigner.clone());
             let request = async move { (name, key, request_line(&core, ordinal, &signed).await) };
             self.replies.spawn(request);
         }
@@ -358,7 +358,7 @@ impl Round {
             (CosignResult::Signed, Ok(Ok(line))) => {
                 if self.own_line == OwnLine::InRequests {
                     core.completions
-                        .record_signature(&name, self.signed.checkpoint().size);
+                        .record_completion(&name, self.signed.checkpoint().size);
                 }
                 self.signed = self.signed.clone().with_line(line);
                 true
@@ -385,7 +385,7 @@ fn metric_label(refusal: Refusal) -> CosignResult {
     match refusal {
         Refusal::Unspecified => CosignResult::Invalid,
         Refusal::NotYet => CosignResult::NotYet,
-        Refusal::Behind => CosignResult::Behind,
+        Refusal::Behind => CosignResult::SignedLarger,
         Refusal::Mismatch => CosignResult::Mismatch,
         Refusal::Rewrite => CosignResult::Rewrite,
         Refusal::Clock => CosignResult::Clock,

@@ -55,7 +55,9 @@ impl SnapshotCheck {
         })?;
         let database = state.database();
         if current.ptr_eq(&Arc::downgrade(&database)) {
-            database.set_vetted().map_err(|error| error.to_string())?;
+            database
+                .set_check_passed()
+                .map_err(|error| error.to_string())?;
         }
         *last_checked = current;
         Ok(())
@@ -121,10 +123,10 @@ mod tests {
         let receiver = open(here.path());
         let vetted = SnapshotCheck::new(&receiver);
         send(&sender(there.path(), &fixture, more), &receiver);
-        assert!(!receiver.database().is_vetted());
+        assert!(!receiver.database().has_passed_check());
         let verdict = vetted.check(&receiver, published(&fixture).as_ref());
         // A start in between would check it as well.
-        assert_eq!(receiver.database().is_vetted(), verdict.is_ok());
+        assert_eq!(receiver.database().has_passed_check(), verdict.is_ok());
         // Once checked, it is not checked again.
         assert!(verdict.is_err() || vetted.check(&receiver, None).is_ok());
         verdict

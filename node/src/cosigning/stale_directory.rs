@@ -64,7 +64,7 @@ impl PeerRecords {
     }
 
     /// Records what the followers have acknowledged, if this node leads.
-    pub(crate) fn record_stored(&self, status: &ReplicaStatus) {
+    pub(crate) fn record_acknowledged(&self, status: &ReplicaStatus) {
         let mut records = lock(&self.0);
         for (peer, matched) in &status.matched {
             let record = records.entry(*peer).or_default();

@@ -61,7 +61,7 @@ pub(crate) fn leaf_digest_only(digests: &Digests) -> Digests {
 /// The positions at which the state differed from `peer`'s and must be compared again.
 pub(crate) fn disputed_positions(core: &Core, peer: u64) -> impl Iterator<Item = StatePosition> {
     let open = core.gossip().open_places(peer).into_iter();
-    open.map(|position| match position {
+    open.map(|place| match place {
         Place::Leaves(size) => StatePosition {
             tree_size: size.get(),
             log_index: 0,
@@ -84,12 +84,12 @@ pub(crate) fn compare(
         let local = digests_at(core, tables, position(&remote))?;
         let leaves = Place::Leaves(TreeSize::new(local.tree_size));
         let entry = Place::Entry(local.log_index);
-        for (position, local, remote) in [
+        for (place, local, remote) in [
             (leaves, local.leaf_digest, remote.leaf_digest),
             (entry, local.side_digest, remote.side_digest),
         ] {
             let digests = Hash::from_slice(&local).zip(Hash::from_slice(&remote));
-            matches.extend(digests.map(|(local, remote)| (position, local == remote)));
+            matches.extend(digests.map(|(local, remote)| (place, local == remote)));
         }
     }
     Ok(matches)

@@ -70,7 +70,7 @@ fn own_head<T: Tables>(
         size,
         root,
     };
-    let own_line = core.disk.log_key.sign(&checkpoint.text());
+    let log_signature = core.disk.log_key.sign(&checkpoint.text());
     // This node's line alone is also evidence, but weaker.
     let published = warn_if_unreadable(core.disk.checkpoints.at_size(size));
     let published = published
@@ -80,7 +80,7 @@ fn own_head<T: Tables>(
     let last = core.disk.cosigner.last_signed();
     let last = last.filter(|(signed, _)| *signed == checkpoint);
     let lines = last.map(|(_, line)| line).into_iter().chain(published);
-    let head = SignedCheckpoint::new(checkpoint, own_line);
+    let head = SignedCheckpoint::new(checkpoint, log_signature);
     Ok(Some(lines.fold(head, SignedCheckpoint::with_line)))
 }
 
@@ -163,7 +163,7 @@ fn evidence_label(active: &ActiveManifest, contradiction: &Contradiction) -> Str
     let signers = contradiction.double_signers();
     let nodes = active.nodes().iter();
     let nodes = nodes.filter(|it| signers.contains(&it.log) || signers.contains(&it.cosigner));
-    nodes.fold(contradiction.size().to_string(), |label, line| {
-        format!("{label}-{}", line.id)
+    nodes.fold(contradiction.size().to_string(), |label, node| {
+        format!("{label}-{}", node.id)
     })
 }

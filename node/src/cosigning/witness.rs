@@ -23,7 +23,7 @@ use witness::AddCheckpoint;
 use crate::config;
 use crate::cosigning::{gossip, receipts};
 use crate::process::backlog::Backlog;
-use crate::process::start_error::StartError;
+use crate::process::node_error::NodeError;
 use crate::{Core, ReadError};
 
 /// The pause after a successful request. Each request covers many leaves.
@@ -49,7 +49,7 @@ pub(crate) struct WitnessClient {
     /// Published leaves that wait for its signature.
     backlog: Backlog,
     /// Whether the last answers suggest that the witness has signed another history.
-    has_conflict: bool,
+    suspects_split_view: bool,
 }
 
 /// Why a witness did not sign.
@@ -97,10 +97,9 @@ enum RequestResult {
 
 impl WitnessClient {
     /// Prepares the client of a witness. It sends nothing yet.
-    pub(crate) fn new(witness: &config::Witness) -> Result<Self, StartError> {
+    pub(crate) fn new(witness: &config::Witness) -> Result<Self, NodeError> {
         let file = witness.ca.clone().unwrap_or_default();
-        let ca_error =
-            |error: &dyn Error| StartError::credential("witness authority", &file, error);
+        let ca_error = |error: &dyn Error| NodeError::credential("witness authority", &file, error);
         let mut client = reqwest::Client::builder()
             .timeout(REQUEST_TIMEOUT)
             .redirect(reqwest::redirect::Policy::none());
@@ -117,7 +116,7 @@ impl WitnessClient {
             old_size: TreeSize::ZERO,
             signed_size: TreeSize::ZERO,
             backlog: Backlog::default(),
-            has_conflict: false,
+            suspects_split_view: false,
         })
     }
 
@@ -135,12 +134,12 @@ impl WitnessClient {
                     let next = self.next_checkpoint(&core, newest);
                     match self.request_signature(&core, &next).await {
                         Ok(RequestResult::Signed) => {
-                            (pause, had_size_mismatch, self.has_conflict) =
+                            (pause, had_size_mismatch, self.suspects_split_view) =
                                 (MIN_RETRY_PAUSE, false, false);
                             Some(SUCCESS_PAUSE)
                         }
                         Ok(RequestResult::AlreadySigned) => {
-                            self.has_conflict = false;
+                            self.suspects_split_view = false;
                             None
                         }
                         // The first such answer tells the witness's size. If it comes again, the request has failed.
@@ -180,8 +179,8 @@ impl WitnessClient {
     /// unreachable afterwards, the contradiction remains.
     fn log_failure(&mut self, error: &WitnessError) {
         let contradicts = matches!(error, WitnessError::OtherHistory(_));
-        if contradicts && !self.has_conflict {
-            self.has_conflict = true;
+        if contradicts && !self.suspects_split_view {
+            self.suspects_split_view = true;
             tracing::error!(witness = self.id, trouble = %error, "an outside witness contradicts this log");
         } else {
             tracing::warn!(witness = self.id, trouble = %error, "an outside witness has not signed");
@@ -196,7 +195,7 @@ impl WitnessClient {
         let since = if core.is_leader() {
             self.backlog.update(published, signed, core.uptime())
         } else {
-            (self.backlog, self.has_conflict) = (Backlog::default(), false);
+            (self.backlog, self.suspects_split_view) = (Backlog::default(), false);
             None
         };
         let lag = since.map_or(0, |_| published.saturating_sub(signed));
@@ -204,7 +203,7 @@ impl WitnessClient {
         let witness = proto::v1::node_activity::Witness {
             name: self.id.clone(),
             waiting_seconds: waited.unwrap_or_default().as_secs(),
-            conflict: self.has_conflict,
+            conflict: self.suspects_split_view,
         };
         core.observations()
             .witnesses
@@ -214,7 +213,7 @@ impl WitnessClient {
         metrics.witness_lag.set(&self.id, to_gauge(lag));
         let since = core.unix_seconds_at(since);
         metrics.witness_pending_since.set(&self.id, to_gauge(since));
-        let conflict = i64::from(self.has_conflict);
+        let conflict = i64::from(self.suspects_split_view);
         metrics.witness_conflict.set(&self.id, conflict);
     }
 
@@ -267,7 +266,7 @@ impl WitnessClient {
                 Ok(RequestResult::Signed)
             }
             declined => {
-                self.old_size = conflict_size(declined, &body, request.old)?;
+                self.old_size = size_from_refusal(declined, &body, request.old)?;
                 self.detect_rollback(core, key).await?;
                 Ok(RequestResult::SizeMismatch)
             }
@@ -343,7 +342,11 @@ impl WitnessClient {
 }
 
 /// The size that a witness saw last, if it refused a tree that continues one of size `old` for that reason.
-fn conflict_size(status: StatusCode, body: &[u8], old: TreeSize) -> Result<TreeSize, WitnessError> {
+fn size_from_refusal(
+    status: StatusCode,
+    body: &[u8],
+    old: TreeSize,
+) -> Result<TreeSize, WitnessError> {
     match status {
         StatusCode::CONFLICT => {
             let old_size = std::str::from_utf8(body).ok().map(str::trim);
@@ -374,7 +377,7 @@ mod tests {
     #[test]
     fn a_refusal_that_may_be_a_split_view_is_told_from_the_others() {
         let old = TreeSize::new(12);
-        let parse_answer = |status, body: &str| conflict_size(status, body.as_bytes(), old);
+        let parse_answer = |status, body: &str| size_from_refusal(status, body.as_bytes(), old);
         let (conflict, proof) = (StatusCode::CONFLICT, StatusCode::UNPROCESSABLE_ENTITY);
         assert!(matches!(parse_answer(conflict, "40\n"), Ok(old_size) if old_size.get() == 40));
         for (status, body) in [

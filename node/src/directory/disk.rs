@@ -5,8 +5,8 @@ use std::sync::Arc;
 use replica::rocks::RocksState;
 use store::{DataDir, HashedFiles, Incarnation, LogDb};
 
+use super::log_replaced::LogReplacedMark;
 use super::membership::DirectoryMembership;
-use super::retirement::RetirementMark;
 use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
 use crate::identity::whoami::PublicKeys;
@@ -20,7 +20,7 @@ pub(crate) struct Disk {
     /// Whether the directory takes part in the cluster.
     pub(crate) membership: Arc<DirectoryMembership>,
     /// Whether the log was replaced by a recovery.
-    pub(crate) retirement: RetirementMark,
+    pub(crate) log_replaced: LogReplacedMark,
     /// The freeze that limits which builds may take part.
     pub(crate) allowed_builds: AllowedBuilds,
     pub(crate) log: Arc<LogDb>,
@@ -32,6 +32,7 @@ pub(crate) struct Disk {
     /// Photographs of sheets.
     pub(crate) images: HashedFiles,
     pub(crate) log_key: note::SignerKey,
+    /// The random id of this data directory.
     pub(crate) incarnation: Incarnation,
     /// The error that ends the node. The log needs it before there is a [`Core`](crate::Core).
     pub(crate) fatal: Arc<FatalError>,

@@ -25,7 +25,7 @@ use note::b64;
 use replica::grpc::CertificateCheck;
 use store::DurableFile;
 
-use crate::process::start_error::StartError;
+use crate::process::node_error::NodeError;
 use crate::process::{blocking, lock};
 
 /// The text of the file for a directory that was admitted before the cluster started.
@@ -69,14 +69,14 @@ pub(crate) enum AdmitError {
 
 impl DirectoryMembership {
     /// Reads the decision for this directory.
-    pub(crate) fn open(file: DurableFile) -> Result<Self, StartError> {
+    pub(crate) fn open(file: DurableFile) -> Result<Self, NodeError> {
         let text = file.read_checksummed()?;
         if let Some(reason) = text.as_deref().and_then(|text| text.strip_prefix(EXCLUDED)) {
             return Err(exclusion_error(reason.trim()));
         }
         let membership = match &text {
             None => Membership::NotAdmitted,
-            Some(text) => Membership::parse(text).ok_or_else(|| StartError::Identity {
+            Some(text) => Membership::parse(text).ok_or_else(|| NodeError::Identity {
                 what: format!(
                     "this version cannot read `{}`: it does not say with which members this \
                      directory began",
@@ -92,7 +92,7 @@ impl DirectoryMembership {
 
     /// Shuts the directory out, now and at every start. This takes effect immediately, even if it cannot be saved to
     /// disk.
-    pub(crate) fn exclude(&self, reason: &str) -> StartError {
+    pub(crate) fn exclude(&self, reason: &str) -> NodeError {
         *lock(&self.membership) = Membership::NotAdmitted;
         let saved = blocking::in_place(|| {
             let file = lock(&self.file);
@@ -199,8 +199,8 @@ impl Membership {
     }
 }
 
-fn exclusion_error(reason: &str) -> StartError {
-    StartError::Identity {
+fn exclusion_error(reason: &str) -> NodeError {
+    NodeError::Identity {
         what: format!("this data directory is an old copy: {reason}"),
         advice: "put the newest directory back, or replace the node with `tally cluster replace`",
     }
@@ -233,12 +233,15 @@ mod tests {
         assert!(!admitted.is_admitted());
         admitted.join().unwrap();
         assert!(open().unwrap().is_admitted());
-        let ends = admitted
+        let exclusion_message = admitted
             .exclude("it signed 9 leaves and holds 4")
             .to_string();
         assert!(!admitted.is_admitted());
         let refused = open().unwrap_err();
-        assert_eq!((refused.to_string(), refused.exit_code()), (ends, 78));
+        assert_eq!(
+            (refused.to_string(), refused.exit_code()),
+            (exclusion_message, 78)
+        );
     }
 
     #[test]

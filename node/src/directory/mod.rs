@@ -2,6 +2,6 @@
 
 pub(crate) mod deleted_files;
 pub(crate) mod disk;
+pub(crate) mod log_replaced;
 pub(crate) mod membership;
 pub(crate) mod open;
-pub(crate) mod retirement;

@@ -24,30 +24,30 @@ use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
 use crate::cosigning::stale_directory;
 use crate::directory::disk::Disk;
+use crate::directory::log_replaced::LogReplacedMark;
 use crate::directory::membership::DirectoryMembership;
-use crate::directory::retirement::RetirementMark;
 use crate::identity::keys::NodeKeys;
-use crate::identity::whoami::{self, PublicKeys, Whoami};
+use crate::identity::whoami::{self, NodeIdentity, PublicKeys};
 use crate::orders::administrators;
 use crate::orders::allowed_builds::{AllowedBuilds, SignedBuildFreeze};
 use crate::process::fatal_error::FatalError;
-use crate::process::start_error::StartError;
+use crate::process::node_error::NodeError;
 
 /// Opens the data directory, and refuses one of another node. A new directory gets the name `incarnation`.
 pub(crate) fn open_disk(
     config: &Config,
-    whoami: &Whoami,
+    whoami: &NodeIdentity,
     keys: NodeKeys,
     metrics: &Arc<Metrics>,
     incarnation: [u8; 16],
-) -> Result<Disk, StartError> {
+) -> Result<Disk, NodeError> {
     let directory = DataDir::lock(&config.data_dir)?;
     let genesis = b64::encode_hash(&whoami.genesis);
     let stored_identity =
         directory.check_identity(&genesis, whoami.origin.as_str(), whoami.ordinal)?;
     let rule_level = RuleLevel::new(directory.rule_level()?);
     if rule_level > RuleLevel::NEWEST {
-        return Err(StartError::Identity {
+        return Err(NodeError::Identity {
             what: format!(
                 "the cluster uses rule level {rule_level}, and this release supports only up to {}",
                 RuleLevel::NEWEST
@@ -68,7 +68,7 @@ pub(crate) fn open_disk(
         None => write_identity(&directory, whoami, genesis, incarnation)?,
     };
     let membership = Arc::new(DirectoryMembership::open(directory.file("admitted"))?);
-    let retirement = RetirementMark::open(directory.file("retired"))?;
+    let log_replaced = LogReplacedMark::open(directory.file("retired"))?;
     let allowed_builds = AllowedBuilds::open(directory.file("freeze"))?;
     let fatal = Arc::new(FatalError::default());
     let monitor = Arc::new(LogMonitor {
@@ -78,7 +78,7 @@ pub(crate) fn open_disk(
     let (state, log) =
         open_databases(config, whoami, &public_keys, &directory, &identity, monitor)?;
     let file = directory.root().join("checkpoints.log");
-    let checkpoints = Checkpoints::open(&file).map_err(|source| StartError::File {
+    let checkpoints = Checkpoints::open(&file).map_err(|source| NodeError::File {
         action: "open the published checkpoints",
         file,
         source,
@@ -88,7 +88,7 @@ pub(crate) fn open_disk(
         images,
         directory,
         membership,
-        retirement,
+        log_replaced,
         allowed_builds,
         log: Arc::new(log),
         state: Arc::new(state),
@@ -106,16 +106,19 @@ pub(crate) fn open_disk(
 /// member ([`restore_state`]).
 fn open_databases(
     config: &Config,
-    whoami: &Whoami,
+    whoami: &NodeIdentity,
     public_keys: &PublicKeys,
     directory: &DataDir,
     identity: &Identity,
     monitor: Arc<LogMonitor>,
-) -> Result<(RocksState, LogDb), StartError> {
-    let open_state = || -> Result<RocksState, StartError> {
+) -> Result<(RocksState, LogDb), NodeError> {
+    let open_state = || -> Result<RocksState, NodeError> {
         let state = RocksState::open(directory)?;
-        if state.lacks_headquarters().map_err(StartError::Unreadable)? {
-            return Err(StartError::Unreadable(Fault::Corrupt {
+        if state
+            .has_skipped_headquarters_commands()
+            .map_err(NodeError::Unreadable)?
+        {
+            return Err(NodeError::Unreadable(Fault::Corrupt {
                 table: Table::Side,
                 what: "an earlier release ran here and has skipped headquarters' work",
             }));
@@ -145,10 +148,10 @@ fn open_databases(
 
 /// Whether the state is damaged and can be rebuilt. The log has already been checked completely. A state that is
 /// readable but inconsistent is different: something was computed wrongly, and rebuilding the state would hide that.
-fn is_rebuildable(damage: &StartError) -> bool {
+fn is_rebuildable(damage: &NodeError) -> bool {
     matches!(
         damage,
-        StartError::Directory(store::Error::Damaged { .. }) | StartError::Unreadable(_)
+        NodeError::Directory(store::Error::Damaged { .. }) | NodeError::Unreadable(_)
     ) && !damage.is_disk_error()
 }
 
@@ -163,11 +166,11 @@ const MEMBER_TIMEOUT: Duration = Duration::from_secs(2);
 /// not need this.
 pub(crate) async fn restore_state(
     config: &Config,
-    whoami: &Whoami,
+    whoami: &NodeIdentity,
     settings: &ReplicaConfig,
     disk: &Disk,
     transport: &GrpcTransport,
-) -> Result<(), StartError> {
+) -> Result<(), NodeError> {
     let log = RocksLog::new(Arc::clone(&disk.log));
     let deadline = Instant::now() + RETRY_TIMEOUT;
     loop {
@@ -177,12 +180,12 @@ pub(crate) async fn restore_state(
             Err(Error::Unavailable { .. }) if Instant::now() < deadline => {
                 tokio::time::sleep(RETRY_PAUSE).await;
             }
-            Err(Error::Unavailable { .. }) => return Err(StartError::NoSnapshot(RETRY_TIMEOUT)),
+            Err(Error::Unavailable { .. }) => return Err(NodeError::NoSnapshot(RETRY_TIMEOUT)),
             Err(Error::Invalid { what: reason }) => {
                 let directory = config.data_dir.clone();
-                return Err(StartError::Broken { directory, reason });
+                return Err(NodeError::Broken { directory, reason });
             }
-            Err(error) => return Err(StartError::Replica(error.to_string())),
+            Err(error) => return Err(NodeError::Replica(error.to_string())),
         }
     }
 }
@@ -190,14 +193,14 @@ pub(crate) async fn restore_state(
 /// Checks whether this directory and this build may take part. The other members know if the directory is an old copy,
 /// and this node may have been stopped when a freeze was set or lifted.
 pub(crate) async fn check_with_members(
-    whoami: &Whoami,
+    whoami: &NodeIdentity,
     disk: &Disk,
     transport: &GrpcTransport,
     now: UnixSeconds,
-) -> Result<(), StartError> {
+) -> Result<(), NodeError> {
     let log = RocksLog::new(Arc::clone(&disk.log));
     let peers = replica::other_members(&log, whoami.ordinal);
-    let peers = peers.map_err(|error| StartError::Replica(error.to_string()))?;
+    let peers = peers.map_err(|error| NodeError::Replica(error.to_string()))?;
     let peers = peers.into_iter().flatten();
     let calls = peers.map(|(peer, node)| fetch_gossip(peer, node, transport, now));
     for answer in join_all(calls).await.into_iter().flatten() {
@@ -209,11 +212,11 @@ pub(crate) async fn check_with_members(
         if let Ok(signed) = SignedBuildFreeze::parse(&answer.freeze) {
             let view = View::new(&*disk.state);
             let is_authentic = administrators::have_signed(&view, &signed.note);
-            if is_authentic.map_err(StartError::Unreadable)? {
+            if is_authentic.map_err(NodeError::Unreadable)? {
                 disk.allowed_builds.save(signed)?;
             }
         }
-        disk.allowed_builds.mark_synced();
+        disk.allowed_builds.mark_up_to_date();
     }
     disk.allowed_builds.check_build(crate::build_name())
 }
@@ -243,7 +246,7 @@ pub(crate) async fn start_replica(
     log: Arc<RocksLog>,
     state: Arc<RocksState>,
     transport: &Arc<GrpcTransport>,
-) -> Result<Replica<RocksState>, StartError> {
+) -> Result<Replica<RocksState>, NodeError> {
     let deadline = Instant::now() + RETRY_TIMEOUT;
     loop {
         let (settings, log) = (settings.clone(), Arc::clone(&log));
@@ -254,19 +257,19 @@ pub(crate) async fn start_replica(
             Ok(Err(Error::Unavailable { .. })) if Instant::now() < deadline => {
                 tokio::time::sleep(RETRY_PAUSE).await;
             }
-            Ok(Err(Error::Unavailable { .. })) => return Err(StartError::TornLog(RETRY_TIMEOUT)),
-            Ok(Err(error)) => return Err(StartError::Replica(error.to_string())),
-            Err(error) => return Err(StartError::Replica(error.to_string())),
+            Ok(Err(Error::Unavailable { .. })) => return Err(NodeError::TornLog(RETRY_TIMEOUT)),
+            Ok(Err(error)) => return Err(NodeError::Replica(error.to_string())),
+            Err(error) => return Err(NodeError::Replica(error.to_string())),
         }
     }
 }
 
 fn write_identity(
     directory: &DataDir,
-    whoami: &Whoami,
+    whoami: &NodeIdentity,
     genesis: String,
     incarnation: [u8; 16],
-) -> Result<Identity, StartError> {
+) -> Result<Identity, NodeError> {
     let identity = Identity {
         genesis,
         origin: whoami.origin.to_string(),
@@ -281,16 +284,16 @@ fn write_identity(
 /// Checks that the state is consistent, and that its manifest, if there is one, names this node.
 fn check_state(
     config: &Config,
-    whoami: &Whoami,
+    whoami: &NodeIdentity,
     keys: &PublicKeys,
     state: &RocksState,
-) -> Result<(), StartError> {
-    let broken_error = |reason: String| StartError::Broken {
+) -> Result<(), NodeError> {
+    let broken_error = |reason: String| NodeError::Broken {
         directory: config.data_dir.clone(),
         reason,
     };
     let database = state.database();
-    let is_vetted = database.is_vetted();
+    let is_vetted = database.has_passed_check();
     let checked = if is_vetted {
         // Results that this node has computed itself are not computed again.
         ledger::check_results(state)
@@ -299,19 +302,19 @@ fn check_state(
     };
     match checked {
         Ok(()) if is_vetted => {}
-        Ok(()) => database.set_vetted()?,
-        Err(Broken::Fault(fault)) => return Err(StartError::Unreadable(fault)),
+        Ok(()) => database.set_check_passed()?,
+        Err(Broken::Fault(fault)) => return Err(NodeError::Unreadable(fault)),
         Err(error @ (Broken::Row { .. } | Broken::Replay(_))) => {
             return Err(broken_error(error.to_string()));
         }
     }
     let view = View::new(state);
-    let size = view.tree_size().map_err(StartError::Unreadable)?;
+    let size = view.tree_size().map_err(NodeError::Unreadable)?;
     if size == TreeSize::ZERO {
         return Ok(());
     }
     let active = ActiveManifests::default().at(&view, size);
-    match active.map_err(StartError::Unreadable)? {
+    match active.map_err(NodeError::Unreadable)? {
         // A recovery was interrupted. The directory has this node's origin, but the leaves so far come from the
         // previous log, whose manifest has no line for this node.
         Some(active) if active.manifest.origin != whoami.origin => Ok(()),
@@ -335,6 +338,6 @@ impl LogObserver for LogMonitor {
 
     fn on_stopped(&self, reason: &str) {
         tracing::error!(reason, "the log can no longer be written");
-        self.fatal.set(StartError::Disk(reason.to_owned()));
+        self.fatal.set(NodeError::Disk(reason.to_owned()));
     }
 }

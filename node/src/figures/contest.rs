@@ -26,7 +26,7 @@ const MAX_ECHOED_ID: usize = 40;
 
 /// The contest with the id or name `query`, or the first if `query` is empty. `None` in an election without contests.
 pub(crate) fn choose(core: &Core, query: &str) -> Result<Option<ContestId>, ContestError> {
-    let rules = core.read_inline(|_, tables| View::new(tables).shared_rules());
+    let rules = core.read_on_this_thread(|_, tables| View::new(tables).shared_rules());
     find_contest(rules.map_err(ReadError::from)?.as_deref(), query)
 }
 

@@ -13,13 +13,13 @@ use crate::front::problem::Problem;
 
 /// The contest that the query names, by default the first. `None` in an election without contests.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct ChosenContest(pub(crate) Option<ContestId>);
+pub(crate) struct ContestOrFirst(pub(crate) Option<ContestId>);
 
 /// The contest that the query names. `None` if it names none, which means all contests.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct NamedContest(pub(crate) Option<ContestId>);
+pub(crate) struct ContestOrAll(pub(crate) Option<ContestId>);
 
-impl<S: Sync> FromRequestParts<S> for ChosenContest
+impl<S: Sync> FromRequestParts<S> for ContestOrFirst
 where
     Arc<Core>: FromRef<S>,
 {
@@ -31,7 +31,7 @@ where
     }
 }
 
-impl<S: Sync> FromRequestParts<S> for NamedContest
+impl<S: Sync> FromRequestParts<S> for ContestOrAll
 where
     Arc<Core>: FromRef<S>,
 {

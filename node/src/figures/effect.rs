@@ -22,7 +22,7 @@ use receipt::Leaf;
 use receipt::leaf::{Answered, CertifiedTotals, Decision, Enrol, Gate, Role, Scope};
 
 use super::early_reports;
-use crate::{Core, ReadError, ReadFor};
+use crate::{Core, ReadError, ReadPriority};
 use preview_details::PreviewDetails;
 use warnings::WarningList;
 
@@ -62,10 +62,10 @@ struct NodeFacts<'n> {
 /// The effect of an act on this node's state. Without an act it is the current state.
 pub(crate) async fn read(
     core: &Arc<Core>,
-    reader: ReadFor,
+    priority: ReadPriority,
     query: EffectQuery,
 ) -> Result<ActEffect, ReadError> {
-    let reading = core.read_tables(reader, move |core, tables| {
+    let reading = core.read_tables(priority, move |core, tables| {
         let mut node = NodeFacts {
             now: core.clock.seconds(),
             early_reports: Vec::new(),
@@ -100,13 +100,13 @@ fn compute<T: Tables>(
     if let Some(totals) = certified_totals(&leaf) {
         effect.totals_outdated = !view.are_current(&totals)?;
     }
-    let (mut details, mut undone) = (PreviewDetails::default(), None);
+    let (mut details, mut at_risk) = (PreviewDetails::default(), None);
     if let Some(recorded_leaf) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
         effect.recorded = true;
         list_units(&mut effect, &leaf, Some(recorded_leaf.index), &view, &view)?;
     } else {
-        undone = undone_leaf(&view, &leaf, node.recorded_at)?;
-        effect.undoes = undone.map_or(0, |(_, time)| time.get());
+        at_risk = leaf_at_risk(&view, &leaf, node.recorded_at)?;
+        effect.undoes = at_risk.map_or(0, |(_, time)| time.get());
         details = preview(tables, &leaf, &extra_scopes, &mut effect)?;
     }
     let warnings = WarningList {
@@ -118,7 +118,7 @@ fn compute<T: Tables>(
         before: &before,
         after: effect.after.as_ref().unwrap_or(&before),
         details: &details,
-        undone_leaf: undone.map(|(index, _)| index),
+        leaf_at_risk: at_risk.map(|(index, _)| index),
         warnings: Vec::new(),
     };
     effect.warnings = warnings.finish()?;
@@ -274,7 +274,7 @@ fn certified_totals(leaf: &Leaf) -> Option<CertifiedTotals> {
 /// The newest act or record that `leaf` would undo, and when it was recorded, unless its signers had seen it. If `leaf`
 /// names no leaf, times decide. An act's own time is only that of its first signature; it counts where this node lacks
 /// the checkpoint.
-fn undone_leaf<T: Tables>(
+fn leaf_at_risk<T: Tables>(
     view: &View<'_, T>,
     leaf: &Leaf,
     recorded_at: &dyn Fn(LeafIndex) -> Option<UnixSeconds>,

@@ -45,7 +45,7 @@ pub(crate) struct ExportCache {
 #[derive(Debug)]
 pub(crate) struct ExportSet {
     pub(crate) publication: Publication,
-    supplement: export::Supplement,
+    supplement: export::OutcomesAndFips,
     pub(crate) contests: ContestNames,
     files: Mutex<BTreeMap<Download, CompressedBytes>>,
 }
@@ -92,7 +92,7 @@ impl ExportCache {
     }
 
     /// The current publication from which this contest's file is made.
-    pub(crate) async fn for_file(
+    pub(crate) async fn export_set_for(
         &self,
         format: Download,
         contest: Option<ContestId>,
@@ -105,8 +105,9 @@ impl ExportCache {
     async fn newest(&self, contest: Option<ContestId>) -> Result<Arc<ExportSet>, ExportError> {
         let (core, cache) = (&self.core, &self.by_contest);
         let compute = async {
-            let read = core
-                .read_public(move |core, view| ExportSet::read(core, &view.of_contest(contest)));
+            let read = core.read_low_priority(move |core, view| {
+                ExportSet::read(core, &view.of_contest(contest))
+            });
             let export_set = read.await?.ok_or(ExportError::Undated)?;
             Ok((export_set.publication.log.size.get(), export_set))
         };
@@ -115,7 +116,7 @@ impl ExportCache {
     }
 
     /// The current publications from which the files of all contests are made. They are read from one state.
-    pub(crate) async fn for_all_files(
+    pub(crate) async fn all_export_sets(
         &self,
         format: Download,
     ) -> Result<Vec<Arc<ExportSet>>, ExportError> {
@@ -123,7 +124,7 @@ impl ExportCache {
             return Ok(vec![self.newest(None).await?]);
         }
         let compute = async {
-            let read = self.core.read_public(|core, view| {
+            let read = self.core.read_low_priority(|core, view| {
                 let views = view.contests()?;
                 let exports = views.iter().map(|view| ExportSet::read(core, view));
                 let exports: Option<Vec<ExportSet>> = exports.collect::<Result<_, _>>()?;
@@ -150,7 +151,7 @@ impl ExportCache {
         }
         let source = Arc::clone(export_set);
         let writing = blocking::run(move || {
-            let bytes = format.checked_with(&source.publication, &source.supplement);
+            let bytes = format.write_checked(&source.publication, &source.supplement);
             bytes.map(CompressedBytes::new)
         });
         let written = writing.await.map_err(|_panicked| ReadError::Interrupted)?;
@@ -179,7 +180,7 @@ impl ExportCache {
         let next = cursor.saturating_add(limit).min(size);
         let leaf_count = usize::try_from(next.saturating_sub(cursor)).unwrap_or(0);
         let from = LeafIndex::new(cursor);
-        let reading = self.core.read_public(move |_, view| {
+        let reading = self.core.read_low_priority(move |_, view| {
             filter_by_contest(view, contest, view.changes(from, leaf_count)?)
         });
         let changes = reading.await?;
@@ -235,7 +236,7 @@ fn filter_by_contest<T: Tables>(
 impl ExportSet {
     fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Self>, Fault> {
         let contests = ContestNames::read(view)?;
-        let supplement = export::Supplement::read(view)?;
+        let supplement = export::OutcomesAndFips::read(view)?;
         Ok(publication(core, view)?.map(|publication| Self {
             publication,
             supplement,
@@ -257,15 +258,19 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
         return Ok(None);
     };
     let opening_day = || Moment::from_unix(active.manifest.opens.get()).map(Moment::day);
-    let day = core.publisher.day.map(|day| day.0).or_else(opening_day);
+    let day = core
+        .publication_config
+        .day
+        .map(|day| day.0)
+        .or_else(opening_day);
     let Some(day) = day else { return Ok(None) };
-    let publisher = &core.publisher;
+    let config = &core.publication_config;
     let or_election_id =
         |text: &Option<String>| text.clone().unwrap_or_else(|| core.whoami.election.clone());
     let issuer = Issuer {
-        name: or_election_id(&publisher.name),
-        abbreviation: or_election_id(&publisher.abbreviation),
-        state: match &publisher.state {
+        name: or_election_id(&config.name),
+        abbreviation: or_election_id(&config.abbreviation),
+        state: match &config.state {
             Some(state) => state.clone(),
             None => view
                 .rules()?

@@ -39,17 +39,17 @@ pub(crate) enum Detail {
 /// Bytes for many callers, plain and compressed. They are compressed only once.
 #[derive(Debug, Clone)]
 pub(crate) struct CompressedBytes {
-    pub(crate) plain: Bytes,
+    pub(crate) uncompressed: Bytes,
     pub(crate) gzip: Bytes,
 }
 
 impl CompressedBytes {
-    pub(crate) fn new(plain: Vec<u8>) -> io::Result<Self> {
+    pub(crate) fn new(uncompressed: Vec<u8>) -> io::Result<Self> {
         let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
-        encoder.write_all(&plain)?;
+        encoder.write_all(&uncompressed)?;
         Ok(Self {
             gzip: encoder.finish()?.into(),
-            plain: plain.into(),
+            uncompressed: uncompressed.into(),
         })
     }
 }

@@ -127,7 +127,7 @@ mod tests {
     #[derive(Debug, Default)]
     struct Tree {
         size: Cell<u64>,
-        entry: Cell<u32>,
+        computations: Cell<u32>,
         newest: ResponseCache<(), u64>,
     }
 
@@ -137,7 +137,7 @@ mod tests {
             let compute = async {
                 let size = self.size.get();
                 tokio::time::sleep(takes).await;
-                self.entry.set(self.entry.get() + 1);
+                self.computations.set(self.computations.get() + 1);
                 Ok::<_, Infallible>((size, size))
             };
             let Ok(value) = self
@@ -156,7 +156,7 @@ mod tests {
         tree.size.set(7);
         let all = (0..50).map(|_| tree.get(SHORT));
         let answers = futures::future::join_all(all).await;
-        assert_eq!((answers, tree.entry.get()), (vec![7; 50], 1));
+        assert_eq!((answers, tree.computations.get()), (vec![7; 50], 1));
     }
 
     #[tokio::test(start_paused = true)]
@@ -168,7 +168,7 @@ mod tests {
             // If nothing has changed, nothing is computed, and nobody waits.
             assert!(tree.get(SHORT).await >= size);
         }
-        assert_eq!(tree.entry.get(), 20);
+        assert_eq!(tree.computations.get(), 20);
         assert!(begun.elapsed() >= MIN_GAP * 19, "{:?}", begun.elapsed());
     }
 
@@ -179,22 +179,22 @@ mod tests {
             tree.size.set(size);
             tree.get(long).await;
         }
-        let least = long * PAUSE_FACTOR * (tree.entry.get() - 1);
+        let least = long * PAUSE_FACTOR * (tree.computations.get() - 1);
         assert!(begun.elapsed() >= least, "{:?}", begun.elapsed());
     }
 
     #[tokio::test(start_paused = true)]
     async fn at_most_drops_the_kind_that_was_not_requested_for_the_longest_time() {
-        let (newest, mut entry) = (ResponseCache::with_capacity(2), Vec::new());
+        let (newest, mut computations) = (ResponseCache::with_capacity(2), Vec::new());
         for key in ["a", "b", "a", "c", "a", "b"] {
             let compute = async {
-                entry.push(key);
+                computations.push(key);
                 Ok::<_, Infallible>((1, ()))
             };
             let Ok(_) = newest.get(key, 1, Duration::ZERO, compute).await;
             tokio::time::advance(SHORT).await;
         }
-        assert_eq!(entry, ["a", "b", "c", "b"]);
+        assert_eq!(computations, ["a", "b", "c", "b"]);
     }
 
     #[tokio::test(start_paused = true)]
@@ -202,16 +202,16 @@ mod tests {
         let newest: ResponseCache<(), u64> = ResponseCache::default();
         let failed = newest.get((), 1, Duration::ZERO, async { Err("no") });
         assert_eq!(failed.await, Err("no"));
-        let entry = newest.get((), 1, Duration::ZERO, async { Ok::<_, &str>((1, 5)) });
-        assert_eq!(entry.await.map(|value| *value), Ok(5));
+        let answer = newest.get((), 1, Duration::ZERO, async { Ok::<_, &str>((1, 5)) });
+        assert_eq!(answer.await.map(|value| *value), Ok(5));
     }
 
     #[tokio::test(start_paused = true)]
     async fn an_answer_is_made_anew_when_the_tree_has_grown_and_a_moment_has_passed() {
-        let (recent, entry) = (ResponseCache::default(), Cell::new(0));
+        let (recent, computations) = (ResponseCache::default(), Cell::new(0));
         let get = async |size| {
             let compute = async {
-                entry.set(entry.get() + 1);
+                computations.set(computations.get() + 1);
                 Ok::<_, Infallible>((size, size))
             };
             let Ok(value) = recent.get((), size, Duration::from_secs(1), compute).await;
@@ -219,6 +219,6 @@ mod tests {
         };
         assert_eq!((get(5).await, get(5).await, get(6).await), (5, 5, 5));
         tokio::time::advance(Duration::from_secs(1)).await;
-        assert_eq!((get(5).await, get(6).await, entry.get()), (5, 6, 2));
+        assert_eq!((get(5).await, get(6).await, computations.get()), (5, 6, 2));
     }
 }

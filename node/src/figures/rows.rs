@@ -71,7 +71,7 @@ pub(crate) fn encode_sheet(
             let full_id = has_contests.then(|| contest_rules.whole_group(&group.id));
             rows.push(row(full_id.as_ref().or(Some(&group.id)), form.columns()));
         }
-        let contest_columns = contest_rules.each_columns();
+        let contest_columns = contest_rules.per_contest_columns();
         let contest_row = contest_rules
             .contest()
             .filter(|_| has_contests && !contest_columns.is_empty());

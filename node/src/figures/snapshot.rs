@@ -66,20 +66,21 @@ pub(crate) fn read<T: Tables>(
 /// Counts for each area its units under review, and those in its sums whose figures cannot be right.
 fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSummary<'_>]) {
     let mut total_impossible = 0;
-    for summary in units {
-        let is_shown = night.shown == Shown::Everything || summary.release == Release::Released;
-        let impossible = u64::from(summary.is_impossible && is_shown);
-        let held = u64::from(summary.standing == Standing::Held);
+    for unit_summary in units {
+        let is_shown =
+            night.shown == Shown::Everything || unit_summary.release == Release::Released;
+        let impossible = u64::from(unit_summary.is_impossible && is_shown);
+        let held = u64::from(unit_summary.standing == Standing::Held);
         if impossible + held == 0 {
             continue;
         }
         total_impossible += impossible;
-        let kind = &summary.unit.kind;
+        let kind = &unit_summary.unit.kind;
         let areas = match kind {
             Kind::Precinct { .. } => &mut snapshot.counties,
             Kind::Satellite { .. } => &mut snapshot.pools,
         };
-        let district = night.roster.district_of(&night.rules, summary.unit);
+        let district = night.roster.district_of(&night.rules, unit_summary.unit);
         let district = district.map(DistrictId::as_str);
         let own_areas = areas.iter_mut().filter(|area| area.id == kind.area());
         let districts = snapshot.districts.iter_mut();
@@ -110,7 +111,7 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
     let total = encode_area(night, ("", ""), Coverage::default(), None, |results| {
         Some(&results.statewide)
     });
-    let national = match summary.filter(|_| rules.delegation().is_some()) {
+    let national = match summary.filter(|_| rules.delegate_rule().is_some()) {
         Some(summary) => summary.national(),
         None => night
             .on(Basis::Reported)
@@ -131,7 +132,7 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
         recomputed: total.recomputed,
         verified: total.verified,
         national: national_results.unwrap_or_default(),
-        national_open: rules.delegation().map(|rule| {
+        national_open: rules.delegate_rule().map(|rule| {
             let open = national.map_or_else(|| rule.total(), NationalDelegates::open);
             open.get()
         }),

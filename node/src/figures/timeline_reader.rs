@@ -24,7 +24,7 @@ impl TimelineReader {
         let mut timeline = self.0.lock().await;
         loop {
             let mut next = timeline.clone();
-            let reading = core.read_public(move |core, view| {
+            let reading = core.read_low_priority(move |core, view| {
                 let flow = read_more(core, view, &mut next)?;
                 Ok((next, flow))
             });

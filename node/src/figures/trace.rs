@@ -30,7 +30,7 @@ pub(crate) async fn read(
     contest: Option<ContestId>,
     read_scope: Reach,
 ) -> Result<Option<v1::UnitTrace>, ReadError> {
-    core.read_public(move |core, view| {
+    core.read_low_priority(move |core, view| {
         let trace = build(core, &view.of_contest(contest), &id)?;
         trace
             .map(|trace| restrict(trace, view, &read_scope))

@@ -75,14 +75,14 @@ impl Access {
         {
             core.admission.limit_signature_checks(*source, line.id)?;
         }
-        let phase =
-            core.read_inline(|core, tables| read_phase(core, tables, credential.as_deref()));
+        let phase = core
+            .read_on_this_thread(|core, tables| read_phase(core, tables, credential.as_deref()));
         let phase = phase.map_err(|_fault| CallError::Unreadable)?;
         Ok(Self { credential, phase })
     }
 
     /// Whether an embargo has become known since the call was admitted. Its response must then not be sent.
-    pub(super) fn is_outdated(&self, core: &Core) -> bool {
+    pub(super) fn predates_embargo(&self, core: &Core) -> bool {
         matches!(self.phase, EmbargoPhase::Unknown)
             && !self
                 .refresh(core)
@@ -130,8 +130,8 @@ impl Access {
 
     /// Refuses a caller who may not read this leaf, which must exist. The refusal tells a chair that it does.
     pub(crate) fn check_leaf(&self, core: &Core, index: LeafIndex) -> Result<(), CallError> {
-        let is_readable =
-            core.read_inline(|_, tables| View::new(tables).may_read(self.read_scope(), index));
+        let is_readable = core
+            .read_on_this_thread(|_, tables| View::new(tables).may_read(self.read_scope(), index));
         let is_readable = is_readable.map_err(|_fault| CallError::Unreadable)?;
         self.refuse_unless(is_readable, Some(index))
     }
@@ -157,12 +157,12 @@ fn read_phase<T: Tables>(
     let Some(genesis) = view.genesis()? else {
         return Ok(EmbargoPhase::Unknown);
     };
-    let Some(expected) = view.embargo()? else {
+    let Some(planned_release) = view.embargo()? else {
         core.is_public.store(true, Ordering::Release);
         return Ok(EmbargoPhase::Open);
     };
     let notice = EmbargoNotice {
-        expected,
+        expected: planned_release,
         election: core.whoami.election.clone(),
         genesis,
         time: core.clock.seconds(),
@@ -175,7 +175,7 @@ fn read_phase<T: Tables>(
 impl Credential {
     fn from_request(core: &Core, source: Source, request: &Parts) -> Option<Self> {
         if let Some(session) = claim::session(&request.headers) {
-            let is_desk_network = networks::check(&core.desks, &request.extensions).is_ok();
+            let is_desk_network = networks::check(&core.desk_networks, &request.extensions).is_ok();
             return is_desk_network.then_some(Self::Session(session));
         }
         let note = SignedNote::parse(claim::signed_request(&request.headers)?.as_bytes()).ok()?;

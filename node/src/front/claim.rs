@@ -24,7 +24,7 @@ pub(crate) fn desk_claim<T: Tables>(
     if let Some(session) = session(headers)
         && hq.signed_in(&session)?.is_some()
     {
-        return Ok(Claim::Secret);
+        return Ok(Claim::DeskSecret);
     }
     if let Some(signed_request) = signed_request(headers) {
         return signer_claim(tables, signed_request.as_bytes());
@@ -37,11 +37,11 @@ pub(crate) fn desk_claim<T: Tables>(
             let card = VoucherCode::parse(&card).ok();
             let card = card.map(|card| SecretHash::of_card(&card.to_string()));
             match card {
-                Some(card) if hq.knows_card(&card)? => Ok(Claim::Secret),
+                Some(card) if hq.knows_card(&card)? => Ok(Claim::DeskSecret),
                 Some(_) | None => Ok(Claim::Nothing),
             }
         }
-        DeskRequest::ProvenSignIn { card, .. } if hq.knows_card(&card)? => Ok(Claim::Secret),
+        DeskRequest::ProvenSignIn { card, .. } if hq.knows_card(&card)? => Ok(Claim::DeskSecret),
         DeskRequest::ProvenSignIn { note, .. } => card_claim(&hq, &note),
         DeskRequest::Staff { note }
         | DeskRequest::Forget { note }
@@ -49,7 +49,7 @@ pub(crate) fn desk_claim<T: Tables>(
         | DeskRequest::Chairs { note }
         | DeskRequest::Chair { note } => signer_claim(tables, note.as_bytes()),
         DeskRequest::Card { key, card } if hq.holder_of(Some(&key), &card)?.is_some() => {
-            Ok(Claim::Secret)
+            Ok(Claim::DeskSecret)
         }
         DeskRequest::Knock { .. }
         | DeskRequest::Card { .. }

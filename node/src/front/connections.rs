@@ -76,7 +76,7 @@ struct Deadlines {
 
 /// A connection's entry in its port's list. It is removed from the list when this is dropped.
 #[derive(Debug)]
-pub(crate) struct OpenConnection {
+pub(crate) struct ConnectionEntry {
     connections: Arc<Connections>,
     connection: Arc<Connection>,
 }
@@ -106,7 +106,7 @@ impl Connections {
         self: &Arc<Self>,
         peer: SocketAddr,
         now: Instant,
-    ) -> Result<OpenConnection, AllBusy> {
+    ) -> Result<ConnectionEntry, AllBusy> {
         let source = Source::new(peer);
         let mut table = lock(&self.table);
         let per_source = table.per_source.get(&source).copied().unwrap_or_default();
@@ -134,7 +134,7 @@ impl Connections {
         let count = table.per_source.entry(source).or_default();
         *count = count.saturating_add(1);
         drop(table);
-        Ok(OpenConnection {
+        Ok(ConnectionEntry {
             connections: Arc::clone(self),
             connection,
         })
@@ -237,13 +237,13 @@ impl Connection {
     }
 }
 
-impl OpenConnection {
+impl ConnectionEntry {
     pub(crate) const fn connection(&self) -> &Arc<Connection> {
         &self.connection
     }
 }
 
-impl Drop for OpenConnection {
+impl Drop for ConnectionEntry {
     fn drop(&mut self) {
         lock(&self.connections.table).close(self.connection.id);
     }
@@ -280,11 +280,11 @@ mod tests {
         idle_timeout: Duration::from_secs(100),
     };
 
-    fn from(last: u8) -> SocketAddr {
-        SocketAddr::from(([192, 0, 2, last], 1))
+    fn from(last_octet: u8) -> SocketAddr {
+        SocketAddr::from(([192, 0, 2, last_octet], 1))
     }
 
-    fn closing(entries: &[&OpenConnection]) -> Vec<bool> {
+    fn closing(entries: &[&ConnectionEntry]) -> Vec<bool> {
         let closing = entries.iter().map(|entry| entry.connection().is_closing());
         closing.collect()
     }
@@ -305,8 +305,8 @@ mod tests {
     #[test]
     fn a_connection_at_work_is_not_given_up_and_a_newcomer_is_turned_away() {
         let (connections, now) = (Connections::new(RULES), Instant::now());
-        let entries: Vec<OpenConnection> = (1..=3)
-            .map(|last| connections.admit(from(last), now).unwrap())
+        let entries: Vec<ConnectionEntry> = (1..=3)
+            .map(|last_octet| connections.admit(from(last_octet), now).unwrap())
             .collect();
         let mut calls: Vec<CallGuard> = entries
             .iter()
@@ -315,7 +315,7 @@ mod tests {
         assert_eq!(connections.admit(from(9), now).unwrap_err(), AllBusy);
         drop(calls.remove(1));
         let _newcomer = connections.admit(from(9), now).unwrap();
-        let all: Vec<&OpenConnection> = entries.iter().collect();
+        let all: Vec<&ConnectionEntry> = entries.iter().collect();
         assert_eq!(closing(&all), [false, true, false]);
     }
 

@@ -12,12 +12,12 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tonic::transport::server::{Connected, TcpConnectInfo};
 
-use super::connections::{CallGuard, Connection, Connections, OpenConnection};
+use super::connections::{CallGuard, Connection, ConnectionEntry, Connections};
 
 #[derive(Debug)]
 pub(crate) struct GuardedStream {
     stream: TcpStream,
-    entry: OpenConnection,
+    entry: ConnectionEntry,
     /// Set if the whole connection counts as one call without an end.
     endless_call: Option<CallGuard>,
 }

@@ -14,11 +14,11 @@ use telemetry::Metrics;
 use super::acceptor::Acceptor;
 use super::connections::{ConnectionLimits, Connections};
 use super::middleware::{PortKind, admit_call};
-use super::policy::Policies;
+use super::policy::RoutePolicies;
 use crate::Core;
 use crate::config::{Config, Proxies};
 use crate::identity::tls::TlsIdentity;
-use crate::process::start_error::StartError;
+use crate::process::node_error::NodeError;
 use crate::process::tasks::every;
 
 /// The ports, bound but not served yet.
@@ -66,7 +66,7 @@ const MAX_PAGES_CONNECTIONS: usize = 1_024;
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
 impl Listeners {
-    pub(crate) fn bind(config: &Config) -> Result<Self, StartError> {
+    pub(crate) fn bind(config: &Config) -> Result<Self, NodeError> {
         Ok(Self {
             api: bind("api", config.api.listen)?,
             peers: bind("peers", config.peers.listen)?,
@@ -79,12 +79,12 @@ impl Listeners {
     }
 }
 
-fn bind(listener: &'static str, address: SocketAddr) -> Result<TcpListener, StartError> {
+fn bind(listener: &'static str, address: SocketAddr) -> Result<TcpListener, NodeError> {
     let socket = TcpListener::bind(address).and_then(|socket| {
         socket.set_nonblocking(true)?;
         Ok(socket)
     });
-    socket.map_err(|source| StartError::Bind {
+    socket.map_err(|source| NodeError::Bind {
         listener,
         address,
         source,
@@ -106,10 +106,14 @@ impl Port {
         core: &Arc<Core>,
         config: &Config,
         identity: &TlsIdentity,
-        routes: &Arc<Policies>,
+        policies: &Arc<RoutePolicies>,
     ) -> Self {
         let max_total = config.limits.connections;
-        let kind = PortKind::Api(Arc::clone(core), Some(identity.clone()), Arc::clone(routes));
+        let kind = PortKind::Api(
+            Arc::clone(core),
+            Some(identity.clone()),
+            Arc::clone(policies),
+        );
         let mut port = Self::new(listener, max_total, max_total.div_ceil(2), kind);
         port.acceptor.identity = Some(identity.clone());
         port.acceptor.proxies = config.api.proxies.clone();
@@ -130,8 +134,12 @@ impl Port {
     }
 
     /// The port for the pages and their requests on this machine.
-    pub(crate) fn pages(listener: TcpListener, core: &Arc<Core>, routes: &Arc<Policies>) -> Self {
-        let kind = PortKind::Api(Arc::clone(core), None, Arc::clone(routes));
+    pub(crate) fn pages(
+        listener: TcpListener,
+        core: &Arc<Core>,
+        policies: &Arc<RoutePolicies>,
+    ) -> Self {
+        let kind = PortKind::Api(Arc::clone(core), None, Arc::clone(policies));
         Self::new(listener, MAX_PAGES_CONNECTIONS, MAX_PAGES_CONNECTIONS, kind)
     }
 

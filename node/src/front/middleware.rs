@@ -23,8 +23,8 @@ use super::connections::Connection;
 use super::cross_origin::{self, EXPOSED_HEADERS};
 use super::origin::is_own_page;
 use super::policy::{
-    ARRIVAL_TIMEOUT, Class, Disclosure, NoteTransport, OPERATIONS, Policies, Policy, RequestBody,
-    UNKNOWN,
+    ARRIVAL_TIMEOUT, Class, Disclosure, NoteTransport, OPERATIONS, Policy, RequestBody,
+    RoutePolicies, UNKNOWN,
 };
 use super::problem::Problem;
 use super::request_id::REQUEST_ID;
@@ -41,7 +41,7 @@ const GRPC_PREFIX_BYTES: usize = 5;
 #[derive(Debug, Clone)]
 pub(super) enum PortKind {
     /// The public port, with its certificate if it uses TLS.
-    Api(Arc<Core>, Option<TlsIdentity>, Arc<Policies>),
+    Api(Arc<Core>, Option<TlsIdentity>, Arc<RoutePolicies>),
     /// The port for operators.
     Operations(Arc<Core>),
 }
@@ -53,8 +53,9 @@ pub(super) async fn admit_call(
     next: Next,
 ) -> Response {
     let id = port.core().request_ids.get_or_create(request.headers());
-    let (path, name) = (request.uri().path(), id.to_str().unwrap_or_default());
-    let span = trace_span!(target: TARGET, "call", otel.kind = "server", path, request = name);
+    let (path, request_id) = (request.uri().path(), id.to_str().unwrap_or_default());
+    let span =
+        trace_span!(target: TARGET, "call", otel.kind = "server", path, request = request_id);
     handle(&port, id, request, next).instrument(span).await
 }
 
@@ -125,7 +126,7 @@ async fn call_service(
             .await
             .map_err(|_elapsed| CallError::TimedOut)?,
     };
-    if access.as_ref().is_some_and(|it| it.is_outdated(core)) {
+    if access.as_ref().is_some_and(|it| it.predates_embargo(core)) {
         return Err(RejectReason::Backlog.into());
     }
     if access.is_some_and(|it| it.is_private()) {
@@ -162,9 +163,9 @@ impl PortKind {
 
     fn policy(&self, request: &Request) -> Policy {
         match self {
-            Self::Api(.., routes) => {
+            Self::Api(.., policies) => {
                 let route = request.extensions().get::<MatchedPath>();
-                let route_policy = || routes.get(route?.as_str()).copied();
+                let route_policy = || policies.get(route?.as_str()).copied();
                 let policy = Policy::for_method(request.uri().path()).or_else(route_policy);
                 policy.unwrap_or(UNKNOWN)
             }
@@ -211,7 +212,7 @@ impl Core {
             }
         };
         let mut policy = *policy;
-        if policy.class == Class::Read && claim == Claim::Secret {
+        if policy.class == Class::Read && claim == Claim::DeskSecret {
             // Results that a desk reads use a permit for desks.
             policy.class = Class::Desk;
         }
@@ -220,7 +221,7 @@ impl Core {
             if matches!(policy.class, Class::Submission(_)) {
                 let rejected = SubmissionOutcome::Rejected;
                 self.metrics.submissions.increment(rejected);
-                self.last_minute.add_unanswered(self.uptime());
+                self.recent_answers.add_unanswered(self.uptime());
             }
         })?;
         if policy.needs_election && !self.is_initialized() {
@@ -259,11 +260,11 @@ impl Core {
             Class::Read
             | Class::Page
             | Class::ChairRead
-            | Class::Watch
+            | Class::ResultsStream
             | Class::Photograph
             | Class::Manifest
             | Class::Order
-            | Class::Start
+            | Class::Founding
             | Class::Probe
             | Class::Operations => Ok(Claim::Nothing),
         };

@@ -112,7 +112,7 @@ pub(crate) enum Claim {
     /// The name of an active key. Names of keys are public.
     Key(KeyId),
     /// A session or a card of headquarters. Only its owner knows it.
-    Secret,
+    DeskSecret,
 }
 
 /// The caller, as far as it is known before any signature is checked.
@@ -157,7 +157,7 @@ pub(crate) struct Admission {
     photographs: Arc<Permits>,
     manifests: Arc<Permits>,
     orders: Arc<Permits>,
-    starts: Arc<Permits>,
+    foundings: Arc<Permits>,
     probes: Arc<Permits>,
     operations: Arc<Permits>,
     reputation: Reputation,
@@ -196,7 +196,7 @@ impl Admission {
             manifests: Permits::half_per_source(16),
             orders: Permits::half_per_source(64),
             // Only one of them takes effect.
-            starts: Permits::half_per_source(8),
+            foundings: Permits::half_per_source(8),
             probes: Permits::half_per_source(512),
             operations: Permits::new(64, 64),
             reputation: Reputation::default(),
@@ -229,7 +229,7 @@ impl Admission {
         let is_known = match claim {
             Claim::Nothing => false,
             Claim::Key(key) => !self.reputation.is_suspect(source, key, Instant::now()),
-            Claim::Secret => true,
+            Claim::DeskSecret => true,
         };
         let lane = match class {
             Class::Submission(_) if is_known => Lane::Submit,
@@ -238,11 +238,11 @@ impl Admission {
             Class::Page
             | Class::ChairRead
             | Class::Read
-            | Class::Watch
+            | Class::ResultsStream
             | Class::Photograph
             | Class::Manifest
             | Class::Order
-            | Class::Start
+            | Class::Founding
             | Class::Probe
             | Class::Operations => Lane::Read,
         };
@@ -286,11 +286,11 @@ impl Admission {
             Class::Page => self.pages.take(source),
             Class::ChairRead => self.chair_reads.take(source),
             Class::Read => self.reads.take(source),
-            Class::Watch => self.watchers.take(source),
+            Class::ResultsStream => self.watchers.take(source),
             Class::Photograph => self.photographs.take(source),
             Class::Manifest => self.manifests.take(source),
             Class::Order => self.orders.take(source),
-            Class::Start => self.starts.take(source),
+            Class::Founding => self.foundings.take(source),
             Class::Probe => self.probes.take(source),
             Class::Operations => self.operations.take(source),
         }
@@ -300,7 +300,7 @@ impl Admission {
     /// from its source was authentic.
     fn take_known(&self, permits: &Arc<Permits>, caller: Caller) -> Result<Permit, RejectReason> {
         let source = caller.source;
-        if caller.claim == Claim::Secret || self.reputation.is_proven(source, Instant::now()) {
+        if caller.claim == Claim::DeskSecret || self.reputation.is_proven(source, Instant::now()) {
             permits.take(source)
         } else {
             permits.take_within(source, UNPROVEN_PERMITS)
@@ -331,7 +331,7 @@ impl Admission {
         let (source, now) = (caller.source, Instant::now());
         let key = match caller.claim {
             Claim::Key(key) => Some(key),
-            Claim::Nothing | Claim::Secret => None,
+            Claim::Nothing | Claim::DeskSecret => None,
         };
         if authentic {
             self.reputation.record_authentic(source, key, now);

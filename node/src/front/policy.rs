@@ -39,7 +39,7 @@ pub(crate) enum Disclosure {
 }
 
 /// The rules for the HTTP routes.
-pub(crate) type Policies = BTreeMap<&'static str, Policy>;
+pub(crate) type RoutePolicies = BTreeMap<&'static str, Policy>;
 
 /// Classes of calls. Calls of one class share their permits, and no class can use another's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -53,7 +53,7 @@ pub(crate) enum Class {
     /// Public data: results, entries, proofs.
     Read,
     /// A stream of results.
-    Watch,
+    ResultsStream,
     /// Requests of people at headquarters, and chairs' requests to them.
     Desk,
     /// A part of a photograph that has been announced.
@@ -63,7 +63,7 @@ pub(crate) enum Class {
     /// An administrator's order.
     Order,
     /// Starts a cluster. This happens once and may take any time.
-    Start,
+    Founding,
     /// Health and reflection.
     Probe,
     /// All requests on the operations port.
@@ -132,8 +132,8 @@ pub(crate) const CHAIR_READ: Policy = Policy {
     ..READ
 };
 
-const WATCH: Policy = Policy {
-    class: Class::Watch,
+const RESULTS_STREAM: Policy = Policy {
+    class: Class::ResultsStream,
     total_timeout: None,
     ..RESULTS
 };
@@ -168,8 +168,8 @@ const ORDER: Policy = Policy {
     ..READ
 };
 
-const START: Policy = Policy {
-    class: Class::Start,
+const FOUNDING: Policy = Policy {
+    class: Class::Founding,
     request: RequestBody::Whole(LARGE_BODY),
     response_timeout: None,
     total_timeout: None,
@@ -202,11 +202,11 @@ pub(crate) const PAGE: Policy = Policy {
 /// Streams of results for programs and for pages of other web sites.
 pub(crate) const EVENTS: Policy = Policy {
     any_origin: true,
-    ..WATCH
+    ..RESULTS_STREAM
 };
 
 /// Data that a chair's page needs to fill in a sheet.
-pub(crate) const SHEET: Policy = Policy {
+pub(crate) const CHAIR_FORM: Policy = Policy {
     needs_election: true,
     ..CHAIR_READ
 };
@@ -239,7 +239,10 @@ pub(crate) const METHODS: [(&str, Policy); 27] = [
     ("/tally.v1.Submissions/Submit", NOTE.no_figures()),
     ("/tally.v1.Receipts/GetReceipt", CHAIR_READ.one_unit()),
     ("/tally.v1.Results/GetResults", RESULTS.published_only()),
-    ("/tally.v1.Results/WatchResults", WATCH.published_only()),
+    (
+        "/tally.v1.Results/WatchResults",
+        RESULTS_STREAM.published_only(),
+    ),
     ("/tally.v1.Results/GetOutlook", RESULTS),
     ("/tally.v1.Exports/GetExport", RESULTS),
     ("/tally.v1.Exports/GetFeed", RESULTS),
@@ -260,12 +263,12 @@ pub(crate) const METHODS: [(&str, Policy); 27] = [
     ("/tally.v1.Activity/GetActivity", CHAIR_READ.no_figures()),
     ("/tally.v1.Election/GetBundle", CHAIR_READ.no_figures()),
     ("/tally.v1.Election/Admit", MANIFESTS.no_figures()),
-    ("/tally.v1.Election/Init", START.no_figures()),
+    ("/tally.v1.Election/Init", FOUNDING.no_figures()),
     (
         "/tally.v1.Election/Recover",
         Policy {
             request: RequestBody::Stream,
-            ..START.no_figures()
+            ..FOUNDING.no_figures()
         },
     ),
     ("/tally.v1.Election/Retire", MANIFESTS.no_figures()),

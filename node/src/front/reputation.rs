@@ -32,8 +32,8 @@ pub(super) struct Reputation(Mutex<ReputationTables>);
 #[derive(Debug)]
 struct ReputationTables {
     failures: LruCache<(Source, KeyId), Failures>,
-    keys: LruCache<(Source, KeyId), Instant>,
-    sources: LruCache<Source, Instant>,
+    proven_keys: LruCache<(Source, KeyId), Instant>,
+    proven_sources: LruCache<Source, Instant>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -46,8 +46,8 @@ impl Default for Reputation {
     fn default() -> Self {
         Self(Mutex::new(ReputationTables {
             failures: LruCache::new(CAPACITY),
-            keys: LruCache::new(CAPACITY),
-            sources: LruCache::new(CAPACITY),
+            proven_keys: LruCache::new(CAPACITY),
+            proven_sources: LruCache::new(CAPACITY),
         }))
     }
 }
@@ -63,12 +63,16 @@ impl Reputation {
         let failures = tables.failures.peek(&(source, key));
         failures.is_some_and(|failures| {
             failures.count >= MAX_FAILURES && is_recent(Some(&failures.last), SUSPECT_PERIOD, now)
-        }) && !is_recent(tables.keys.peek(&(source, key)), PROVEN_PERIOD, now)
+        }) && !is_recent(tables.proven_keys.peek(&(source, key)), PROVEN_PERIOD, now)
     }
 
     /// Whether an authentic note came from this source lately.
     pub(super) fn is_proven(&self, source: Source, now: Instant) -> bool {
-        is_recent(lock(&self.0).sources.peek(&source), PROVEN_PERIOD, now)
+        is_recent(
+            lock(&self.0).proven_sources.peek(&source),
+            PROVEN_PERIOD,
+            now,
+        )
     }
 
     /// Records that the key that a note named had not signed it.
@@ -85,9 +89,9 @@ impl Reputation {
     /// Records an authentic note, with the key that it named, if any.
     pub(super) fn record_authentic(&self, source: Source, key: Option<KeyId>, now: Instant) {
         let mut tables = lock(&self.0);
-        tables.sources.put(source, now);
+        tables.proven_sources.put(source, now);
         if let Some(key) = key {
-            tables.keys.put((source, key), now);
+            tables.proven_keys.put((source, key), now);
         }
     }
 }

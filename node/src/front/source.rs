@@ -30,8 +30,8 @@ pub(crate) mod tests {
     use super::*;
 
     /// One of many sources.
-    pub(crate) fn source(last: u8) -> Source {
-        Source::new(SocketAddr::from(([192, 0, 2, last], 1)))
+    pub(crate) fn source(last_octet: u8) -> Source {
+        Source::new(SocketAddr::from(([192, 0, 2, last_octet], 1)))
     }
 
     #[test]

@@ -43,11 +43,11 @@ fn admission() -> Admission {
 }
 
 /// Requests a permit for a note from a source. The note names `key`, if there is one.
-fn note(admission: &Admission, last: u8, key: Option<KeyId>) -> Result<Permit, RejectReason> {
+fn note(admission: &Admission, last_octet: u8, key: Option<KeyId>) -> Result<Permit, RejectReason> {
     call(
         admission,
         &NOTE,
-        last,
+        last_octet,
         key.map_or(Claim::Nothing, Claim::Key),
     )
 }
@@ -56,18 +56,21 @@ fn note(admission: &Admission, last: u8, key: Option<KeyId>) -> Result<Permit, R
 fn call(
     admission: &Admission,
     policy: &Policy,
-    last: u8,
+    last_octet: u8,
     claim: Claim,
 ) -> Result<Permit, RejectReason> {
-    admission.admit(policy, admission.caller(policy.class, source(last), claim))
+    admission.admit(
+        policy,
+        admission.caller(policy.class, source(last_octet), claim),
+    )
 }
 
 fn chair(admission: &Admission) -> Result<Permit, RejectReason> {
     note(admission, 1, Some(CHAIR))
 }
 
-fn read(admission: &Admission, last: u8) -> Result<Permit, RejectReason> {
-    call(admission, &READ, last, Claim::Nothing)
+fn read(admission: &Admission, last_octet: u8) -> Result<Permit, RejectReason> {
+    call(admission, &READ, last_octet, Claim::Nothing)
 }
 
 #[test]
@@ -81,12 +84,12 @@ fn no_class_takes_the_places_of_another() {
     for class in [
         Class::Page,
         Class::ChairRead,
-        Class::Watch,
+        Class::ResultsStream,
         Class::Desk,
         Class::Photograph,
         Class::Manifest,
         Class::Order,
-        Class::Start,
+        Class::Founding,
         Class::Probe,
         Class::Operations,
     ] {
@@ -160,8 +163,8 @@ fn strangers_at_headquarters_take_no_place_of_people_with_cards() {
         writes: false,
         ..act
     };
-    let passed = |last| {
-        let calls = (0..150).map(|_| call(&admission, &act, last, Claim::Nothing));
+    let passed = |last_octet| {
+        let calls = (0..150).map(|_| call(&admission, &act, last_octet, Claim::Nothing));
         calls.flatten().count()
     };
     assert_eq!(passed(1), 100, "one address");
@@ -174,7 +177,7 @@ fn strangers_at_headquarters_take_no_place_of_people_with_cards() {
         held.push(permit);
     }
     assert_eq!(held.len(), ANONYMOUS_DESK_PERMITS / 2);
-    for claim in [Claim::Secret, Claim::Key(CHAIR)] {
+    for claim in [Claim::DeskSecret, Claim::Key(CHAIR)] {
         call(&admission, &act, 1, claim).unwrap();
     }
 }

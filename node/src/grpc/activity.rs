@@ -14,7 +14,7 @@ use crate::figures::progress::Progress;
 use crate::front::networks;
 use crate::headquarters::work;
 use crate::operations::canary_reports;
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 /// Any caller may ask, so the state is read at most this often.
 const MAX_AGE: Duration = Duration::from_millis(500);
@@ -26,10 +26,12 @@ impl Activity for Service {
         request: Request<GetActivityRequest>,
     ) -> Result<Response<NodeActivity>, Status> {
         let core = &self.core;
-        let read = core.read_tables(ReadFor::Chair, |core, tables| read_activity(core, tables));
+        let read = core.read_tables(ReadPriority::High, |core, tables| {
+            read_activity(core, tables)
+        });
         let cached = self.activity.get_fresh(MAX_AGE, read).await?;
         let mut activity = NodeActivity::clone(&cached);
-        if networks::check(&core.desks, request.extensions()).is_err() {
+        if networks::check(&core.desk_networks, request.extensions()).is_err() {
             activity.desks = None;
         }
         Ok(Response::new(activity))
@@ -40,7 +42,7 @@ fn read_activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fau
     let view = &View::new(tables);
     let progress = Progress::read(view)?;
     let title = view.shared_rules()?.map(|rules| rules.title().to_owned());
-    let zone = core.publisher.time_zone.clone();
+    let zone = core.publication_config.time_zone.clone();
     Ok(NodeActivity {
         title: title.unwrap_or_default(),
         time_zone: zone.map(|zone| zone.0).unwrap_or_default(),
@@ -51,15 +53,15 @@ fn read_activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fau
             CanaryReports::Ages(ages) => ages.first().copied(),
             CanaryReports::NoUnit => None,
         },
-        last_minute: Some(core.last_minute.sum(core.uptime())),
+        last_minute: Some(core.recent_answers.sum(core.uptime())),
         flush_microseconds: u64::try_from(core.replica.flush_time().as_micros())
             .unwrap_or(u64::MAX),
-        desks: Some(desks(core, tables)?),
+        desks: Some(desk_activity(core, tables)?),
         witnesses: witnesses(core),
     })
 }
 
-fn desks<T: Tables>(core: &Core, tables: &T) -> Result<node_activity::Desks, Fault> {
+fn desk_activity<T: Tables>(core: &Core, tables: &T) -> Result<node_activity::Desks, Fault> {
     let waiting = work::waiting_work(core, tables)?;
     let queue = |kind| {
         let matching = waiting.queues.iter().find(|queue| queue.queue == kind);

@@ -9,7 +9,7 @@ use proto::v1::{CanvassDocument, GetCanvassRequest};
 use tonic::{Request, Response, Status};
 
 use super::Service;
-use super::results::confirm_state;
+use super::results::catch_up_unless_local;
 
 #[tonic::async_trait]
 impl Canvass for Service {
@@ -18,13 +18,13 @@ impl Canvass for Service {
         request: Request<GetCanvassRequest>,
     ) -> Result<Response<CanvassDocument>, Status> {
         let GetCanvassRequest { local, unreleased } = request.into_inner();
-        confirm_state(&self.core, local).await?;
+        catch_up_unless_local(&self.core, local).await?;
         let visibility = if unreleased {
             Shown::Everything
         } else {
             Shown::Released
         };
-        let compute = self.core.read_public(move |_, view| {
+        let compute = self.core.read_low_priority(move |_, view| {
             let canvass = export::canvass::Canvass::read(view, visibility)?;
             let json = serde_json::json!(canvass).to_string().into();
             Ok((view.tree_size()?.get(), CanvassDocument { json }))

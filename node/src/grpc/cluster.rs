@@ -215,8 +215,8 @@ fn order_result(core: &Core, signed_order: &SignedOrder) -> Obeyed {
         | OrderVerb::Resume(_)
         | OrderVerb::ResumeCosigning(_) => Vec::new(),
     };
-    let unconfirmed = signed_order.unconfirmed.map(|since| since.as_secs());
-    if let Some(seconds) = unconfirmed {
+    let unconfirmed_seconds = signed_order.unconfirmed_for.map(|since| since.as_secs());
+    if let Some(seconds) = unconfirmed_seconds {
         tracing::warn!(
             seconds,
             "an order was accepted although no leader has lately confirmed the list of administrators"
@@ -225,7 +225,7 @@ fn order_result(core: &Core, signed_order: &SignedOrder) -> Obeyed {
     Obeyed {
         membership_index: core.replica.status().membership_index.unwrap_or_default(),
         join: join.into(),
-        unconfirmed_seconds: unconfirmed,
+        unconfirmed_seconds,
     }
 }
 

@@ -6,8 +6,8 @@ use receipt::Leaf;
 use tonic::{Request, Response, Status};
 
 use super::Service;
-use super::results::confirm_state;
-use crate::ReadFor;
+use super::results::catch_up_unless_local;
+use crate::ReadPriority;
 use crate::figures::effect;
 use crate::front::access::Access;
 use crate::grpc::status;
@@ -28,8 +28,8 @@ impl Effects for Service {
         ) {
             access.check_all_figures()?;
         }
-        confirm_state(&self.core, false).await?;
-        let mut effect = effect::read(&self.core, ReadFor::Public, effect_query).await?;
+        catch_up_unless_local(&self.core, false).await?;
+        let mut effect = effect::read(&self.core, ReadPriority::Low, effect_query).await?;
         // The effect of a publish has the totals and leaders that the embargo still hides.
         if access.check_all_figures().is_err() {
             effect.totals.clear();

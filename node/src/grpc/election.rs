@@ -25,7 +25,7 @@ use crate::identity::whoami;
 use crate::orders::OrderError;
 use crate::orders::authorization::{verify_founding, verify_recovery};
 use crate::submission;
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 impl Service {
     /// Reserves the start of a cluster on this node for one caller, whose order has already been checked.
@@ -89,7 +89,7 @@ impl Election for Service {
         )]
         let reading = self
             .core
-            .read_as(ReadFor::Chair, |core, view| bundle::read(core, view));
+            .read_with(ReadPriority::High, |core, view| bundle::read(core, view));
         let bundle = reading.await?;
         if bundle.manifests.is_empty() {
             return Err(status::not_initialized());
@@ -142,7 +142,7 @@ impl Election for Service {
             }
             start.members.admit(&self.core)?;
             let level = start.members.create_cluster(&self.core).await?.level;
-            submission::check_accepting(&self.core)?;
+            submission::check_log_is_open(&self.core)?;
             let command = Command::manifest(self.core.command_time(), start.note, start.files);
             let outcome = submission::record_at_founding(&self.core, command, level).await?;
             Ok(encode_outcome(&self.core, &outcome))
@@ -176,7 +176,7 @@ impl Election for Service {
         });
         let message = checked.await?;
         self.core.stop_cosigning(StopKind::LogReplaced, &message);
-        self.core.disk.retirement.retire(&message).map_err(|error| {
+        self.core.disk.log_replaced.set(&message).map_err(|error| {
             tracing::error!(%error, "the log was replaced, but this could not be saved to disk");
             self.core.fail_on_disk_error(&error);
             Status::internal("this node has stopped, but could not save that to its disk")

@@ -8,7 +8,7 @@ use proto::v1::{ExportChunk, ExportHead, FeedPage, GetExportRequest, GetFeedRequ
 use tonic::{Request, Response, Status};
 
 use super::Service;
-use super::results::confirm_state;
+use super::results::catch_up_unless_local;
 use crate::figures::contest::{self, ContestNames};
 use crate::figures::export_cache::ExportSet;
 use crate::grpc::status;
@@ -28,16 +28,16 @@ impl Exports for Service {
         let format =
             Download::parse(&request.format).ok_or_else(|| status::invalid(Download::CHOICES))?;
         status::check_contest_choice(&request.contest, request.all_contests)?;
-        confirm_state(&self.core, request.local).await?;
+        catch_up_unless_local(&self.core, request.local).await?;
         let contest = contest::choose(&self.core, &request.contest)?;
         let exports = if request.all_contests {
-            self.exports.for_all_files(format).await?
+            self.exports.all_export_sets(format).await?
         } else {
-            vec![self.exports.for_file(format, contest).await?]
+            vec![self.exports.export_set_for(format, contest).await?]
         };
         let mut messages = Vec::new();
         for export_set in exports {
-            let file = self.exports.file(&export_set, format).await?.plain;
+            let file = self.exports.file(&export_set, format).await?.uncompressed;
             let head = ExportHead {
                 linearizable: !request.local,
                 ..export_head(&export_set, format, &file)

@@ -20,7 +20,7 @@ use crate::orders::manifest_members::ManifestMembers;
 use crate::orders::members::cluster_status;
 use crate::orders::rule_level::{self, NextLevel};
 use crate::process::installation::SavedBuilds;
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 #[tonic::async_trait]
 impl StatusService for Service {
@@ -34,7 +34,7 @@ impl StatusService for Service {
         let self_testing = max_test_age
             .map(|seconds| self_test::recent_result(core, Duration::from_secs(seconds)));
         let test_result = OptionFuture::from(self_testing).await.flatten();
-        let tree = core.read_tables(ReadFor::Chair, |core, tables| {
+        let tree = core.read_tables(ReadPriority::High, |core, tables| {
             let view = &View::new(tables);
             let size = view.tree_size()?;
             let active = core.manifests.at(view, size)?;
@@ -131,7 +131,7 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
         incarnation: core.disk.incarnation.to_string(),
         run: core.run_id,
         ready: readiness::all_passed(checks),
-        problems: checks.iter().filter_map(ReadinessCheck::problem).collect(),
+        problems: checks.iter().filter_map(ReadinessCheck::failure).collect(),
         draining: core.admission.is_draining(),
         manifest_version: members.map_or(0, ManifestMembers::version),
         admitted: core.disk.membership.is_admitted(),

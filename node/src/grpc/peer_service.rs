@@ -95,7 +95,7 @@ impl Peer for PeerService {
         let command = replica::codec::decode_entry(command)
             .map_err(|error| status::invalid(&error.to_string()))?;
         if authentic {
-            submission::preverify(core, &self.client_runtime, &command.command);
+            submission::verify_in_background(core, &self.client_runtime, &command.command);
         }
         let recorded = submission::record_forwarded(core, command, authentic).instrument(span);
         let result = match recorded.await {

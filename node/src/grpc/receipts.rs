@@ -9,7 +9,7 @@ use receipt::{ReceiptLevel, ShortCode};
 use tonic::{Request, Response, Status};
 
 use super::Service;
-use crate::ReadFor;
+use crate::ReadPriority;
 use crate::cosigning::receipts::{self, LeafLocation, ReceiptLookup};
 use crate::front::access::Access;
 use crate::grpc::status;
@@ -26,10 +26,11 @@ impl Service {
             Leaf::Code(code) => {
                 let code = ShortCode::parse(&code)
                     .map_err(|error| status::invalid(&format!("the code: {error}")))?;
-                let leaves =
-                    core.read_as(ReadFor::Chair, move |_, view| view.leaves_by_code(&code));
+                let leaves = core.read_with(ReadPriority::High, move |_, view| {
+                    view.leaves_by_code(&code)
+                });
                 match leaves.await?.as_slice() {
-                    [] => Ok(LeafLocation::NotHere),
+                    [] => Ok(LeafLocation::NotOnThisNode),
                     [leaf] => Ok(LeafLocation::At(leaf.index)),
                     // The code has 80 bits of a hash, so two leaves with the same code do not occur by accident.
                     [_, _, ..] => Err(Status::failed_precondition(
@@ -39,9 +40,12 @@ impl Service {
             }
             Leaf::TextHash(bytes) => {
                 let hash = status::parse_hash(&bytes)?;
-                let reading = core.read_as(ReadFor::Chair, move |_, view| view.leaf_by_text(&hash));
+                let reading =
+                    core.read_with(ReadPriority::High, move |_, view| view.leaf_by_text(&hash));
                 let leaf = reading.await?;
-                Ok(leaf.map_or(LeafLocation::NotHere, |leaf| LeafLocation::At(leaf.index)))
+                Ok(leaf.map_or(LeafLocation::NotOnThisNode, |leaf| {
+                    LeafLocation::At(leaf.index)
+                }))
             }
         }
     }
@@ -63,9 +67,9 @@ impl Receipts for Service {
         let leaf = leaf.ok_or_else(|| status::invalid("the leaf is missing"))?;
         let location = self.locate(leaf).await?;
         let result = match location {
-            LeafLocation::Absent | LeafLocation::NotHere => Answer::Unknown(v1::Unknown {}),
+            LeafLocation::NotInLog | LeafLocation::NotOnThisNode => Answer::Unknown(v1::Unknown {}),
             LeafLocation::At(index) => {
-                match receipts::find(&self.core, index, level, ReadFor::Chair).await? {
+                match receipts::find(&self.core, index, level, ReadPriority::High).await? {
                     ReceiptLookup::Receipt(receipt) => {
                         access.check_leaf(&self.core, index)?;
                         Answer::Receipt(receipt)
@@ -80,7 +84,7 @@ impl Receipts for Service {
         let mut response = Response::new(GetReceiptResponse {
             result: Some(result),
         });
-        if matches!(location, LeafLocation::Absent) {
+        if matches!(location, LeafLocation::NotInLog) {
             response
                 .metadata_mut()
                 .insert(proto::ABSENCE_CONFIRMED_HEADER, 1.into());

@@ -65,7 +65,7 @@ impl ResultsService {
         (detail, visibility, contest): SnapshotKey,
         linearizable: bool,
     ) -> Result<SharedAnswer, ReadError> {
-        let compute = self.core.read_public(move |core, view| {
+        let compute = self.core.read_low_priority(move |core, view| {
             let snapshot = snapshot::read(core, &view.of_contest(contest), detail, visibility)?;
             Ok((snapshot.tree_size, Bytes::from(snapshot.encode_to_vec())))
         });
@@ -85,16 +85,20 @@ impl ResultsService {
 
 fn snapshot_key(
     access: &Access,
-    units: bool,
+    with_units: bool,
     unreleased: bool,
     contest: Option<ContestId>,
 ) -> Result<SnapshotKey, Status> {
-    let detail = if units { Detail::Units } else { Detail::Areas };
+    let detail = if with_units {
+        Detail::Units
+    } else {
+        Detail::Areas
+    };
     Ok((detail, access.visibility(unreleased)?, contest))
 }
 
 /// Lets a majority confirm that this node's state is current, unless the caller asked for local data.
-pub(super) async fn confirm_state(core: &Arc<Core>, local: bool) -> Result<(), Status> {
+pub(super) async fn catch_up_unless_local(core: &Arc<Core>, local: bool) -> Result<(), Status> {
     if local {
         return Ok(());
     }
@@ -154,7 +158,7 @@ impl ResultsService {
         let contest = contest::choose(&self.core, &request.contest)?;
         let contest = contest.filter(|_| !request.all_contests);
         let key = snapshot_key(&access, request.units, request.unreleased, contest)?;
-        confirm_state(&self.core, request.local).await?;
+        catch_up_unless_local(&self.core, request.local).await?;
         let snapshot = self.snapshot(key, !request.local).await?;
         Ok(Response::new(snapshot))
     }
@@ -166,12 +170,12 @@ impl ResultsService {
         let request = request.into_inner();
         let wants_all = request.contest.is_empty();
         let contest = contest::choose(&self.core, &request.contest)?;
-        confirm_state(&self.core, request.local).await?;
+        catch_up_unless_local(&self.core, request.local).await?;
         let limit = match usize::try_from(request.units).unwrap_or(MAX_UNITS) {
             0 => DEFAULT_UNITS,
             requested => requested.min(MAX_UNITS),
         };
-        let reading = self.core.read_public(move |_, view| {
+        let reading = self.core.read_low_priority(move |_, view| {
             let (contest_view, visibility) = (view.of_contest(contest), Shown::Everything);
             let mut outlook = outlook::read(&contest_view, visibility, OpenUnitFilter::All, limit)?;
             if wants_all && contest.is_some() {

@@ -6,7 +6,7 @@ use proto::v1::{GetUnitRequest, UnitTrace};
 use tonic::{Request, Response, Status};
 
 use super::Service;
-use super::results::confirm_state;
+use super::results::catch_up_unless_local;
 use crate::figures::{contest, trace};
 use crate::front::access::Access;
 use crate::grpc::status;
@@ -22,7 +22,7 @@ impl Trace for Service {
         let id = UnitId::parse(&request.unit)
             .map_err(|_| status::invalid("a unit's id has letters, digits, `.`, `_` and `-`"))?;
         access.check_unit(&id)?;
-        confirm_state(&self.core, request.local).await?;
+        catch_up_unless_local(&self.core, request.local).await?;
         let contest = contest::choose_if_named(&self.core, &request.contest)?;
         let mut trace = trace::read(&self.core, id, contest, access.read_scope().clone())
             .await?

@@ -16,7 +16,7 @@ use crate::grpc::status;
 const MAX_ENTRIES: u64 = 256;
 
 /// The largest number of bytes in one response. It is needed because a manifest may have 48 KiB.
-const MAX_ENTRY_BYTES: usize = 2 * 1024 * 1024;
+const MAX_RESPONSE_BYTES: usize = 2 * 1024 * 1024;
 
 #[tonic::async_trait]
 impl Transparency for Service {
@@ -25,7 +25,7 @@ impl Transparency for Service {
         _request: Request<GetCheckpointRequest>,
     ) -> Result<Response<GetCheckpointResponse>, Status> {
         let core = &self.core;
-        let reading = core.read_public(|_, view| Ok((view.tree_size()?, view.root()?)));
+        let reading = core.read_low_priority(|_, view| Ok((view.tree_size()?, view.root()?)));
         let (size, root) = reading.await?;
         let newest = core.disk.checkpoints.newest();
         Ok(Response::new(GetCheckpointResponse {
@@ -44,7 +44,7 @@ impl Transparency for Service {
             0 => MAX_ENTRIES,
             limit => limit.min(MAX_ENTRIES),
         };
-        let response = self.core.read_public(move |_, view| {
+        let response = self.core.read_low_priority(move |_, view| {
             let tree_size = view.tree_size()?.get();
             let (mut entries, mut bytes) = (Vec::new(), 0_usize);
             for index in from..from.saturating_add(limit).min(tree_size) {
@@ -52,7 +52,7 @@ impl Transparency for Service {
                     break;
                 };
                 bytes = bytes.saturating_add(leaf.len());
-                if bytes > MAX_ENTRY_BYTES && !entries.is_empty() {
+                if bytes > MAX_RESPONSE_BYTES && !entries.is_empty() {
                     break;
                 }
                 entries.push(leaf.into());
@@ -71,7 +71,7 @@ impl Transparency for Service {
         request: Request<GetInclusionProofRequest>,
     ) -> Result<Response<ProofResponse>, Status> {
         let GetInclusionProofRequest { index, size } = request.into_inner();
-        let proof = self.core.read_public(move |_, view| {
+        let proof = self.core.read_low_priority(move |_, view| {
             let proof = view.inclusion(LeafIndex::new(index), TreeSize::new(size));
             optional_proof(proof.map(|proof| proof.hashes))
         });
@@ -83,7 +83,7 @@ impl Transparency for Service {
         request: Request<GetConsistencyProofRequest>,
     ) -> Result<Response<ProofResponse>, Status> {
         let GetConsistencyProofRequest { from, to } = request.into_inner();
-        let proof = self.core.read_public(move |_, view| {
+        let proof = self.core.read_low_priority(move |_, view| {
             let proof = view.consistency(TreeSize::new(from), TreeSize::new(to));
             optional_proof(proof.map(|proof| proof.hashes))
         });

@@ -22,7 +22,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use headquarters::{ForgottenHere, Headquarters};
+use headquarters::{Headquarters, NodeDeletion};
 use ledger::{Fault, Tables};
 use note::b64;
 use replica::ReplicaStatus;
@@ -91,9 +91,9 @@ async fn erase_if_ordered(core: &Arc<Core>) -> RemainingWork {
 pub(crate) fn last_erasure<T: Tables>(
     core: &Core,
     hq: &Headquarters<'_, T>,
-) -> Result<Option<ForgottenHere>, Fault> {
+) -> Result<Option<NodeDeletion>, Fault> {
     let erasure = hq.deletions()?;
-    Ok(erasure.map(|erasure| ForgottenHere {
+    Ok(erasure.map(|erasure| NodeDeletion {
         node: core.whoami.id.clone(),
         times: erasure.times,
         at: erasure.at,

@@ -19,7 +19,7 @@ use tokio::task::JoinSet;
 
 use super::work::{RemainingWork, read, record, wait_for_check};
 use crate::consensus::barrier;
-use crate::process::start_error::error_chain;
+use crate::process::node_error::error_chain;
 use crate::submission::RecordError;
 use crate::{Core, ReadError};
 

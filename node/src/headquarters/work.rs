@@ -22,8 +22,8 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 
 use crate::consensus::barrier;
-use crate::submission::{RecordError, check_accepting, run_on_leader, unavailable};
-use crate::{Core, ReadError, ReadFor};
+use crate::submission::{RecordError, check_log_is_open, run_on_leader, unavailable};
+use crate::{Core, ReadError, ReadPriority};
 
 /// Brings a command from a caller to its answer. Only commands that the state accepts are proposed, so that invalid
 /// cards, sessions and signatures cost a check and never a log entry.
@@ -47,7 +47,7 @@ pub(crate) fn submit<'a>(
 async fn find_refusal(core: &Arc<Core>, command: &Command) -> Result<Option<Refusal>, RecordError> {
     let command = serde_json::to_vec(command).unwrap_or_default();
     let now = core.now().get();
-    let check = core.read_tables(ReadFor::Chair, move |_, tables| {
+    let check = core.read_tables(ReadPriority::High, move |_, tables| {
         headquarters::find_refusal(tables, now, &command)
     });
     check.await.map_err(RecordError::stopped)
@@ -60,7 +60,7 @@ pub(crate) fn record<'a>(
 ) -> BoxFuture<'a, Result<Answer, RecordError>> {
     let command = Bytes::from(serde_json::to_vec(command).unwrap_or_default());
     Box::pin(async move {
-        check_accepting(core)?;
+        check_log_is_open(core)?;
         let local = || propose(core, command.clone());
         let remote = |peer| core.peers.forward_desk_command(peer, command.clone());
         run_on_leader(core, local, remote).await
@@ -177,7 +177,7 @@ pub(crate) fn read<T: Send + 'static>(
     core: &Arc<Core>,
     work: impl FnOnce(&Headquarters<'_, TablesSnapshot<'_>>) -> Result<T, Fault> + Send + 'static,
 ) -> BoxFuture<'static, Result<T, ReadError>> {
-    core.read_tables(ReadFor::Chair, move |core, tables| {
+    core.read_tables(ReadPriority::High, move |core, tables| {
         work(&Headquarters::new(tables, core.now().get()))
     })
 }

@@ -19,60 +19,60 @@ use crate::operations::{canary_reports, readiness as health};
 use crate::orders::administrators;
 use crate::orders::members::cluster_status;
 use crate::process::lock;
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 /// `GET /v1/headquarters/readiness`. Findings name machines and their weaknesses, so only supervisors get them.
 pub(crate) async fn list(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<DeskCache>>,
-    State(shared_findings): State<Arc<Mutex<SharedFindings>>>,
+    State(machine_checks): State<Arc<Mutex<SharedFindings>>>,
     DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     let mut list = node_checklist(&core, &cache).await?;
     if person.is_some_and(|person| person.role == Role::Supervisor) {
-        list = list.with(lock(&shared_findings).current(core.clock.seconds().get()));
+        list = list.with(lock(&machine_checks).current(core.clock.seconds().get()));
     }
     Ok(response::json(&list))
 }
 
 /// `POST /v1/headquarters/findings`. Administrators may call from any network, as with their orders.
-pub(crate) async fn findings(
+pub(crate) async fn submit_checks(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<DeskCache>>,
-    State(shared_findings): State<Arc<Mutex<SharedFindings>>>,
+    State(machine_checks): State<Arc<Mutex<SharedFindings>>>,
     body: Bytes,
 ) -> Result<Response, Problem> {
     let malformed = || Problem::invalid("this is not a signed note with findings");
     let note = SignedNote::parse(&body).ok().ok_or_else(malformed)?;
     let findings: Findings = parse_signed_text(note.text()).ok_or_else(malformed)?;
-    let is_admin = core.read_public(move |_, view| administrators::have_signed(view, &note));
+    let is_admin = core.read_low_priority(move |_, view| administrators::have_signed(view, &note));
     if !is_admin.await? {
         let message = "the key is not that of an administrator of this election";
         return Err(Problem::new(StatusCode::FORBIDDEN, message));
     }
     let genesis = b64::encode_hash(&core.whoami.genesis);
     let now = core.clock.seconds().get();
-    let result = lock(&shared_findings).keep(findings, &genesis, now);
+    let result = lock(&machine_checks).keep(findings, &genesis, now);
     result.map_err(|error| Problem::invalid(error.to_string()))?;
     let list = node_checklist(&core, &cache).await?;
-    let list = list.with(lock(&shared_findings).current(now));
+    let list = list.with(lock(&machine_checks).current(now));
     Ok(response::json(&list))
 }
 
 async fn node_checklist(core: &Arc<Core>, cache: &DeskCache) -> Result<Readiness, Problem> {
     let headcount = cache.headcount(core).await?;
-    let reading = core.read_as(ReadFor::Chair, |core, view| {
+    let reading = core.read_with(ReadPriority::High, |core, view| {
         Ok((canary_reports::read(core, view)?, view.has_safeguards()?))
     });
     let (canary, has_safeguards) = reading.await?;
     let checks = health::current(core).await;
     let faults = checks
         .iter()
-        .filter_map(|it| it.problem().or_else(|| it.warning()));
+        .filter_map(|it| it.failure().or_else(|| it.warning()));
     let faults = faults.map(|fault| format!("{}: {fault}", core.whoami.id));
     let members = cluster_status(core, None).members.into_iter();
     let cluster = ClusterFacts {
-        machines: node_counts(core),
+        node_counts: node_counts(core),
         faults: faults.collect(),
         allowed_builds: core.disk.allowed_builds.names(),
         excluded: members.filter(|it| it.excluded).map(|it| it.name).collect(),

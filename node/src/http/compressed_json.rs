@@ -31,7 +31,7 @@ impl CompressedJson {
         contest: Option<ContestId>,
         read: impl FnOnce(&Core, &View<'_, TablesSnapshot<'_>>) -> Result<V, Fault> + Send + 'static,
     ) -> Result<(u64, Self), Problem> {
-        let reading = core.read_public(move |core, view| {
+        let reading = core.read_low_priority(move |core, view| {
             let view = &view.of_contest(contest);
             Ok((view.tree_size()?.get(), Self::json(&read(core, view)?)))
         });
@@ -67,7 +67,7 @@ pub(super) fn smallest_encoding(
     if accepts_encoding(headers, "gzip") {
         (Some("gzip"), bytes.gzip.clone())
     } else {
-        (None, bytes.plain.clone())
+        (None, bytes.uncompressed.clone())
     }
 }
 

@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use crate::front::problem::Problem;
 use crate::front::response;
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 /// A manifest version in the list.
 #[derive(Serialize)]
@@ -27,7 +27,7 @@ pub(super) struct ManifestVersion {
 
 /// `GET /v1/manifests`
 pub(super) async fn manifests(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
-    let reading = core.read_as(ReadFor::Chair, |_, view| {
+    let reading = core.read_with(ReadPriority::High, |_, view| {
         Ok((view.manifests()?, view.amendments()?))
     });
     let (versions, amendments) = reading.await?;
@@ -55,7 +55,7 @@ pub(super) async fn manifest(
 ) -> Result<Response, Problem> {
     let number = note::parse_decimal(&version)
         .ok_or_else(|| Problem::invalid("a manifest's version is a number, from 1"))?;
-    let reading = core.read_as(ReadFor::Chair, move |_, view| {
+    let reading = core.read_with(ReadPriority::High, move |_, view| {
         let versions = view.manifests()?;
         let found = versions.iter().find(|version| version.version == number);
         found.map_or(Ok(None), |version| view.leaf(version.index))
@@ -72,7 +72,7 @@ pub(super) async fn file(
     let hash = Hash::from_hex(&hash).ok_or_else(|| {
         Problem::invalid("a file is named by its SHA-256: 64 lower-case hex digits")
     })?;
-    let reading = core.read_as(ReadFor::Chair, move |_, view| view.file(&hash));
+    let reading = core.read_with(ReadPriority::High, move |_, view| view.file(&hash));
     let file = reading.await?.map(response::immutable_text);
     file.ok_or_else(|| Problem::not_found("no manifest binds a file of that hash"))
 }

@@ -24,7 +24,7 @@ use super::results_page::PageCache;
 use crate::Core;
 use crate::consensus::barrier;
 use crate::figures::Detail;
-use crate::figures::contest_query::{ChosenContest, NamedContest};
+use crate::figures::contest_query::{ContestOrAll, ContestOrFirst};
 use crate::figures::response_cache::ResponseCache;
 use crate::figures::snapshot::{self, cacheable_json};
 use crate::front::access::Access;
@@ -48,13 +48,13 @@ pub(super) struct EventCache(ResponseCache<(Option<Shown>, Option<ContestId>), E
 #[derive(Clone)]
 enum Topic {
     Results(Shown, Access, Option<ContestId>),
-    Page(Arc<PageCache>, Option<ContestId>),
+    PageTotals(Arc<PageCache>, Option<ContestId>),
 }
 
 /// One event, encoded once for all clients.
 #[derive(Debug)]
 struct Event {
-    size: u64,
+    tree_size: u64,
     text: Bytes,
 }
 
@@ -64,7 +64,7 @@ pub(super) async fn results(
     State(cache): State<Arc<EventCache>>,
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
-    ChosenContest(contest): ChosenContest,
+    ContestOrFirst(contest): ContestOrFirst,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let topic = Topic::Results(visibility(&access, &query)?, access, contest);
@@ -76,10 +76,10 @@ pub(super) async fn page(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<EventCache>>,
     State(page): State<Arc<PageCache>>,
-    NamedContest(contest): NamedContest,
+    ContestOrAll(contest): ContestOrAll,
     headers: HeaderMap,
 ) -> Response {
-    stream(core, cache, Topic::Page(page, contest), &headers)
+    stream(core, cache, Topic::PageTotals(page, contest), &headers)
 }
 
 fn stream(core: Arc<Core>, cache: Arc<EventCache>, topic: Topic, headers: &HeaderMap) -> Response {
@@ -135,23 +135,23 @@ impl Subscriber {
     async fn wait(&mut self) -> Option<Bytes> {
         let wait_start = Instant::now();
         loop {
-            let size = self.applied.borrow_and_update().tree_size;
-            let is_behind = self.last_sent > Some(size);
+            let tree_size = self.applied.borrow_and_update().tree_size;
+            let is_behind = self.last_sent > Some(tree_size);
             if is_behind && !self.is_confirmed {
                 self.is_confirmed = barrier::wait(&self.core).await.is_ok();
                 if self.is_confirmed {
                     continue;
                 }
-            } else if self.last_sent != Some(size) {
+            } else if self.last_sent != Some(tree_size) {
                 sleep_until(self.send_at).await;
                 let newest = self.cache.event(&self.core, self.topic.clone());
                 let event = newest.await.ok()?;
                 // The newest event may be a moment old, and no newer than the client's last one.
-                let is_new = is_behind || self.last_sent < Some(event.size);
+                let is_new = is_behind || self.last_sent < Some(event.tree_size);
                 self.send_at =
                     Instant::now().checked_add(if is_new { MIN_GAP } else { MAX_AGE })?;
                 if is_new {
-                    self.last_sent = Some(event.size);
+                    self.last_sent = Some(event.tree_size);
                     return Some(event.text.clone());
                 }
                 continue;
@@ -170,25 +170,25 @@ impl EventCache {
     async fn event(&self, core: &Arc<Core>, topic: Topic) -> Result<Arc<Event>, Problem> {
         let key = match topic {
             Topic::Results(visibility, _, contest) => (Some(visibility), contest),
-            Topic::Page(_, contest) => (None, contest),
+            Topic::PageTotals(_, contest) => (None, contest),
         };
         let compute = async {
-            let read = core.read_public(move |core, view| {
+            let read = core.read_low_priority(move |core, view| {
                 let view = &view.of_contest(key.1);
                 let json = match topic {
                     Topic::Results(visibility, ..) => {
                         cacheable_json(&snapshot::read(core, view, Detail::Statewide, visibility)?)
                     }
-                    Topic::Page(page, _) => serde_json::json!(page.totals(core, view)?),
+                    Topic::PageTotals(page, _) => serde_json::json!(page.totals(core, view)?),
                 };
                 Ok((view.tree_size()?.get(), json.to_string()))
             });
-            let (size, json) = read.await?;
-            let text = format!("id: {size}\nevent: results\ndata: {json}\n\n").into();
-            Ok::<_, Problem>((size, Event { size, text }))
+            let (tree_size, json) = read.await?;
+            let text = format!("id: {tree_size}\nevent: results\ndata: {json}\n\n").into();
+            Ok::<_, Problem>((tree_size, Event { tree_size, text }))
         };
-        let size = core.applied_size().get();
-        self.0.get(key, size, MAX_AGE, compute).await
+        let tree_size = core.applied_size().get();
+        self.0.get(key, tree_size, MAX_AGE, compute).await
     }
 }
 

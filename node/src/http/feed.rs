@@ -9,8 +9,8 @@ use axum::response::{IntoResponse, Response};
 use export::Download;
 
 use super::compressed_json::smallest_encoding;
-use crate::cache_headers::PublishedHeaders;
-use crate::figures::contest_query::ChosenContest;
+use crate::cache_headers::ResultsCacheHeaders;
+use crate::figures::contest_query::ContestOrFirst;
 use crate::figures::export_cache::{ExportCache, ExportError};
 use crate::front::problem::Problem;
 use crate::front::response::{JSON, NO_CACHE, TaggedContent};
@@ -22,8 +22,8 @@ const TREE_SIZE: HeaderName = HeaderName::from_static("tally-tree-size");
 pub(super) async fn page(
     State(exports): State<Arc<ExportCache>>,
     Query(query): Query<BTreeMap<String, String>>,
-    ChosenContest(contest): ChosenContest,
-    published: PublishedHeaders,
+    ContestOrFirst(contest): ContestOrFirst,
+    cache_headers: ResultsCacheHeaders,
 ) -> Result<Response, Problem> {
     let number = |name: &str| match query.get(name) {
         None => Ok(0),
@@ -32,19 +32,19 @@ pub(super) async fn page(
     };
     let (cursor, limit) = (number("cursor")?, number("limit")?);
     let page = exports.page(contest, cursor, limit).await?;
-    Ok(([(header::CONTENT_TYPE, JSON)], published, page.json).into_response())
+    Ok(([(header::CONTENT_TYPE, JSON)], cache_headers, page.json).into_response())
 }
 
 /// `GET /v1/exports/{format}?contest=`
 pub(super) async fn file(
     State(exports): State<Arc<ExportCache>>,
     Path(format): Path<String>,
-    ChosenContest(contest): ChosenContest,
-    published: PublishedHeaders,
+    ContestOrFirst(contest): ContestOrFirst,
+    cache_headers: ResultsCacheHeaders,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let format = Download::parse(&format).ok_or_else(|| Problem::not_found(Download::CHOICES))?;
-    let export_set = exports.for_file(format, contest).await?;
+    let export_set = exports.export_set_for(format, contest).await?;
     let file = exports.file(&export_set, format).await?;
     let name = format.file_name(&export_set.publication);
     let disposition = HeaderValue::try_from(format!("attachment; filename=\"{name}\""));
@@ -52,7 +52,7 @@ pub(super) async fn file(
     let size = HeaderValue::from(export_set.publication.log.size.get());
     // The same log always gives the same file, except for the time of its creation.
     let tagged = TaggedContent {
-        tag: merkle::sha256(&file.plain),
+        tag: merkle::sha256(&file.uncompressed),
         cache_control: NO_CACHE,
         content_type: format.media_type(),
     };
@@ -61,7 +61,7 @@ pub(super) async fn file(
         (TREE_SIZE, size),
     ];
     let file = tagged.respond(&headers, || smallest_encoding(&file, &headers));
-    Ok((file_headers, published, file).into_response())
+    Ok((file_headers, cache_headers, file).into_response())
 }
 
 impl From<ExportError> for Problem {

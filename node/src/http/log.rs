@@ -44,7 +44,7 @@ pub(super) async fn entries(
 
 async fn tile_response(core: Arc<Core>, path: &str) -> Result<Response, Problem> {
     let kind = TileKind::parse(path)?;
-    let reading = core.read_public(move |core, view| {
+    let reading = core.read_low_priority(move |core, view| {
         let published_size = core.disk.checkpoints.newest_size_within(view.tree_size()?);
         let bytes = if kind.fits(published_size) {
             kind.bytes(view)?
@@ -125,7 +125,7 @@ pub(super) async fn consistency(
         )
     })?;
     let to = checkpoint.checkpoint().size;
-    let reading = core.read_public(move |_, view| receipts::consistency(view, from, to));
+    let reading = core.read_low_priority(move |_, view| receipts::consistency(view, from, to));
     let proof = reading
         .await?
         .ok_or_else(|| Problem::invalid(format!("`from` is {from}, which is beyond `to`, {to}")))?;

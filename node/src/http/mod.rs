@@ -38,7 +38,7 @@ use crate::figures::export_cache::ExportCache;
 use crate::figures::paper_cache::PaperCache;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::front::is_grpc;
-use crate::front::policy::{PAGE, PROBE, Policies, Policy};
+use crate::front::policy::{PAGE, PROBE, Policy, RoutePolicies};
 use crate::front::problem::Problem;
 use crate::headquarters::http::desk_cache::DeskCache;
 
@@ -60,7 +60,7 @@ pub(crate) struct AppState {
     timeline: Arc<TimelineReader>,
     desk_cache: Arc<DeskCache>,
     challenges: Arc<Challenges>,
-    findings: Arc<Mutex<SharedFindings>>,
+    machine_checks: Arc<Mutex<SharedFindings>>,
     certificate: Arc<TlsIdentity>,
 }
 
@@ -81,7 +81,7 @@ impl AppState {
             timeline: Arc::default(),
             desk_cache: Arc::default(),
             challenges: Arc::default(),
-            findings: Arc::default(),
+            machine_checks: Arc::default(),
             certificate: Arc::new(certificate),
         }
     }
@@ -99,7 +99,7 @@ macro_rules! impl_from_ref {
 
 impl_from_ref!(core: Core, exports: ExportCache, results: ResultsCache, events: EventCache, page: PageCache,
     papers: PaperCache, timeline: TimelineReader, desk_cache: DeskCache, challenges: Challenges,
-    findings: Mutex<SharedFindings>, certificate: TlsIdentity);
+    machine_checks: Mutex<SharedFindings>, certificate: TlsIdentity);
 
 /// The pages and health checks, which are not for programs.
 fn pages() -> Vec<(&'static str, Policy, MethodRouter<AppState>)> {
@@ -120,8 +120,8 @@ fn pages() -> Vec<(&'static str, Policy, MethodRouter<AppState>)> {
 }
 
 /// All routes, with the admission rules for each.
-pub(crate) fn router(state: &AppState) -> (Router, Policies) {
-    let (mut router, mut policies) = (Router::new(), Policies::new());
+pub(crate) fn router(state: &AppState) -> (Router, RoutePolicies) {
+    let (mut router, mut policies) = (Router::new(), RoutePolicies::new());
     let api_routes = routes::all().map(|route| (route.path, route.policy, route.handler));
     for (path, policy, handler) in api_routes.chain(pages()) {
         router = router.route(path, handler);

@@ -86,7 +86,7 @@ pub(super) async fn status(
     // The size is read before the manifest. Pages take a log with leaves and without `rehearsal` for a live election.
     let tree_size = core.applied_size().get();
     let active = core.active_manifest_now()?;
-    let reading = core.read_as(crate::ReadFor::Chair, |_, view| {
+    let reading = core.read_with(crate::ReadPriority::High, |_, view| {
         let title = view.shared_rules()?.map(|rules| rules.title().to_owned());
         Ok((title, view.is_embargoed()?))
     });
@@ -116,7 +116,7 @@ pub(super) async fn status(
         } else {
             Vec::new()
         },
-        time_zone: core.publisher.time_zone.clone(),
+        time_zone: core.publication_config.time_zone.clone(),
     };
     Ok(response::json(&node))
 }

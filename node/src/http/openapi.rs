@@ -98,17 +98,17 @@ fn document_without_schemas() -> Value {
 /// The schema of each kind of signed note, by its first line.
 fn signed_notes() -> Map<String, Value> {
     let signed = [
-        (Staff::HEAD, "Staff"),
-        (ChairList::HEAD, "ChairList"),
-        (Forget::HEAD, "Forget"),
-        (ScanRelease::HEAD, "ScanRelease"),
-        (ChairRequest::HEAD, "ChairRequest"),
-        (CallQuestion::HEAD, "CallQuestion"),
-        (NewSession::HEAD, "NewSession"),
-        (SessionAct::HEAD, "SessionAct"),
-        (DeskKey::HEAD, "DeskKey"),
-        (ChairMessage::HEAD, "SignedMessage"),
-        (Findings::HEAD, "ReadinessFindings"),
+        (Staff::FIRST_LINE, "Staff"),
+        (ChairList::FIRST_LINE, "ChairList"),
+        (Forget::FIRST_LINE, "Forget"),
+        (ScanRelease::FIRST_LINE, "ScanRelease"),
+        (ChairRequest::FIRST_LINE, "ChairRequest"),
+        (CallQuestion::FIRST_LINE, "CallQuestion"),
+        (NewSession::FIRST_LINE, "NewSession"),
+        (SessionAct::FIRST_LINE, "SessionAct"),
+        (DeskKey::FIRST_LINE, "DeskKey"),
+        (ChairMessage::FIRST_LINE, "SignedMessage"),
+        (Findings::FIRST_LINE, "ReadinessFindings"),
     ];
     let signed =
         signed.map(|(first_line, name)| (first_line.trim_end().to_owned(), reference(name)));

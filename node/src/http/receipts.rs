@@ -15,14 +15,14 @@ use proto::v1::Beside;
 use receipt::{ReceiptLevel, ShortCode, UnverifiedReceipt};
 use serde::Serialize;
 
-use crate::cosigning::checkpoints::Grade;
+use crate::cosigning::checkpoints::CheckpointLevel;
 use crate::cosigning::receipts::{self, LeafLocation, ReceiptLookup};
 use crate::figures::trace;
 use crate::front::access::Access;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
 use crate::front::response::{self, ReceiptFormat};
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 const NOT_HERE: &str = "this node has no such leaf; if it was sent a moment ago, try again";
 
@@ -43,15 +43,15 @@ pub(super) async fn receipt(
         LeafId::Code(code) => find_by_code(&core, code).await?,
         LeafId::Hash(hash) => match receipts::locate(&core, hash).await? {
             LeafLocation::At(index) => LeafRef { index, hash },
-            LeafLocation::NotHere => return Err(Problem::not_found(NOT_HERE)),
-            LeafLocation::Absent => {
+            LeafLocation::NotOnThisNode => return Err(Problem::not_found(NOT_HERE)),
+            LeafLocation::NotInLog => {
                 let problem = Problem::not_found("the log has no such leaf");
                 return Ok(([(proto::ABSENCE_CONFIRMED_HEADER, "1")], problem).into_response());
             }
         },
     };
     access.check_leaf(&core, leaf.index)?;
-    match receipts::find(&core, leaf.index, level, ReadFor::Chair).await? {
+    match receipts::find(&core, leaf.index, level, ReadPriority::High).await? {
         ReceiptLookup::Receipt(receipt) => {
             receipt_response(&core, receipt, ReceiptFormat::from_accept(&headers)).await
         }
@@ -86,10 +86,12 @@ pub(super) async fn receipt_response(
 async fn level(core: &Arc<Core>, receipt: &UnverifiedReceipt) -> Result<ReceiptLevel, Problem> {
     let signed = receipt.checkpoint();
     let active = core.active_manifest(signed.checkpoint().size).await?;
-    let grade = active.map(|active| active.grade(signed));
-    Ok(match grade {
-        Some(Grade::Final) => ReceiptLevel::Final,
-        Some(Grade::Receipt | Grade::Witnessable) | None => ReceiptLevel::Receipt,
+    let checkpoint_level = active.map(|active| active.level_of(signed));
+    Ok(match checkpoint_level {
+        Some(CheckpointLevel::Final) => ReceiptLevel::Final,
+        Some(CheckpointLevel::Majority | CheckpointLevel::Witnessable) | None => {
+            ReceiptLevel::Receipt
+        }
     })
 }
 
@@ -135,7 +137,9 @@ impl LeafId {
 
 /// The only leaf with this code.
 async fn find_by_code(core: &Arc<Core>, code: ShortCode) -> Result<LeafRef, Problem> {
-    let found = core.read_as(ReadFor::Chair, move |_, view| view.leaves_by_code(&code));
+    let found = core.read_with(ReadPriority::High, move |_, view| {
+        view.leaves_by_code(&code)
+    });
     match found.await?.as_slice() {
         [leaf] => Ok(*leaf),
         [] => Err(Problem::not_found(NOT_HERE)),
@@ -233,7 +237,7 @@ pub(super) async fn current_report(
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
-    let reading = core.read_as(ReadFor::Chair, move |_, view| {
+    let reading = core.read_with(ReadPriority::High, move |_, view| {
         let unit_view = view.unit(&id)?;
         let contests = unit_view.as_ref().map(|it| differing_contests(view, it));
         Ok((unit_view, contests.transpose()?, view.has_certification()?))
@@ -242,11 +246,11 @@ pub(super) async fn current_report(
     let current = unit_view.and_then(|unit_view| Some((unit_view.head?, unit_view)));
     let (head, unit_view) =
         current.ok_or_else(|| Problem::not_found(format!("no report counts for `{unit}` here")))?;
-    let figures = unit_view.source.as_ref().map(|source| source.figures);
+    let figures_leaf = unit_view.source.as_ref().map(|source| source.figures);
     let report = CurrentReport {
         unit,
         standing: unit_view.standing.as_str(),
-        figures_leaf: figures.unwrap_or(head.index).get(),
+        figures_leaf: figures_leaf.unwrap_or(head.index).get(),
         beside: trace::rivals(&unit_view).collect(),
         secretary_entries: secretary_entries(&unit_view),
         differing_contests: contests.unwrap_or_default(),

@@ -13,8 +13,8 @@ use export::canvass::Canvass;
 
 use super::compressed_json::CompressedJson;
 use crate::Core;
-use crate::cache_headers::PublishedHeaders;
-use crate::figures::contest_query::ChosenContest;
+use crate::cache_headers::ResultsCacheHeaders;
+use crate::figures::contest_query::ContestOrFirst;
 use crate::figures::outlook::{self, OpenUnitFilter};
 use crate::figures::response_cache::ResponseCache;
 use crate::figures::snapshot::{self, cacheable_json};
@@ -59,8 +59,8 @@ pub(super) async fn results(
     State(cache): State<Arc<ResultsCache>>,
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
-    ChosenContest(contest): ChosenContest,
-    cache_headers: PublishedHeaders,
+    ContestOrFirst(contest): ContestOrFirst,
+    cache_headers: ResultsCacheHeaders,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let units = parse_flag(&query, "units")?;
@@ -89,8 +89,8 @@ pub(super) async fn outlook(
     State(cache): State<Arc<ResultsCache>>,
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
-    ChosenContest(contest): ChosenContest,
-    cache_headers: PublishedHeaders,
+    ContestOrFirst(contest): ContestOrFirst,
+    cache_headers: ResultsCacheHeaders,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let visibility = visibility(&access, &query)?;
@@ -123,7 +123,7 @@ pub(super) async fn canvass(
     State(cache): State<Arc<ResultsCache>>,
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
-    cache_headers: PublishedHeaders,
+    cache_headers: ResultsCacheHeaders,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let visibility = visibility(&access, &query)?;
@@ -139,8 +139,8 @@ pub(super) async fn timeline(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<ResultsCache>>,
     State(reader): State<Arc<TimelineReader>>,
-    ChosenContest(contest): ChosenContest,
-    cache_headers: PublishedHeaders,
+    ContestOrFirst(contest): ContestOrFirst,
+    cache_headers: ResultsCacheHeaders,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let compute = async {

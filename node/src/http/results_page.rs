@@ -13,7 +13,7 @@ use export::page::{Colours, Contests, Counties, Precinct, Precincts, Scan, Total
 use ledger::{Fault, Tables, View};
 
 use super::compressed_json::CompressedJson;
-use crate::cache_headers::PublishedHeaders;
+use crate::cache_headers::ResultsCacheHeaders;
 use crate::figures::paper_cache::PaperCache;
 use crate::figures::response_cache::ResponseCache;
 use crate::figures::timeline_reader::TimelineReader;
@@ -22,7 +22,7 @@ use crate::front::problem::Problem;
 use crate::front::response;
 use crate::headquarters::http::scans;
 use crate::process::lock;
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 /// The largest age of a document that was made for another reader. A cache adds up to three seconds, and a hold must
 /// be visible within five.
@@ -69,7 +69,7 @@ impl PageCache {
         colours.read(view)?;
         let mut totals = Totals::read(view, &colours)?;
         if let Some(totals) = &mut totals {
-            totals.time_zone = core.publisher.time_zone.clone().map(|zone| zone.0);
+            totals.time_zone = core.publication_config.time_zone.clone().map(|zone| zone.0);
             totals.paper = self.papers.read(&view.of_contest(None))?.counts();
         }
         Ok(totals)
@@ -131,7 +131,7 @@ type Extractors = (
     State<Arc<Core>>,
     State<Arc<PageCache>>,
     State<Arc<TimelineReader>>,
-    PublishedHeaders,
+    ResultsCacheHeaders,
     HeaderMap,
 );
 
@@ -139,23 +139,23 @@ type Extractors = (
 pub(super) async fn document(
     document: Document,
     contest: Option<ContestId>,
-    (State(core), State(cache), State(timeline), published, headers): Extractors,
+    (State(core), State(cache), State(timeline), cache_headers, headers): Extractors,
 ) -> Result<Response, Problem> {
     let key = (document, contest);
     let compute = Arc::clone(&cache).compute(&core, &timeline, key);
     let size = core.applied_size().get();
     let newest = cache.documents.get(key, size, MAX_AGE, compute).await?;
-    Ok((published, newest.respond(&headers)).into_response())
+    Ok((cache_headers, newest.respond(&headers)).into_response())
 }
 
 /// `GET /v1/page/precinct/{unit}`
 pub(super) async fn precinct(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
-    published: PublishedHeaders,
+    cache_headers: ResultsCacheHeaders,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
-    let reading = core.read_tables(ReadFor::Public, move |_, tables| {
+    let reading = core.read_tables(ReadPriority::Low, move |_, tables| {
         let Some(mut precinct) = Precinct::read(&View::new(tables), &id)? else {
             return Ok(None);
         };
@@ -168,5 +168,5 @@ pub(super) async fn precinct(
     });
     let response = reading.await?.map(|it| response::json(&it));
     let not_found = || Problem::not_found(format!("the roster has no unit `{unit}`"));
-    Ok((published, response.ok_or_else(not_found)).into_response())
+    Ok((cache_headers, response.ok_or_else(not_found)).into_response())
 }

@@ -126,7 +126,7 @@ impl Route {
         self
     }
 
-    /// Adds the parameter that `ChosenContest` reads.
+    /// Adds the parameter that `ContestOrFirst` reads.
     pub(super) fn contest_query(self) -> Self {
         let description = "The id of a contest, if the election has several; by default the first";
         self.query("contest", Schema::Text, description)

@@ -10,9 +10,10 @@ use super::{
     OPENAPI, checklist, election, events, feed, log, node_status, receipts, results, results_page,
     submit, units,
 };
-use crate::figures::contest_query::NamedContest;
+use crate::figures::contest_query::ContestOrAll;
 use crate::front::policy::{
-    CHAIR_READ, DESK, DESK_WRITE, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC, PUBLIC_RESULTS, SHEET,
+    CHAIR_FORM, CHAIR_READ, DESK, DESK_WRITE, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC,
+    PUBLIC_RESULTS,
 };
 use crate::front::response::{self, JSON};
 use crate::headquarters::http::{
@@ -153,7 +154,7 @@ fn results() -> Vec<Route> {
 fn results_page() -> Vec<Route> {
     let document = |path, document| {
         let handler =
-            move |NamedContest(contest), state| results_page::document(document, contest, state);
+            move |ContestOrAll(contest), state| results_page::document(document, contest, state);
         Route::get(path, PUBLIC_RESULTS.published_only(), handler).query(
             "contest",
             Text,
@@ -235,10 +236,14 @@ fn units() -> Vec<Route> {
         )
         .summary("The current report of a unit, and its other reports")
         .json("Standing"),
-        Route::get("/v1/units/{unit}/sheet", SHEET.no_figures(), units::sheet)
-            .summary("The data that a chair needs to fill in the sheet of a unit")
-            .json("Sheet"),
-        Route::get("/v1/cards/{key}", SHEET.no_figures(), units::card)
+        Route::get(
+            "/v1/units/{unit}/sheet",
+            CHAIR_FORM.no_figures(),
+            units::sheet,
+        )
+        .summary("The data that a chair needs to fill in the sheet of a unit")
+        .json("Sheet"),
+        Route::get("/v1/cards/{key}", CHAIR_FORM.no_figures(), units::card)
             .summary("The owner of the card with a key")
             .json("CardOwner"),
     ]
@@ -387,7 +392,7 @@ fn overviews() -> Vec<Route> {
         Route::post(
             "/v1/headquarters/findings",
             DESK.no_figures(),
-            checklist::findings,
+            checklist::submit_checks,
         )
         .summary("An administrator's signed findings; returns the updated checklist")
         .accepts(TEXT, Text)

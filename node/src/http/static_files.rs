@@ -36,7 +36,7 @@ pub(super) async fn desk(
     uri: Uri,
     headers: HeaderMap,
 ) -> Response {
-    match networks::check(&state.desks, &extensions) {
+    match networks::check(&state.desk_networks, &extensions) {
         Ok(()) => page(state, uri, headers).await,
         Err(outside) => outside.page(),
     }
@@ -228,7 +228,7 @@ mod tests {
         };
         let page = String::from_utf8(page.data.into_owned()).unwrap();
         let (_, after) = page.split_once("<script>").unwrap();
-        let script = format!("{}</script>", pages::FIRST_SCRIPT);
+        let script = format!("{}</script>", pages::REMOVE_SECRET_SCRIPT);
         assert!(after.starts_with(&script), "{page}");
     }
 }

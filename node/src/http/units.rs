@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use super::receipts::HeadJson;
 use super::unit_search::UnitSearch;
-use crate::figures::contest_query::NamedContest;
+use crate::figures::contest_query::ContestOrAll;
 use crate::figures::trace;
 use crate::figures::unit::{UnitRow, county_name};
 use crate::front::access::Access;
@@ -21,7 +21,7 @@ use crate::front::path::unit_id;
 use crate::front::problem::Problem;
 use crate::front::response;
 use crate::headquarters::http::scans::{self, ReleasedScan};
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 /// The largest number of units in one response, unless `standing` is given. No county has more units, and nobody reads
 /// through a longer list.
@@ -32,7 +32,7 @@ const MAX_LISTED: usize = 200;
 pub(super) async fn list(
     State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
-    NamedContest(contest): NamedContest,
+    ContestOrAll(contest): ContestOrAll,
 ) -> Result<Response, Problem> {
     let county_id = query.get("county").cloned();
     let search = query.get("search").map(|text| UnitSearch::new(text));
@@ -42,7 +42,7 @@ pub(super) async fn list(
     });
     let standing = standing.transpose()?;
     let limit = standing.map_or(MAX_LISTED, |_| usize::MAX);
-    let rows = core.read_public(move |_, view| {
+    let rows = core.read_low_priority(move |_, view| {
         let Some(roster) = view.of_contest(contest).shared_roster()? else {
             return Ok(Vec::new());
         };
@@ -91,7 +91,7 @@ pub(super) async fn unit(
     State(core): State<Arc<Core>>,
     Extension(access): Extension<Access>,
     Path(unit): Path<String>,
-    NamedContest(contest): NamedContest,
+    ContestOrAll(contest): ContestOrAll,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
     access.check_unit(&id)?;
@@ -102,7 +102,7 @@ pub(super) async fn unit(
     })?;
     let head = trace.head.take().and_then(|head| read_head(&head));
     let result = trace.result.take().unwrap_or_default();
-    let scans = core.read_tables(ReadFor::Public, move |_, tables| {
+    let scans = core.read_tables(ReadPriority::Low, move |_, tables| {
         scans::released_scans(tables, &id)
     });
     let unit = UnitJson {
@@ -168,7 +168,7 @@ pub(super) async fn sheet(
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
-    let read = core.read_as(ReadFor::Chair, move |core, view| {
+    let read = core.read_with(ReadPriority::High, move |core, view| {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
@@ -226,7 +226,7 @@ pub(super) async fn card(
 ) -> Result<Response, Problem> {
     let public_key = merkle::Hash::from_hex(&key)
         .ok_or_else(|| Problem::invalid("a public key has 64 hexadecimal digits"))?;
-    let found = core.read_as(ReadFor::Chair, move |_, view| {
+    let found = core.read_with(ReadPriority::High, move |_, view| {
         view.key_on_card(public_key.as_bytes())
     });
     let key = found.await?;

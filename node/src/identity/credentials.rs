@@ -10,7 +10,7 @@ use merkle::{Hash, sha256};
 use replica::grpc::GrpcTransport;
 use telemetry::{CertificateUse, Metrics};
 
-use crate::StartError;
+use crate::NodeError;
 use crate::config::{Api, Peers};
 use crate::identity::tls::{self, PeerCredentials, PeerName, TlsIdentity};
 use crate::process::clock::Clock;
@@ -66,7 +66,7 @@ impl Credentials {
         clock: Arc<dyn Clock>,
         metrics: Arc<Metrics>,
         secret_policy: SecretFilePolicy,
-    ) -> Result<Self, StartError> {
+    ) -> Result<Self, NodeError> {
         let (api_certificate, api_expires) = tls::load_api(&api, secret_policy)?;
         let expiry = &metrics.certificate_expiry;
         expiry.set(CertificateUse::Api, api_expires);
@@ -115,20 +115,20 @@ impl Credentials {
         }
     }
 
-    fn reload_api(&self) -> Result<u64, StartError> {
+    fn reload_api(&self) -> Result<u64, NodeError> {
         let (certificate, expires) = tls::load_api(&self.api, SecretFilePolicy::Warn)?;
         self.check_not_expired(expires, &self.api.certificate)?;
         self.api_identity.replace(certificate);
         Ok(expires)
     }
 
-    fn reload_peers(&self) -> Result<u64, StartError> {
+    fn reload_peers(&self) -> Result<u64, NodeError> {
         let credentials = PeerCredentials::load(&self.peers, SecretFilePolicy::Warn)?;
         if credentials.name != self.name {
             let PeerName { election, ordinal } = &credentials.name;
             let reason = format!("is that of node {ordinal} of `{election}`, not this one's");
             let file = &self.peers.certificate;
-            return Err(StartError::credential("peer certificate", file, &reason));
+            return Err(NodeError::credential("peer certificate", file, &reason));
         }
         self.check_not_expired(credentials.expires, &self.peers.certificate)?;
         self.peers_identity.replace(credentials.server);
@@ -136,15 +136,15 @@ impl Credentials {
         Ok(credentials.expires)
     }
 
-    fn check_not_expired(&self, expires: u64, file: &std::path::Path) -> Result<(), StartError> {
+    fn check_not_expired(&self, expires: u64, file: &std::path::Path) -> Result<(), NodeError> {
         if expires > self.clock.seconds().get() {
             return Ok(());
         }
         let reason = "has expired already";
-        Err(StartError::credential("certificate", file, reason))
+        Err(NodeError::credential("certificate", file, reason))
     }
 
-    fn log_reload(&self, usage: CertificateUse, result: Result<u64, StartError>) {
+    fn log_reload(&self, usage: CertificateUse, result: Result<u64, NodeError>) {
         let failed = &self.metrics.certificate_reload_failed;
         let listener = telemetry::Label::as_str(usage);
         match result {

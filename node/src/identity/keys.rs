@@ -6,8 +6,8 @@ use keyfile::Passphrase;
 use note::{CosignerKey, Origin, SignerKey};
 
 use crate::config::Config;
+use crate::process::node_error::NodeError;
 use crate::process::secrets::SecretFilePolicy;
-use crate::process::start_error::StartError;
 
 /// The two keys, and the log that they belong to.
 #[derive(Debug)]
@@ -21,11 +21,11 @@ impl NodeKeys {
     pub(crate) fn load(
         config: &Config,
         secret_policy: SecretFilePolicy,
-    ) -> Result<Self, StartError> {
+    ) -> Result<Self, NodeError> {
         let read = |file: &Path| {
             let key = keyfile::read(file).map_err(|error| open_error(file, &error))?;
-            secret_policy.check("secret key", file, key.exposed())?;
-            Ok::<_, StartError>(key)
+            secret_policy.check("secret key", file, key.exposure())?;
+            Ok::<_, NodeError>(key)
         };
         let (log_file, cosigner_file) = (read(&config.keys.log)?, read(&config.keys.cosigner)?);
         let passphrase = match &config.keys.passphrase_file {
@@ -33,8 +33,8 @@ impl NodeKeys {
             Some(file) if log_file.is_sealed() || cosigner_file.is_sealed() => {
                 let passphrase = Passphrase::read(file);
                 let passphrase = passphrase
-                    .map_err(|error| StartError::credential("passphrase", file, cause(&error)))?;
-                secret_policy.check("passphrase", file, passphrase.exposed())?;
+                    .map_err(|error| NodeError::credential("passphrase", file, cause(&error)))?;
+                secret_policy.check("passphrase", file, passphrase.exposure())?;
                 Some(passphrase)
             }
             Some(_) | None => None,
@@ -54,7 +54,7 @@ impl NodeKeys {
             .map_err(|error| key_error(&config.keys.cosigner, &error))?;
         let actual = cosigner.verifier().name();
         if *actual != expected {
-            return Err(StartError::Identity {
+            return Err(NodeError::Identity {
                 what: format!(
                     "the cosigner key is named `{actual}`, but this node's is `{expected}`"
                 ),
@@ -62,7 +62,7 @@ impl NodeKeys {
             });
         }
         if log.seed() == cosigner.seed() {
-            return Err(StartError::Identity {
+            return Err(NodeError::Identity {
                 what: "the log key and the cosigner key are the same".to_owned(),
                 advice: "make two keys: cosignatures by a log key do not count",
             });
@@ -76,7 +76,7 @@ impl NodeKeys {
 }
 
 /// Reports the last cause, because it is the most precise: the byte, the passphrase or the system's error.
-fn open_error(file: &Path, error: &keyfile::Error) -> StartError {
+fn open_error(file: &Path, error: &keyfile::Error) -> NodeError {
     if let keyfile::Error::NeedsPassphrase { .. } = error {
         return key_error(
             file,
@@ -92,8 +92,8 @@ fn cause(error: &keyfile::Error) -> &dyn std::error::Error {
     std::error::Error::source(error).unwrap_or(error)
 }
 
-fn key_error(file: &Path, reason: &(impl ToString + ?Sized)) -> StartError {
-    StartError::credential("secret key", file, reason)
+fn key_error(file: &Path, reason: &(impl ToString + ?Sized)) -> NodeError {
+    NodeError::credential("secret key", file, reason)
 }
 
 #[cfg(test)]
@@ -106,7 +106,7 @@ mod tests {
     const ORIGIN: &str = "tally.example/desk";
 
     /// A node's folder with its configuration and both keys, which are encrypted with `correct horse`.
-    fn folder(passphrase_line: &str) -> (tempfile::TempDir, Config) {
+    fn folder(passphrase_file_name: &str) -> (tempfile::TempDir, Config) {
         let folder = tempfile::tempdir().unwrap();
         let name = |text: &str| KeyName::parse(text).unwrap();
         let log = SecretKey::Signer(SignerKey::from_seed(name(ORIGIN), [1; 32]));
@@ -132,7 +132,7 @@ mod tests {
         config.keys.log = folder.path().join("log.key");
         config.keys.cosigner = folder.path().join("cosigner.key");
         config.keys.passphrase_file =
-            (!passphrase_line.is_empty()).then(|| folder.path().join(passphrase_line));
+            (!passphrase_file_name.is_empty()).then(|| folder.path().join(passphrase_file_name));
         (folder, config)
     }
 

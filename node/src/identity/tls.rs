@@ -15,8 +15,8 @@ use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use crate::config::{Api, Peers};
+use crate::process::node_error::NodeError;
 use crate::process::secrets::SecretFilePolicy;
-use crate::process::start_error::StartError;
 
 /// The node that a certificate between nodes names: `tally://<election>/node/<ordinal>`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -70,8 +70,8 @@ pub(crate) struct PeerCredentials {
 pub(crate) fn load_api(
     config: &Api,
     secret_policy: SecretFilePolicy,
-) -> Result<(ActiveCertificate, u64), StartError> {
-    let unusable = |file, reason: String| StartError::credential("api certificate", file, &reason);
+) -> Result<(ActiveCertificate, u64), NodeError> {
+    let unusable = |file, reason: String| NodeError::credential("api certificate", file, &reason);
     let chain = read_chain(&config.certificate, "api certificate")?;
     let expires = expiry(&chain, &config.certificate)?;
     let hosts = chain.first().and_then(hosts).unwrap_or_default().into();
@@ -88,20 +88,17 @@ pub(crate) fn load_api(
 }
 
 impl PeerCredentials {
-    pub(crate) fn load(
-        config: &Peers,
-        secret_policy: SecretFilePolicy,
-    ) -> Result<Self, StartError> {
+    pub(crate) fn load(config: &Peers, secret_policy: SecretFilePolicy) -> Result<Self, NodeError> {
         let read = |file: &Path| {
             let read = std::fs::read(file);
-            read.map_err(|error| StartError::credential("peer credential", file, &error))
+            read.map_err(|error| NodeError::credential("peer credential", file, &error))
         };
         let certificate = read(&config.certificate)?;
         let key = secret_policy.read("peer key", &config.key)?;
         let chain = read_chain(&config.certificate, "peer certificate")?;
         let name = chain.first().and_then(peer_name).ok_or_else(|| {
             let reason = "has no name of the form `tally://<election>/node/<ordinal>`";
-            StartError::credential("peer certificate", &config.certificate, reason)
+            NodeError::credential("peer certificate", &config.certificate, reason)
         })?;
         Ok(Self {
             name,
@@ -123,8 +120,8 @@ fn peer_server(
     config: &Peers,
     own_chain: Vec<CertificateDer<'static>>,
     key: &[u8],
-) -> Result<ServerConfig, StartError> {
-    let unusable = |file, reason: String| StartError::credential("peer credential", file, &reason);
+) -> Result<ServerConfig, NodeError> {
+    let unusable = |file, reason: String| NodeError::credential("peer credential", file, &reason);
     let mut ca_store = RootCertStore::empty();
     for ca_certificate in read_chain(&config.ca, "authority of the peers")? {
         ca_store
@@ -193,19 +190,19 @@ impl PeerName {
     }
 }
 
-fn read_chain(file: &Path, what: &'static str) -> Result<Vec<CertificateDer<'static>>, StartError> {
+fn read_chain(file: &Path, what: &'static str) -> Result<Vec<CertificateDer<'static>>, NodeError> {
     let chain: Vec<_> = CertificateDer::pem_file_iter(file)
         .and_then(Iterator::collect)
-        .map_err(|error| StartError::credential(what, file, &error))?;
+        .map_err(|error| NodeError::credential(what, file, &error))?;
     if chain.is_empty() {
         let reason = "contains no certificate";
-        return Err(StartError::credential(what, file, reason));
+        return Err(NodeError::credential(what, file, reason));
     }
     Ok(chain)
 }
 
 /// The earliest expiry in a chain. Callers refuse the whole chain from then on.
-fn expiry(chain: &[CertificateDer<'_>], file: &Path) -> Result<u64, StartError> {
+fn expiry(chain: &[CertificateDer<'_>], file: &Path) -> Result<u64, NodeError> {
     let expiries = chain.iter().map(|certificate| {
         let (_, parsed) = X509Certificate::from_der(certificate).ok()?;
         u64::try_from(parsed.validity().not_after.timestamp()).ok()
@@ -213,7 +210,7 @@ fn expiry(chain: &[CertificateDer<'_>], file: &Path) -> Result<u64, StartError> 
     // A certificate that cannot be read gives `None`, which is the minimum.
     let earliest = expiries.min().flatten();
     earliest
-        .ok_or_else(|| StartError::credential("certificate", file, "is not an X.509 certificate"))
+        .ok_or_else(|| NodeError::credential("certificate", file, "is not an X.509 certificate"))
 }
 
 #[cfg(test)]

@@ -6,15 +6,15 @@ use note::{Origin, VerifierKey};
 use receipt::Manifest;
 
 use crate::config::HostPort;
-use crate::process::start_error::StartError;
+use crate::process::node_error::NodeError;
 
 #[derive(Debug, Clone)]
-pub(crate) struct Whoami {
+pub(crate) struct NodeIdentity {
     /// The id in the manifest, such as `n1`.
     pub(crate) id: String,
     /// The ordinal of its line, which is its Raft id.
     pub(crate) ordinal: u64,
-    /// The election's token.
+    /// The election's id.
     pub(crate) election: String,
     /// The log that it signs for.
     pub(crate) origin: Origin,
@@ -29,18 +29,20 @@ pub(crate) struct Whoami {
 /// The public halves of a node's keys.
 #[derive(Debug, Clone)]
 pub(crate) struct PublicKeys {
+    /// Signs a checkpoint in the name of the log.
     pub(crate) log: VerifierKey,
+    /// Signs a checkpoint in the name of this node. A receipt needs a majority of these signatures.
     pub(crate) cosigner: VerifierKey,
 }
 
 /// Checks this node against its line in the manifest. The line of a spare counts as well, because a spare runs with it.
 pub(crate) fn check_manifest_entry(
-    whoami: &Whoami,
+    whoami: &NodeIdentity,
     keys: &PublicKeys,
     manifest: &Manifest,
-) -> Result<(), StartError> {
-    let mismatch = |what: String, advice| Err(StartError::Identity { what, advice });
-    let Whoami { id, ordinal, .. } = whoami;
+) -> Result<(), NodeError> {
+    let mismatch = |what: String, advice| Err(NodeError::Identity { what, advice });
+    let NodeIdentity { id, ordinal, .. } = whoami;
     let mut lines = manifest.nodes.iter().chain(&manifest.spares);
     let Some(line) = lines.find(|line| line.ordinal == *ordinal) else {
         return mismatch(
@@ -92,9 +94,9 @@ mod tests {
         HostPort::try_from("n1.example:7101".to_owned()).unwrap()
     }
 
-    fn first(fixture: &Fixture) -> (Whoami, PublicKeys) {
+    fn first(fixture: &Fixture) -> (NodeIdentity, PublicKeys) {
         let line = &fixture.content.nodes[0];
-        let whoami = Whoami {
+        let whoami = NodeIdentity {
             id: line.id.to_string(),
             ordinal: line.ordinal,
             election: fixture.election.to_string(),
@@ -124,17 +126,17 @@ mod tests {
         let fixture = Fixture::small();
         let (whoami, keys) = first(&fixture);
         let other = &fixture.content.nodes[1];
-        let refused = |whoami: &Whoami, keys: &PublicKeys| {
+        let refused = |whoami: &NodeIdentity, keys: &PublicKeys| {
             let error = check_manifest_entry(whoami, keys, &fixture.content).unwrap_err();
             assert_eq!(error.exit_code(), 78);
             error.to_string()
         };
-        let stranger = Whoami {
+        let stranger = NodeIdentity {
             ordinal: 60,
             ..whoami.clone()
         };
         assert!(refused(&stranger, &keys).starts_with("the manifest has no node 60;"));
-        let renamed = Whoami {
+        let renamed = NodeIdentity {
             id: "n9".to_owned(),
             ..whoami.clone()
         };

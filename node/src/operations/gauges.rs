@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use headquarters::{Headquarters, Queue};
 use replica::{ReplicaStatus, Role};
-use telemetry::{Level, Standing, WorkQueue};
+use telemetry::{ReceiptLevel, Standing, WorkQueue};
 
 use crate::figures::embargo;
 use crate::figures::progress::Progress;
 use crate::headquarters::work;
 use crate::operations::readiness::{self, Verdict};
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 /// A voter that has not answered the leader for this long does not count as present. The time allows for several
 /// heartbeats and an election.
@@ -27,18 +27,20 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     metrics.store_free.set(free_bytes(core));
     metrics.disk_stall.set(core.disk_stall());
     let applied = core.applied_size().get();
-    let published = core.disk.checkpoints.newest_size().get();
+    let cosigned_size = core.disk.checkpoints.newest_size().get();
     metrics.tree_size.set(applied);
-    metrics.checkpoint_size.set(Level::Receipt, published);
+    metrics
+        .checkpoint_size
+        .set(ReceiptLevel::Receipt, cosigned_size);
     let final_size = core.disk.checkpoints.newest_final_size().get();
-    metrics.checkpoint_size.set(Level::Final, final_size);
-    let pending = applied.saturating_sub(published);
+    metrics.checkpoint_size.set(ReceiptLevel::Final, final_size);
+    let pending = applied.saturating_sub(cosigned_size);
     metrics.receipts_pending.set(pending);
     let pending_since = core.unix_seconds_at(observe_receipts(core));
     metrics.receipts_pending_since.set(pending_since);
     metrics.clock.set(core.clock.seconds().get());
-    let published = core.observations().last_checkpoint_at;
-    let age = published.map(|at| core.uptime().saturating_sub(at));
+    let last_checkpoint_at = core.observations().last_checkpoint_at;
+    let age = last_checkpoint_at.map(|at| core.uptime().saturating_sub(at));
     metrics.checkpoint_age.set(age.unwrap_or_default());
     let is_stopped = core.disk.cosigner.stopped().is_some();
     metrics.cosigning_stopped.set(u64::from(is_stopped));
@@ -68,7 +70,7 @@ async fn measure_chairs(core: &Arc<Core>) {
     let seconds_left = opens.saturating_sub(core.clock.seconds().get());
     let mut counties = Vec::new();
     if (1..=CHAIR_COUNT_SECONDS).contains(&seconds_left) {
-        let reading = core.read_tables(ReadFor::Node, |core, tables| {
+        let reading = core.read_tables(ReadPriority::Immediate, |core, tables| {
             Headquarters::new(tables, core.now().get()).chairs_by_county()
         });
         counties = reading.await.unwrap_or_default();
@@ -89,7 +91,7 @@ async fn measure_chairs(core: &Arc<Core>) {
 
 /// Measures how long calls, photographs and reviews have waited for headquarters.
 async fn measure_queues(core: &Arc<Core>) {
-    let reading = core.read_tables(ReadFor::Node, |core, tables| {
+    let reading = core.read_tables(ReadPriority::Immediate, |core, tables| {
         work::waiting_work(core, tables)
     });
     let Ok(waiting) = reading.await else {
@@ -142,14 +144,14 @@ async fn measure_units(core: &Arc<Core>) {
 
 /// Checks whether reports wait for their receipts. Returns since when they have waited without any progress.
 fn observe_receipts(core: &Core) -> Option<Duration> {
-    let (applied, published) = (core.applied_size(), core.disk.checkpoints.newest_size());
+    let (applied, cosigned_size) = (core.applied_size(), core.disk.checkpoints.newest_size());
     let mut observed = core.observations();
     let receipts = &mut observed.unreceipted;
-    receipts.update(applied.get(), published.get(), core.uptime())
+    receipts.update(applied.get(), cosigned_size.get(), core.uptime())
 }
 
 /// Measures the backlog and the free disk space, and passes them to admission.
-pub(crate) fn observe_conditions(core: &Core) {
+pub(crate) fn update_admission_load(core: &Core) {
     observe_receipts(core);
     let backlog = core.replica.read_status(|status| {
         let committed = status.committed.unwrap_or_default();
@@ -182,8 +184,8 @@ fn measure_consensus(core: &Core, status: &ReplicaStatus) {
     let ack = status.quorum_ack_ms_ago.filter(|_| leads).unwrap_or(0);
     metrics.raft_quorum_ack_age.set(Duration::from_millis(ack));
     let links = core.replica.links();
-    let is_reached = |voter| !links.probes_fail(status.ordinal, voter);
-    let margin = quorum_margin(status, present_voters(core, status), is_reached);
+    let probes_pass = |voter| !links.probes_fail(status.ordinal, voter);
+    let margin = quorum_margin(status, reachable_voters(core, status), probes_pass);
     metrics.quorum_margin.set_signed(margin);
     for (peer, node) in core.other_members() {
         let lag = if leads { lag(status, peer) } else { 0 };
@@ -200,7 +202,7 @@ fn lag(status: &ReplicaStatus, peer: u64) -> u64 {
 }
 
 /// The number of voters that this node hears itself, if it follows a leader with a majority.
-fn present_voters(core: &Core, status: &ReplicaStatus) -> Option<usize> {
+fn reachable_voters(core: &Core, status: &ReplicaStatus) -> Option<usize> {
     let reachable = || {
         let voters = &status.members.voters;
         let observed = core.observations();
@@ -214,7 +216,7 @@ fn present_voters(core: &Core, status: &ReplicaStatus) -> Option<usize> {
 fn quorum_margin(
     status: &ReplicaStatus,
     reachable: Option<usize>,
-    is_reached: impl Fn(u64) -> bool,
+    probes_pass: impl Fn(u64) -> bool,
 ) -> i64 {
     let voters = status.members.voters.len();
     let to_signed = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
@@ -225,7 +227,7 @@ fn quorum_margin(
     let is_present = |voter: &&u64| {
         let silence = status.answered_ms_ago.get(*voter).copied().flatten();
         **voter == status.ordinal
-            || silence.is_some_and(|ago| ago <= MAX_SILENCE_MS && is_reached(**voter))
+            || silence.is_some_and(|ago| ago <= MAX_SILENCE_MS && probes_pass(**voter))
     };
     beyond_majority(status.members.voters.iter().filter(is_present).count())
 }
@@ -234,7 +236,7 @@ fn quorum_margin(
 mod tests {
     use std::collections::BTreeMap;
 
-    use replica::Members;
+    use replica::MembersStatus;
 
     use super::*;
 
@@ -249,7 +251,7 @@ mod tests {
             applied: Some(9),
             snapshot: None,
             purged: None,
-            members: Members {
+            members: MembersStatus {
                 voters: [1, 2, 3].into(),
                 nodes: BTreeMap::new(),
             },

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use replica::ReceiptSource;
+use replica::LeaderHealthSource;
 
 use crate::consensus::{barrier, step_down};
 use crate::{Core, submission};
@@ -14,7 +14,7 @@ pub(crate) async fn run(core: Arc<Core>) {
 
 struct NodeReceipts<'a>(&'a Arc<Core>);
 
-impl ReceiptSource for NodeReceipts<'_> {
+impl LeaderHealthSource for NodeReceipts<'_> {
     fn checkpoint_size(&self) -> Option<u64> {
         let size = self.0.disk.checkpoints.newest_size().get();
         self.0.gives_receipts().then_some(size)

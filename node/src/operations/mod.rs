@@ -2,10 +2,10 @@
 
 pub(crate) mod canary_reports;
 pub(crate) mod gauges;
-pub(crate) mod last_minute;
 pub(crate) mod leader_watchdog;
 pub(crate) mod observations;
 pub(crate) mod readiness;
+pub(crate) mod recent_answers;
 pub(crate) mod self_test;
 
 use std::collections::BTreeMap;
@@ -22,8 +22,8 @@ use tokio::time::timeout;
 
 use crate::Core;
 use crate::config::Operations;
+use crate::process::node_error::NodeError;
 use crate::process::secrets::SecretFilePolicy;
-use crate::process::start_error::StartError;
 
 /// The content type of the Prometheus text format.
 const PROMETHEUS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
@@ -41,14 +41,14 @@ impl MetricsToken {
     pub(crate) fn load(
         config: &Operations,
         secret_policy: SecretFilePolicy,
-    ) -> Result<Option<Self>, StartError> {
+    ) -> Result<Option<Self>, NodeError> {
         let Some(file) = &config.token_file else {
             return Ok(None);
         };
         let secret = secret_policy.read("operations token", file)?;
         let token = secret.bytes().trim_ascii();
         if token.is_empty() {
-            return Err(StartError::credential("operations token", file, "is empty"));
+            return Err(NodeError::credential("operations token", file, "is empty"));
         }
         Ok(Some(Self(sha256(token))))
     }

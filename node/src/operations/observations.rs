@@ -34,12 +34,12 @@ pub(crate) struct Observations {
     /// When a leader last confirmed that this node's state is current.
     confirmed_at: Option<Duration>,
     /// Why the last refresh got no such confirmation.
-    unconfirmed: Option<String>,
+    confirmation_error: Option<String>,
     refusal_streak: Option<RefusalStreak>,
     /// The nodes that have reported that they can apply work of headquarters.
-    hq_supporters: BTreeSet<u64>,
+    peers_supporting_hq: BTreeSet<u64>,
     /// The nodes that have reported that a freeze excludes their builds.
-    excluded: BTreeSet<u64>,
+    peers_with_excluded_build: BTreeSet<u64>,
     /// The highest rule level that each node supports, and when it last reported it.
     rule_levels: BTreeMap<u64, (RuleLevel, Duration)>,
     /// The highest level that all nodes support, and since when.
@@ -74,29 +74,29 @@ impl Observations {
     /// Records whether a node can apply work of headquarters.
     pub(crate) fn record_hq_support(&mut self, peer: u64, is_supported: bool) {
         if is_supported {
-            self.hq_supporters.insert(peer);
+            self.peers_supporting_hq.insert(peer);
         } else {
-            self.hq_supporters.remove(&peer);
+            self.peers_supporting_hq.remove(&peer);
         }
     }
 
     /// Whether a node has reported that it can apply work of headquarters.
     pub(crate) fn supports_hq(&self, peer: u64) -> bool {
-        self.hq_supporters.contains(&peer)
+        self.peers_supporting_hq.contains(&peer)
     }
 
     /// Records whether a freeze excludes a node's build.
-    pub(crate) fn record_excluded(&mut self, peer: u64, is_excluded: bool) {
+    pub(crate) fn record_build_excluded(&mut self, peer: u64, is_excluded: bool) {
         if is_excluded {
-            self.excluded.insert(peer);
+            self.peers_with_excluded_build.insert(peer);
         } else {
-            self.excluded.remove(&peer);
+            self.peers_with_excluded_build.remove(&peer);
         }
     }
 
     /// Whether a node has reported that a freeze excludes its build.
-    pub(crate) fn is_excluded(&self, peer: u64) -> bool {
-        self.excluded.contains(&peer)
+    pub(crate) fn is_build_excluded(&self, peer: u64) -> bool {
+        self.peers_with_excluded_build.contains(&peer)
     }
 
     /// Records the highest rule level that a node supports.
@@ -207,7 +207,7 @@ impl Observations {
     }
 
     /// Whether a leader has confirmed this node's state since the start.
-    pub(crate) const fn was_confirmed(&self) -> bool {
+    pub(crate) const fn was_confirmed_by_leader(&self) -> bool {
         self.confirmed_at.is_some()
     }
 
@@ -217,13 +217,13 @@ impl Observations {
     }
 
     /// Records why a leader did not confirm this node's state; `None` if it did.
-    pub(crate) fn set_unconfirmed(&mut self, unconfirmed: Option<String>) {
-        self.unconfirmed = unconfirmed;
+    pub(crate) fn set_confirmation_error(&mut self, confirmation_error: Option<String>) {
+        self.confirmation_error = confirmation_error;
     }
 
     /// Why the last refresh was not confirmed; `None` if it was.
-    pub(crate) fn unconfirmed(&self) -> Option<&str> {
-        self.unconfirmed.as_deref()
+    pub(crate) fn confirmation_error(&self) -> Option<&str> {
+        self.confirmation_error.as_deref()
     }
 
     /// Records the answer to a request to cosign: a signature, or the reason for the refusal.

@@ -19,7 +19,7 @@ use witness::gossip::Stand;
 
 use crate::Core;
 use crate::consensus::barrier;
-use crate::identity::whoami::Whoami;
+use crate::identity::whoami::NodeIdentity;
 use clock::ClockLead;
 
 /// A node whose state lags by more log entries than this is not ready, because it shows figures too late.
@@ -54,7 +54,7 @@ pub(crate) enum Verdict {
 
 impl ReadinessCheck {
     /// The problem that keeps the node from being ready, with the check's name.
-    pub(crate) fn problem(&self) -> Option<String> {
+    pub(crate) fn failure(&self) -> Option<String> {
         match &self.verdict {
             Verdict::Failed(_, why) => Some(format!("{}: {why}", self.name.as_str())),
             Verdict::Passed | Verdict::Warning(..) => None,
@@ -91,13 +91,14 @@ impl Verdict {
 
 /// Lets a leader confirm that this node's state is current, then runs all checks.
 pub(crate) async fn refresh(core: &Arc<Core>) -> Vec<ReadinessCheck> {
-    let unconfirmed = if core.replica.read_status(|status| status.leader.is_none()) {
+    let confirmation_error = if core.replica.read_status(|status| status.leader.is_none()) {
         Some("no leader confirms it".to_owned())
     } else {
         let result = barrier::wait(core).await;
         result.err().map(|error| error.to_string())
     };
-    core.observations().set_unconfirmed(unconfirmed);
+    core.observations()
+        .set_confirmation_error(confirmation_error);
     checks(core)
 }
 
@@ -124,7 +125,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
     let member = Verdict::failed_if(lacks_vote, Cause::NoVote, "no vote");
     let links = links::check(&core.replica.links(), &status);
     let why = "this log was replaced by a recovery and continues under another origin";
-    let log = Verdict::failed_if(core.disk.retirement.is_retired(), Cause::LogReplaced, why);
+    let log = Verdict::failed_if(core.disk.log_replaced.is_set(), Cause::LogReplaced, why);
     vec![
         check(NodeCheck::Running, running),
         check(NodeCheck::TakingSubmissions, check_intake(core)),
@@ -141,7 +142,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
         check(NodeCheck::Commits, check_commits(core, &status)),
         check(NodeCheck::Receipts, check_receipts(core)),
         check(NodeCheck::Build, check_build(core, &status)),
-        check(NodeCheck::Log, log),
+        check(NodeCheck::LogNotReplaced, log),
         check(NodeCheck::Leader, check_leader(core, &status)),
         check(NodeCheck::LinearizableRead, check_read(core)),
     ]
@@ -149,7 +150,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
 
 /// Whether no check has failed.
 pub(crate) fn all_passed(checks: &[ReadinessCheck]) -> bool {
-    checks.iter().all(|check| check.problem().is_none())
+    checks.iter().all(|check| check.failure().is_none())
 }
 
 /// Removes the checks that need other nodes. A node that passes the rest can serve the pages and its last results.
@@ -230,7 +231,7 @@ fn check_caught_up(core: &Core, status: &ReplicaStatus) -> Verdict {
     let observed = core.observations();
     let committed = status.committed.unwrap_or(0).max(observed.committed());
     // Under load, some entries are always in progress. If a leader has confirmed this node's state, none is missing.
-    let stuck = observed.has_leader(core.uptime()) && observed.unconfirmed().is_some();
+    let stuck = observed.has_leader(core.uptime()) && observed.confirmation_error().is_some();
     check_lag(committed.saturating_sub(applied), stuck)
 }
 
@@ -295,7 +296,7 @@ fn check_build(core: &Core, status: &ReplicaStatus) -> Verdict {
         );
         return Verdict::Warning(Cause::BuildExcluded, why);
     }
-    let is_unconfirmed = status.members.nodes.len() > 1 && !builds.is_synced();
+    let is_unconfirmed = status.members.nodes.len() > 1 && !builds.is_up_to_date();
     let why = "no other node has reported yet which builds may take part";
     Verdict::failed_if(is_unconfirmed, Cause::BuildUnconfirmed, why)
 }
@@ -311,7 +312,7 @@ fn check_address(core: &Core, status: &ReplicaStatus) -> Verdict {
 }
 
 /// Other nodes and clients use the address in the member list, whatever this node's configuration says.
-fn compare_addresses(whoami: &Whoami, member: &PeerNode, is_unreachable: bool) -> Verdict {
+fn compare_addresses(whoami: &NodeIdentity, member: &PeerNode, is_unreachable: bool) -> Verdict {
     let peers = (whoami.peer_address.as_str(), member.peer_address.as_str());
     let api = (whoami.api_address.as_str(), member.api_address.as_str());
     let mismatches = [("peers", peers), ("api", api)].into_iter();
@@ -381,8 +382,8 @@ fn check_receipts(core: &Core) -> Verdict {
     if waited <= MAX_RECEIPT_WAIT {
         return Verdict::Passed;
     }
-    let published = core.disk.checkpoints.newest_size().get();
-    let waiting = core.applied_size().get().saturating_sub(published);
+    let cosigned_size = core.disk.checkpoints.newest_size().get();
+    let waiting = core.applied_size().get().saturating_sub(cosigned_size);
     let seconds = waited.as_secs();
     let why = format!(
         "{waiting} recorded reports have waited {seconds} s for a majority of cosignatures"
@@ -432,8 +433,8 @@ fn check_leader_status(leader: LeaderStatus, present: usize, voters: usize) -> V
 
 fn check_read(core: &Core) -> Verdict {
     let observed = core.observations();
-    let unconfirmed = observed.unconfirmed();
-    unconfirmed.map_or(Verdict::Passed, |why| {
+    let confirmation_error = observed.confirmation_error();
+    confirmation_error.map_or(Verdict::Passed, |why| {
         Verdict::Failed(Cause::Unconfirmed, why.to_owned())
     })
 }
@@ -541,7 +542,7 @@ mod tests {
     #[test]
     fn both_addresses_are_named_and_a_node_that_is_reached_stays_ready() {
         let at = |port: u16| HostPort::try_from(format!("127.0.0.1:{port}")).unwrap();
-        let own = |peers| Whoami {
+        let own = |peers| NodeIdentity {
             id: "n3".to_owned(),
             ordinal: 3,
             election: "desk".to_owned(),

@@ -99,7 +99,7 @@ async fn run(core: &Arc<Core>) -> SelfTestResult {
 }
 
 async fn run_steps(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'static str)> {
-    core.disk.log.request_mark_write();
+    core.disk.log.request_log_mark_write();
     let recording = retry_until(deadline, || async {
         submission::record_test_entry(core).await.is_ok()
     });

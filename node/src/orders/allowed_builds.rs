@@ -12,7 +12,7 @@ use note::SignedNote;
 use receipt::BuildFreeze;
 use store::DurableFile;
 
-use crate::process::start_error::StartError;
+use crate::process::node_error::NodeError;
 use crate::process::{blocking, lock};
 
 /// The newest freeze, if there is one.
@@ -22,7 +22,7 @@ pub(crate) struct AllowedBuilds {
     file: Mutex<DurableFile>,
     newest: Mutex<Option<SignedBuildFreeze>>,
     /// Whether another member has sent its freeze in this run.
-    is_synced: AtomicBool,
+    is_up_to_date: AtomicBool,
     /// Whether the node was ready in this run.
     was_ready: AtomicBool,
 }
@@ -45,33 +45,33 @@ impl SignedBuildFreeze {
 
 impl AllowedBuilds {
     /// Reads the freeze from this directory.
-    pub(crate) fn open(file: DurableFile) -> Result<Self, StartError> {
+    pub(crate) fn open(file: DurableFile) -> Result<Self, NodeError> {
         let text = file.read_checksummed()?;
         let stored = text.map(|text| SignedBuildFreeze::parse(text.as_bytes()));
-        let stored = stored.transpose().map_err(|why| StartError::Identity {
+        let stored = stored.transpose().map_err(|why| NodeError::Identity {
             what: format!("`{}` is not a valid freeze: {why}", file.path().display()),
             advice: "run the version that made it",
         })?;
         Ok(Self {
             file: Mutex::new(file),
             newest: Mutex::new(stored),
-            is_synced: AtomicBool::new(false),
+            is_up_to_date: AtomicBool::new(false),
             was_ready: AtomicBool::new(false),
         })
     }
 
     /// Records that another member has sent its freeze, or that there was no cluster before this run.
-    pub(crate) fn mark_synced(&self) {
-        self.is_synced.store(true, Ordering::Release);
+    pub(crate) fn mark_up_to_date(&self) {
+        self.is_up_to_date.store(true, Ordering::Release);
     }
 
     /// Whether another member has sent its freeze, or none was needed.
-    pub(crate) fn is_synced(&self) -> bool {
-        self.is_synced.load(Ordering::Acquire)
+    pub(crate) fn is_up_to_date(&self) -> bool {
+        self.is_up_to_date.load(Ordering::Acquire)
     }
 
     /// Records that the node is ready.
-    pub(crate) fn mark_ready(&self) {
+    pub(crate) fn mark_node_ready(&self) {
         self.was_ready.store(true, Ordering::Release);
     }
 
@@ -81,11 +81,11 @@ impl AllowedBuilds {
     }
 
     /// Returns an error if this build may not take part.
-    pub(crate) fn check_build(&self, build: &str) -> Result<(), StartError> {
+    pub(crate) fn check_build(&self, build: &str) -> Result<(), NodeError> {
         match &*lock(&self.newest) {
             Some(SignedBuildFreeze { freeze, .. }) if !freeze.builds.allow(build) => {
                 let names = freeze.builds.names().map(ToOwned::to_owned);
-                Err(StartError::BuildNotAllowed {
+                Err(NodeError::BuildNotAllowed {
                     build: build.to_owned(),
                     allowed: names.collect(),
                 })

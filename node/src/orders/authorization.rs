@@ -25,7 +25,7 @@ pub(crate) struct SignedOrder {
     pub(crate) note: SignedNote,
     /// How long no leader has confirmed the list of administrators to this node; `None` if a leader has just confirmed
     /// it.
-    pub(crate) unconfirmed: Option<Duration>,
+    pub(crate) unconfirmed_for: Option<Duration>,
 }
 
 /// Reads an order and checks everything except the requested change.
@@ -36,12 +36,12 @@ pub(crate) struct SignedOrder {
 pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder, OrderError> {
     let (order, note) = parse_unexpired(core, bytes)?;
     let confirmed = barrier::wait(core).await;
-    let unconfirmed_for = |_cut_off| core.observations().unconfirmed_for(core.uptime());
-    let unconfirmed = confirmed.err().map(unconfirmed_for);
+    let time_since_confirmation = |_cut_off| core.observations().unconfirmed_for(core.uptime());
+    let unconfirmed_for = confirmed.err().map(time_since_confirmation);
     let copy = note.clone();
     let is_admin = core.read(move |_, view| administrators::have_signed(view, &copy));
     if !is_admin.await? {
-        return Err(no_authority().into());
+        return Err(not_signed_by_administrators().into());
     }
     let text_hash = *note.text_hash().as_bytes();
     let now = core.clock.seconds();
@@ -53,7 +53,7 @@ pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder
     Ok(SignedOrder {
         order,
         note,
-        unconfirmed,
+        unconfirmed_for,
     })
 }
 
@@ -67,7 +67,7 @@ pub(crate) fn verify_founding(
     members: Hash,
 ) -> Result<(), OrderRefusal> {
     if bytes.is_empty() {
-        return Err(no_authority());
+        return Err(not_signed_by_administrators());
     }
     let (order, note) = parse_order(core, bytes)?;
     if order.verb != OrderVerb::Found(members) {
@@ -80,7 +80,7 @@ pub(crate) fn verify_founding(
     if signed_by(&note, &admins) {
         Ok(())
     } else {
-        Err(no_authority())
+        Err(not_signed_by_administrators())
     }
 }
 
@@ -143,11 +143,11 @@ pub(crate) fn verify_join(
         ));
     }
     let Some(version) = election.versions().last() else {
-        return Err(no_authority());
+        return Err(not_signed_by_administrators());
     };
     let manifest: &Manifest = version.manifest();
     let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
-    let log_keys: Vec<VerifierKey> = manifest.nodes.iter().map(|line| line.log.clone()).collect();
+    let log_keys: Vec<VerifierKey> = manifest.nodes.iter().map(|node| node.log.clone()).collect();
     if !signed_by(&note, &admins) || !signed_by(&note, &log_keys) {
         let message =
             "an administrator of the manifest and a node of it must both have signed the order";
@@ -205,7 +205,7 @@ fn check_expiry(until: UnixSeconds, now: UnixSeconds) -> Result<(), OrderRefusal
     Ok(())
 }
 
-pub(super) fn no_authority() -> OrderRefusal {
+pub(super) fn not_signed_by_administrators() -> OrderRefusal {
     let message = "no active administrator has signed the order";
     let advice = "sign with an administrator's key that was not revoked";
     OrderRefusal::new("no_authority", message, advice)

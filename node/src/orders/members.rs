@@ -130,11 +130,11 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
         matched_index: status.matched.get(ordinal).copied().flatten(),
         answered_ms_ago: status.answered_ms_ago.get(ordinal).copied().flatten(),
         line: manifest.map_or("", |it| it.entry_kind(*ordinal)).to_owned(),
-        excluded: observed.is_excluded(*ordinal),
+        excluded: observed.is_build_excluded(*ordinal),
         unreached: links.probes_fail(status.ordinal, *ordinal),
         cut_off: links.is_cut_off(*ordinal)
-            && links.is_ignored(*ordinal)
-            && links.has_report(*ordinal),
+            && links.should_not_lead(*ordinal)
+            && links.has_link_report(*ordinal),
         connection_error: String::new(),
     };
     status.members.nodes.iter().map(member).collect()

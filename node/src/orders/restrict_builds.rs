@@ -5,7 +5,9 @@ use std::sync::Arc;
 use ledger::{Fault, Tables, View};
 use tonic::Status;
 
-use super::authorization::{MAX_AGE_SECONDS, check_election, malformed, no_authority};
+use super::authorization::{
+    MAX_AGE_SECONDS, check_election, malformed, not_signed_by_administrators,
+};
 use super::{OrderError, OrderRefusal};
 use crate::Core;
 use crate::orders::administrators;
@@ -18,7 +20,7 @@ pub(crate) async fn execute(core: &Arc<Core>, bytes: &[u8]) -> Result<(), OrderE
     let note = signed.note.clone();
     let is_authorized = core.read(move |_, view| administrators::have_signed(view, &note));
     if !is_authorized.await? {
-        return Err(no_authority().into());
+        return Err(not_signed_by_administrators().into());
     }
     tracing::info!(builds = %signed.freeze.builds, "an administrator has set which builds may take part");
     if let Err(error) = core.disk.allowed_builds.save(signed) {
@@ -75,7 +77,7 @@ pub(crate) fn receive<T: Tables>(
             save(core, signed);
         }
     }
-    core.disk.allowed_builds.mark_synced();
+    core.disk.allowed_builds.mark_up_to_date();
     Ok(())
 }
 

@@ -43,7 +43,7 @@ pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
 /// Raises the level if it is time and this node leads. It also marks the data directory, so that releases without
 /// support for the active level cannot use it. They would judge entries differently from the cluster.
 pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
-    let current = core.read_inline(|_, tables| View::new(tables).rule_level())?;
+    let current = core.read_on_this_thread(|_, tables| View::new(tables).rule_level())?;
     let required_rule_level = &core.required_rule_level;
     if required_rule_level.fetch_max(current.get(), Ordering::AcqRel) < current.get() {
         let required = blocking::in_place(|| core.disk.directory.require_rule_level(current.get()));

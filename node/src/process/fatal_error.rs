@@ -5,18 +5,18 @@ use std::sync::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use crate::process::lock;
-use crate::process::start_error::StartError;
+use crate::process::node_error::NodeError;
 
 /// The first fatal error of the node.
 #[derive(Debug, Default)]
 pub(crate) struct FatalError {
-    reason: Mutex<Option<StartError>>,
+    reason: Mutex<Option<NodeError>>,
     is_set: CancellationToken,
 }
 
 impl FatalError {
     /// Ends the node with `reason`. Only the first reason is kept.
-    pub(crate) fn set(&self, reason: StartError) {
+    pub(crate) fn set(&self, reason: NodeError) {
         let mut slot = lock(&self.reason);
         if slot.is_none() {
             tracing::error!(error = %reason, "the node must end");
@@ -31,7 +31,7 @@ impl FatalError {
     }
 
     /// Takes the reason, if there is one.
-    pub(crate) fn take(&self) -> Option<StartError> {
+    pub(crate) fn take(&self) -> Option<NodeError> {
         lock(&self.reason).take()
     }
 }

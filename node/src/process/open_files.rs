@@ -4,14 +4,14 @@ use std::io;
 
 use rustix::process::{Resource, getrlimit, setrlimit};
 
-use crate::StartError;
+use crate::NodeError;
 
 /// Files that a node has open without any client: two databases, connections to peers and operators.
 const BASE_FILES: u64 = 2_048;
 
 /// Raises this process's limit of open files as far as `connections` need it. Returns the number of connections that
 /// fit, which is lower if the system allows fewer files.
-pub(crate) fn raise_limit(connections: usize) -> Result<usize, StartError> {
+pub(crate) fn raise_limit(connections: usize) -> Result<usize, NodeError> {
     let connection_files = u64::try_from(connections).unwrap_or(u64::MAX);
     let wanted = connection_files.saturating_add(BASE_FILES);
     let mut limit = getrlimit(Resource::Nofile);
@@ -20,7 +20,7 @@ pub(crate) fn raise_limit(connections: usize) -> Result<usize, StartError> {
     }
     let allowed = limit.maximum.map_or(wanted, |maximum| maximum.min(wanted));
     limit.current = Some(allowed);
-    setrlimit(Resource::Nofile, limit).map_err(|error| StartError::System {
+    setrlimit(Resource::Nofile, limit).map_err(|error| NodeError::System {
         action: "raise the limit of open files",
         source: io::Error::from(error),
     })?;

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use keyfile::{ExposedSecret, SecretFile};
 
-use crate::process::start_error::StartError;
+use crate::process::node_error::NodeError;
 
 /// Whether the node starts with such files.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,14 +33,14 @@ impl SecretFilePolicy {
         what: &'static str,
         file: &Path,
         exposed: Option<&ExposedSecret>,
-    ) -> Result<(), StartError> {
+    ) -> Result<(), NodeError> {
         let Some(exposed) = exposed else {
             return Ok(());
         };
         // Containers get their secrets as files that are mounted read-only. The operator who starts the container
         // chooses their mode, and often no other user exists in it.
         if self == Self::Refuse && !exposed.is_read_only() {
-            return Err(StartError::credential(what, file, exposed));
+            return Err(NodeError::credential(what, file, exposed));
         }
         let file = file.display();
         tracing::warn!(what, %file, reason = %exposed, "every user of this machine can read a secret");
@@ -48,10 +48,10 @@ impl SecretFilePolicy {
     }
 
     /// Reads the key of a certificate and checks its file.
-    pub(crate) fn read(self, what: &'static str, file: &Path) -> Result<SecretFile, StartError> {
+    pub(crate) fn read(self, what: &'static str, file: &Path) -> Result<SecretFile, NodeError> {
         let secret = SecretFile::read(file);
-        let secret = secret.map_err(|error| StartError::credential(what, file, &error))?;
-        self.check(what, file, secret.exposed())?;
+        let secret = secret.map_err(|error| NodeError::credential(what, file, &error))?;
+        self.check(what, file, secret.exposure())?;
         Ok(secret)
     }
 }

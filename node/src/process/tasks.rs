@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::process::fatal_error::FatalError;
 use crate::process::lock;
-use crate::process::start_error::StartError;
+use crate::process::node_error::NodeError;
 
 /// How long a task may take to stop.
 const STOP_TIMEOUT: Duration = Duration::from_secs(5);
@@ -83,7 +83,7 @@ impl Drop for PanicGuard {
     fn drop(&mut self) {
         if std::thread::panicking() {
             tracing::error!(task = self.name, "a task panicked");
-            self.fatal.set(StartError::Panicked);
+            self.fatal.set(NodeError::Panicked);
         }
     }
 }

@@ -35,7 +35,7 @@ use crate::directory::disk::Disk;
 use crate::directory::{deleted_files, membership, open};
 use crate::figures::export_cache::ExportCache;
 use crate::front::listeners::{Listeners, Port, sweep};
-use crate::front::policy::Policies;
+use crate::front::policy::RoutePolicies;
 use crate::grpc;
 use crate::grpc::peer_service;
 use crate::headquarters::{erase, images};
@@ -43,11 +43,11 @@ use crate::http;
 use crate::identity::credentials::Credentials;
 use crate::identity::keys::NodeKeys;
 use crate::identity::tls::{self, PeerCredentials};
-use crate::identity::whoami::Whoami;
+use crate::identity::whoami::NodeIdentity;
 use crate::operations::{self, MetricsToken, leader_watchdog};
 use crate::process::clock::{Clock, SystemClock};
+use crate::process::node_error::NodeError;
 use crate::process::secrets::SecretFilePolicy;
-use crate::process::start_error::StartError;
 use crate::process::tasks::Tasks;
 use crate::process::trace_file::{TraceFile, TracingObserver};
 use crate::process::{blocking, open_files};
@@ -109,7 +109,7 @@ struct Routers {
     api: Router,
     operations: Router,
     pages: Router,
-    policies: Arc<Policies>,
+    policies: Arc<RoutePolicies>,
 }
 
 /// How long calls in progress may take during shutdown.
@@ -120,10 +120,10 @@ const CLOSE_TIMEOUT: Duration = Duration::from_millis(200);
 
 impl Environment {
     /// The parts of the machine that the process runs on.
-    pub fn for_this_machine() -> Result<Self, StartError> {
+    pub fn for_this_machine() -> Result<Self, NodeError> {
         let fill_random = |bytes: &mut [u8]| {
             let result = getrandom::fill(bytes);
-            result.map_err(|error| StartError::system("draw random bytes", error.to_string()))
+            result.map_err(|error| NodeError::system("draw random bytes", error.to_string()))
         };
         let (mut seed, mut incarnation) = ([0; 8], [0; 16]);
         fill_random(&mut seed)?;
@@ -138,7 +138,7 @@ impl Environment {
 }
 
 /// Checks the configured keys and certificates in the same way as a start. It changes nothing.
-pub fn check(config: &Config) -> Result<(), StartError> {
+pub fn check(config: &Config) -> Result<(), NodeError> {
     let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let secret_policy = SecretFilePolicy::for_data_dir(&config.data_dir);
     NodeKeys::load(config, secret_policy)?;
@@ -157,14 +157,14 @@ impl Node {
     pub fn start(
         config: Config,
         environment: Environment,
-    ) -> BoxFuture<'static, Result<RunningNode, StartError>> {
+    ) -> BoxFuture<'static, Result<RunningNode, NodeError>> {
         Box::pin(Self::open_node(config, environment))
     }
 
     async fn open_node(
         mut config: Config,
         environment: Environment,
-    ) -> Result<RunningNode, StartError> {
+    ) -> Result<RunningNode, NodeError> {
         // All listeners share one cryptography provider. On a second start in one process, it is already installed.
         let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let secret_policy = SecretFilePolicy::for_data_dir(&config.data_dir);
@@ -228,12 +228,12 @@ impl RunningNode {
         credentials: Arc<Credentials>,
         token: Option<MetricsToken>,
         consensus: ConsensusRuntime,
-    ) -> Result<Self, StartError> {
+    ) -> Result<Self, NodeError> {
         let addresses = addresses(&listeners)?;
         let exports = Arc::new(ExportCache::new(Arc::clone(&core)));
         let app_state = http::AppState::new(&core, &exports, credentials.api_identity.clone());
         let (routes, health) = grpc::routes(&core, &exports)
-            .map_err(|error| StartError::system("describe the API", error))?;
+            .map_err(|error| NodeError::system("describe the API", error))?;
         let tasks = Tasks::new(&core.fatal);
         spawn_tasks(&tasks, &core, &health);
         tasks.spawn("credentials", Arc::clone(&credentials).watch());
@@ -272,12 +272,12 @@ impl RunningNode {
 
     /// Waits until the node can no longer run, and returns the reason. The caller must then end the process. This loses
     /// nothing, because only data on disk is acknowledged.
-    pub fn failed(&self) -> BoxFuture<'_, StartError> {
+    pub fn failed(&self) -> BoxFuture<'_, NodeError> {
         Box::pin(async {
             tokio::select! {
                 error = self.core.replica.wait_for_failure() => self.core.stop_reason(&error),
                 () = self.core.fatal.wait() => {
-                    self.core.fatal.take().unwrap_or(StartError::Panicked)
+                    self.core.fatal.take().unwrap_or(NodeError::Panicked)
                 }
             }
         })
@@ -299,7 +299,7 @@ impl RunningNode {
 
     /// Returns once consensus, the state machine and the database have each answered. None of them waits for another
     /// node for this.
-    pub fn ping(&self) -> BoxFuture<'_, Result<(), StartError>> {
+    pub fn ping(&self) -> BoxFuture<'_, Result<(), NodeError>> {
         Box::pin(self.core.ping())
     }
 
@@ -415,7 +415,7 @@ async fn flush(core: &Arc<Core>) {
     }
 }
 
-fn new_metrics() -> Result<Metrics, StartError> {
+fn new_metrics() -> Result<Metrics, NodeError> {
     let codes = caucus::Refusal::ALL_CODES;
     let names = LabelValues {
         refusal_codes: &codes,
@@ -423,11 +423,11 @@ fn new_metrics() -> Result<Metrics, StartError> {
         witnesses: &[],
         version: crate::VERSION,
     };
-    Metrics::new(names).map_err(|error| StartError::system("register the metrics", error))
+    Metrics::new(names).map_err(|error| NodeError::system("register the metrics", error))
 }
 
-fn whoami(config: &Config, keys: &NodeKeys, credentials: &PeerCredentials) -> Whoami {
-    Whoami {
+fn whoami(config: &Config, keys: &NodeKeys, credentials: &PeerCredentials) -> NodeIdentity {
+    NodeIdentity {
         id: config.id.clone(),
         ordinal: credentials.name.ordinal,
         election: credentials.name.election.to_string(),
@@ -439,28 +439,28 @@ fn whoami(config: &Config, keys: &NodeKeys, credentials: &PeerCredentials) -> Wh
 }
 
 fn new_transport(
-    whoami: &Whoami,
+    whoami: &NodeIdentity,
     incarnation: String,
     credentials: &PeerCredentials,
     consensus: &ConsensusRuntime,
-) -> Result<Arc<GrpcTransport>, StartError> {
+) -> Result<Arc<GrpcTransport>, NodeError> {
     let genesis = note::b64::encode_hash(&whoami.genesis);
     let client = credentials.client.clone();
     let transport_config = TransportConfig::new(genesis, whoami.ordinal, incarnation, client);
     GrpcTransport::new(transport_config, consensus.handle.clone())
         .map(Arc::new)
-        .map_err(|error| StartError::Replica(error.to_string()))
+        .map_err(|error| NodeError::Replica(error.to_string()))
 }
 
 async fn start_core(
     config: &Config,
     environment: &Environment,
-    whoami: Whoami,
+    whoami: NodeIdentity,
     disk: Disk,
     transport: Arc<GrpcTransport>,
     observer: Arc<TracingObserver>,
     consensus: &ConsensusRuntime,
-) -> Result<Arc<Core>, StartError> {
+) -> Result<Arc<Core>, NodeError> {
     let metrics = Arc::clone(&observer.metrics);
     let settings = replica_config(config, environment, &whoami, observer);
     let now = environment.clock.seconds();
@@ -481,7 +481,7 @@ async fn start_core(
 fn replica_config(
     config: &Config,
     environment: &Environment,
-    whoami: &Whoami,
+    whoami: &NodeIdentity,
     observer: Arc<TracingObserver>,
 ) -> ReplicaConfig {
     let mut settings = ReplicaConfig::new(whoami.ordinal, environment.seed);
@@ -491,13 +491,13 @@ fn replica_config(
     settings.election_min = Duration::from_millis(config.raft.election_min_ms);
     settings.election_max = Duration::from_millis(config.raft.election_max_ms);
     // The other settings are derived from these, in the same proportions as the defaults.
-    settings.quorum_loss_probe = Some(settings.election_max.saturating_mul(3));
-    settings.append_progress = settings.heartbeat.saturating_mul(8);
+    settings.quorum_loss_probe_interval = Some(settings.election_max.saturating_mul(3));
+    settings.append_stall_timeout = settings.heartbeat.saturating_mul(8);
     settings.probe_period = settings.probe_period.max(settings.election_min);
     settings.vote_deadline = settings.vote_deadline.max(settings.election_max);
     settings.snapshot_every = config.raft.keep_entries;
     settings.keep_entries = config.raft.keep_entries;
-    if crate::has_test_fault("told-late") {
+    if crate::has_test_mutant("told-late") {
         settings.announce_delay = Duration::from_millis(20);
     }
     settings.observer = observer;
@@ -508,12 +508,12 @@ fn replica_config(
 fn open_trace(
     config: &Config,
     environment: &Environment,
-    whoami: &Whoami,
-) -> Result<Option<Arc<TraceFile>>, StartError> {
+    whoami: &NodeIdentity,
+) -> Result<Option<Arc<TraceFile>>, NodeError> {
     let open = |path: &PathBuf| {
         let clock = Arc::clone(&environment.clock);
         let opened = TraceFile::open(path, whoami.ordinal, clock);
-        opened.map(Arc::new).map_err(|source| StartError::File {
+        opened.map(Arc::new).map_err(|source| NodeError::File {
             action: "open the configured trace",
             file: path.clone(),
             source,
@@ -525,7 +525,7 @@ fn open_trace(
 fn peer_guard(core: &Core) -> PeerGuard {
     let whoami = &core.whoami;
     let check_name = certificate_check(&whoami.election);
-    let lookup = incarnations::member_lookup(core.replica.watch());
+    let lookup = incarnations::incarnation_lookup(core.replica.watch());
     PeerGuard::new(
         note::b64::encode_hash(&whoami.genesis),
         whoami.ordinal,
@@ -553,9 +553,9 @@ fn spawn_tasks(tasks: &Tasks, core: &Arc<Core>, health: &HealthReporter) {
     tasks.spawn("voters", voters::run(core()));
 }
 
-fn addresses(listeners: &Listeners) -> Result<Addresses, StartError> {
+fn addresses(listeners: &Listeners) -> Result<Addresses, NodeError> {
     let local_addr = |listener: &std::net::TcpListener| {
-        listener.local_addr().map_err(|source| StartError::System {
+        listener.local_addr().map_err(|source| NodeError::System {
             action: "read a bound address",
             source,
         })

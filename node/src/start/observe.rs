@@ -7,7 +7,7 @@ use std::time::Duration;
 use tonic_health::server::HealthReporter;
 
 use crate::Core;
-use crate::StartError;
+use crate::NodeError;
 use crate::grpc;
 use crate::identity::whoami;
 use crate::operations::{gauges, readiness};
@@ -32,11 +32,11 @@ pub(super) async fn run(core: Arc<Core>, health: HealthReporter) {
             _ = tick.tick() => {}
             Ok(new_leader) = changed => leader = new_leader,
         }
-        gauges::observe_conditions(&core);
+        gauges::update_admission_load(&core);
         let checks = readiness::refresh(&core).await;
         let ready = readiness::all_passed(&checks);
         if ready {
-            core.disk.allowed_builds.mark_ready();
+            core.disk.allowed_builds.mark_node_ready();
         }
         grpc::report_health(&health, ready).await;
         is_checked = is_checked || check_against_manifest(&core);
@@ -71,14 +71,14 @@ pub(super) async fn watch_leaders(core: Arc<Core>) {
 }
 
 /// Checks whether the member list has this data directory for this node, if the node is in the list.
-fn check_incarnation(core: &Core) -> Result<(), StartError> {
+fn check_incarnation(core: &Core) -> Result<(), NodeError> {
     let own_incarnation = core.disk.incarnation.to_string();
     let member = core.replica.read_status(|status| {
         let member = status.members.nodes.get(&core.whoami.ordinal);
         member.map(|member| member.incarnation.clone())
     });
     match member {
-        Some(incarnation) if incarnation != own_incarnation => Err(StartError::Identity {
+        Some(incarnation) if incarnation != own_incarnation => Err(NodeError::Identity {
             what: format!(
                 "the member list has data directory `{incarnation}` for this node, and this is {own_incarnation}"
             ),

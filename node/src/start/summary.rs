@@ -37,7 +37,7 @@ fn line(
     if let Some((reported, units)) = reports {
         parts.push(format!("{reported} of {units} units have reported"));
     }
-    let problems: Vec<String> = checks.iter().filter_map(ReadinessCheck::problem).collect();
+    let problems: Vec<String> = checks.iter().filter_map(ReadinessCheck::failure).collect();
     let warnings: Vec<String> = checks.iter().filter_map(ReadinessCheck::warning).collect();
     parts.push(if !problems.is_empty() {
         format!("not ready: {}", problems.join("; "))

@@ -65,7 +65,7 @@ struct LeaderSearch<'a> {
     core: &'a Arc<Core>,
     status: watch::Receiver<replica::ReplicaStatus>,
     /// The leader that was found last, and its term.
-    candidate: Option<(Option<u64>, u64)>,
+    last_found: Option<(Option<u64>, u64)>,
     /// The leader that failed, and its term.
     failed: Option<(Option<u64>, u64)>,
     reason: String,
@@ -77,7 +77,7 @@ impl<'a> LeaderSearch<'a> {
         Self {
             core,
             status: core.replica.watch(),
-            candidate: None,
+            last_found: None,
             failed: None,
             reason: "no leader is known".to_owned(),
             deadline: Instant::now() + SEARCH_TIMEOUT,
@@ -86,7 +86,7 @@ impl<'a> LeaderSearch<'a> {
 
     /// Records that the last leader failed.
     fn mark_failed(&mut self, reason: &str) {
-        self.failed = self.candidate;
+        self.failed = self.last_found;
         reason.clone_into(&mut self.reason);
     }
 
@@ -96,13 +96,13 @@ impl<'a> LeaderSearch<'a> {
         let new_leader = self.status.wait_for(|status| {
             status.leader.is_some() && failed != Some((status.leader, status.term))
         });
-        let candidate = match timeout_at(self.deadline, new_leader).await {
+        let last_found = match timeout_at(self.deadline, new_leader).await {
             Ok(Ok(status)) => Some((status.leader, status.term)),
             Ok(Err(_ended)) => return Err(RecordError::Stopped("consensus has ended".to_owned())),
             Err(_elapsed) => None,
         };
-        self.candidate = candidate;
-        match candidate {
+        self.last_found = last_found;
+        match last_found {
             Some((Some(leader), _)) if leader != self.core.whoami.ordinal => {
                 Ok(LeaderLocation::Elsewhere(leader))
             }

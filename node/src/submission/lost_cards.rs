@@ -8,7 +8,10 @@ use ledger::{Command, Fault, Outcome, Tables};
 use note::SignedNote;
 
 /// Refuses a note if headquarters refuses one of its signers.
-pub(super) fn refusal<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome>, Fault> {
+pub(super) fn refuse_lost_card<T: Tables>(
+    tables: &T,
+    command: &Command,
+) -> Result<Option<Outcome>, Fault> {
     let Ok(note) = SignedNote::parse(command.note_bytes()) else {
         return Ok(None);
     };

@@ -33,7 +33,8 @@ use tracing::{Instrument as _, trace_span};
 pub(crate) use self::batches::NextBatch;
 pub(crate) use self::leader::{leader_address, run_on_leader, unavailable};
 pub(crate) use self::propose::{
-    check_accepting, preverify, record_at_founding, record_forwarded, record_test_entry,
+    check_log_is_open, record_at_founding, record_forwarded, record_test_entry,
+    verify_in_background,
 };
 pub(crate) use self::receipt::{AwaitedReceipts, deliver_receipts};
 pub(crate) use self::recovery_gate::RecoveryGate;
@@ -90,14 +91,15 @@ pub(crate) fn submit<'a>(
             metrics
                 .submissions
                 .increment(SubmissionOutcome::Unavailable);
-            core.last_minute.add_unanswered(core.uptime());
+            core.recent_answers.add_unanswered(core.uptime());
             tracing::debug!(%error, "a note got no outcome");
         })?;
         metrics.submissions.increment(metric_label(&outcome));
         tracing::debug!(outcome = outcome.name(), "a note was answered");
         if let Outcome::Refused { refusal, .. } = &outcome {
             metrics.refusals.increment(refusal.code());
-            core.last_minute.add_refusal(core.uptime(), refusal.code());
+            core.recent_answers
+                .add_refusal(core.uptime(), refusal.code());
         }
         let receipt = match outcome.leaf() {
             Some(leaf) => {
@@ -111,7 +113,7 @@ pub(crate) fn submit<'a>(
             metrics.receipts_issued.increment();
             let waited = arrived.elapsed();
             metrics.receipt_latency.observe(waited);
-            core.last_minute.add_receipt(core.uptime(), waited);
+            core.recent_answers.add_receipt(core.uptime(), waited);
         }
         Ok(Answer { outcome, receipt })
     })
@@ -125,12 +127,13 @@ pub(crate) fn record<'a>(
 ) -> BoxFuture<'a, Result<Outcome, RecordError>> {
     Box::pin(async move {
         let permit = core.admission.wait_to_verify(caller).await;
-        check_accepting(core)?;
+        check_log_is_open(core)?;
         if !core.recovery_gate.admits(command.note_bytes()) {
             let what = "the log is being recovered".to_owned();
             return Err(RecordError::Unavailable { what, leader: None });
         }
-        let refusal = core.read_inline(|_, tables| ledger::premature(tables, command.note_bytes()));
+        let refusal =
+            core.read_on_this_thread(|_, tables| ledger::premature(tables, command.note_bytes()));
         if let Some(refusal) = refusal.map_err(RecordError::stopped)? {
             let head = None;
             return Ok(Outcome::Refused { refusal, head });

@@ -24,7 +24,7 @@ use crate::consensus::peer_calls::ForwardAnswer;
 use crate::{Core, ReadError};
 
 /// How many elections to wait for before the start is given up: about five seconds.
-const MAX_FIRST_ELECTIONS: u32 = 8;
+const MAX_LEADER_ELECTIONS: u32 = 8;
 
 /// Brings a note with which a cluster starts to its outcome, before the node accepts any other. The node that founded
 /// the cluster may lose the first election, so this waits for several elections, while the normal search for a leader
@@ -34,7 +34,7 @@ pub(crate) async fn record_at_founding(
     command: Command,
     level: RuleLevel,
 ) -> Result<Outcome, RecordError> {
-    for _election in 0..MAX_FIRST_ELECTIONS {
+    for _election in 0..MAX_LEADER_ELECTIONS {
         match screen_and_record(core, command.clone(), level).await {
             Err(RecordError::Unavailable { .. }) => {}
             result => return result,
@@ -50,19 +50,20 @@ pub(super) async fn screen_and_record(
     command: Command,
     level: RuleLevel,
 ) -> Result<Outcome, RecordError> {
-    let (command, verdict) = if matches!(command.act, Act::Manifest { .. }) {
+    let (command, early_outcome) = if matches!(command.act, Act::Manifest { .. }) {
         screen_blocking(core, command).await?
     } else {
         let screening = trace_span!(target: TARGET, "examine");
-        let verdict =
-            screening.in_scope(|| core.read_inline(|_, tables| ledger::screen(tables, &command)));
-        (command, verdict.map_err(RecordError::stopped)?)
+        let early_outcome = screening
+            .in_scope(|| core.read_on_this_thread(|_, tables| ledger::screen(tables, &command)));
+        (command, early_outcome.map_err(RecordError::stopped)?)
     };
-    let authentic = verdict.is_none();
-    if let Some(outcome) = verdict.filter(is_final) {
+    let authentic = early_outcome.is_none();
+    if let Some(outcome) = early_outcome.filter(is_final) {
         return Ok(outcome);
     }
-    let refused = core.read_inline(|_, tables| lost_cards::refusal(tables, &command));
+    let refused =
+        core.read_on_this_thread(|_, tables| lost_cards::refuse_lost_card(tables, &command));
     if let Some(refused) = refused.map_err(RecordError::stopped)? {
         return Ok(refused);
     }
@@ -101,7 +102,7 @@ pub(super) async fn screen_and_record(
 /// Brings the test entry into the log, in the same way as an authentic note.
 pub(crate) fn record_test_entry(core: &Arc<Core>) -> BoxFuture<'_, Result<Outcome, RecordError>> {
     Box::pin(async {
-        let (command, level) = (&replica::test_entry(), RuleLevel::FIRST);
+        let (command, level) = (&replica::leader_test_entry(), RuleLevel::FIRST);
         let local = || batches::propose(core, command.clone(), level);
         let remote = |peer| core.peers.forward(peer, command, level, true);
         run_on_leader(core, local, remote).await
@@ -124,9 +125,10 @@ pub(crate) fn record_forwarded(
             command.at = core.command_time();
         }
         if !authentic {
-            let (screened, verdict) = screen_blocking(core, command).await.map_err(to_fatal)?;
+            let (screened, early_outcome) =
+                screen_blocking(core, command).await.map_err(to_fatal)?;
             command = screened;
-            match verdict {
+            match early_outcome {
                 Some(outcome) if is_final(&outcome) => return Ok(outcome),
                 Some(_doubtful) => return recheck_and_propose(core, command, level).await,
                 None => {}
@@ -138,13 +140,15 @@ pub(crate) fn record_forwarded(
 
 /// Parses a forwarded note and verifies its signature on `runtime`, while the disks store it. Applying then finds both
 /// remembered. A leader with other work does not do this, because it adds a little processor time.
-pub(crate) fn preverify(core: &Arc<Core>, runtime: &Handle, command: &Command) {
+pub(crate) fn verify_in_background(core: &Arc<Core>, runtime: &Handle, command: &Command) {
     if matches!(command.act, Act::Manifest { .. }) || batches::pending_entries(core) > 0 {
         return;
     }
     let (core, command) = (Arc::clone(core), command.clone());
     // If the state cannot be read, the read itself ends the node.
-    runtime.spawn(async move { core.read_inline(|_, tables| ledger::screen(tables, &command)) });
+    runtime.spawn(
+        async move { core.read_on_this_thread(|_, tables| ledger::screen(tables, &command)) },
+    );
 }
 
 /// The rule level that another node requests. This is only possible while the cluster has no manifest of its own. Later
@@ -166,8 +170,8 @@ fn founding_level(
 
 /// Refuses notes while this cluster does not accept them. A log that was replaced accepts no more notes. A log that is
 /// being recovered accepts none yet, because notes between the recovered leaves would change the log.
-pub(crate) fn check_accepting(core: &Core) -> Result<(), RecordError> {
-    if core.disk.retirement.is_retired() {
+pub(crate) fn check_log_is_open(core: &Core) -> Result<(), RecordError> {
+    if core.disk.log_replaced.is_set() {
         return Err(RecordError::LogReplaced);
     }
     if core.is_recovering().map_err(RecordError::stopped)? {
@@ -185,8 +189,8 @@ async fn screen_blocking(
     let task_core = Arc::clone(core);
     let screening = crate::process::blocking::run(move || {
         let state = task_core.replica.state();
-        let verdict = state.read_snapshot(|tables| ledger::screen(tables, &command));
-        verdict.map(|verdict| (command, verdict))
+        let early_outcome = state.read_snapshot(|tables| ledger::screen(tables, &command));
+        early_outcome.map(|early_outcome| (command, early_outcome))
     });
     let span = trace_span!(target: TARGET, "examine");
     let screened = screening.instrument(span).await;
@@ -247,19 +251,19 @@ mod tests {
 
     use super::*;
 
-    const NO_CACHE: UnixMillis = UnixMillis::new(1);
+    const NOW: UnixMillis = UnixMillis::new(1);
 
     /// A ledger with the fixture's manifest.
     fn begun(fixture: &Fixture) -> Memory {
         let mut memory = Memory::new();
-        let command = Command::manifest(NO_CACHE, fixture.manifest.bytes(), fixture.files.clone());
+        let command = Command::manifest(NOW, fixture.manifest.bytes(), fixture.files.clone());
         let (_outcome, changes) = ledger::apply(&memory, &command).unwrap();
         memory.absorb(changes);
         memory
     }
 
     fn screen(memory: &Memory, bytes: &[u8]) -> Option<Outcome> {
-        ledger::screen(memory, &Command::note(NO_CACHE, bytes)).unwrap()
+        ledger::screen(memory, &Command::note(NOW, bytes)).unwrap()
     }
 
     #[test]
@@ -268,7 +272,7 @@ mod tests {
         let mut memory = begun(&fixture);
         let note = fixture.submission(&fixture.night.reports[0]);
         assert_eq!(screen(&memory, note.bytes()), None);
-        let command = Command::note(NO_CACHE, note.bytes());
+        let command = Command::note(NOW, note.bytes());
         let (_outcome, changes) = ledger::apply(&memory, &command).unwrap();
         memory.absorb(changes);
         let known = screen(&memory, note.bytes()).unwrap();
@@ -284,12 +288,12 @@ mod tests {
         for (at, bit) in (0..note.bytes().len()).zip((0..8).cycle()) {
             let mut bytes = note.bytes().to_vec();
             bytes[at] ^= 1 << bit;
-            let verdict = screen(&memory, &bytes);
+            let early_outcome = screen(&memory, &bytes);
             assert!(
-                verdict
+                early_outcome
                     .as_ref()
-                    .is_some_and(|verdict| verdict.leaf().is_none()),
-                "byte {at}, bit {bit}: {verdict:?}"
+                    .is_some_and(|early_outcome| early_outcome.leaf().is_none()),
+                "byte {at}, bit {bit}: {early_outcome:?}"
             );
         }
     }

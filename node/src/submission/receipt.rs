@@ -105,7 +105,7 @@ pub(crate) async fn deliver_receipts(core: Arc<Core>) {
 /// Builds the receipts of covered leaves. The receipt of a manifest may need a later checkpoint than the first.
 async fn send_receipts(core: &Arc<Core>, due: Waiters) {
     let result = if due.len() <= MAX_INLINE {
-        core.read_inline(|core, tables| send_each(core, &View::new(tables), due))
+        core.read_on_this_thread(|core, tables| send_each(core, &View::new(tables), due))
             .map_err(ReadError::from)
     } else {
         core.read(|core, view| send_each(core, view, due)).await
@@ -139,8 +139,8 @@ mod tests {
         let awaited = AwaitedReceipts::default();
         let leaves = [3, 4, 5].map(LeafIndex::new);
         let _receivers = leaves.map(|leaf| awaited.add(leaf));
-        let covered_size = awaited.take_within(TreeSize::new(5));
-        assert!(covered_size.keys().eq(&leaves[..2]));
+        let due = awaited.take_within(TreeSize::new(5));
+        assert!(due.keys().eq(&leaves[..2]));
         assert!(awaited.waiting().keys().eq(&leaves[2..]));
     }
 

@@ -36,7 +36,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn refill_gate_admits_only_lost_notes_and_never_closes_an_open_log() {
+    fn recovery_gate_admits_only_lost_notes_and_never_closes_an_open_log() {
         let (gate, lost) = (RecoveryGate::default(), || {
             [*leaf_hash(b"lost").as_hash()].into()
         });

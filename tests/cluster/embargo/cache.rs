@@ -25,7 +25,7 @@ async fn cache_gets_no_figure_with_a_readers_key_and_keeps_no_refusal() {
     let stage = &prepare().run().await.unwrap();
     let (_, marks) = marked_night(stage).await;
     let (address, folder) = (
-        tests::ports::free(1).unwrap()[0],
+        tests::ports::reserve(1).unwrap()[0],
         tempfile::tempdir().unwrap(),
     );
     let mut script = Command::new(xtask::root().join("ops/dev/cache.sh"));

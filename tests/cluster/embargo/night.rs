@@ -30,7 +30,7 @@ fn potosi() -> Night {
     )
     .unwrap();
     let newest: BTreeMap<_, _> = night
-        .states()
+        .count_stages()
         .flatten()
         .map(|it| (it.unit.clone(), it.clone()))
         .collect();

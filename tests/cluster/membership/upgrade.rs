@@ -52,7 +52,7 @@ async fn go_over(stage: &Stage, program: &Path, this: &Path) {
 async fn the_released_version_goes_over_to_this_one_and_back() {
     let released = released_node::first();
     let this = beside_this_program("tally-node").unwrap();
-    let nobody = witness_at(ports::free(1).unwrap()[0]);
+    let nobody = witness_at(ports::reserve(1).unwrap()[0]);
     let stage = Stage::prepare_released(24, nobody, released.clone()).unwrap();
     let stage = stage.run().await.unwrap();
     let connections = stage.cluster.connections.clone();
@@ -140,7 +140,7 @@ fn unread(stage: &Stage) -> Vec<Vec<u8>> {
 async fn nodes_of_both_versions_refuse_the_same_lines() {
     let released = released_node::first();
     let this = beside_this_program("tally-node").unwrap();
-    let nobody = witness_at(ports::free(1).unwrap()[0]);
+    let nobody = witness_at(ports::reserve(1).unwrap()[0]);
     let stage = Stage::prepare_released(4, nobody, released).unwrap();
     let stage = stage.run().await.unwrap();
     stage.report(1).await.unwrap();
@@ -175,7 +175,7 @@ async fn nodes_of_both_versions_refuse_the_same_lines() {
 #[ignore = "runs with ./ops/test --only ops"]
 async fn a_node_of_the_released_version_is_replaced() {
     let released = released_node::first();
-    let nobody = witness_at(ports::free(1).unwrap()[0]);
+    let nobody = witness_at(ports::reserve(1).unwrap()[0]);
     let stage = Stage::prepare_released(4, nobody, released).unwrap();
     let stage = stage.run().await.unwrap();
     let (mut spares, connections, second) = with_spares(&stage).await;

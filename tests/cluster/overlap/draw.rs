@@ -71,12 +71,12 @@ impl Draw {
             first,
             second: None,
         };
-        if random.chance(250) {
+        if random.chance_per_mille(250) {
             return single;
         }
         let pause = Duration::from_millis(*random.pick(&[0, 100, 1_000, 3_200]).unwrap());
         // Most pairs leave no majority of three nodes, and would not test progress.
-        let needs_majority = random.chance(500);
+        let needs_majority = random.chance_per_mille(500);
         loop {
             let second = Fault::draw(&mut random, nodes);
             let pair = Self {
@@ -123,7 +123,11 @@ impl fmt::Display for Draw {
 impl Fault {
     fn draw(random: &mut Random, nodes: u64) -> Self {
         let follower = random.between(1, nodes - 1);
-        let place = if random.chance(500) { 0 } else { follower };
+        let place = if random.chance_per_mille(500) {
+            0
+        } else {
+            follower
+        };
         let peer = (place + random.between(1, nodes - 1)) % nodes;
         let [place, peer] = [place, peer].map(|place| usize::try_from(place).unwrap());
         let flush_ms = *random.pick(&[150, 700]).unwrap();

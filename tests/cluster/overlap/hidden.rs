@@ -116,10 +116,10 @@ async fn test_before_a_failure_proves_nothing_after_it() {
     let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
         let places = lab.healthy().await?;
         let passes = |view: &View| view.seen().any(|it| it.says.path_works == Some(true));
-        ensure!(passes(&View::fetch_tested(&lab.connections).await));
+        ensure!(passes(&View::fetch_with_self_test(&lab.connections).await));
         lab.machines[&places[0]].kill().await?;
         lab.machines[&places[1]].kill().await?;
-        let view = View::fetch_tested_within(&lab.connections, 60).await;
+        let view = View::fetch_with_recent_self_test(&lab.connections, 60).await;
         ensure!(!passes(&view), "{view:?}");
         ensure!(health::leads_silently(&view).is_none(), "{view:?}");
         lab.repair().await.map(drop)

@@ -74,7 +74,7 @@ impl Packets {
         Self {
             direction: *random.pick(&directions).unwrap(),
             ports: ports[random.weighted(&[3, 3, 3, 1, 1]).unwrap()],
-            peer: random.chance(350).then_some(peer),
+            peer: random.chance_per_mille(350).then_some(peer),
             longer_than: *random.pick(&[0, 0, 0, 200, 700, 1_300]).unwrap(),
         }
     }

@@ -116,7 +116,7 @@ impl Rehearsal {
         tally
             .args(["rehearse", "precincts.csv", "--contests", "contests.csv"])
             .args(["--out", "election", "--yes", "--json", "--base-port"])
-            .arg(ports::free_block()?.to_string());
+            .arg(ports::reserve_range()?.to_string());
         if publication != Publication::AtOnce {
             tally.args(["--embargo", "--first-results", "2099-01-31 9:00 PM -06:00"]);
         }

@@ -182,7 +182,7 @@ struct Cache {
 impl Cache {
     async fn start(nodes: &TallyNodes) -> anyhow::Result<Self> {
         let script = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../ops/dev/cache.sh");
-        let address = *ports::free(1)?.first().context("no free port")?;
+        let address = *ports::reserve(1)?.first().context("no free port")?;
         let authority = Certificate::from_pem(nodes.authority()?.as_bytes())?;
         let reader = reqwest::Client::builder().tls_certs_only([authority]);
         let (reader, folder) = (reader.no_gzip().build()?, tempfile::tempdir()?);

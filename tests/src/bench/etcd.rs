@@ -78,7 +78,7 @@ pub(super) async fn start(
     folder: &Path,
     values: Vec<Bytes>,
 ) -> anyhow::Result<Target<EtcdMembers>> {
-    let addresses = ports::free(2 * MEMBERS)?;
+    let addresses = ports::reserve(2 * MEMBERS)?;
     let (clients, peers) = addresses.split_at(MEMBERS);
     let machines = clients.iter().zip(peers).map(|(&client, &peer)| Machine {
         client,

@@ -84,7 +84,7 @@ impl IdleNodes {
     pub(super) async fn wait_for(cluster: &Cluster, night: &Night) -> anyhow::Result<Self> {
         // The log has the reports and three more leaves: the manifest, the publishers' act and the
         // totals derived from it.
-        let reports: usize = night.states().map(<[_]>::len).sum();
+        let reports: usize = night.count_stages().map(<[_]>::len).sum();
         let statuses = cluster.settled(u64::try_from(reports + 3)?).await?;
         let resident_kib = cluster
             .ordinals()
@@ -107,7 +107,7 @@ pub(super) async fn after_the_night(
     course: &Course,
     idle: IdleNodes,
 ) -> anyhow::Result<CheckResults> {
-    let reports: usize = night.states().map(<[_]>::len).sum();
+    let reports: usize = night.count_stages().map(<[_]>::len).sum();
     let receipts = verify_receipts(outbox, &cluster.written.bundle, cluster.made.fingerprint)?;
 
     let mut lost = reports.saturating_sub(course.receipted.len());

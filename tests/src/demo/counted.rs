@@ -67,7 +67,7 @@ impl CountComparison {
             ..Self::default()
         };
         let mut last: BTreeMap<&UnitId, &Worksheet> = BTreeMap::new();
-        for report in night.states().flatten() {
+        for report in night.count_stages().flatten() {
             last.insert(&report.unit, &report.worksheet);
             counted.look_for_mistakes(night, report);
         }

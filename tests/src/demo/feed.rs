@@ -6,7 +6,7 @@ use std::fmt;
 use anyhow::Context;
 use caucus::GroupId;
 use serde::Serialize;
-use testkit::{Night, Published};
+use testkit::{Night, PublishedUnit};
 
 use super::check::{CheckResults, PartResults};
 use super::counted::{CountComparison, Pair};
@@ -111,7 +111,7 @@ fn compare(night: &Night, checked: &PartResults) -> anyhow::Result<FeedCompariso
     }
     for row in &checked.results.statewide {
         let Some(group) = &row.group else { continue };
-        let published = |figure: fn(&Published, &GroupId) -> u64| {
+        let published = |figure: fn(&PublishedUnit, &GroupId) -> u64| {
             night
                 .published
                 .values()
@@ -134,11 +134,11 @@ fn compare(night: &Night, checked: &PartResults) -> anyhow::Result<FeedCompariso
     Ok(compared)
 }
 
-fn first_of(unit: &Published, group: &GroupId) -> u64 {
+fn first_of(unit: &PublishedUnit, group: &GroupId) -> u64 {
     unit.cells.get(group).map_or(0, |cell| cell.first.get())
 }
 
-fn last_of(unit: &Published, group: &GroupId) -> u64 {
+fn last_of(unit: &PublishedUnit, group: &GroupId) -> u64 {
     unit.cells.get(group).map_or(0, |cell| cell.last.get())
 }
 

@@ -3,7 +3,7 @@
 use anyhow::Context;
 use client_core::shell;
 use drill_client::{can_photograph, photograph};
-use headquarters::{Act, ChairContact, Mail, MailedImage, Role, Wish};
+use headquarters::{Act, ChairContact, ImageInfo, Mail, Role, Wish};
 use merkle::sha256;
 use note::b64;
 use serde::Serialize;
@@ -137,7 +137,7 @@ fn mail(image: &[u8]) -> Mail {
         subject: "our results!".to_owned(),
         text: String::new(),
         unit: None,
-        images: vec![MailedImage::of("image/jpeg", image)],
+        images: vec![ImageInfo::of("image/jpeg", image)],
         remarks: Vec::new(),
     }
 }

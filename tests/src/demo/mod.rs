@@ -119,7 +119,7 @@ fn make_night(options: &DemoOptions) -> anyhow::Result<Night> {
     } else {
         Scale::iowa_2020()
     };
-    let mut night = Night::generate_contest(options.kind.into(), options.seed, &scale);
+    let mut night = Night::generate_of_kind(options.kind.into(), options.seed, &scale);
     if !options.real_names {
         night = night.with_invented_names();
     }
@@ -157,7 +157,7 @@ fn serve_health(
     cluster: &Cluster,
     pages: &[SocketAddr],
 ) -> anyhow::Result<(SocketAddr, NodeProcess)> {
-    let address = ports::free(1)?.pop().context("no port is free")?;
+    let address = ports::reserve(1)?.pop().context("no port is free")?;
     let mut top = tokio::process::Command::new(beside_this_program("tally")?);
     top.envs(cluster.variables());
     top.args(["top", "--every=2", &format!("--listen={address}")]);

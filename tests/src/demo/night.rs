@@ -92,7 +92,7 @@ pub(super) async fn hold(
         clock,
     };
     publish(cluster, folder).await?;
-    let reports = night.states().map(<[_]>::len).sum();
+    let reports = night.count_stages().map(<[_]>::len).sum();
     let bar = progress(reports, options);
     let (count, counted) = watch::channel(0);
 
@@ -133,7 +133,7 @@ async fn report_all(
     tell: impl Fn(usize),
 ) -> anyhow::Result<Vec<ReceiptedNote>> {
     let steps = night
-        .states()
+        .count_stages()
         .flatten()
         .enumerate()
         .map(|(number, report)| Step {

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Parser, ValueEnum};
-use testkit::Contest;
+use testkit::NightKind;
 
 /// Number of units in a quick night.
 pub(super) const QUICK_UNITS: u64 = 240;
@@ -86,7 +86,7 @@ pub enum Kind {
     Count,
 }
 
-impl From<Kind> for Contest {
+impl From<Kind> for NightKind {
     fn from(kind: Kind) -> Self {
         match kind {
             Kind::Iowa2020 => Self::Iowa2020,

@@ -158,7 +158,7 @@ impl Summary {
             seed: options.seed,
             nodes: options.nodes,
             units: night.reports.len(),
-            reports: night.states().map(<[_]>::len).sum(),
+            reports: night.count_stages().map(<[_]>::len).sum(),
             receipts: checked.receipts.files,
             receipts_verified: checked.receipts.verified.len(),
             lost: checked.lost,
@@ -184,7 +184,7 @@ impl Summary {
             delegates: (checked
                 .parts
                 .first()
-                .filter(|it| it.rules.delegation().is_some() && it.rules.contest().is_none()))
+                .filter(|it| it.rules.delegate_rule().is_some() && it.rules.contest().is_none()))
             .map(headline),
             feed,
             recount: None,

@@ -31,8 +31,8 @@ impl Act for Activate {
                 .advise("give the note that the authority signed, with its line `successor`")
         };
         let note = SignedNote::parse(&files::read(&self.manifest)?)
-            .map_err(|error| not_a_successor().because(&error))?;
-        let leaf = Leaf::parse(&note).map_err(|error| not_a_successor().because(&error))?;
+            .map_err(|error| not_a_successor().caused_by(&error))?;
+        let leaf = Leaf::parse(&note).map_err(|error| not_a_successor().caused_by(&error))?;
         let manifest = leaf
             .manifest()
             .filter(|manifest| manifest.effect == receipt::Effect::OnceActivated)

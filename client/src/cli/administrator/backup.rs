@@ -15,8 +15,8 @@ use serde_json::{Value, json};
 
 use crate::cli::auditor::log::source::temporary_folder;
 use crate::cli::auditor::log::verify::{VerifiedLog, verify_folder};
-use crate::cli::on_network;
-use crate::cli::shared::args::Trust;
+use crate::cli::block_on;
+use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{Failure, Outcome, Output, trust};
 
 /// Save the log in one file; inspect, verify and restore such files.
@@ -55,14 +55,14 @@ pub(crate) struct VerifyBackup {
     /// The backup file.
     file: PathBuf,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 impl BackupCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            BackupCommand::Save(save) => on_network(save.run(output)),
-            BackupCommand::Keep(keep) => on_network(keep.run(output)),
+            BackupCommand::Save(save) => block_on(save.run(output)),
+            BackupCommand::Keep(keep) => block_on(keep.run(output)),
             BackupCommand::Inspect(inspect) => inspect.run(output),
             BackupCommand::Verify(verify) => verify.run(output),
             BackupCommand::Restore(restore) => restore.run(output),
@@ -125,7 +125,7 @@ impl InspectBackup {
 
 impl VerifyBackup {
     fn run(self, output: Output) -> Outcome {
-        self.trust.warn_if_short(output);
+        self.trust.warn_if_short_fingerprint(output);
         let (inventory, log) = verify_file(&self.file, &self.trust)?;
         let mut verdict = log.verdict(&self.trust);
         if let Some(fields) = verdict.as_object_mut() {
@@ -138,7 +138,7 @@ impl VerifyBackup {
 }
 
 /// Unpacks a backup into a temporary folder and verifies it.
-pub(super) fn verify_file(file: &Path, trust: &Trust) -> Outcome<(Inventory, VerifiedLog)> {
+pub(super) fn verify_file(file: &Path, trust: &BundleFlags) -> Outcome<(Inventory, VerifiedLog)> {
     let temporary = temporary_folder()?;
     let inventory = read_backup(file, Keep::Passing(temporary.path()))?;
     let log = verify_unpacked(file, &inventory, temporary.path(), trust)?;
@@ -149,10 +149,10 @@ pub(super) fn verify_file(file: &Path, trust: &Trust) -> Outcome<(Inventory, Ver
 fn read_backup(file: &Path, keep: Keep<'_>) -> Outcome<Inventory> {
     read(file, keep).map_err(|error| match &error {
         ReadError::Disk(_) => {
-            Failure::usage(format!("cannot read `{}`", file.display())).because(&error)
+            Failure::usage(format!("cannot read `{}`", file.display())).caused_by(&error)
         }
         ReadError::Damaged { .. } => Failure::invalid(format!("`{}` is damaged", file.display()))
-            .because(&error)
+            .caused_by(&error)
             .advise(
                 "use another copy of the backup; you can still read the undamaged files with `tar`",
             ),
@@ -164,7 +164,7 @@ fn verify_unpacked(
     file: &Path,
     inventory: &Inventory,
     folder: &Path,
-    trust: &Trust,
+    trust: &BundleFlags,
 ) -> Outcome<VerifiedLog> {
     if let Some(fingerprint) = trust::expected_fingerprint(trust)?
         && !fingerprint.matches(&inventory.genesis)

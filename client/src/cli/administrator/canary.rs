@@ -26,12 +26,12 @@ use super::script_check;
 use super::watch_flags::WatchFlags;
 use crate::cli::chair::report;
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, Passphrases, Remote, RetryFlag, args, current_report,
-    files, listener, trust,
+    Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Passphrases, RetryFlag, args,
+    current_report, files, listener, trust,
 };
 
-/// How long the canary waits for a node that knows its last report. No node answers during an election.
-const ELECTION_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long the canary waits for a node that knows its last report. No node answers while there is no leader.
+const LEADER_CHANGE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Report an empty sheet every minute, as a chair would, and verify its receipt.
 #[derive(Debug, Args)]
@@ -68,7 +68,7 @@ pub(crate) struct Canary {
     #[command(flatten)]
     watch_flags: WatchFlags,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     passphrases: Passphrases,
 }
@@ -117,7 +117,7 @@ impl Canary {
         let network = &self.remote.network;
         let monitor = self.watch_flags.monitor(output, network).await?;
         if let Some(address) = self.metrics {
-            let latest = monitor.latest();
+            let latest = monitor.latest_health();
             let page = latest.routes();
             let metrics =
                 stats.metrics_route(move |stats| encode_metrics(stats) + &latest.metrics());
@@ -130,7 +130,7 @@ impl Canary {
             Some(CanaryState {
                 every_seconds,
                 last_receipt: stats.last_success.map(|(time, _)| time.get()),
-                failed: stats.failure_streak,
+                failure_streak: stats.failure_streak,
             })
         }));
         Ok(())
@@ -138,16 +138,16 @@ impl Canary {
 
     /// Starts to compare the log with the remembered one, and the served scripts with this program's.
     fn start_comparisons(&self, monitor: &Monitor) -> Outcome<()> {
-        let (network, sites) = (&self.remote.network, self.watch_flags.sites());
+        let (network, card_sites) = (&self.remote.network, self.watch_flags.card_sites());
         let folder = self.state.clone().or_else(|| args::data_folder("canary"));
         let folder = folder.unwrap_or_else(|| PathBuf::from("."));
         LogMonitor::new(folder, network.connect()?, self.fingerprint()?).spawn_for(monitor);
-        if !sites.is_empty() {
+        if !card_sites.is_empty() {
             let (ca_pem, comparisons) = (files::read(network.ca_file()?)?, monitor.comparisons());
             let on_result = move |comparison| {
                 comparisons.send_modify(|comparisons| comparisons.scripts = Some(comparison));
             };
-            let check = script_check::watch(sites, ca_pem, network.connect()?, on_result);
+            let check = script_check::watch(card_sites, ca_pem, network.connect()?, on_result);
             tokio::spawn(check);
         }
         Ok(())
@@ -201,7 +201,7 @@ impl Reporter<'_> {
         let election = self.client.election();
         let rules = election.latest().rules().of_unit(&self.unit);
         let find = async || current_report::find(self.client.connections(), &self.unit.id).await;
-        let current = poll_until(&self.clock, ELECTION_TIMEOUT, find).await?;
+        let current = poll_until(&self.clock, LEADER_CHANGE_TIMEOUT, find).await?;
         if let Some(current) = &current
             && !current.worksheet.is_zero()
         {
@@ -317,10 +317,7 @@ mod tests {
             "tally_canary_last_success_timestamp_seconds 20",
             "tally_canary_roundtrip_seconds 1.045",
         ] {
-            assert!(
-                text.lines().any(|comparison| comparison == line),
-                "{line}: {text}"
-            );
+            assert!(text.lines().any(|it| it == line), "{line}: {text}");
         }
     }
 }

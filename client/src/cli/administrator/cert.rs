@@ -161,6 +161,6 @@ fn write(folder: &Path, pairs: &[(&str, &Pair)]) -> Outcome<Vec<String>> {
 
 impl From<certificate::Error> for Failure {
     fn from(error: certificate::Error) -> Failure {
-        Failure::new(Exit::Failed, "cannot make the certificate").because(&error)
+        Failure::new(Exit::Failed, "cannot make the certificate").caused_by(&error)
     }
 }

@@ -16,7 +16,7 @@ use serde_json::json;
 
 use super::doctor::Checkup;
 use super::status::StatusReport;
-use crate::cli::shared::args::Network;
+use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 
 /// How much of a file is included. Only the end is used, because a log's last lines show what went wrong.
@@ -53,13 +53,13 @@ pub(crate) struct DebugBundle {
     #[arg(long, value_name = "FILE")]
     add: Vec<PathBuf>,
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
 }
 
 impl DebugBundle {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let view = View::fetch_tested(&connections).await;
+        let view = View::fetch_with_self_test(&connections).await;
         let checkup = Checkup::run(&connections, &view, &[]).await;
         // If no node answers, there may be an embargo.
         let is_embargoed = view

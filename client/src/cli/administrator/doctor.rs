@@ -14,7 +14,7 @@ use std::path::Path;
 use ::health::Site;
 use admin::members::View;
 use admin::members::checkup::{self, Check, Verdict};
-use admin::members::health::untested_voters;
+use admin::members::health::untested_nodes;
 use admin::members::phones::phones;
 use clap::Args;
 use client_core::bundle;
@@ -27,7 +27,7 @@ use serde_json::{Value, json};
 
 use super::script_check;
 use super::status::{health_exit, not_checked_line, restartable_line};
-use crate::cli::shared::args::Network;
+use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{
     Outcome, Output, Wording, effect, files, installed_docs, warnings, without_nulls,
 };
@@ -60,7 +60,7 @@ pub(crate) struct Doctor {
     #[command(flatten)]
     readiness_flags: readiness::ReadinessFlags,
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
 }
 
 pub(crate) struct Checkup {
@@ -94,10 +94,10 @@ impl Doctor {
         view: &View,
         checkup: &Checkup,
     ) -> Outcome<Readiness> {
-        let findings = (view, checkup.checks.as_slice());
-        let checklist =
-            self.readiness_flags
-                .checklist(output, &self.network, &self.pages, findings);
+        let results = (view, checkup.checks.as_slice());
+        let checklist = self
+            .readiness_flags
+            .checklist(output, &self.network, &self.pages, results);
         Box::pin(checklist)
             .await
             .map(readiness::with_installed_paths)
@@ -105,7 +105,7 @@ impl Doctor {
 
     async fn run_checks(&self, output: Output) -> Outcome<(View, Checkup)> {
         let connections = self.network.connect()?;
-        let view = View::fetch_tested(&connections).await;
+        let view = View::fetch_with_self_test(&connections).await;
         let mut checkup = Checkup::run(&connections, &view, &self.pages).await;
         let ca_pem = files::read(self.network.ca_file()?)?;
         let scripts = script_check::check(&self.pages, &ca_pem, &view).await;
@@ -121,26 +121,31 @@ impl Doctor {
 }
 
 impl Checkup {
-    /// Checks the nodes, and the certificates at the addresses that phones open: `pages`, or else the nodes.
-    pub(crate) async fn run(connections: &Connections, view: &View, pages: &[NodeAddress]) -> Self {
+    /// Checks the nodes, and the certificates at the addresses that phones open: `page_hosts`, or else the nodes.
+    pub(crate) async fn run(
+        connections: &Connections,
+        view: &View,
+        page_hosts: &[NodeAddress],
+    ) -> Self {
         let now = SystemClock::start().unix();
         let mut checks = if view.responding().next().is_some() {
-            checkup::run_until(view, now, bundle::closes(connections).await)
+            checkup::run_with_closing_time(view, now, bundle::closes(connections).await)
         } else {
             checkup::run(view, now)
         };
         let night_state = match view.leader() {
-            Ok(_) => effect::fetch(connections, "").await,
+            Ok(_) => effect::fetch_for_text(connections, "").await,
             Err(_) => None,
         };
         let early_reports = night_state.unwrap_or_default().early;
         checks.extend(check_early_reports(&early_reports, &Wording::json()));
         let nodes: Vec<NodeAddress> = connections.addresses().cloned().collect();
-        checks.extend(match pages {
+        let certificate_check = match page_hosts {
             [] => phones(&nodes, false).await,
-            pages => phones(pages, true).await,
-        });
-        let untested = untested_voters(view);
+            page_hosts => phones(page_hosts, true).await,
+        };
+        checks.extend(certificate_check);
+        let untested = untested_nodes(view);
         Self {
             checks,
             restartable: checkup::restartable(view),

@@ -128,7 +128,7 @@ impl EtcFolder {
 
 fn cannot_write(path: &Path, error: &io::Error) -> Failure {
     let failure = Failure::new(Exit::Failed, format!("cannot write `{}`", path.display()));
-    let failure = failure.because(error);
+    let failure = failure.caused_by(error);
     if error.kind() == io::ErrorKind::PermissionDenied {
         return failure.advise("run the command as root, for example with `sudo`");
     }

@@ -145,8 +145,8 @@ impl LogMonitor {
         if election.latest().manifest().kind == ElectionKind::Rehearsal && logs.iter().all(is_new) {
             *record = Record::default();
         }
-        let directories = logs.iter().map(|log| log.incarnation.clone());
-        record.directories.extend(directories);
+        let incarnations = logs.iter().map(|log| log.incarnation.clone());
+        record.directories.extend(incarnations);
         let majority_proves = async |tree: &Checkpoint| {
             let answers = logs.iter().map(|log| log.proves(tree));
             let answers = join_all(answers).await;

@@ -32,8 +32,8 @@ use serde_json::json;
 use self::refill::RefillSummary;
 use super::admin_key::AdminKeyFlag;
 use crate::cli::auditor::log::{self, root_of};
-use crate::cli::on_network;
-use crate::cli::shared::args::{Remote, Trust};
+use crate::cli::block_on;
+use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, effect, files, trust, warn,
@@ -77,7 +77,7 @@ pub(crate) struct StartRecovery {
     #[command(flatten)]
     admin_key: AdminKeyFlag,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
 }
 
 /// Tell old nodes that their log continues on other nodes, so that they stop signing and accept nothing.
@@ -87,7 +87,7 @@ Example:
   tally recover retire --bundle bundle --nodes 10.0.0.3:7100 --ca ca.crt")]
 pub(crate) struct RetireNodes {
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
 }
 
 impl RecoverCommand {
@@ -96,9 +96,9 @@ impl RecoverCommand {
             RecoverCommand::List(list) => list.run(output),
             RecoverCommand::Rebuild(rebuild) => rebuild.run(output),
             RecoverCommand::Manifest(manifest) => manifest.run(output),
-            RecoverCommand::Start(start) => on_network(start.run(output)),
-            RecoverCommand::Retire(retire) => on_network(retire.run(output)),
-            RecoverCommand::Refill(refill) => on_network(refill.run(output)),
+            RecoverCommand::Start(start) => block_on(start.run(output)),
+            RecoverCommand::Retire(retire) => block_on(retire.run(output)),
+            RecoverCommand::Refill(refill) => block_on(refill.run(output)),
         }
     }
 }
@@ -119,7 +119,7 @@ impl StartRecovery {
         let refill_summary = self.recover(start, &opened, &leaves, output).await?;
         let mut amendments = 0_usize;
         for receipt in opened.bundle.lost_amendments(&opened.election) {
-            match effect::fetch(&connections, &receipt.leaf().text()).await {
+            match effect::fetch_for_text(&connections, &receipt.leaf().text()).await {
                 Some(it) if it.recorded => amendments = amendments.saturating_add(1),
                 answer => warn(&format!(
                     "the amendment in leaf {} of the old log is not in force again, so `tally recover refill` sends it: {}",
@@ -191,6 +191,7 @@ impl StartRecovery {
         let client = Client::new(start.connections.clone(), Arc::new(election));
         let log = refill::longest_log(start.connections).await;
         let refill_summary = refill::send(&client, &notes, log.as_deref(), out).await?;
+        // An empty list lifts the restriction.
         check(start.accept_only(manifest, &[], &clock).await)?;
         Ok(Some(refill_summary))
     }
@@ -241,7 +242,7 @@ fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> Outcome<()> {
 
 impl RetireNodes {
     async fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.remote.trust)?;
+        let opened = trust::open_bundle(&self.remote.trust)?;
         recovering_version(&opened)?;
         let connections = self.remote.network.connect()?;
         let (mut retired, mut not_reached) = (Vec::new(), Vec::new());
@@ -259,23 +260,23 @@ impl RetireNodes {
             let failed = failed.map(|node| format!("not retired: {node}"));
             lines.chain(failed).collect::<Vec<_>>().join("\n")
         })?;
-        Ok(Exit::NoAnswer.unless(not_reached.is_empty()))
+        Ok(Exit::NoAnswer.or_done_if(not_reached.is_empty()))
     }
 }
 
 /// The election to continue with, and the leaves of the copy. The copy also has the manifest versions that came into
 /// force before the loss, with their leaves. A bundle from elsewhere may be older, so the two are combined.
 pub(crate) fn open_copy(
-    trust: &Trust,
+    trust: &BundleFlags,
     copy: Option<&Path>,
 ) -> Outcome<(VerifiedElection, Vec<Vec<u8>>)> {
     let bundle_folder = copy.map(|copy| copy.join(BUNDLE));
     let bundle_folder = bundle_folder.filter(|folder| folder.is_dir());
-    let bundle_trust = Trust {
+    let bundle_trust = BundleFlags {
         bundle: trust.bundle.clone().or_else(|| bundle_folder.clone()),
         fingerprint: trust.fingerprint,
     };
-    let mut opened = trust::open_folder(&bundle_trust)?;
+    let mut opened = trust::open_bundle(&bundle_trust)?;
     let leaves = read_copy(copy, &opened)?;
     let Some(folder) = bundle_folder else {
         return Ok((opened, leaves));

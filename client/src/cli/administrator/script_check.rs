@@ -32,11 +32,11 @@ enum Difference {
 }
 
 /// Compares every machine behind these addresses. `None` without addresses.
-pub(super) async fn check(pages: &[NodeAddress], ca_pem: &[u8], view: &View) -> Option<Check> {
-    if pages.is_empty() {
+pub(super) async fn check(page_hosts: &[NodeAddress], ca_pem: &[u8], view: &View) -> Option<Check> {
+    if page_hosts.is_empty() {
         return None;
     }
-    let sites = pages
+    let sites = page_hosts
         .iter()
         .map(|page| (format!("https://{page}"), page.as_str().parse()));
     let differences = differences(sites.collect(), ca_pem).await;
@@ -57,8 +57,8 @@ pub(super) async fn watch(
         let before = View::fetch(&connections).await;
         let named_sites = sites.iter().map(|it| (it.to_string(), Ok(it.clone())));
         let differences = differences(named_sites.collect(), &ca_pem).await;
-        let must_match =
-            runs_our_version(&before) && runs_our_version(&View::fetch(&connections).await);
+        let must_match = must_serve_our_scripts(&before)
+            && must_serve_our_scripts(&View::fetch(&connections).await);
         let check = to_check(&differences, must_match);
         let files_differ = differences
             .iter()
@@ -78,7 +78,7 @@ pub(super) async fn watch(
 }
 
 /// Whether all nodes must serve this program's scripts. Under a freeze, one node that names another version is no excuse.
-fn runs_our_version(view: &View) -> bool {
+fn must_serve_our_scripts(view: &View) -> bool {
     let statuses = || view.statuses();
     let frozen = statuses().filter(|it| it.allowed_builds == [client_core::VERSION]);
     let is_own_version =
@@ -242,7 +242,7 @@ mod tests {
                 ..Default::default()
             };
             let nodes = versions.map(|it| ("h:1".parse().unwrap(), Ok(node(it))));
-            runs_our_version(&View {
+            must_serve_our_scripts(&View {
                 nodes: nodes.into(),
             })
         };

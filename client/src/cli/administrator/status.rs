@@ -11,7 +11,7 @@ use proto::health::Cause;
 use proto::v1::NodeStatus;
 use serde_json::{Value, json};
 
-use crate::cli::shared::args::Network;
+use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{Exit, Outcome, Output, hex, table, without_nulls};
 
 /// Show every node: the leader, the progress of each, and whether they agree.
@@ -27,7 +27,7 @@ Example:
   tally status --json | jq '.healthy, .problems'")]
 pub(crate) struct ShowStatus {
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
 }
 
 /// The status of every node, and the problems.
@@ -41,7 +41,7 @@ pub(super) struct StatusReport {
 impl ShowStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let report = StatusReport::new(View::fetch_tested(&connections).await);
+        let report = StatusReport::new(View::fetch_with_self_test(&connections).await);
         output.result("tally.status/v1", &report.json(), || report.text())?;
         Ok(health_exit(report.problems.is_empty(), &report.view))
     }
@@ -70,7 +70,7 @@ impl StatusReport {
         without_nulls(json!({
             "healthy": self.problems.is_empty(),
             "outage": outage,
-            "not_checked": health::untested_voters(&self.view),
+            "not_checked": health::untested_nodes(&self.view),
             "problems": self.problems,
             "restartable": self.restartable,
             "nodes": nodes.collect::<Vec<_>>(),
@@ -114,7 +114,7 @@ impl StatusReport {
             ]
         };
         let problems = self.problems.iter().map(|problem| format!("! {problem}"));
-        let not_checked = not_checked_line(&health::untested_voters(&self.view));
+        let not_checked = not_checked_line(&health::untested_nodes(&self.view));
         let verdict = not_checked.as_ref().map_or("healthy", |_| "no fault found");
         let healthy = format!("{verdict}: every node answers, one leads, all agree and cosign");
         let mut lines = vec![table(header, self.view.nodes.iter().map(row))];
@@ -205,7 +205,7 @@ fn node_json(address: &NodeAddress, status: &NodeStatus) -> Value {
 
 /// Everything that is wrong with the cluster, one sentence each.
 pub(crate) fn problems(view: &View) -> Vec<String> {
-    let mut problems = health::headlines(view);
+    let mut problems = health::cluster_problems(view);
     let leaderless = health::leaderless(view);
     for (address, answer) in &view.nodes {
         match answer {
@@ -225,8 +225,8 @@ fn node_problems(status: &NodeStatus, leaderless: bool) -> Vec<String> {
     if matches!(status.role.as_str(), "uninitialized" | "stopped") {
         return vec![format!("{node} is {}", status.role)];
     }
-    let causes = health::own_faults(status, leaderless);
-    let problems = causes.map(|it| format!("{node}: {}", it.sentence));
+    let local_faults = health::local_faults(status, leaderless);
+    let problems = local_faults.map(|it| format!("{node}: {}", it.sentence));
     let mut problems: Vec<String> = problems.collect();
     let is_listed = faults::find(status, &[Cause::CosigningStopped]).is_some();
     if !status.cosigning_stopped.is_empty() && !is_listed {

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::doctor::with_doc_paths;
 use super::status::StatusReport;
 use super::watch_flags::WatchFlags;
-use crate::cli::shared::args::Network;
+use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{Exit, Outcome, Output};
 
 /// Watch the night: whether chairs get receipts, the nodes, and each problem with its runbook.
@@ -32,7 +32,7 @@ pub(crate) struct Top {
     #[command(flatten)]
     watch_flags: WatchFlags,
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
 }
 
 /// With a longer pause the page would have no current data.
@@ -61,7 +61,7 @@ impl Top {
             let health = monitor.poll(None).await;
             let mut status = Value::Null;
             if output.json {
-                status = StatusReport::new(View::fetch_tested(&connections).await).json();
+                status = StatusReport::new(View::fetch_with_self_test(&connections).await).json();
             } else if std::io::stdout().is_terminal() {
                 anstream::print!("{CLEAR_SCREEN}");
             }

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::Args;
 use health::{Monitor, Site, Targets};
 
-use crate::cli::shared::{Exit, Network, OrFail, Outcome, Output, files, listener};
+use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, Output, files, listener};
 
 /// What to watch beside the nodes. Parts that are left out are shown as not checked.
 #[derive(Debug, Args)]
@@ -52,26 +52,26 @@ pub(crate) struct WatchFlags {
 
 impl WatchFlags {
     /// Prepares to watch, and serves the page if --listen asks for it.
-    pub(super) async fn monitor(&self, output: Output, network: &Network) -> Outcome<Monitor> {
+    pub(super) async fn monitor(&self, output: Output, network: &NetworkFlags) -> Outcome<Monitor> {
         let monitor = Monitor::new(Targets {
             ca_pem: files::read(network.ca_file()?)?,
             nodes: network.nodes.clone(),
-            addresses: [self.pages.clone(), self.second_pages.clone()],
+            card_sites: [self.pages.clone(), self.second_pages.clone()],
             results_site: self.results_site.clone(),
             backups: self.backups.clone(),
         });
         let monitor = monitor.or_fail(Exit::Usage, "cannot set up the connections")?;
         if let Some(address) = self.listen {
-            listener::serve(address, monitor.latest().routes()).await?;
+            listener::serve(address, monitor.latest_health().routes()).await?;
             output.say(&format!("the health page is at http://{address}/"));
         }
         Ok(monitor)
     }
 
     /// The addresses on the cards.
-    pub(super) fn sites(&self) -> Vec<Site> {
-        let sites = self.pages.iter().chain(&self.second_pages);
-        sites.cloned().collect()
+    pub(super) fn card_sites(&self) -> Vec<Site> {
+        let card_sites = self.pages.iter().chain(&self.second_pages);
+        card_sites.cloned().collect()
     }
 
     /// The given flags as lines for a service's file of settings.

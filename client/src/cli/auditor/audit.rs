@@ -8,8 +8,8 @@ use caucus::{AwardRules, FindingCode, ResultRow, Rules, Sde, Severity, Sum};
 use clap::Args;
 use client_core::disk::folder_of;
 use release::{
-    Audit as AuditResult, Equivalents, Fraction, LocatedFinding, Places, ReleaseError, Series,
-    Snapshot, Subject, snapshot_files,
+    Audit as AuditResult, Equivalents, FindingSubject, Fraction, LocatedFinding, ReleaseError,
+    RosterFiles, Series, Snapshot, snapshot_files,
 };
 use serde_json::{Value, json};
 
@@ -63,7 +63,7 @@ pub(crate) struct Audit {
 
 impl Audit {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        if simple_count::is_state_file(&self.release) {
+        if simple_count::is_snapshot_file(&self.release) {
             return simple_count::run(&self.release, self.office.as_deref(), self.units, output);
         }
         let rules = match &self.rules {
@@ -72,11 +72,11 @@ impl Audit {
             })?,
             None => Rules::iowa_2020_published(),
         };
-        let (places, series) = self
+        let (roster_files, series) = self
             .read(&rules)
             .or_fail(Exit::Usage, "the release cannot be read")?;
         let what = "the totals of the release cannot be calculated";
-        let audit = AuditResult::of(&rules, &places.roster, &series)
+        let audit = AuditResult::of(&rules, &roster_files.roster, &series)
             .or_fail(Exit::Usage, what)?
             .ok_or_else(|| Failure::usage("there is no release to audit"))?;
         let report = self.report(&audit, &rules);
@@ -86,14 +86,14 @@ impl Audit {
     }
 
     /// Reads the release and the earlier ones.
-    fn read(&self, rules: &Rules) -> Result<(Places, Series), ReleaseError> {
+    fn read(&self, rules: &Rules) -> Result<(RosterFiles, Series), ReleaseError> {
         let folder = folder_of(&self.release);
         let parent = || folder.join("..");
-        let places = Places::read(&self.roster.clone().unwrap_or_else(parent), rules)?;
+        let roster_files = RosterFiles::read(&self.roster.clone().unwrap_or_else(parent), rules)?;
         let mut earlier = snapshot_files(folder).unwrap_or_default();
         earlier.retain(|file| file.file_name() < self.release.file_name());
         let earlier = earlier.iter().filter_map(|file| {
-            let read = Snapshot::read(file, &places, rules);
+            let read = Snapshot::read(file, &roster_files, rules);
             read.inspect_err(|error| {
                 let why = causes(error).join(": ");
                 warn(&format!("an earlier release was skipped: {why}"));
@@ -101,12 +101,12 @@ impl Audit {
             .ok()
         });
         let mut snapshots: Vec<Snapshot> = earlier.collect();
-        let release = Snapshot::read(&self.release, &places, rules)?;
-        for skipped in places.skipped.iter().chain(&release.skipped) {
+        let release = Snapshot::read(&self.release, &roster_files, rules)?;
+        for skipped in roster_files.skipped.iter().chain(&release.skipped) {
             warn(&skipped.to_string());
         }
         snapshots.push(release);
-        Ok((places, Series::of(snapshots)))
+        Ok((roster_files, Series::of(snapshots)))
     }
 
     /// The report as JSON.
@@ -114,10 +114,10 @@ impl Audit {
         let codes = FindingCode::ALL.into_iter();
         let codes = codes.filter(|code| occurs_in_release(*code));
         let counts = codes.clone().map(|code| (code.as_str(), audit.count(code)));
-        let satellites = codes.map(|code| (code.as_str(), audit.uncounted_satellites(code)));
+        let satellites = codes.map(|code| (code.as_str(), audit.satellites_outside_analysis(code)));
         let satellites = satellites.filter(|(_, count)| *count > 0);
-        let unanswerable = audit.unanswerable.iter();
-        let unanswerable = unanswerable.map(|(code, why)| (code.as_str(), *why));
+        let undetectable = audit.unanswerable.iter();
+        let undetectable = undetectable.map(|(code, why)| (code.as_str(), *why));
         let names = |(code, findings): (&FindingCode, &Vec<LocatedFinding>)| {
             let names = findings.iter().map(|it| it.subject.as_str());
             (code.as_str(), names.collect::<Value>())
@@ -136,7 +136,7 @@ impl Audit {
             "units_of": audit.units.total,
             "findings": counts.collect::<Value>(),
             "satellites_beside": satellites.collect::<Value>(),
-            "not_seen": unanswerable.collect::<Value>(),
+            "not_seen": undetectable.collect::<Value>(),
             "any_error": audit.error_units().len(),
             "any_error_with_satellites_beside": audit.error_units_with_satellites().len(),
             "reproduction": { "clean": share(reproduction.clean), "all": share(reproduction.all) },
@@ -175,7 +175,7 @@ fn totals(rules: &Rules, audit: &AuditResult) -> Value {
         (groups.collect::<Value>(), sum)
     };
     let sum: Sde = rows.iter().map(|row| row.sde.clone()).sum();
-    let has_sdes = audit.equivalents == Equivalents::Published;
+    let has_sdes = audit.equivalents == Equivalents::Present;
     let equivalents = |format: fn(&Sde) -> String| {
         let groups = rows.iter().map(|row| (name(row), format(&row.sde)));
         has_sdes
@@ -237,7 +237,7 @@ fn report_text(audit: &AuditResult, rules: &Rules, show_all: bool) -> String {
         format!("  with an error           {}", share(errors)),
     ];
     match audit.equivalents {
-        Equivalents::Published => {
+        Equivalents::Present => {
             let seats = national_seats(rules, audit);
             let seats = seats.iter().map(|(id, seats)| format!("{id} {seats}"));
             let seats: Vec<String> = seats.collect();
@@ -291,15 +291,15 @@ fn by_severity(audit: &AuditResult) -> Vec<(FindingCode, &[LocatedFinding])> {
 
 fn findings_table(audit: &AuditResult) -> String {
     let row = |(code, findings): (FindingCode, &[LocatedFinding])| {
-        let count = |has_kind: fn(&Subject) -> bool| {
+        let count = |has_kind: fn(&FindingSubject) -> bool| {
             let subjects = findings.iter().filter(|finding| has_kind(&finding.subject));
             subjects.count().to_string()
         };
         [
             code.to_string(),
-            count(|subject| matches!(subject, Subject::Precinct(_))),
-            count(|subject| matches!(subject, Subject::Satellite(_))),
-            count(|subject| matches!(subject, Subject::Pool(_))),
+            count(|subject| matches!(subject, FindingSubject::Precinct(_))),
+            count(|subject| matches!(subject, FindingSubject::Satellite(_))),
+            count(|subject| matches!(subject, FindingSubject::Pool(_))),
         ]
     };
     let header = ["finding", "precincts", "satellites", "pools"];

@@ -6,7 +6,7 @@ use export::canvass::{Canvass, CanvassArea, CanvassUnit};
 use ledger::PaperState;
 use proto::v1;
 
-use crate::cli::shared::args::{MAX_ANSWER_BYTES, Network};
+use crate::cli::shared::args::{MAX_ANSWER_BYTES, NetworkFlags};
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, print, table, trust,
 };
@@ -43,7 +43,7 @@ pub(crate) struct ShowCanvass {
     #[arg(long)]
     local: bool,
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }

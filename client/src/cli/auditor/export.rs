@@ -10,7 +10,7 @@ use proto::v1;
 use serde_json::{Value, json};
 
 use super::contest::{self, ContestFlag};
-use crate::cli::shared::args::Network;
+use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::output::print_bytes;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, files, hex, print, warn};
 
@@ -43,7 +43,7 @@ pub(crate) struct ExportResults {
     #[arg(long)]
     local: bool,
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -98,7 +98,7 @@ pub(crate) struct Feed {
     #[command(flatten)]
     contest: ContestFlag,
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -307,7 +307,7 @@ impl CheckExport {
             let (count, list) = (problems.len(), problems.join("\n  "));
             format!("{file}: {count} problems\n  {list}")
         })?;
-        Ok(Exit::Invalid.unless(is_valid))
+        Ok(Exit::Invalid.or_done_if(is_valid))
     }
 }
 

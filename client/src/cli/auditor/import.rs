@@ -11,12 +11,12 @@ use client_core::random::SeededRandom;
 use futures::StreamExt as _;
 use note::{Origin, UnixSeconds};
 use receipt::{Bundle, ElectionKind, Leaf};
-use release::{Equivalents, Places, Series};
+use release::{Equivalents, RosterFiles, Series};
 use serde_json::{Value, json};
 
 use super::results::{contest_totals, row_json};
-use crate::cli::on_network;
-use crate::cli::shared::args::{Network, OutboxFolder, RetryFlag};
+use crate::cli::block_on;
+use crate::cli::shared::args::{NetworkFlags, OutboxFolder, RetryFlag};
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, send, table, trust, warn, without_nulls,
 };
@@ -41,7 +41,7 @@ Examples:
   tally import iowa2020 --offline
   tally election new --development night --releases iowa2020
   tally import iowa2020 --election night")]
-pub(crate) struct ImportReleases {
+pub(crate) struct ReplayReleases {
     /// The folder with precincts.csv, counties.csv and snapshots/.
     folder: PathBuf,
     /// Apply the notes in memory; no cluster is needed.
@@ -56,7 +56,7 @@ pub(crate) struct ImportReleases {
     #[command(flatten)]
     retry: RetryFlag,
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
     #[command(flatten)]
     outbox: OutboxFolder,
 }
@@ -80,58 +80,59 @@ struct SendSummary {
     is_equal: bool,
 }
 
-impl ImportReleases {
+impl ReplayReleases {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let rules = Rules::iowa_2020_published();
         let unreadable = "the releases cannot be read";
-        let places = Places::read(&self.folder, &rules).or_fail(Exit::Usage, unreadable)?;
+        let roster_files =
+            RosterFiles::read(&self.folder, &rules).or_fail(Exit::Usage, unreadable)?;
         let series =
-            Series::read(&self.folder, &places, &rules).or_fail(Exit::Usage, unreadable)?;
+            Series::read(&self.folder, &roster_files, &rules).or_fail(Exit::Usage, unreadable)?;
         let steps = series.steps.iter();
         let skipped_rows = steps.filter_map(|step| step.snapshot.skipped.as_ref());
-        for skipped in places.skipped.iter().chain(skipped_rows) {
+        for skipped in roster_files.skipped.iter().chain(skipped_rows) {
             warn(&skipped.to_string());
         }
-        let (series, counts_only) = series.with_equivalents();
-        for release in counts_only {
+        let (series, skipped_releases) = series.only_with_equivalents();
+        for release in skipped_releases {
             warn(&format!(
                 "`{release}` was skipped: it has no state delegate equivalents, so its sheets cannot be made"
             ));
         }
-        let (keys, bundle) = self.keys(&places, &rules)?;
+        let (keys, bundle) = self.keys(&roster_files, &rules)?;
         let time = genesis_time(&bundle);
         let mut replayer = Desk::open(&keys, &bundle, self.seed, time)?;
-        let replay_result = self.replay_all(output, &mut replayer, &series, &places, &rules);
+        let replay_result = self.replay_all(output, &mut replayer, &series, &roster_files, &rules);
         let (releases, report_count, generated) = replay_result?;
         let notes = replayer.notes().split_at_checked(report_count);
         let (reports, acts) = notes.unwrap_or_default();
         let summary = match &self.election {
-            Some(folder) => Some(on_network(
+            Some(folder) => Some(block_on(
                 self.send(output, folder, &replayer, reports, acts),
             )?),
             None => None,
         };
-        let report = report(&rules, &releases, &generated, acts, summary.as_ref());
-        output.result("tally.import/v1", &report, || {
-            report_text(&rules, &releases, &generated, acts, summary.as_ref())
+        let json = to_json(&rules, &releases, &generated, acts, summary.as_ref());
+        output.result("tally.import/v1", &json, || {
+            to_text(&rules, &releases, &generated, acts, summary.as_ref())
         })?;
         let mut all_releases = releases.iter().chain([&generated]);
         let is_equal =
             all_releases.all(|release| release.is_equal) && summary.is_none_or(|it| it.is_equal);
-        Ok(Exit::Invalid.unless(is_equal))
+        Ok(Exit::Invalid.or_done_if(is_equal))
     }
 
     /// The election's keys and bundle: from its folder, or made here.
-    fn keys(&self, places: &Places, rules: &Rules) -> Outcome<(Keys, Bundle)> {
+    fn keys(&self, roster_files: &RosterFiles, rules: &Rules) -> Outcome<(Keys, Bundle)> {
         let Some(folder) = &self.election else {
             let (mut random, now) = (SeededRandom::new(self.seed), UnixSeconds::new(CAUCUS_START));
-            let election = ceremony::make(plan(places, rules)?, &mut random, now);
+            let election = ceremony::make(plan(roster_files, rules)?, &mut random, now);
             let election = election.or_fail(Exit::Usage, "cannot create this election")?;
             let bundle = election.bundle.clone();
             return Ok((Keys::from(election), bundle));
         };
         let opened = trust::open_at(&folder.join("bundle"), None)?;
-        let keys = Keys::read(folder, &opened.election, &places.roster)
+        let keys = Keys::read(folder, &opened.election, &roster_files.roster)
             .or_fail(Exit::Usage, "the election's keys cannot be read")
             .advise("make it with `tally election new --development NIGHT --releases DIR`")?;
         Ok((keys, opened.bundle))
@@ -143,12 +144,12 @@ impl ImportReleases {
         output: Output,
         replayer: &mut Desk<'_>,
         series: &Series,
-        places: &Places,
+        roster_files: &RosterFiles,
         rules: &Rules,
     ) -> Result<(Vec<ReplayedRelease>, usize, ReplayedRelease), replay::Error> {
         let mut releases = Vec::new();
         for step in &series.steps {
-            let differences = replay::release(replayer, rules, &places.roster, step)?;
+            let differences = replay::release(replayer, rules, &roster_files.roster, step)?;
             let (release, added) = (step.snapshot.name.clone(), step.added.len());
             output.say(&format!("{release}: {added} units"));
             releases.push(ReplayedRelease {
@@ -160,7 +161,8 @@ impl ImportReleases {
             });
         }
         let report_count = replayer.notes().len();
-        replay::seventh(replayer, &places.roster, self.seed)?;
+        // The "seventh" release is the generated one.
+        replay::seventh(replayer, &roster_files.roster, self.seed)?;
         let generated = ReplayedRelease {
             is_equal: replayer.results()? == replayer.recomputed()?,
             ..ReplayedRelease::capture("generated".to_owned(), replayer)?
@@ -220,13 +222,13 @@ impl ImportReleases {
 }
 
 /// The plan of an election with the releases' roster. It is never written to disk.
-fn plan(places: &Places, rules: &Rules) -> Outcome<Plan> {
+fn plan(roster_files: &RosterFiles, rules: &Rules) -> Outcome<Plan> {
     let failure = || Failure::new(Exit::Failed, "cannot plan the election");
     Ok(Plan {
         election: ElectionId::parse("import").map_err(|_| failure())?,
         origin: Origin::parse_election("tally.example/import").map_err(|_| failure())?,
         kind: ElectionKind::Rehearsal,
-        roster: places.roster.clone(),
+        roster: roster_files.roster.clone(),
         rules: rules.clone(),
         nodes: NodePlan::on_loopback(3, 7100).ok_or_else(failure)?,
         opens: UnixSeconds::new(CAUCUS_START),
@@ -247,7 +249,7 @@ fn genesis_time(bundle: &Bundle) -> UnixSeconds {
 
 impl From<replay::Error> for Failure {
     fn from(error: replay::Error) -> Failure {
-        Failure::new(Exit::Failed, "the replay failed").because(&error)
+        Failure::new(Exit::Failed, "the replay failed").caused_by(&error)
     }
 }
 
@@ -301,8 +303,8 @@ impl ReplayedRelease {
     }
 }
 
-/// The report as JSON.
-fn report(
+/// The result as JSON.
+fn to_json(
     rules: &Rules,
     releases: &[ReplayedRelease],
     generated: &ReplayedRelease,
@@ -334,8 +336,8 @@ fn report(
     }))
 }
 
-/// The report for people.
-fn report_text(
+/// The result for people.
+fn to_text(
     rules: &Rules,
     releases: &[ReplayedRelease],
     generated: &ReplayedRelease,
@@ -366,7 +368,7 @@ fn report_text(
         table(header, rows),
         format!("the generated release\n{acts}"),
         format!("under review at the end because of\n{reasons}"),
-        contest_totals(rules, totals, Equivalents::Published, ToString::to_string),
+        contest_totals(rules, totals, Equivalents::Present, ToString::to_string),
     ];
     let differences = releases.iter().flat_map(|release| &release.differences);
     let differences: Vec<&str> = differences.map(String::as_str).collect();

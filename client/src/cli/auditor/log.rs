@@ -13,7 +13,7 @@ use auditor::log::folder::Folder;
 use clap::Subcommand;
 use merkle::{Frontier, Hash, leaf_hash};
 
-use crate::cli::on_network;
+use crate::cli::block_on;
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Output};
 
 /// Archive the log, verify the whole night from its leaves, or monitor that the log only grows.
@@ -27,9 +27,9 @@ pub(crate) enum LogCommand {
 impl LogCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            LogCommand::Verify(verify) => on_network(verify.run(output)),
-            LogCommand::Archive(archive) => on_network(archive.run(output)),
-            LogCommand::Monitor(monitor) => on_network(monitor.run(output)),
+            LogCommand::Verify(verify) => block_on(verify.run(output)),
+            LogCommand::Archive(archive) => block_on(archive.run(output)),
+            LogCommand::Monitor(monitor) => block_on(monitor.run(output)),
         }
     }
 }

@@ -6,7 +6,7 @@ use proto::v1;
 
 use super::contest::{self, ContestFlag};
 use super::results;
-use crate::cli::shared::args::Network;
+use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Wording, describe, table};
 
@@ -34,7 +34,7 @@ pub(crate) struct Outlook {
     #[command(flatten)]
     contest: ContestFlag,
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -108,11 +108,12 @@ fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
     if outlook.contests.is_empty() {
         return "nothing to compare yet: no precinct has reported".to_owned();
     }
-    let contests = outlook.contests.iter();
+    // The nodes call the state and each district a contest.
+    let areas = outlook.contests.iter();
     let outcome =
         |area: &v1::ContestOutlook| outlook.outcomes.first().filter(|_| area.id == "state");
-    let mut sections: Vec<String> = contests
-        .map(|it| contest_text(it, outcome(it), wording))
+    let mut sections: Vec<String> = areas
+        .map(|it| area_text(it, outcome(it), wording))
         .collect();
     if !outlook.contrary_records.is_empty() {
         let records = outlook.contrary_records.iter();
@@ -131,36 +132,38 @@ fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
 }
 
 /// `outcome` is absent for a district, and with nodes of earlier releases.
-fn contest_text(
-    contest: &v1::ContestOutlook,
+fn area_text(
+    area: &v1::ContestOutlook,
     outcome: Option<&v1::Outcome>,
     wording: &Wording,
 ) -> String {
-    let tied = &contest.tied;
+    let tied = &area.tied;
     let is_decided = outcome.map_or_else(
-        || contest.outcome_decided.unwrap_or(contest.decided),
+        || area.outcome_decided.unwrap_or(area.decided),
         |it| !it.can_change,
     );
-    let mut lines = vec![first_line(contest, outcome, is_decided)];
-    if contest.units_unbounded > 0 {
-        let units = counted(contest.units_unbounded, "open precinct");
+    let mut lines = vec![first_line(area, outcome, is_decided)];
+    if area.units_unbounded > 0 {
+        let units = counted(area.units_unbounded, "open precinct");
         lines.push(format!(
             "  The election does not say how many people may vote in {units}, so a change there can be of any size."
         ));
     }
     // Always the nearest group, and every other one that can still take the lead. Seats have their margin in the headline.
-    let rivals = contest.rivals.iter();
-    let mut rivals =
-        rivals.filter(|it| !tied.contains(&it.group) && contest.outcome_decided.is_none());
-    let nearest = rivals.next();
-    let shown_rivals = nearest.into_iter().chain(rivals.filter(|it| !it.decided));
-    let is_limited = contest.units_unbounded == 0;
-    lines.extend(shown_rivals.map(|it| rival_text(it, is_limited, wording)));
-    if !is_decided && !contest.units.is_empty() {
-        lines.push(units_table(&contest.units));
-        let row_count = u64::try_from(contest.units.len()).unwrap_or(u64::MAX);
-        if contest.units_open > row_count {
-            let unlisted = contest.units_open.saturating_sub(row_count);
+    let challengers = area.rivals.iter();
+    let mut challengers =
+        challengers.filter(|it| !tied.contains(&it.group) && area.outcome_decided.is_none());
+    let nearest = challengers.next();
+    let shown_challengers = nearest
+        .into_iter()
+        .chain(challengers.filter(|it| !it.decided));
+    let is_limited = area.units_unbounded == 0;
+    lines.extend(shown_challengers.map(|it| challenger_text(it, is_limited, wording)));
+    if !is_decided && !area.units.is_empty() {
+        lines.push(units_table(&area.units));
+        let row_count = u64::try_from(area.units.len()).unwrap_or(u64::MAX);
+        if area.units_open > row_count {
+            let unlisted = area.units_open.saturating_sub(row_count);
             lines.push(format!("  and {unlisted} more"));
         }
     }
@@ -168,26 +171,26 @@ fn contest_text(
 }
 
 fn first_line(
-    contest: &v1::ContestOutlook,
+    area: &v1::ContestOutlook,
     outcome: Option<&v1::Outcome>,
     is_decided: bool,
 ) -> String {
     let v1::ContestOutlook {
         name, leader, tied, ..
-    } = contest;
-    let headline = match (contest.headline.as_str(), leader.as_str()) {
+    } = area;
+    let headline = match (area.headline.as_str(), leader.as_str()) {
         // Nodes of earlier releases send only ids.
         ("", "") => format!("{} are tied.", caucus::listed(tied, "and")),
         ("", leader) => format!("{leader} leads."),
         (headline, _) => headline.to_owned(),
     };
-    let is_any_open = contest.units_open > 0 || !contest.questions.is_empty();
+    let is_any_open = area.units_open > 0 || !area.questions.is_empty();
     let verdict = match (is_decided, is_any_open) {
         (_, false) => "No question is open.".to_owned(),
         (true, _) => "No precinct that is missing or under review can change this.".to_owned(),
-        (false, _) if contest.questions.is_empty() => "This can still change.".to_owned(),
+        (false, _) if area.questions.is_empty() => "This can still change.".to_owned(),
         (false, _) => {
-            let counts = contest.questions.iter();
+            let counts = area.questions.iter();
             let counts =
                 counts.map(|(question, count)| format!("{count} {}", question_text(question)));
             let counts = counts.collect::<Vec<_>>().join(", ");
@@ -232,13 +235,17 @@ fn units_table(units: &[v1::OpenUnit]) -> String {
 
 /// A candidate's distance from the leader. The nodes' limits leave out precincts without one, so they are shown only if
 /// there is no such precinct.
-fn rival_text(rival: &v1::RivalOutlook, is_limited: bool, wording: &Wording) -> String {
-    let lead_text = format!("  {} is {} behind", wording.row(&rival.group), rival.margin);
+fn challenger_text(challenger: &v1::RivalOutlook, is_limited: bool, wording: &Wording) -> String {
+    let lead_text = format!(
+        "  {} is {} behind",
+        wording.row_name(&challenger.group),
+        challenger.margin
+    );
     let causes = [
-        ("under review", &rival.open_held),
-        ("disputed", &rival.open_disputed),
-        ("not reported", &rival.open_silent),
-        ("games of chance", &rival.open_coins),
+        ("under review", &challenger.open_held),
+        ("disputed", &challenger.open_disputed),
+        ("not reported", &challenger.open_silent),
+        ("games of chance", &challenger.open_coins),
     ];
     let causes: Vec<String> = causes
         .into_iter()
@@ -250,7 +257,7 @@ fn rival_text(rival: &v1::RivalOutlook, is_limited: bool, wording: &Wording) -> 
     }
     format!(
         "{lead_text}. Open precincts can change that by at most {} ({}).",
-        rival.open,
+        challenger.open,
         causes.join(", ")
     )
 }
@@ -260,8 +267,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rival_words_has_the_name_and_only_true_limits() {
-        let rival = v1::RivalOutlook {
+    fn challenger_text_has_the_name_and_only_true_limits() {
+        let challenger = v1::RivalOutlook {
             group: "02-penaloza".to_owned(),
             margin: "20".to_owned(),
             open: "50".to_owned(),
@@ -269,12 +276,12 @@ mod tests {
             open_coins: "0".to_owned(),
             ..v1::RivalOutlook::default()
         };
-        let wording = Wording::default().with_rows([(&rival.group, &"Peñaloza".to_owned())]);
+        let wording = Wording::default().with_rows([(&challenger.group, &"Peñaloza".to_owned())]);
         assert_eq!(
-            rival_text(&rival, true, &wording),
+            challenger_text(&challenger, true, &wording),
             "  Peñaloza is 20 behind. Open precincts can change that by at most 50 (under review 50)."
         );
-        let unlimited = rival_text(&rival, false, &wording);
+        let unlimited = challenger_text(&challenger, false, &wording);
         assert_eq!(unlimited, "  Peñaloza is 20 behind.");
     }
 }

@@ -14,7 +14,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::contest::{self, ContestFlag};
-use crate::cli::shared::args::{MAX_ANSWER_BYTES, Network};
+use crate::cli::shared::args::{MAX_ANSWER_BYTES, NetworkFlags};
 use crate::cli::shared::contests::headline;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::time::WrittenTime;
@@ -53,7 +53,7 @@ pub(crate) struct Results {
     #[command(flatten)]
     contest: ContestFlag,
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -169,7 +169,7 @@ pub(crate) const fn has_figures(row: &v1::GroupResult) -> bool {
 
 impl Snapshot {
     /// The wording for these results. It asks the nodes for the time zone only if a time will be shown.
-    pub(crate) async fn wording(&self, output: Output, network: &Network) -> Wording {
+    pub(crate) async fn wording(&self, output: Output, network: &NetworkFlags) -> Wording {
         let names = self.wire.statewide.iter().map(|it| (&it.group, &it.name));
         let wording = Wording::default().with_rows(names);
         if !output.json && (self.wire.embargoed || self.wire.certification.is_some()) {
@@ -285,7 +285,7 @@ impl Snapshot {
         winners.sort_by_key(|&row| (Reverse(row.delegates), &row.group));
         let list: Vec<String> = winners
             .iter()
-            .map(|row| format!("{} {}", wording.row(&row.group), row.delegates))
+            .map(|row| format!("{} {}", wording.row_name(&row.group), row.delegates))
             .collect();
         (!list.is_empty())
             .then(|| format!("national delegates with these figures: {}", list.join(", ")))
@@ -410,7 +410,7 @@ pub(crate) fn contest_totals<'r>(
         let number = |(index, _): &(usize, _)| row.numbers.get(*index).copied().unwrap_or(0);
         let numbers = columns.iter().map(|column| number(column).to_string());
         let result_text = match equivalents {
-            Equivalents::Published => row.sde.decimal(rules.award().map_or(0, |_| 4)),
+            Equivalents::Present => row.sde.decimal(rules.award().map_or(0, |_| 4)),
             Equivalents::Absent => "-".to_owned(),
         };
         let name = name(row.group.as_ref()?);

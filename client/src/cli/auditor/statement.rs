@@ -15,7 +15,7 @@ use statement::{CoveredLog, Document};
 use super::canvass::summary_text;
 use super::log::verify::{LogSource, election_of, verify_failure};
 use super::log::{read_leaves, time_zone};
-use crate::cli::shared::args::Trust;
+use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::output::warn;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, names};
@@ -34,7 +34,7 @@ to verify it is missing.
 Examples:
   tally statement --out statement.pdf
   tally statement --from night-log --fingerprint CODE --out statement.pdf")]
-pub(crate) struct Statement {
+pub(crate) struct PrintStatement {
     /// The PDF to write. A file with other content is never replaced.
     #[arg(long, value_name = "FILE", default_value = "statement.pdf")]
     out: PathBuf,
@@ -53,7 +53,7 @@ pub(crate) struct Statement {
 
 const READ_ERROR: &str = "cannot read the result from the log";
 
-impl Statement {
+impl PrintStatement {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let (log, state) = self.source.read(output, replay).await?;
         let (view, zone) = (View::new(&state), self.zone().await);
@@ -67,7 +67,7 @@ impl Statement {
         let pdf = statement.to_pdf(self.paper.into());
         let pdf = pdf.or_fail(Exit::Failed, "cannot draw the statement")?;
         if let Ok(Some(rules)) = view.shared_rules() {
-            names::warn_of_missing_letters(&rules);
+            names::warn_of_unprintable_rules(&rules);
         }
         let official = log.official;
         self.write(&pdf, &log)?;
@@ -109,7 +109,7 @@ impl Statement {
                 "the statement has figures that are under embargo: only you can read the file; keep it off web servers",
             );
         }
-        Ok(Exit::Failed.unless(official != Official::Corrected))
+        Ok(Exit::Failed.or_done_if(official != Official::Corrected))
     }
 
     fn write(&self, pdf: &[u8], log: &CoveredLog) -> Outcome<()> {
@@ -163,7 +163,7 @@ fn status_text(official: Official, document: &Document<'_>) -> String {
 }
 
 /// Verifies the whole log, and returns the state at its latest certification, or else at its end.
-fn replay(path: &Path, trust: &Trust) -> Outcome<(CoveredLog, Memory)> {
+fn replay(path: &Path, trust: &BundleFlags) -> Outcome<(CoveredLog, Memory)> {
     let folder = Folder::at(path);
     let (bundle, election) = election_of(&folder, trust)?;
     let log = verify_and_read(&folder, &bundle, &election, |_, state| {

@@ -14,7 +14,7 @@ use receipt::Election;
 use serde::Serialize;
 
 use super::contest;
-use crate::cli::shared::args::Remote;
+use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
 use crate::cli::shared::{
     Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Wording, files, trust,
@@ -43,7 +43,7 @@ pub(crate) struct Trace {
     #[arg(long)]
     local: bool,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -80,7 +80,7 @@ enum ReceiptState {
 impl Trace {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let opened = match &self.remote.trust.bundle {
-            Some(_) => Some(trust::open_folder(&self.remote.trust)?),
+            Some(_) => Some(trust::open_bundle(&self.remote.trust)?),
             None => None,
         };
         let connections = self.reader.connect(output, &self.remote.network)?;

@@ -8,7 +8,7 @@ use proto::v1;
 
 use super::contest::{self, ContestFlag};
 use super::results::Snapshot;
-use crate::cli::shared::args::{MAX_ANSWER_BYTES, Network};
+use crate::cli::shared::args::{MAX_ANSWER_BYTES, NetworkFlags};
 use crate::cli::shared::{Exit, Outcome, Output, ReadKeyFlag, Wording};
 
 /// Follow the results: one line, or one JSON object, for every change.
@@ -32,7 +32,7 @@ pub(crate) struct Watch {
     #[command(flatten)]
     contest: ContestFlag,
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }

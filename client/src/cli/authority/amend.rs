@@ -193,7 +193,7 @@ fn new_edit(subject: EditSubject, input: &str) -> Outcome<Edit> {
     let fault = if matches!(subject, EditSubject::Unit(_) | EditSubject::Title) {
         names::card_name_fault(&name)
     } else {
-        names::fault(&name)
+        names::find_fault(&name)
     };
     match fault {
         Some(fault) => Err(failure.why(fault)),

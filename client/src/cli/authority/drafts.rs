@@ -17,8 +17,8 @@ use super::immutable_files;
 use super::manifest::read_version;
 use super::plan;
 use crate::cli::shared::{
-    Advise, Exit, Facts, Failure, Outcome, Output, Progress, Trust, files, input_files, names,
-    trust,
+    Advise, BundleFlags, Exit, Facts, Failure, Outcome, Output, Progress, files, input_files,
+    names, trust,
 };
 
 /// Write the next version's unsigned text from an edited plan.
@@ -39,7 +39,7 @@ pub(crate) struct NextVersion {
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 /// Make the keys and vouchers of every unit, and the roll of their public keys.
@@ -87,9 +87,9 @@ pub(crate) struct WriteSuccessors {
 
 /// Writes version 1 from a plan.
 pub(super) fn write_first_version(output: Output, file: &Path, folder: &Path) -> Outcome {
-    let plan = plan::read(output, file, names::roster, names::rules)?;
-    names::warn_of_unprintable(&plan.roster);
-    embargo::check_time(&plan.rules, plan.opens)
+    let plan = plan::read(output, file, names::parse_roster, names::parse_rules)?;
+    names::warn_of_unprintable_roster(&plan.roster);
+    embargo::check_ends_after_opening(&plan.rules, plan.opens)
         .advise("correct `first-results` in the rule file")?;
     let now = SystemClock::start().unix();
     let draft = ceremony::draft(&plan, None, SystemRandom.id(), now)?;
@@ -99,7 +99,7 @@ pub(super) fn write_first_version(output: Output, file: &Path, folder: &Path) ->
 
 impl NextVersion {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.trust)?;
+        let opened = trust::open_bundle(&self.trust)?;
         let previous = opened.election.latest();
         let plan = plan::read(output, &self.plan, Roster::parse, Rules::parse)?;
         let plan = immutable_files::checked_plan(plan, &opened)?;
@@ -130,15 +130,15 @@ impl MakeChairKeys {
             return Err(Failure::usage(what).advise(advice));
         }
         let progress = Progress::for_keys(output, &roster);
-        let units =
+        let unit_keys =
             ceremony::make_units(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
-        let roll = ceremony::make_roll(&units)?;
-        ceremony::write_chairs(&units, &self.out).map_err(|error| write_failure(&error))?;
+        let roll = ceremony::make_roll(&unit_keys)?;
+        ceremony::write_chairs(&unit_keys, &self.out).map_err(|error| write_failure(&error))?;
         drop(progress);
         files::write_new(&roll_file, roll.to_string().as_bytes())?;
         let facts = Facts::default()
             .with("election", self.election.as_str())
-            .with("units", units.len())
+            .with("units", unit_keys.len())
             .with("folder", chairs)
             .with("roll", roll_file);
         output.facts("tally.chairs/v1", "", &facts)
@@ -212,6 +212,6 @@ fn write(output: Output, draft: &Draft, folder: &Path, differences: Vec<String>)
 
 fn write_failure(error: &WriteError) -> Failure {
     Failure::new(Exit::Failed, "the files were not written")
-        .because(error)
+        .caused_by(error)
         .advise("give a folder that is empty or does not exist yet")
 }

@@ -20,7 +20,7 @@ const TIME_ADVICE: &str = "give the planned release, such as --first-results '20
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(crate) struct EmbargoOptions {
     /// When the results page expects its first results, such as `2028-01-31 8:30 PM`.
-    #[arg(long, value_name = "TIME", value_parser = check_time_text)]
+    #[arg(long, value_name = "TIME", value_parser = check_time_syntax)]
     first_results: Option<String>,
     /// Give the public no figure until two publishers release everything. It cannot be added later.
     #[arg(long)]
@@ -65,13 +65,13 @@ impl EmbargoOptions {
         &self,
         offer: EmbargoOffer,
         output: Output,
-        yes: bool,
+        skip_questions: bool,
     ) -> Outcome<Self> {
         let mut options = self.clone();
         if offer != EmbargoOffer::None && !self.embargo && !self.no_embargo {
             output.say("without an embargo (--embargo), anybody can read each report at once, also while other rooms vote and before results are published");
             let question = "Keep all figures from the public until two publishers release them?";
-            options.embargo = !yes
+            options.embargo = !skip_questions
                 && output.can_ask()
                 && output.ask_with_default(question, offer == EmbargoOffer::Recommended)?;
         }
@@ -177,7 +177,7 @@ impl OpeningTime {
 }
 
 /// Refuses a mistyped time before the command asks any question.
-fn check_time_text(text: &str) -> Result<String, String> {
+fn check_time_syntax(text: &str) -> Result<String, String> {
     let opening = OpeningTime::new(Some(SystemClock::start().unix()), TimeZone::UTC);
     opening.parse_time(text).map(|_| text.to_owned())
 }
@@ -189,7 +189,7 @@ pub(super) fn in_words(rules: &Rules) -> Option<String> {
 }
 
 /// Fails if the release is planned before the election opens, as in rules that were taken from a rehearsal.
-pub(crate) fn check_time(rules: &Rules, opens: UnixSeconds) -> Outcome<()> {
+pub(crate) fn check_ends_after_opening(rules: &Rules, opens: UnixSeconds) -> Outcome<()> {
     match rules.embargo() {
         Some(time) if Moment::of_local(time).is_none_or(|release| release.unix() < opens.get()) => {
             let what = "the embargo is planned to end before the election opens";

@@ -9,11 +9,11 @@ use std::path::PathBuf;
 use clap::{Args, ValueEnum};
 use client_core::chair;
 use jiff::Zoned;
-use pdf::{Guide as Sheet, Section, banner};
+use pdf::{Guide as GuidePage, Section, banner};
 
-use crate::cli::shared::card_addresses::{SecondPages, web_address};
+use crate::cli::shared::card_addresses::{SecondPagesFlag, web_address};
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{Exit, Facts, OrFail, Outcome, Output, Trust, files, time, trust};
+use crate::cli::shared::{BundleFlags, Exit, Facts, OrFail, Outcome, Output, files, time, trust};
 
 /// Print instructions for the night, for chairs or for volunteers at headquarters.
 #[derive(Debug, Args)]
@@ -33,7 +33,7 @@ pub(crate) struct PrintGuide {
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
     pages: String,
     #[command(flatten)]
-    second_pages: SecondPages,
+    second_pages: SecondPagesFlag,
     /// The PDF to write; it must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -41,7 +41,7 @@ pub(crate) struct PrintGuide {
     #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
     paper: PaperSize,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 /// The readers of a guide.
@@ -54,7 +54,7 @@ enum Audience {
 }
 
 /// The names and addresses printed on the sheets.
-struct GuideFacts {
+struct GuideInputs {
     /// The election's title.
     election: String,
     /// The results page.
@@ -73,11 +73,11 @@ struct GuideFacts {
 
 impl PrintGuide {
     pub(super) fn run(self, output: Output) -> Outcome {
-        let election = trust::open_folder(&self.trust)?.election;
+        let election = trust::open_bundle(&self.trust)?.election;
         let rules = election.latest().rules();
         let addresses = self.second_pages.addresses(&self.pages, &election)?;
         let base_url = addresses.first.as_str();
-        let guide = GuideFacts {
+        let guide = GuideInputs {
             election: rules.title().to_owned(),
             results_url: base_url.to_owned(),
             report_url: chair::address_of(base_url),
@@ -93,7 +93,7 @@ impl PrintGuide {
             Audience::Volunteers => volunteers::pages(&guide),
         };
         let pages = with_second_url(pages, addresses.second.as_deref(), self.reader);
-        let pages = pages.map(|page| Sheet {
+        let pages = pages.map(|page| GuidePage {
             banner: banner(&election),
             ..page
         });
@@ -111,10 +111,10 @@ impl PrintGuide {
 
 /// Adds the second address below the first.
 fn with_second_url(
-    mut pages: [Sheet; 2],
+    mut pages: [GuidePage; 2],
     second_url: Option<&str>,
     reader: Audience,
-) -> [Sheet; 2] {
+) -> [GuidePage; 2] {
     let Some(second_url) = second_url else {
         return pages;
     };
@@ -135,7 +135,11 @@ fn with_second_url(
 }
 
 /// Adds the embargo to the English and the Spanish sheet, with this advice.
-fn with_embargo(mut pages: [Sheet; 2], guide: &GuideFacts, advice: [&str; 2]) -> [Sheet; 2] {
+fn with_embargo_advice(
+    mut pages: [GuidePage; 2],
+    guide: &GuideInputs,
+    advice: [&str; 2],
+) -> [GuidePage; 2] {
     const RELEASE_LABELS: [(&str, &str); 2] = [
         ("Planned release", "%b %-d, %-I:%M %p (UTC%:z)"),
         ("Publicación prevista", "%F, %H:%M (UTC%:z)"),
@@ -144,18 +148,22 @@ fn with_embargo(mut pages: [Sheet; 2], guide: &GuideFacts, advice: [&str; 2]) ->
         for ((page, advice), (name, format)) in pages.iter_mut().zip(advice).zip(RELEASE_LABELS) {
             let time_text = time.strftime(format).to_string();
             page.details
-                .extend(facts([("Embargo", advice), (name, &time_text)]));
+                .extend(labelled_rows([("Embargo", advice), (name, &time_text)]));
         }
     }
     pages
 }
 
 /// Adds this advice to the English and the Spanish sheet, if the election has contests.
-fn with_contests(mut pages: [Sheet; 2], guide: &GuideFacts, advice: [&str; 2]) -> [Sheet; 2] {
+fn with_contests_advice(
+    mut pages: [GuidePage; 2],
+    guide: &GuideInputs,
+    advice: [&str; 2],
+) -> [GuidePage; 2] {
     if guide.has_contests {
         let translations = ["Contests", "Contiendas"].into_iter().zip(advice);
         for (page, fact) in pages.iter_mut().zip(translations) {
-            page.details.extend(facts([fact]));
+            page.details.extend(labelled_rows([fact]));
         }
     }
     pages
@@ -176,11 +184,11 @@ fn steps_section<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> Secti
 fn answers_section<const ANSWERS: usize>(title: &str, texts: [(&str, &str); ANSWERS]) -> Section {
     Section {
         title: title.to_owned(),
-        items: facts(texts),
+        items: labelled_rows(texts),
     }
 }
 
-fn facts<const FACTS: usize>(facts: [(&str, &str); FACTS]) -> Vec<(String, String)> {
+fn labelled_rows<const FACTS: usize>(facts: [(&str, &str); FACTS]) -> Vec<(String, String)> {
     let owned = facts.map(|(name, value)| (name.to_owned(), value.to_owned()));
     owned.into()
 }

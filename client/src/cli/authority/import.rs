@@ -136,9 +136,9 @@ impl ImportPrecincts {
         let mut imported = self.options.read(&self.list, defaults, output)?;
         let opening = OpeningTime::new(None, TimeZone::system());
         let offer = self.options.embargo.offer_for(imported.night);
-        imported.rules = self
-            .options
-            .with_embargo(imported.rules, offer, &opening, output)?;
+        imported.rules =
+            self.options
+                .apply_embargo_and_safeguards(imported.rules, offer, &opening, output)?;
         opening.say_embargo(output, &imported.rules);
         safeguards::warn_if_absent(&imported.rules, |advice| output.say(advice));
         imported.write(&self.out).inspect_err(|_| folder.clear())?;
@@ -169,13 +169,13 @@ impl ImportOptions {
 
     /// Whether no option but `--yes` was given.
     pub(crate) fn is_empty(&self) -> bool {
-        !self.needs_list()
+        !self.changes_sheet_or_precincts()
             && self.embargo == EmbargoOptions::default()
             && self.safeguards == SafeguardOptions::default()
     }
 
     /// Whether an option was given that cannot be applied to a rule file.
-    pub(crate) fn needs_list(&self) -> bool {
+    pub(crate) fn changes_sheet_or_precincts(&self) -> bool {
         let without_list = Self {
             yes: self.yes,
             embargo: self.embargo.clone(),
@@ -185,7 +185,8 @@ impl ImportOptions {
         *self != without_list
     }
 
-    /// Reads the list and asks for what the options leave open, except [`Self::with_embargo`]. Writes no file.
+    /// Reads the list and asks for what the options leave open, except
+    /// [`Self::apply_embargo_and_safeguards`]. Writes no file.
     pub(crate) fn read(
         &self,
         file: &Path,
@@ -200,10 +201,10 @@ impl ImportOptions {
             !has_one_contest && self.contests.as_deref().is_none_or(|it| it == file);
         let mut contest_tab = None;
         if let Some([precincts, contests]) = may_have_contests
-            .then(|| contest_file::find_list_sheets(file))
+            .then(|| contest_file::find_list_tabs(file))
             .flatten()
             && (self.contests.is_some()
-                || questions::offer_sheet(output, file, &contests, self.yes)?)
+                || questions::offer_contests_tab(output, file, &contests, self.yes)?)
         {
             let precincts = options.precincts.sheet.get_or_insert(precincts);
             output.say(&format!("the precincts are read from the sheet `{precincts}`, and the contests from `{contests}`"));
@@ -212,7 +213,7 @@ impl ImportOptions {
         options.read_with(file, contest_tab.as_deref(), defaults, output)
     }
 
-    /// `sheet` is that of the contests.
+    /// `tab` is the workbook's tab with the contests.
     fn read_with(
         &self,
         file: &Path,
@@ -249,7 +250,9 @@ impl ImportOptions {
             }
             None => self.rules(night, defaults, output)?,
         };
-        let rules = self.partial.apply(rules, night, &settings, dialogue)?;
+        let rules = self
+            .partial
+            .apply_or_ask(rules, night, &settings, dialogue)?;
         if settings == [DelegateSettings::default()] && dialogue.is_some_and(Output::can_ask) {
             settings = vec![delegates::ask(&rules, &roster, output)?];
         }
@@ -267,7 +270,7 @@ impl ImportOptions {
             roster,
             rules,
         };
-        imported.say_map_status(output);
+        imported.say_county_map_status(output);
         Ok(imported)
     }
 
@@ -351,7 +354,7 @@ impl ImportOptions {
     }
 
     /// The rules with the planned time, the embargo and the options about safeguards.
-    pub(crate) fn with_embargo(
+    pub(crate) fn apply_embargo_and_safeguards(
         &self,
         rules: Rules,
         offer: EmbargoOffer,

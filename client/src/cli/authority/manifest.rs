@@ -40,7 +40,7 @@ pub(super) fn parse_manifest(text: &str, file: &Path) -> Outcome<Manifest> {
              `tally election next`",
         )
     };
-    let leaf = Leaf::parse_text(text).map_err(|error| invalid().because(&error))?;
+    let leaf = Leaf::parse_text(text).map_err(|error| invalid().caused_by(&error))?;
     leaf.manifest()
         .cloned()
         .ok_or_else(|| invalid().why(format!("it is a signed act of kind {}", leaf.kind())))
@@ -63,6 +63,6 @@ pub(super) fn read_version(folder: &Path) -> Outcome<(Manifest, Hash)> {
 /// The failure when a plan, a roster or a version's files do not make a valid manifest.
 impl From<ceremony::Error> for Failure {
     fn from(error: ceremony::Error) -> Failure {
-        Failure::usage("cannot write a manifest from these files").because(&error)
+        Failure::usage("cannot write a manifest from these files").caused_by(&error)
     }
 }

@@ -28,17 +28,17 @@ use lists::file_kind::ExpectedFileKind;
 use note::{Origin, UnixSeconds, b64};
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest, NodeLine, Version};
-use release::Places;
+use release::RosterFiles;
 
-use super::on_network;
-use super::shared::args::{self, warn_if_short};
+use super::block_on;
+use super::shared::args::{self, warn_if_short_fingerprint};
 use super::shared::input_files;
 use super::shared::{amendments, files, names, trust};
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
-    Advise, Exit, Facts, Failure, Network, OrFail, Outcome, Output, Progress, Remote, SignedAct,
-    Trust, contests,
+    ActCommand, Advise, BundleFlags, Exit, Facts, Failure, NetworkAndBundleFlags, NetworkFlags,
+    OrFail, Outcome, Output, Progress, contests,
 };
 
 #[derive(Debug, Subcommand)]
@@ -51,7 +51,7 @@ pub(crate) enum ElectionCommand {
     Assemble(signing::Assemble),
     Successors(drafts::WriteSuccessors),
     Next(drafts::NextVersion),
-    Amend(Box<SignedAct<amend::AmendElection>>),
+    Amend(Box<ActCommand<amend::AmendElection>>),
     Promote(promote::PromoteRehearsal),
     Guide(guide::PrintGuide),
     Sheets(Box<sheets::PrintSheets>),
@@ -171,14 +171,14 @@ pub(crate) struct FetchBundle {
     #[arg(long, env = "TALLY_FINGERPRINT", value_name = "CODE", value_parser = Fingerprint::parse, hide_env_values = true)]
     fingerprint: Fingerprint,
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
 }
 
 /// Print the fingerprint of a bundle, to be compared with the published one.
 #[derive(Debug, Args)]
 pub(crate) struct ShowFingerprint {
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 /// Show an election's manifest.
@@ -188,7 +188,7 @@ pub(crate) struct ShowElection {
     #[arg(long)]
     units: bool,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
 }
 
 impl ElectionCommand {
@@ -206,7 +206,7 @@ impl ElectionCommand {
             ElectionCommand::Promote(promote) => promote.run(output),
             ElectionCommand::Guide(guide) => guide.run(output),
             ElectionCommand::Sheets(sheets) => sheets.run(output),
-            ElectionCommand::Bundle(bundle) => on_network(bundle.run(output)),
+            ElectionCommand::Bundle(bundle) => block_on(bundle.run(output)),
             ElectionCommand::Fingerprint(fingerprint) => fingerprint.run(output),
             ElectionCommand::Show(show) => show.run(output),
         }
@@ -271,10 +271,10 @@ impl NewElection {
         let rules = self.embargo.apply(rules, &opening, None)?;
         let roster = match (&self.releases, &self.roster) {
             (Some(folder), _) => {
-                let places = Places::read(folder, &rules)
+                let roster_files = RosterFiles::read(folder, &rules)
                     .or_fail(Exit::Usage, "the releases cannot be read")
                     .map_err(|failure| ExpectedFileKind::Releases.wrong_kind_or(folder, failure))?;
-                names::roster(&places.roster.to_string()).map_err(|error| {
+                names::parse_roster(&roster_files.roster.to_string()).map_err(|error| {
                     usage_error("the releases have a name that cannot be used", error.what)
                 })?
             }
@@ -326,22 +326,22 @@ impl NewElection {
     }
 }
 
-fn print_result(output: Output, made: &Made, written: &Written) -> Outcome {
+fn print_result(output: Output, created: &Made, written: &Written) -> Outcome {
     let folder = written.folder.display();
-    let nodes = made.plan.nodes.iter().map(|node| node.api.to_string());
+    let nodes = created.plan.nodes.iter().map(|node| node.api.to_string());
     let facts = Facts::default()
-        .with("election", made.plan.election.as_str())
-        .with("kind", made.plan.kind.to_string())
-        .with("fingerprint", made.fingerprint.to_string())
-        .with("genesis", b64::encode_hash(&made.genesis))
-        .with("units", made.units.len())
+        .with("election", created.plan.election.as_str())
+        .with("kind", created.plan.kind.to_string())
+        .with("fingerprint", created.fingerprint.to_string())
+        .with("genesis", b64::encode_hash(&created.genesis))
+        .with("units", created.units.len())
         .with("folder", &written.folder)
         .with("nodes", nodes.collect::<Vec<_>>())
         .with("node_configs", &written.node_configs);
     output.result("tally.election/v1", &facts, || {
-        let Plan { election, kind, .. } = &made.plan;
-        let (units, nodes) = (made.units.len(), made.plan.nodes.len());
-        let fingerprint = &made.fingerprint;
+        let Plan { election, kind, .. } = &created.plan;
+        let (units, nodes) = (created.units.len(), created.plan.nodes.len());
+        let fingerprint = &created.fingerprint;
         format!("{election} ({kind}), {units} units, {nodes} nodes\nfingerprint {fingerprint}")
     })?;
     output.say(&format!(
@@ -356,7 +356,7 @@ fn print_result(output: Output, made: &Made, written: &Written) -> Outcome {
 
 impl FetchBundle {
     async fn run(self, output: Output) -> Outcome {
-        warn_if_short(Some(self.fingerprint), output);
+        warn_if_short_fingerprint(Some(self.fingerprint), output);
         let bundle = if let Some(folder) = &self.from {
             trust::open_at(folder, Some(self.fingerprint))?.bundle
         } else {
@@ -365,7 +365,7 @@ impl FetchBundle {
             answer.map_err(|error| fetch_failure(&error))?.0
         };
         bundle::write_folder(&bundle, &self.folder).or_unwritable(&self.folder)?;
-        let trust = Trust {
+        let trust = BundleFlags {
             bundle: Some(self.folder),
             fingerprint: Some(self.fingerprint),
         };
@@ -377,14 +377,14 @@ fn fetch_failure(error: &FetchError) -> Failure {
     match error {
         FetchError::NoAnswer(error) => trust::no_answer("fetch the bundle", error),
         FetchError::Malformed | FetchError::Untrusted(_) => {
-            Failure::invalid("the nodes serve another election").because(error)
+            Failure::invalid("the nodes serve another election").caused_by(error)
         }
     }
 }
 
 impl ShowFingerprint {
     fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.trust)?;
+        let opened = trust::open_bundle(&self.trust)?;
         let genesis = opened.election.genesis();
         let fingerprint = Fingerprint::of(*genesis);
         let facts = Facts::default()

@@ -87,7 +87,7 @@ impl PromoteRehearsal {
         }
         let latest = rehearsal.latest();
         let plan = self.live_plan(output, latest)?;
-        embargo::check_time(&plan.rules, plan.opens)?;
+        embargo::check_ends_after_opening(&plan.rules, plan.opens)?;
         let names = ceremony::names_of(latest.manifest());
         let now = SystemClock::start().unix();
         let progress = Progress::for_keys(output, &plan.roster);

@@ -9,13 +9,13 @@ use lists::import::WHOLE;
 use pdf::ReportingSheet;
 use receipt::{Election, Leaf};
 
+use crate::cli::block_on;
 use crate::cli::headquarters::publish;
-use crate::cli::on_network;
 use crate::cli::shared::card_addresses::web_address;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, Progress, ReadKeyFlag, Remote, amendments,
-    files, roster_changes, warn,
+    Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Progress, ReadKeyFlag,
+    amendments, files, roster_changes, warn,
 };
 
 /// Print the sheets on which precincts write and sign their figures.
@@ -54,7 +54,7 @@ pub(crate) struct PrintSheets {
     #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
     paper: PaperSize,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -73,7 +73,7 @@ impl PrintSheets {
         let kinds = spare_sheet_rules(rules, &sheets);
         warn_of_missing_letters(rules, &sheets);
         let progress = Progress::start(output, "drawing", sheets.len(), "sheets");
-        let document = pdf::sheets_with_spares_of(self.paper.into(), &election, &sheets, &kinds)
+        let document = pdf::sheets_with_spare_kinds(self.paper.into(), &election, &sheets, &kinds)
             .or_fail(Exit::Failed, "cannot draw the sheets")?;
         files::write_new(&self.out, &document.pdf)?;
         drop(progress);
@@ -94,7 +94,7 @@ impl PrintSheets {
         if network.nodes.is_empty() {
             return Ok(Vec::new());
         }
-        let leaves = on_network(async {
+        let leaves = block_on(async {
             Ok(amendments::fetch_leaves(&self.reader.connect(output, network)?).await)
         })?;
         let mut leaves = leaves.unwrap_or_default();
@@ -132,6 +132,7 @@ impl PrintSheets {
             unit: Some(unit),
             county: unit
                 .county()
+                // A list without counties has this placeholder.
                 .filter(|id| id.as_str() != WHOLE.0)
                 .and_then(|id| roster.county(id)),
             ..ReportingSheet::default()

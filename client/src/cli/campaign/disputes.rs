@@ -94,8 +94,8 @@ pub(super) async fn raise(
     };
     session.output.result(SCHEMA, &facts, || lines.join("\n"))?;
     let plan_exits = [
-        Exit::NoAnswer.unless(plan.unsent_cells == 0),
-        Exit::Failed.unless(plan.changed_units.is_empty()),
+        Exit::NoAnswer.or_done_if(plan.unsent_cells == 0),
+        Exit::Failed.or_done_if(plan.changed_units.is_empty()),
     ];
     let mut exits = results.iter().map(|it| it.exit).chain(plan_exits);
     Ok(exits.find(|exit| *exit != Exit::Done).unwrap_or(Exit::Done))
@@ -181,14 +181,14 @@ fn is_unchanged(report: &CurrentReport, cells: &[Difference]) -> bool {
 /// The key's disputes of a unit that are open, or about its current report.
 fn recorded_disputes(session: &SigningSession, report: &CurrentReport) -> Vec<Dispute> {
     let is_answered = |note: &[u8]| {
-        let mut leaves = report.notes().map(Leaf::parse_entry);
+        let mut leaves = report.signed_acts().map(Leaf::parse_entry);
         leaves.any(
             |leaf| matches!(leaf, Ok((Leaf::Answer(answer), _)) if answer.to == leaf_hash(note)),
         )
     };
     let open_dispute =
         |note| own_dispute(session, note).filter(|it| it.of == report.hash || !is_answered(note));
-    report.notes().filter_map(open_dispute).collect()
+    report.signed_acts().filter_map(open_dispute).collect()
 }
 
 /// The dispute in a note, if the session's key has signed it. A key that replaces a lost one has the same name.

@@ -9,7 +9,7 @@ use caucus::{ContestId, Roster, Rules, UnitId};
 use clap::Args;
 use client_core::connection::Connections;
 use comparison::{
-    AddedRows, Choices, Comparison, Counts, Headings, Layout, Listing, PLACE_KINDS, PartListing,
+    AddedRows, Choices, Comparison, ContestListing, Counts, Headings, Layout, Listing, PLACE_KINDS,
     PublishedSheets, template, template_of,
 };
 use lists::import::Choice;
@@ -20,8 +20,9 @@ use receipt::leaf::StatedReason;
 
 use super::shared::args::MAX_ANSWER_BYTES;
 use super::shared::{
-    Advise, Exit, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Remote, RetryFlag,
-    SendOptions, Signers, SigningSession, current_report, files, signing_session, trust, warn,
+    Advise, Exit, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
+    Passphrases, RetryFlag, SendOptions, SignerFlags, SigningSession, current_report, files,
+    signing_session, trust, warn,
 };
 
 /// Compare a campaign's own figures with the published results.
@@ -79,7 +80,7 @@ pub(crate) struct Compare {
     #[command(flatten)]
     retry: RetryFlag,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     outbox: OutboxFolder,
     #[command(flatten)]
@@ -95,7 +96,7 @@ impl Compare {
         if self.template {
             return self.write_template(&session, contest);
         }
-        let connections = session.live_connections().ok_or_else(|| {
+        let connections = session.reachable_connections().ok_or_else(|| {
             Failure::new(Exit::NoAnswer, "no node of this election responds")
                 .advise("check --nodes and the fingerprint; `tally status` shows each node")
         })?;
@@ -109,7 +110,7 @@ impl Compare {
         };
         let layout = Layout::of(&table, &headings, &published.rules, &choices)
             .map_err(|why| self.unusable_file().why(why))?;
-        let (counts, added) = self.counts(&layout, &published.roster)?;
+        let (counts, summed_rows) = self.counts(&layout, &published.roster)?;
         let contests = self.by_contest(&counts, &published, contest)?;
         let comparisons = contests
             .iter()
@@ -120,13 +121,13 @@ impl Compare {
             .advise("look for a column of other numbers under a candidate's heading")?;
         let contests = contests.iter().zip(&comparisons);
         let contests =
-            contests.map(|((_, published), it)| PartListing::new(published, it, self.top));
+            contests.map(|((_, published), it)| ContestListing::new(published, it, self.top));
         let listing = Listing {
             tree_size,
             layout: &layout,
             left_out: &counts.left_out,
-            added: &added,
-            parts: contests.collect(),
+            added: &summed_rows,
+            contests: contests.collect(),
         };
         match &self.dispute {
             Some(reason) => disputes::raise(&session, connections, &listing, reason).await,
@@ -136,7 +137,7 @@ impl Compare {
 
     /// Opens the election, and the key only if it will sign.
     async fn open(&mut self, output: Output) -> Outcome<SigningSession> {
-        let Remote { network, trust } = &self.remote;
+        let NetworkAndBundleFlags { network, trust } = &self.remote;
         if trust.bundle.is_none() && trust.fingerprint.is_none() {
             return Err(Failure::usage("no election to compare with")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
@@ -155,7 +156,7 @@ impl Compare {
         };
         let keys = Vec::from_iter(self.key.take().filter(|_| self.dispute.is_some()));
         let cards = Vec::new();
-        Signers {
+        SignerFlags {
             keys,
             cards,
             options,
@@ -224,9 +225,9 @@ impl Compare {
         session.output.files(&[self.file.display().to_string()])
     }
 
-    /// The figures of the units that `--unit` names, and the added rows. Fails if that leaves nothing to compare.
+    /// The figures of the units that `--unit` names, and the rows that were summed. Fails if that leaves nothing to compare.
     fn counts(&self, layout: &Layout<'_>, roster: &Roster) -> Outcome<(Counts, Vec<AddedRows>)> {
-        let (mut counts, added) = Counts::read_with_sums(layout, roster);
+        let (mut counts, summed_rows) = Counts::read_with_sums(layout, roster);
         if counts.units.is_empty() && counts.left_out.is_empty() {
             return Err(self
                 .unusable_file()
@@ -252,7 +253,7 @@ impl Compare {
         counts
             .units
             .retain(|unit, _| self.units.is_empty() || self.units.contains(unit));
-        Ok((counts, added))
+        Ok((counts, summed_rows))
     }
 
     fn unusable_file(&self) -> Failure {

@@ -12,7 +12,7 @@ use crate::cli::shared::{Outcome, SigningSession, warn};
 pub(super) async fn confirm_if_early(session: &SigningSession) -> Outcome<()> {
     let opens = session.election.latest().manifest().opens;
     let is_live = session.election.kind() == ElectionKind::Live;
-    let Some(connections) = session.live_connections().filter(|_| is_live) else {
+    let Some(connections) = session.reachable_connections().filter(|_| is_live) else {
         return Ok(());
     };
     if !is_before_opening(connections, opens).await {

@@ -12,12 +12,12 @@ use note::SignedNote;
 use receipt::Leaf;
 use serde::Serialize;
 
-use crate::cli::on_network;
+use crate::cli::block_on;
 use crate::cli::shared::effect::EffectView;
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, ReadKeyFlag, Remote, RetryFlag,
-    Wording, describe, effect, files, trust, warn, warnings,
+    Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
+    ReadKeyFlag, RetryFlag, Wording, describe, effect, files, trust, warn, warnings,
 };
 
 /// List the saved reports and acts, send those without a receipt, copy them.
@@ -69,7 +69,7 @@ pub(crate) struct Send {
     #[command(flatten)]
     retry: RetryFlag,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
     #[command(flatten)]
@@ -103,7 +103,7 @@ impl OutboxCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
             OutboxCommand::List(list) => list.run(output),
-            OutboxCommand::Send(send) => on_network(send.send(output)),
+            OutboxCommand::Send(send) => block_on(send.send(output)),
             OutboxCommand::Export(export) => export.run(output),
         }
     }
@@ -197,9 +197,9 @@ impl Send {
                 Some(exit) => unsent_result(output, &outbox, (&name, &note), exit),
             };
             output.say(&format!("{name}: {}", result.message));
-            let is_act =
+            let is_receipted_non_report =
                 |leaf: &Leaf| result.state == "receipted" && !matches!(leaf, Leaf::Submission(_));
-            acts.extend(leaf.filter(is_act));
+            acts.extend(leaf.filter(is_receipted_non_report));
             results.push(result);
         }
         effect::print_state(output, client.connections(), &acts).await;
@@ -219,7 +219,7 @@ impl Send {
             return Ok(None);
         };
         effect::authenticate_reader(client.connections(), leaf).await;
-        let answer = effect::fetch(client.connections(), &leaf.text()).await;
+        let answer = effect::fetch_for_text(client.connections(), &leaf.text()).await;
         let wording = Wording::from_rules(client.election().latest().rules());
         let wording = wording.with_zone_of(&self.remote.network).await;
         // The nodes' own refusal is saved with the note. It does not name its cause.
@@ -242,7 +242,7 @@ impl Send {
         for warning in &answer.warnings {
             warnings::print(warning, &wording);
         }
-        if effect::lacks_warnings(&answer) && answer.undoes > 0 {
+        if effect::predates_warnings(&answer) && answer.undoes > 0 {
             warn("it would undo an act that was recorded after it was made");
         }
         if warnings::blocking(&answer).is_some() {
@@ -295,7 +295,7 @@ fn unsent_result(
 fn print_results(output: Output, results: &[SendResult]) -> Outcome {
     let facts = Facts::default().with("sent", results);
     output.result("tally.outbox-sent/v1", &facts, || {
-        let line = |result: &SendResult| format!("{}  {}", result.state, result.entry);
+        let line = |result: &SendResult| format!("{}  {}", result.state, result.outbox_name);
         results.iter().map(line).collect::<Vec<_>>().join("\n")
     })
 }

@@ -17,8 +17,8 @@ use receipt::{CheckResult, Leaf, Receipt, ShortCode, UnverifiedReceipt, Verdict,
 use serde::Serialize;
 use serde_json::json;
 
-use crate::cli::on_network;
-use crate::cli::shared::args::Trust;
+use crate::cli::block_on;
+use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, describe, files, trust};
 
 /// Verify, show, convert, fetch and print receipts.
@@ -62,7 +62,7 @@ pub(crate) struct VerifyReceipts {
     #[arg(long, value_name = "FILE")]
     note: Option<PathBuf>,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 /// Show the contents of a receipt without verifying it.
@@ -120,19 +120,19 @@ impl ReceiptCommand {
             ReceiptCommand::Show(show) => show.run(output),
             ReceiptCommand::Qr(qr) => qr.run(output),
             ReceiptCommand::Code(code) => code.run(output),
-            ReceiptCommand::Current(current) => on_network(current.run(output)),
+            ReceiptCommand::Current(current) => block_on(current.run(output)),
             ReceiptCommand::Page(page) => page.run(output),
             ReceiptCommand::Convert(convert) => convert.run(output),
-            ReceiptCommand::Upgrade(upgrade) => on_network(upgrade.run(output)),
-            ReceiptCommand::Fetch(fetch) => on_network(fetch.run(output)),
+            ReceiptCommand::Upgrade(upgrade) => block_on(upgrade.run(output)),
+            ReceiptCommand::Fetch(fetch) => block_on(fetch.run(output)),
         }
     }
 }
 
 impl VerifyReceipts {
     fn run(self, output: Output) -> Outcome {
-        self.trust.warn_if_short(output);
-        let opened = trust::open_folder(&self.trust)?;
+        self.trust.warn_if_short_fingerprint(output);
+        let opened = trust::open_bundle(&self.trust)?;
         let election = &opened.election;
         let note = self.note.as_deref().map(read_note).transpose()?;
         let verify_file = |file: &PathBuf| {
@@ -263,10 +263,10 @@ fn read_any_form(file: &Path) -> Outcome<Handed> {
         if form::was_receipt(&bytes) {
             let what = format!("the receipt `{file}` was changed on its way");
             Failure::new(Exit::CannotVerify, what)
-                .because(&error)
+                .caused_by(&error)
                 .advise(REFETCH_ADVICE)
         } else {
-            Failure::invalid(format!("`{file}` is not a receipt")).because(&error)
+            Failure::invalid(format!("`{file}` is not a receipt")).caused_by(&error)
         }
     })
 }
@@ -277,7 +277,7 @@ fn read_note(file: &Path) -> Outcome<Vec<u8>> {
 }
 
 /// Reads a receipt that includes its report.
-fn read_full(file: &Path) -> Outcome<UnverifiedReceipt> {
+fn read_whole_receipt(file: &Path) -> Outcome<UnverifiedReceipt> {
     match read_any_form(file)? {
         Handed::Whole(receipt) => Ok(receipt),
         Handed::Compact(_) => Err(Failure::usage(format!(
@@ -294,7 +294,7 @@ fn require_valid(
     receipt: &UnverifiedReceipt,
     election: &receipt::Election,
 ) -> Outcome<(Verification, Receipt)> {
-    trust::require_known_kind(receipt, election)?;
+    trust::require_known_leaf_kind(receipt, election)?;
     let verification = receipt.verify(election);
     match verification.receipt().cloned() {
         Some(valid) => Ok((verification, valid)),
@@ -352,7 +352,7 @@ impl ReceiptVerdict {
 
 impl ShowReceipt {
     fn run(self, output: Output) -> Outcome {
-        let receipt = read_full(&self.file)?;
+        let receipt = read_whole_receipt(&self.file)?;
         let checkpoint = receipt.checkpoint();
         let kind = Leaf::parse_entry(receipt.entry()).map(|(leaf, _)| leaf.kind().to_string());
         let code = receipt.code().to_string();

@@ -20,7 +20,7 @@ use super::{early_report, sheet_file};
 use crate::cli::shared::prompts::{self, Terminal};
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, Signers, SigningSession, current_report, describe,
+    Exit, Failure, OrFail, Outcome, Output, SignerFlags, SigningSession, current_report, describe,
     evidence, remarks, signers, warn,
 };
 
@@ -38,7 +38,7 @@ pub(crate) struct SigningFlags {
     #[command(flatten)]
     voucher: Voucher,
     #[command(flatten)]
-    signers: Signers,
+    signers: SignerFlags,
 }
 
 /// A report in preparation: the unit, the sheet, and the session that signs and sends it.
@@ -78,7 +78,7 @@ impl ReportSession {
             }
             (Some(_), None) => (sheet_file::require_unit(&session, unit).await?, None),
         };
-        let is_settled = match session.live_connections() {
+        let is_settled = match session.reachable_connections() {
             Some(connections) => current_report::is_settled(connections, &unit.id).await,
             None => false,
         };
@@ -195,7 +195,7 @@ impl ReportSession {
 
     /// Whether the nodes confirm that the unit has no current report.
     async fn has_no_report(&self) -> bool {
-        let Some(connections) = self.session.live_connections() else {
+        let Some(connections) = self.session.reachable_connections() else {
             return false;
         };
         let current = current_report::find(connections, &self.unit.id).await;
@@ -278,7 +278,7 @@ impl ReportSession {
         let wording = self.session.wording();
         let labels = std::iter::once("worked out").chain(std::iter::repeat(""));
         for (label, award_step) in labels.zip(caucus::worked(rules, &self.unit, worksheet)) {
-            output.say(&describe::row(label, wording.with_names(&award_step)));
+            output.say(&describe::row(label, wording.replace_ids(&award_step)));
         }
         for finding in &findings {
             output.say(&format!("  {}", remarks::finding_line(finding)));

@@ -3,9 +3,9 @@
 use caucus::{Unit, UnitId};
 use clap::Args;
 
-use crate::cli::on_network;
+use crate::cli::block_on;
 use crate::cli::shared::{
-    Facts, Failure, Outcome, Output, ReadKeyFlag, Remote, amendments, current_report,
+    Facts, Failure, NetworkAndBundleFlags, Outcome, Output, ReadKeyFlag, amendments, current_report,
 };
 
 /// Print an empty sheet for a unit, to fill in.
@@ -23,7 +23,7 @@ pub(crate) struct BlankSheet {
     /// The precinct or satellite.
     unit: UnitId,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -34,7 +34,7 @@ impl BlankSheet {
         let version = election.latest();
         let unit = match version.roster().unit(&self.unit) {
             Some(unit) => unit.clone(),
-            None => on_network(self.added_unit(output))?,
+            None => block_on(self.added_unit(output))?,
         };
         let text = client_core::sheet::Sheet::blank(&unit.id, version.rules().of_unit(&unit));
         let facts = Facts::default()

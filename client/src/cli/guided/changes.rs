@@ -12,7 +12,7 @@ use crate::cli::shared::roster_changes::{added_unit, added_units};
 use crate::cli::shared::{Failure, OrFail, Outcome, Output, files, trust};
 
 /// The amendments, added precincts and new cards in the order of the log, each with its name in the outbox.
-pub(super) fn read_changes(folder: &Folder) -> Outcome<Vec<(String, Leaf)>> {
+pub(super) fn read_lasting_acts(folder: &Folder) -> Outcome<Vec<(String, Leaf)>> {
     let mut changes = Vec::new();
     for file in folder.list("outbox") {
         let Some(name) = file.strip_suffix(".receipt") else {
@@ -35,7 +35,7 @@ pub(super) fn read_changes(folder: &Folder) -> Outcome<Vec<(String, Leaf)>> {
 /// The precincts that have got cards since the rehearsal was made.
 pub(super) fn units_with_later_cards(folder: &Folder) -> Outcome<BTreeSet<UnitId>> {
     let mut units = BTreeSet::new();
-    for (_, leaf) in read_changes(folder)? {
+    for (_, leaf) in read_lasting_acts(folder)? {
         if let Leaf::Enrol(enrol) = leaf
             && let Place::Slot { unit, .. } = enrol.place
         {
@@ -49,7 +49,7 @@ pub(super) fn units_with_later_cards(folder: &Folder) -> Outcome<BTreeSet<UnitId
 pub(super) fn roster_and_rules(output: Output, folder: &Folder) -> Outcome<(Roster, Rules)> {
     let election = trust::open_at(&folder.path("bundle"), None)?.election;
     let (roster, rules) = (election.latest().roster(), election.latest().rules());
-    let changes = read_changes(folder)?;
+    let changes = read_lasting_acts(folder)?;
     let added = added_units(changes.iter().map(|(_, leaf)| leaf));
     for unit in &added {
         output.say(&format!(

@@ -10,9 +10,9 @@ use receipt::Fingerprint;
 use super::folder::Folder;
 use super::step::Step;
 use crate::cli::administrator::status;
-use crate::cli::on_network;
+use crate::cli::block_on;
 use crate::cli::shared::card_addresses::CardAddresses;
-use crate::cli::shared::{Exit, Network, OrFail, Outcome, Output};
+use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, Output};
 
 /// How long nodes that have just started may take to become healthy.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -50,9 +50,9 @@ impl Cluster {
             .option("--fingerprint", self.fingerprint.to_string())
     }
 
-    pub(super) fn network(&self) -> Outcome<Network> {
+    pub(super) fn network(&self) -> Outcome<NetworkFlags> {
         let nodes: Result<_, _> = self.nodes.iter().map(|node| node.parse()).collect();
-        Ok(Network {
+        Ok(NetworkFlags {
             nodes: nodes.or_fail(Exit::Usage, "a node's address cannot be used")?,
             ca: Some(self.ca.clone()),
         })
@@ -60,7 +60,7 @@ impl Cluster {
 
     /// Asks the nodes for their status until it is as expected, or until they have had time to settle.
     pub(super) fn wait_for_view(&self, is_expected: impl Fn(&View) -> bool) -> Outcome<View> {
-        on_network(async {
+        block_on(async {
             let connections = self.network()?.connect()?;
             let started_at = Instant::now();
             loop {
@@ -80,12 +80,13 @@ impl Cluster {
     }
 
     /// Writes `tally.env`, with which a shell uses this cluster from any folder.
-    pub(super) fn write_environment(&self, pages: &CardAddresses) -> Outcome<()> {
-        self.folder.write("tally.env", self.environment(pages)?)
+    pub(super) fn write_environment(&self, card_addresses: &CardAddresses) -> Outcome<()> {
+        self.folder
+            .write("tally.env", self.environment(card_addresses)?)
     }
 
     /// The lines of `tally.env`.
-    pub(super) fn environment(&self, pages: &CardAddresses) -> Outcome<String> {
+    pub(super) fn environment(&self, card_addresses: &CardAddresses) -> Outcome<String> {
         let absolute = |path: &Path| {
             std::path::absolute(path)
                 .map(shell::path)
@@ -97,11 +98,11 @@ impl Cluster {
             ("BUNDLE", absolute(&self.folder.path("bundle"))?),
             ("FINGERPRINT", shell::word(&self.fingerprint.to_string())),
             ("OUTBOX", absolute(&self.folder.path("outbox"))?),
-            ("PAGES", shell::word(&pages.first)),
+            ("PAGES", shell::word(&card_addresses.first)),
         ];
         let lines = variables.map(|(name, value)| format!("export TALLY_{name}={value}\n"));
         // The shell may still have the second address of another election.
-        let second = pages.second.as_ref().map_or_else(
+        let second = card_addresses.second.as_ref().map_or_else(
             || "unset TALLY_SECOND_PAGES\n".to_owned(),
             |second| format!("export TALLY_SECOND_PAGES={}\n", shell::word(second)),
         );

@@ -115,7 +115,7 @@ impl Folder {
 
     /// Does the work, unless it was finished before with the same inputs. The work may find the remains of an
     /// interrupted run.
-    pub(super) fn run_once(
+    pub(super) fn run_if_changed(
         &self,
         step: &str,
         inputs: &str,
@@ -135,7 +135,7 @@ impl Folder {
         self.has(&format!("{DONE_FOLDER}/{step}"))
     }
 
-    /// Lets [`Folder::run_once`] do a step again.
+    /// Lets [`Folder::run_if_changed`] do a step again.
     pub(super) fn mark_undone(&self, step: &str) -> Outcome<()> {
         self.remove(&format!("{DONE_FOLDER}/{step}"))
     }
@@ -152,7 +152,7 @@ mod tests {
         let folder = Folder::at(temporary.path());
         let mut ran = Vec::new();
         for (run, inputs) in ["a", "a", "fails", "a", "b", "b"].into_iter().enumerate() {
-            let _ = folder.run_once("step", inputs, || {
+            let _ = folder.run_if_changed("step", inputs, || {
                 ran.push(run);
                 if inputs == "fails" {
                     Err(Failure::new(Exit::Failed, "stopped"))

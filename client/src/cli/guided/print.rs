@@ -21,7 +21,7 @@ pub(super) fn cards_and_guides(
     output: Output,
     folder: &Folder,
     keys: &str,
-    pages: &CardAddresses,
+    card_addresses: &CardAddresses,
     paper: PaperSize,
 ) -> Outcome<()> {
     output.say("drawing the cards and guides");
@@ -35,7 +35,7 @@ pub(super) fn cards_and_guides(
     ] {
         folder.remove(file)?;
         step.option("--bundle", folder.path("bundle"))
-            .pages(pages)
+            .card_addresses(card_addresses)
             .option("--paper", Paper::from(paper).name())
             .option("--out", folder.path(file))
             .run(output)?;
@@ -54,7 +54,7 @@ pub(super) fn sheets(
     folder: &Folder,
     cluster: Option<&Cluster>,
     read_key: Option<&Path>,
-    pages: &CardAddresses,
+    card_addresses: &CardAddresses,
     paper: PaperSize,
 ) -> Outcome<()> {
     const COMMAND: &str = "election sheets";
@@ -69,7 +69,7 @@ pub(super) fn sheets(
         step()
             .options("--blank", blank)
             .options("--read-key", read_key)
-            .option("--pages", &pages.first)
+            .option("--pages", &card_addresses.first)
             .option("--paper", Paper::from(paper).name())
             .option("--out", folder.path(file))
             .run(output)?;

@@ -63,7 +63,7 @@ impl Step {
             .fold(self, |step, value| step.option(name, value))
     }
 
-    pub(super) fn pages(self, addresses: &CardAddresses) -> Self {
+    pub(super) fn card_addresses(self, addresses: &CardAddresses) -> Self {
         self.option("--pages", &addresses.first)
             .options("--second-pages", &addresses.second)
     }
@@ -80,7 +80,7 @@ impl Step {
     pub(super) fn run_verbose(self, output: Output) -> Outcome<()> {
         let failure_text = self.failure_text();
         let step_output = Output {
-            is_step: true,
+            is_nested_command: true,
             ..output
         };
         let exit = dispatch(self.parse()?, step_output)?;

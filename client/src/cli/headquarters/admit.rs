@@ -9,7 +9,7 @@ use receipt::{Election, Leaf};
 use super::desk_failure;
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, warn,
+    Exit, Facts, Failure, OrFail, Outcome, Output, SignerFlags, SigningSession, warn,
 };
 
 /// Admit the signing keys of everybody who has signed in; two registrars sign once for all keys.
@@ -29,7 +29,7 @@ Example:
   tally headquarters admit --key registrar-1.key --key registrar-2.key")]
 pub(crate) struct Admit {
     #[command(flatten)]
-    signers: Signers,
+    signers: SignerFlags,
 }
 
 /// A person whose key two registrars admit.
@@ -42,7 +42,7 @@ pub(super) struct Enrolment {
 
 impl Admit {
     pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
-        let desks = self.signers.options.remote.network.desks()?;
+        let desks = self.signers.options.remote.network.desk_client()?;
         let session = self.signers.open(output).await?;
         let mut enrolments = Vec::new();
         for offer in fetch_offered_keys(&desks, &session).await? {
@@ -118,8 +118,8 @@ fn enrolment_for(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrol
         warn(&format!("skipped: {label}, {why}"));
         return Ok(None);
     }
-    let is_proven = is_signed_by_card(&offer, &session.election);
-    if !is_proven {
+    let has_card_signature = is_signed_by_card(&offer, &session.election);
+    if !has_card_signature {
         warn(&format!(
             "{label}: no card has signed this key, so compare its id at the desk"
         ));
@@ -133,7 +133,7 @@ fn enrolment_for(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrol
         .with("key_id", key.id().to_string())
         .with("admitted_by", supervisor)
         // Whether the person's card has signed the key.
-        .with("vouched", is_proven);
+        .with("vouched", has_card_signature);
     let leaf = enrolment_leaf(session.header(), offer.role, key);
     Ok(Some(Enrolment { label, facts, leaf }))
 }

@@ -85,7 +85,7 @@ async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, Att
 async fn ask_sheet(session: &SigningSession, id: Option<UnitId>) -> Outcome<(Unit, AttestedSheet)> {
     let unit = sheet_file::require_unit(session, id).await?;
     let rules = session.rules();
-    let sheet = prompts::ask_attested(&mut Terminal::new(session.output)?, &unit, rules)?;
+    let sheet = prompts::ask_second_entry(&mut Terminal::new(session.output)?, &unit, rules)?;
     Ok((unit, sheet))
 }
 

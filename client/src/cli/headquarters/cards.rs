@@ -14,12 +14,12 @@ use receipt::leaf::Role;
 
 use super::admit::{self, Enrolment, SendOutcome};
 use super::{desk_failure, restore};
-use crate::cli::on_network;
-use crate::cli::shared::card_addresses::{CardAddresses, SecondPages};
+use crate::cli::block_on;
+use crate::cli::shared::card_addresses::{CardAddresses, SecondPagesFlag};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Remote, RetryFlag,
-    SendOptions, files, table, trust, warn,
+    Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
+    Passphrases, RetryFlag, SendOptions, files, table, trust, warn,
 };
 
 /// Print the cards with which people sign in at headquarters without a phone.
@@ -71,14 +71,14 @@ pub(crate) struct StaffCards {
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL")]
     pages: Option<String>,
     #[command(flatten)]
-    second_pages: SecondPages,
+    second_pages: SecondPagesFlag,
     /// The paper size.
     #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
     paper: PaperSize,
     #[command(flatten)]
     retry: RetryFlag,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     passphrases: Passphrases,
     #[command(flatten)]
@@ -89,9 +89,9 @@ impl StaffCards {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
         let people = read_people(&self.list, warn)?;
         let registrars = self.passphrases.signers(output, &self.keys)?;
-        let election = trust::open_folder(&self.remote.trust)?.election;
-        let (assignees, is_proven, signing) = on_network(async {
-            let desks = self.remote.network.desks()?;
+        let election = trust::open_bundle(&self.remote.trust)?.election;
+        let (assignees, nodes_check_proofs, signing) = block_on(async {
+            let desks = self.remote.network.desk_client()?;
             let no_key = || Failure::usage("no registrar's key was given");
             let registrar = registrars.first().ok_or_else(no_key)?;
             let holders = card_holders(&desks, &election, registrar).await?;
@@ -100,7 +100,7 @@ impl StaffCards {
             self.confirm(output, &assignees)?;
             self.confirm_roles(output, &assignees)?;
             let cards = self.write_cards(&election, &assignees)?;
-            let time = time_for_proofs(&desks).await;
+            let time = fetch_time_for_card_proofs(&desks).await;
             let staff_lists = match time {
                 Some(time) => notes_with_keys(&election, &cards, time, registrar),
                 None => notes_of(&election, &cards, registrar),
@@ -123,17 +123,17 @@ impl StaffCards {
             };
             Ok((assignees, time.is_some(), signing))
         })?;
-        self.report(output, &assignees, is_proven, signing)
+        self.report(output, &assignees, nodes_check_proofs, signing)
     }
 
     fn report(
         &self,
         output: Output,
         assignees: &[NumberedPerson],
-        is_proven: bool,
+        nodes_check_proofs: bool,
         signing: SigningStart,
     ) -> Outcome {
-        if !is_proven {
+        if !nodes_check_proofs {
             warn(UNPROVEN_WARNING);
         }
         let numbers: Vec<u32> = assignees.iter().map(|card| card.number).collect();
@@ -147,7 +147,7 @@ impl StaffCards {
             .with_nonempty("ended", ended_cards)
             .with("file", &self.out)
             .with("lists", self.lists_file())
-            .with("proven", is_proven)
+            .with("proven", nodes_check_proofs)
             .with("signing", signing == SigningStart::Now);
         let suffix = match signing {
             SigningStart::Now => ", and their holders' signatures count",
@@ -217,8 +217,13 @@ impl StaffCards {
         };
         let cards: Vec<Card> = assignees.iter().map(card).collect();
         let url = self.pages.as_ref();
-        let pages = url.map(|url| self.second_pages.addresses(url, election));
-        let pdf = draw(election, &cards, pages.transpose()?.as_ref(), self.paper)?;
+        let addresses = url.map(|url| self.second_pages.addresses(url, election));
+        let pdf = draw(
+            election,
+            &cards,
+            addresses.transpose()?.as_ref(),
+            self.paper,
+        )?;
         files::write_private(&self.out, &pdf)?;
         Ok(cards)
     }
@@ -277,8 +282,8 @@ async fn card_holders(
         notes_of(election, &[], registrar).or_fail(Exit::Usage, "the list cannot be signed")?;
     let mut holders = None;
     for request in &empty_staff_lists {
-        let desk = desks.ask(None, request).await;
-        holders = desk
+        let answer = desks.ask(None, request).await;
+        holders = answer
             .map_err(|error| desk_failure("no card was made", &error))?
             .cards;
     }
@@ -305,7 +310,7 @@ const UNPROVEN_WARNING: &str = "these cards are unproven: a single node could ac
 
 /// The nodes' time, if they check the proofs of card holders. One node that reports it is enough. If it is wrong, the
 /// others refuse the list, so a single node cannot cause weaker cards.
-pub(crate) async fn time_for_proofs(desks: &Desks) -> Option<u64> {
+pub(crate) async fn fetch_time_for_card_proofs(desks: &Desks) -> Option<u64> {
     let desk_states = desks.each().await;
     if !desk_states.iter().any(|state| state.proofs) {
         return None;
@@ -327,20 +332,22 @@ pub(crate) fn cards_for_list(list: &Path) -> Outcome<Vec<Card>> {
 pub(crate) fn draw(
     election: &Election,
     cards: &[Card],
-    pages: Option<&CardAddresses>,
+    addresses: Option<&CardAddresses>,
     paper: PaperSize,
 ) -> Outcome<Vec<u8>> {
-    let pdf_cards = cards.iter().map(|card| printed_card(election, card, pages));
+    let pdf_cards = cards
+        .iter()
+        .map(|card| printed_card(election, card, addresses));
     let pdf_cards: Vec<pdf::Card> = pdf_cards.collect();
     pdf::cards(paper.into(), &pdf_cards).or_fail(Exit::Failed, "cannot draw the cards")
 }
 
 /// The address that signs a card's holder in.
-pub(crate) fn sign_in_link(pages: &str, card: &Card) -> String {
-    format!("{}/desk#card={}", pages.trim_end_matches('/'), card.code)
+pub(crate) fn sign_in_link(base_url: &str, card: &Card) -> String {
+    format!("{}/desk#card={}", base_url.trim_end_matches('/'), card.code)
 }
 
-fn printed_card(election: &Election, card: &Card, pages: Option<&CardAddresses>) -> pdf::Card {
+fn printed_card(election: &Election, card: &Card, addresses: Option<&CardAddresses>) -> pdf::Card {
     let code = card.code.to_string();
     let advice = [
         "With this card you sign in at headquarters; no phone is needed. Open the page, scan the code or type it, and choose \
@@ -350,8 +357,8 @@ fn printed_card(election: &Election, card: &Card, pages: Option<&CardAddresses>)
          elija un PIN. Después bastan en el mismo puesto y dirección el número de la tarjeta y el PIN. No muestre el código a nadie. Si \
          pierde la tarjeta, avise de inmediato a un supervisor.",
     ];
-    let qr_text = match pages {
-        Some(pages) => sign_in_link(&pages.first, card),
+    let qr_text = match addresses {
+        Some(addresses) => sign_in_link(&addresses.first, card),
         None => code.clone(),
     };
     let mut facts = vec![
@@ -359,8 +366,8 @@ fn printed_card(election: &Election, card: &Card, pages: Option<&CardAddresses>)
         ("name / nombre".to_owned(), card.name.clone()),
         ("election / elección".to_owned(), election.id().to_string()),
     ];
-    if let Some(pages) = pages {
-        let page = format!("{}/desk", pages.first);
+    if let Some(addresses) = addresses {
+        let page = format!("{}/desk", addresses.first);
         facts.push(("page / página".to_owned(), page));
     }
     pdf::Card {
@@ -369,8 +376,9 @@ fn printed_card(election: &Election, card: &Card, pages: Option<&CardAddresses>)
         notice: None,
         details: facts,
         qr_text: Some(qr_text),
-        second_qr: pages.and_then(|it| it.second_qr("/desk", |pages| sign_in_link(pages, card))),
-        code_chunks: vec![code],
+        second_qr: addresses
+            .and_then(|it| it.second_qr("/desk", |base_url| sign_in_link(base_url, card))),
+        secret_chunks: vec![code],
         advice: advice.map(str::to_owned).to_vec(),
     }
 }

@@ -168,7 +168,7 @@ async fn show_results(
         header: session.header(),
         reason: certified.reason(),
     });
-    match effect::fetch(connections, &close.text()).await {
+    match effect::fetch_for_text(connections, &close.text()).await {
         Some(effect) if effect.totals_outdated => return Err(no_totals_failure(RESULTS_CHANGED)),
         Some(_) => {}
         None => warn(

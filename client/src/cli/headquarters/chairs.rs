@@ -13,11 +13,11 @@ use lists::import::{Choice, Clock, ColumnKind};
 use receipt::{Election, ElectionKind};
 
 use super::desk_failure;
-use crate::cli::on_network;
+use crate::cli::block_on;
 use crate::cli::shared::zone_flag::parse_zone;
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Remote, guessed_columns,
-    trust, warn,
+    Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Passphrases, Progress,
+    guessed_columns, trust, warn,
 };
 
 /// Load the chairs' telephone list, so that operators can call them if a report is late.
@@ -72,19 +72,19 @@ pub(crate) struct SendChairList {
     #[arg(long)]
     yes: bool,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     passphrases: Passphrases,
 }
 
 impl SendChairList {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
-        let election = trust::open_folder(&self.remote.trust)?.election;
+        let election = trust::open_bundle(&self.remote.trust)?.election;
         let time_context = self.time_context(&election)?;
         let chairs = self.chairs(output, &election, &time_context)?;
         let registrar = self.passphrases.signer(output, &self.key)?;
-        on_network(async {
-            let desks = self.remote.network.desks()?;
+        block_on(async {
+            let desks = self.remote.network.desk_client()?;
             let desk_state = desks.desk(None).await;
             let desk_state =
                 desk_state.map_err(|error| desk_failure("the list was not loaded", &error))?;
@@ -130,8 +130,8 @@ impl SendChairList {
     fn time_context(&self, election: &Election) -> Outcome<Clock> {
         let zone = match &self.time_zone {
             Some(zone) => Some(zone.clone()),
-            None => on_network(async {
-                let name = self.remote.network.desks()?.time_zone().await;
+            None => block_on(async {
+                let name = self.remote.network.desk_client()?.time_zone().await;
                 Ok(name.and_then(|name| parse_zone(&name).ok()))
             })?,
         };

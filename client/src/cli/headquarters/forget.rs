@@ -7,13 +7,15 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use desk_client::Desks;
 use dialoguer::Input;
-use headquarters::{DeskRequest, Forget as ForgetRequest, parse_signed_text, signed_text};
+use headquarters::{DeskRequest, Forget as ForgetRequest, parse_signed_text, text_to_sign};
 use note::b64;
 use receipt::Election;
 
 use super::{desk_failure, photographs, read_half_signed, sign_or_save};
 use crate::cli::shared::output::counted;
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Signers, SigningSession, warn};
+use crate::cli::shared::{
+    Exit, Facts, Failure, Outcome, Output, SignerFlags, SigningSession, warn,
+};
 
 /// The pause between two checks of what the nodes have deleted.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -50,7 +52,7 @@ pub(crate) struct Forget {
     #[arg(long, value_name = "DIR", conflicts_with = "check")]
     save_photographs: Option<PathBuf>,
     #[command(flatten)]
-    signers: Signers,
+    signers: SignerFlags,
 }
 
 /// Other places with copies of the data. `tally backup` saves only the public log, which has none of it.
@@ -70,8 +72,8 @@ impl Forget {
             signers,
         } = *self;
         let wait = Duration::from_secs(signers.options.retry.wait);
-        let desks = signers.options.remote.network.desks()?;
-        let session = signers.open_locked(output).await?;
+        let desks = signers.options.remote.network.desk_client()?;
+        let session = signers.open_with_locked_keys(output).await?;
         let deletion_count = count_deletions(&desks).await;
         if check {
             return match deletion_count? {
@@ -121,12 +123,12 @@ async fn check_preconditions(
     earlier_signers: usize,
 ) -> Outcome<()> {
     let (desk_states, options) = (desks.each().await, &session.options);
-    let reasons: Option<Vec<String>> = desk_states
+    let refusal_reasons: Option<Vec<String>> = desk_states
         .into_iter()
-        .map(|desk| desk.still_open)
+        .map(|state| state.still_open)
         .collect();
     let refusal = Failure::new(Exit::Refused, "nothing was deleted");
-    match reasons.and_then(|mut all| all.pop()) {
+    match refusal_reasons.and_then(|mut all| all.pop()) {
         Some(why) if options.dry_run => warn(&format!("the nodes would refuse this now: {why}")),
         Some(why) => return Err(refusal.why(why)),
         None => {}
@@ -216,13 +218,13 @@ async fn count_deletions(desks: &Desks) -> Outcome<u64> {
     }
     let deletions = desk_states
         .iter()
-        .filter_map(|desk| desk.forgotten.as_ref());
+        .filter_map(|state| state.forgotten.as_ref());
     Ok(deletions.map(|it| it.times).max().unwrap_or_default())
 }
 
 /// The text to sign, with the next number that the nodes expect.
 fn request_text(count: u64, election: &Election) -> String {
-    signed_text(&ForgetRequest {
+    text_to_sign(&ForgetRequest {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
         time: count.saturating_add(1),
@@ -243,7 +245,7 @@ async fn wait_for_deletion(
     let start = Instant::now();
     loop {
         let desk_states = desks.each().await;
-        for deletion in desk_states.into_iter().filter_map(|desk| desk.forgotten) {
+        for deletion in desk_states.into_iter().filter_map(|state| state.forgotten) {
             if deletion.is_off_disk
                 && deletion.times >= deletion_number
                 && missing.remove(&deletion.node)

@@ -15,8 +15,8 @@ use mailbox::imap::{Address, Mailbox, Marks, SignIn, TokenFile};
 
 use super::desk_failure;
 use super::uploader::Uploader;
-use crate::cli::on_network;
-use crate::cli::shared::args::Remote;
+use crate::cli::block_on;
+use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, causes, secrets, warn};
 use poll::{PollError, Poller};
 
@@ -59,7 +59,7 @@ pub(crate) struct PollMailbox {
     #[arg(long)]
     once: bool,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -72,7 +72,7 @@ enum Credentials {
 
 impl PollMailbox {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
-        on_network(async {
+        block_on(async {
             let credentials = self.credentials()?;
             let connections = self.reader.connect(output, &self.remote.network)?;
             let uploader = Uploader::open(&self.card_file, &self.remote, connections).await?;

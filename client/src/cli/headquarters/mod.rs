@@ -30,11 +30,11 @@ use ::mailbox::subprocess;
 use clap::Subcommand;
 use client_core::shell;
 use desk_client::NotDone;
-use headquarters::{Signable, parse_signed_text, signed_text};
+use headquarters::{Signable, parse_signed_text, text_to_sign};
 use note::{SignatureLine, SignedNote};
 use receipt::Election;
 
-use super::on_network;
+use super::block_on;
 use super::shared::files;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, SigningSession};
 
@@ -57,9 +57,9 @@ impl HeadquartersCommand {
         match self {
             HeadquartersCommand::Cards(cards) => cards.run(output),
             HeadquartersCommand::Chairs(chairs) => chairs.run(output),
-            HeadquartersCommand::Admit(admit) => on_network(admit.run(output)),
+            HeadquartersCommand::Admit(admit) => block_on(admit.run(output)),
             HeadquartersCommand::Mailbox(mailbox) => mailbox.run(output),
-            HeadquartersCommand::Forget(forget) => on_network(forget.run(output)),
+            HeadquartersCommand::Forget(forget) => block_on(forget.run(output)),
             HeadquartersCommand::Restore(restore) => restore.run(output),
             HeadquartersCommand::ReadMessage => {
                 let result = subprocess::serve(std::io::stdin().lock(), std::io::stdout().lock());
@@ -76,7 +76,7 @@ pub(crate) fn desk_failure(what: &str, error: &NotDone) -> Failure {
         NotDone::Refused { .. } => Exit::Refused,
         NotDone::Unavailable(_) => Exit::NoAnswer,
     };
-    Failure::new(exit, what).because(error)
+    Failure::new(exit, what).caused_by(error)
 }
 
 /// Reads a request that another person signed with `--sign-only`. Returns its content, its text and the signatures.
@@ -95,7 +95,7 @@ fn read_half_signed<S: Signable>(
     let fields = serde_json::to_value(&request).unwrap_or_default();
     let is_of_election = fields.get("genesis").and_then(|field| field.as_str()) == Some(&genesis);
     // Only the exact text that this program would write may be signed.
-    if !is_of_election || signed_text(&request) != note.text() {
+    if !is_of_election || text_to_sign(&request) != note.text() {
         return Err(invalid_request());
     }
     Ok((request, note.text().to_owned(), note.signatures().to_vec()))

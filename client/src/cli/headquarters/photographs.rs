@@ -31,12 +31,12 @@ pub(super) async fn save(session: &SigningSession, desks: &Desks, folder: &Path)
     let mut rows = vec![["precinct", "file", "sha256", "came", "read by cards"].map(str::to_owned)];
     for photograph in &photographs {
         let hash = b64::decode_hash(&photograph.hash).ok_or_else(wrong_photograph)?;
-        let dir = subfolder_name(photograph);
-        let file = if let Some(file) = saved_file(folder, &dir, &hash) {
+        let subfolder = subfolder_name(photograph);
+        let file = if let Some(file) = saved_file(folder, &subfolder, &hash) {
             file
         } else {
             let answer = desks.photograph(&request()?, &hash).await;
-            write(folder, &dir, &hash, &answer.map_err(failure)?)?
+            write(folder, &subfolder, &hash, &answer.map_err(failure)?)?
         };
         rows.push(row(photograph, &file, &hash));
     }
@@ -69,20 +69,20 @@ const FILE_TYPES: [(&str, usize, &[u8]); 6] = [
     ("bin", 0, b""),
 ];
 
-fn file_path(dir: &str, hash: &Hash, extension: &str) -> PathBuf {
+fn file_path(subfolder: &str, hash: &Hash, extension: &str) -> PathBuf {
     let prefix: String = hash.to_hex().chars().take(16).collect();
-    Path::new(dir).join(format!("{prefix}.{extension}"))
+    Path::new(subfolder).join(format!("{prefix}.{extension}"))
 }
 
 /// The file that an earlier run has saved whole.
-fn saved_file(folder: &Path, dir: &str, hash: &Hash) -> Option<PathBuf> {
+fn saved_file(folder: &Path, subfolder: &str, hash: &Hash) -> Option<PathBuf> {
     let mut paths = FILE_TYPES
         .iter()
-        .map(|(extension, ..)| file_path(dir, hash, extension));
+        .map(|(extension, ..)| file_path(subfolder, hash, extension));
     paths.find(|file| std::fs::read(folder.join(file)).is_ok_and(|bytes| sha256(&bytes) == *hash))
 }
 
-fn write(folder: &Path, dir: &str, hash: &Hash, bytes: &[u8]) -> Outcome<PathBuf> {
+fn write(folder: &Path, subfolder: &str, hash: &Hash, bytes: &[u8]) -> Outcome<PathBuf> {
     if sha256(bytes) != *hash {
         return Err(wrong_photograph());
     }
@@ -92,8 +92,8 @@ fn write(folder: &Path, dir: &str, hash: &Hash, bytes: &[u8]) -> Outcome<PathBuf
         .iter()
         .find(|(_, offset, magic)| has_magic(*offset, magic));
     let extension = file_type.map_or("bin", |(extension, ..)| extension);
-    let file = file_path(dir, hash, extension);
-    files::make_folder(&folder.join(dir))?;
+    let file = file_path(subfolder, hash, extension);
+    files::make_folder(&folder.join(subfolder))?;
     let path = folder.join(&file);
     // The nodes delete their copies next, so this one must be on the disk.
     let written =

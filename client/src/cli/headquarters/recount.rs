@@ -37,7 +37,7 @@ pub(crate) struct Recanvass {
     #[arg(long, value_name = "ENTRY", value_parser = parse_leaf_name, conflicts_with = "sheet")]
     from: Option<LeafName>,
     #[command(flatten)]
-    flags: RecountFlags,
+    flags: CountAgainFlags,
 }
 
 /// Record the result of a recount of a unit's preference cards; two reviewers sign.
@@ -53,12 +53,12 @@ pub(crate) struct Recount {
     /// The whole sheet as TOML or JSON; `-` reads standard input.
     sheet: PathBuf,
     #[command(flatten)]
-    flags: RecountFlags,
+    flags: CountAgainFlags,
 }
 
 /// The flags of both commands.
 #[derive(Debug, Args)]
-struct RecountFlags {
+struct CountAgainFlags {
     /// Use these figures as the unit's figures.
     #[arg(long)]
     adopt: bool,
@@ -75,7 +75,10 @@ impl Act for Recanvass {
             Some(entry) => read_entry(session, entry).await?,
             None => read_sheet(session, &self.sheet.unwrap_or_default()).await?,
         };
-        let recount = self.flags.into_recount(session, unit, worksheet).await?;
+        let recount = self
+            .flags
+            .into_count_again(session, unit, worksheet)
+            .await?;
         Ok(Leaf::Recanvass(Box::new(recount)))
     }
 }
@@ -83,7 +86,10 @@ impl Act for Recanvass {
 impl Act for Recount {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let (unit, worksheet) = read_sheet(session, &self.sheet).await?;
-        let recount = self.flags.into_recount(session, unit, worksheet).await?;
+        let recount = self
+            .flags
+            .into_count_again(session, unit, worksheet)
+            .await?;
         Ok(Leaf::Recount(Box::new(recount)))
     }
 }
@@ -127,8 +133,8 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
     Ok((unit, worksheet))
 }
 
-impl RecountFlags {
-    async fn into_recount(
+impl CountAgainFlags {
+    async fn into_count_again(
         self,
         session: &SigningSession,
         unit: Unit,

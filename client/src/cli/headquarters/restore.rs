@@ -6,15 +6,17 @@ use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
 use desk_client::{Desks, NotDone};
-use headquarters::{DeskRequest, Mail, MailedImage};
+use headquarters::{DeskRequest, ImageInfo, Mail};
 use merkle::{Hash, sha256};
 use note::b64;
 use serde::Serialize;
 
 use super::desk_failure;
 use super::uploader::Uploader;
-use crate::cli::on_network;
-use crate::cli::shared::{Failure, OrFail, Outcome, Output, ReadKeyFlag, Remote, files, warn};
+use crate::cli::block_on;
+use crate::cli::shared::{
+    Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, ReadKeyFlag, files, warn,
+};
 
 /// Restore cards and photographs after `tally recover start`.
 #[derive(Debug, Args)]
@@ -43,7 +45,7 @@ pub(crate) struct RestoreData {
     #[arg(long, value_name = "FILE")]
     card_file: Option<PathBuf>,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -60,10 +62,11 @@ struct RestoreCounts {
 
 impl RestoreData {
     pub(super) fn run(self, output: Output) -> Outcome {
-        let counts = on_network(async {
+        let counts = block_on(async {
             let mut counts = RestoreCounts::default();
             if !self.lists.is_empty() {
-                counts.lists = resend_lists(&self.remote.network.desks()?, &self.lists).await?;
+                counts.lists =
+                    resend_lists(&self.remote.network.desk_client()?, &self.lists).await?;
             }
             if let (Some(images), Some(card)) = (&self.images, &self.card_file) {
                 let connections = self.reader.connect(output, &self.remote.network)?;
@@ -168,7 +171,7 @@ async fn restore_photographs(
 fn restored_mail(name: &str, bytes: &[u8]) -> Mail {
     let media_type =
         image::guess_format(bytes).map_or("image/jpeg", |format| format.to_mime_type());
-    let image = MailedImage::of(media_type, bytes);
+    let image = ImageInfo::of(media_type, bytes);
     Mail {
         hash: image.hash.clone(),
         // Each photograph has its own sender, so that the limit for a sender does not apply.

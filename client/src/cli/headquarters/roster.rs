@@ -6,19 +6,19 @@ use receipt::Leaf;
 use receipt::leaf::{Amendment, RosterChange};
 
 use super::key::added_unit::AddedUnitCards;
-use crate::cli::on_network;
+use crate::cli::block_on;
 use crate::cli::shared::contests::sheets;
 use crate::cli::shared::{
-    Act, Failure, Outcome, Output, ReasonFlag, SignedAct, SigningSession, names,
+    Act, ActCommand, Failure, Outcome, Output, ReasonFlag, SigningSession, names,
 };
 
 /// Add, close or merge precincts, or withdraw a candidate; two registrars sign.
 #[derive(Debug, Subcommand)]
 pub(crate) enum RosterCommand {
-    Add(SignedAct<AddUnit>),
-    Close(SignedAct<CloseUnit>),
-    Merge(SignedAct<Merge>),
-    Withdraw(SignedAct<Withdraw>),
+    Add(ActCommand<AddUnit>),
+    Close(ActCommand<CloseUnit>),
+    Merge(ActCommand<Merge>),
+    Withdraw(ActCommand<Withdraw>),
 }
 
 /// Add a precinct or a satellite, and print its cards.
@@ -129,13 +129,13 @@ impl RosterCommand {
     }
 }
 
-fn add_unit(command: SignedAct<AddUnit>, output: Output) -> Outcome {
+fn add_unit(command: ActCommand<AddUnit>, output: Output) -> Outcome {
     let Some(pdf) = command.act.cards.print_cards.clone() else {
         return command.run(output);
     };
-    let SignedAct { act, mut signers } = command;
-    signers.sign_only_if_alone(&pdf);
-    on_network(async {
+    let ActCommand { act, mut signers } = command;
+    signers.write_to_file_if_one_signer(&pdf);
+    block_on(async {
         let session = signers.open(output).await?;
         let unit = act.checked_unit(&session)?;
         act.cards

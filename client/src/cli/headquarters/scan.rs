@@ -5,14 +5,14 @@ use std::path::{Path, PathBuf};
 use caucus::UnitId;
 use clap::{ArgGroup, Args};
 use desk_client::{Desks, NotDone};
-use headquarters::{DeskRequest, MailedImage, ScanRelease, parse_signed_text, signed_text};
+use headquarters::{DeskRequest, ImageInfo, ScanRelease, parse_signed_text, text_to_sign};
 use mailbox::photo;
 use merkle::{Hash, sha256};
 use note::{SignedNote, b64};
 
 use super::{desk_failure, read_half_signed, sign_or_save};
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, files,
+    Exit, Facts, Failure, OrFail, Outcome, Output, SignerFlags, SigningSession, files,
 };
 
 /// Publish a copy of a paper sheet, or take it back; two publishers or reviewers sign.
@@ -52,28 +52,28 @@ pub(crate) struct Scan {
     #[arg(long, value_name = "FILE", conflicts_with_all = ["of", "take_back"])]
     note: Option<PathBuf>,
     #[command(flatten)]
-    signers: Signers,
+    signers: SignerFlags,
 }
 
 impl Scan {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let desks = self.signers.options.remote.network.desks()?;
+        let desks = self.signers.options.remote.network.desk_client()?;
         let picture = match &self.copy {
             Some(file) => {
-                let copy = photo::covered(&files::read(file)?);
-                Some(copy.or_fail(Exit::Usage, format!("cannot use `{}`", file.display()))?)
+                let cleaned = photo::covered(&files::read(file)?);
+                Some(cleaned.or_fail(Exit::Usage, format!("cannot use `{}`", file.display()))?)
             }
             None => None,
         };
-        let copy = picture
+        let copy_ref = picture
             .as_ref()
-            .map(|picture| MailedImage::of(photo::MEDIA_TYPE, picture));
+            .map(|picture| ImageInfo::of(photo::MEDIA_TYPE, picture));
         let session = self.signers.open(output).await?;
         let (text, signatures) = match (&self.note, &self.unit, &self.of) {
             (Some(file), ..) => {
                 let (release, text, signatures) =
                     read_half_signed::<ScanRelease>(file, &session.election)?;
-                if release.copy != copy {
+                if release.copy != copy_ref {
                     let what = "the signed note names another copy";
                     let advice = "give the same file in --copy as the other person";
                     return Err(Failure::usage(what).advise(advice));
@@ -81,10 +81,10 @@ impl Scan {
                 output.say(&format!("a copy of the sheet of {}", release.unit));
                 (text, signatures)
             }
-            (None, Some(unit), Some(original_name)) => {
+            (None, Some(unit), Some(original_file_or_hash)) => {
                 session.check_unit(unit);
-                let release = new_release(&session, unit, original_name, copy)?;
-                (signed_text(&release), Vec::new())
+                let release = new_release(&session, unit, original_file_or_hash, copy_ref)?;
+                (text_to_sign(&release), Vec::new())
             }
             (None, ..) => return Err(Failure::usage("give the precinct and --of")),
         };
@@ -105,22 +105,22 @@ impl Scan {
     }
 }
 
-/// Refuses a copy that is the photograph in the signed text, or looks like the file `original_name`.
+/// Refuses a copy that is the photograph in the signed text, or looks like the original's file.
 fn refuse_original(
-    copy: &Path,
+    copy_file: &Path,
     picture: &[u8],
-    original_name: Option<&str>,
+    original_file_or_hash: Option<&str>,
     text: &str,
 ) -> Outcome<()> {
-    let hash = b64::encode_hash(&sha256(&files::read(copy)?));
+    let hash = b64::encode_hash(&sha256(&files::read(copy_file)?));
     let is_same_file =
         parse_signed_text::<ScanRelease>(text).is_some_and(|release| release.original == hash);
-    let original = original_name.and_then(|original_name| std::fs::read(original_name).ok());
+    let original = original_file_or_hash.and_then(|file| std::fs::read(file).ok());
     let original = original.and_then(|bytes| photo::upright(&bytes).ok());
     if is_same_file || original.is_some_and(|original| photo::look_alike(&original, picture)) {
         let what = format!(
             "nothing is covered in `{}`: it shows the original photograph",
-            copy.display()
+            copy_file.display()
         );
         return Err(Failure::usage(what).advise(
             "paint over every name and signature, save the picture, and give it in --copy",
@@ -176,12 +176,12 @@ async fn send(output: Output, desks: &Desks, note: &SignedNote, picture: Option<
 fn new_release(
     session: &SigningSession,
     unit: &UnitId,
-    original_name: &str,
-    copy: Option<MailedImage>,
+    original_file_or_hash: &str,
+    copy: Option<ImageInfo>,
 ) -> Outcome<ScanRelease> {
-    let original = match Hash::from_hex(original_name) {
+    let original = match Hash::from_hex(original_file_or_hash) {
         Some(hash) => hash,
-        None => sha256(&files::read(original_name.as_ref())?),
+        None => sha256(&files::read(original_file_or_hash.as_ref())?),
     };
     let header = session.header();
     Ok(ScanRelease {

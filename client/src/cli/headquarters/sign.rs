@@ -13,8 +13,8 @@ use receipt::leaf::Amendment;
 use super::certify;
 use crate::cli::shared::confirm_and_send::{Acts, PendingAct};
 use crate::cli::shared::{
-    Exit, Failure, Outcome, Output, SendOptions, Signers, SigningSession, current_report, effect,
-    files, warn,
+    Exit, Failure, Outcome, Output, SendOptions, SignerFlags, SigningSession, current_report,
+    effect, files, warn,
 };
 
 /// Show a signed note, add a signature, and send it.
@@ -59,12 +59,12 @@ impl SignNote {
         }
         let notes = self.notes.iter().map(|file| read_acts(file));
         let notes = notes.collect::<Outcome<Vec<_>>>()?;
-        let signers = Signers {
+        let signers = SignerFlags {
             keys: self.keys,
             cards: self.cards,
             options: self.options,
         };
-        let mut session = signers.open_locked(output).await?;
+        let mut session = signers.open_with_locked_keys(output).await?;
         let mut exit = Exit::Done;
         for acts in &notes {
             // If one note is refused, continue with the others: a stolen key must be revoked.
@@ -88,13 +88,13 @@ fn read_acts(file: &Path) -> Outcome<Acts> {
             .advise("copy the file again that --sign-only wrote, without changes")
     };
     let act = |bytes: &[u8]| {
-        let note = SignedNote::parse(bytes).map_err(|error| not_a_note().because(&error))?;
-        if note.text().starts_with(ScanRelease::HEAD) {
+        let note = SignedNote::parse(bytes).map_err(|error| not_a_note().caused_by(&error))?;
+        if note.text().starts_with(ScanRelease::FIRST_LINE) {
             let what = format!("`{}` releases a scanned sheet", file.display());
             return Err(Failure::usage(what)
                 .advise("sign it with `tally scan --note FILE --copy FILE --key FILE`"));
         }
-        let leaf = Leaf::parse(&note).map_err(|error| not_a_note().because(&error))?;
+        let leaf = Leaf::parse(&note).map_err(|error| not_a_note().caused_by(&error))?;
         let signatures = note.signatures().to_vec();
         Ok(PendingAct { leaf, signatures })
     };
@@ -105,7 +105,12 @@ fn read_acts(file: &Path) -> Outcome<Acts> {
     let first = acts.next().ok_or_else(not_a_note)??;
     let narrower = acts.collect::<Outcome<Vec<PendingAct>>>()?;
     // The signer is shown only the scopes of the others, so nothing else in them may differ.
-    let kind_and_reason = |leaf: &Leaf| Some((leaf.kind(), effect::gate(leaf)?.reason.clone()));
+    let kind_and_reason = |leaf: &Leaf| {
+        Some((
+            leaf.kind(),
+            effect::as_publish_or_hold(leaf)?.reason.clone(),
+        ))
+    };
     let is_like_first = |act: &PendingAct| {
         kind_and_reason(&act.leaf).is_some_and(|it| Some(it) == kind_and_reason(&first.leaf))
     };
@@ -150,7 +155,7 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
         session.unlock_read_key().await?;
     }
     certify::show_certified(session, leaf).await?;
-    if let (Leaf::Submission(report), Some(connections)) = (leaf, session.live_connections())
+    if let (Leaf::Submission(report), Some(connections)) = (leaf, session.reachable_connections())
         && current_report::is_settled(connections, &report.unit).await
     {
         warn(current_report::SETTLED_WARNING);
@@ -164,7 +169,7 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
         with_named: !acts.narrower.is_empty(),
         ..GetEffectRequest::default()
     };
-    let effect = session.effect_to_sign(leaf, request).await?;
+    let effect = session.preview_effect(leaf, request).await?;
     session
         .confirm_and_send(question, acts, effect.as_ref())
         .await

@@ -14,7 +14,7 @@ use mailbox::subprocess::take_apart;
 use receipt::{Election, VoucherCode};
 
 use super::desk_failure;
-use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Remote, secrets, trust};
+use crate::cli::shared::{Advise, Exit, NetworkAndBundleFlags, OrFail, Outcome, secrets, trust};
 
 /// The PIN of the program. Its card is in a file, so a secret PIN would protect nothing.
 const MAILBOX_PIN: &str = "0000";
@@ -33,11 +33,11 @@ impl Uploader {
     /// Signs in with the card in this file. Under an embargo, `connections` need a key to read a recovered log.
     pub(super) async fn open(
         card: &Path,
-        remote: &Remote,
+        remote: &NetworkAndBundleFlags,
         connections: Connections,
     ) -> Outcome<Self> {
-        let desks = remote.network.desks()?;
-        let saved = trust::open_folder(&remote.trust)?.election;
+        let desks = remote.network.desk_client()?;
+        let saved = trust::open_bundle(&remote.trust)?.election;
         // The bundle of a service may be older than a recovery of the log.
         let election = match fetch_newer(&connections, &saved).await {
             Ok(Some((_, newer))) => Arc::new(newer),

@@ -7,8 +7,8 @@ use receipt::Leaf;
 use receipt::leaf::{Gate, Scope};
 
 use super::confirm_and_send::{Acts, PendingAct};
-use super::{Outcome, Output, Signers, SigningSession, effect, warnings};
-use crate::cli::on_network;
+use super::{Outcome, Output, SignerFlags, SigningSession, effect, warnings};
+use crate::cli::block_on;
 
 /// The parts that differ between acts.
 pub(crate) trait Act: Args {
@@ -44,11 +44,11 @@ pub(crate) enum NarrowerScopes {
     about = act_command::<A>().get_about().cloned().unwrap_or_default(),
     after_help = act_command::<A>().get_after_help().cloned().unwrap_or_default()
 )]
-pub(crate) struct SignedAct<A: Args> {
+pub(crate) struct ActCommand<A: Args> {
     #[command(flatten)]
     pub(crate) act: A,
     #[command(flatten)]
-    pub(crate) signers: Signers,
+    pub(crate) signers: SignerFlags,
 }
 
 /// The act's own help. Without it clap would show the help of the flattened flags.
@@ -56,29 +56,31 @@ fn act_command<A: Args>() -> Command {
     A::augment_args(Command::new(""))
 }
 
-impl<A: Act> SignedAct<A> {
+impl<A: Act> ActCommand<A> {
     /// Opens the election, shows the leaf, asks, signs, sends, and prints the outcome.
     pub(crate) fn run(self, output: Output) -> Outcome {
-        on_network(async {
-            let mut session = self.signers.open_locked(output).await?;
+        block_on(async {
+            let mut session = self.signers.open_with_locked_keys(output).await?;
             if A::READS_FIGURES {
                 session.unlock_read_key().await?;
             }
             let scopes = self.act.narrower_scopes();
             let leaf = self.act.leaf(&session).await?;
             session.check_signers(&leaf, &[])?;
-            let request = |with_named| GetEffectRequest {
-                with_named,
+            let request = |overrides_narrower| GetEffectRequest {
+                with_named: overrides_narrower,
                 is_new: true,
                 ..GetEffectRequest::default()
             };
-            let mut with_named = scopes == NarrowerScopes::Override;
-            let mut answer = session.effect_to_sign(&leaf, request(with_named)).await?;
+            let mut overrides_narrower = scopes == NarrowerScopes::Override;
+            let mut answer = session
+                .preview_effect(&leaf, request(overrides_narrower))
+                .await?;
             if scopes == NarrowerScopes::Ask && ask_to_override(&session, answer.as_ref())? {
-                with_named = true;
-                answer = session.effect_to_sign(&leaf, request(true)).await?;
+                overrides_narrower = true;
+                answer = session.preview_effect(&leaf, request(true)).await?;
             }
-            let acts = pending_acts(&session, leaf, answer.as_ref(), with_named);
+            let acts = pending_acts(&session, leaf, answer.as_ref(), overrides_narrower);
             session
                 .confirm_and_send(A::QUESTION, &acts, answer.as_ref())
                 .await
@@ -103,18 +105,18 @@ fn pending_acts(
     session: &SigningSession,
     leaf: Leaf,
     answer: Option<&ActEffect>,
-    with_named: bool,
+    overrides_narrower: bool,
 ) -> Acts {
     let scopes: Vec<&String> = match answer {
-        Some(old) if with_named && effect::lacks_warnings(old) => {
-            old.exceptions.iter().map(|it| &it.scope).collect()
+        Some(answer) if overrides_narrower && effect::predates_warnings(answer) => {
+            answer.exceptions.iter().map(|it| &it.scope).collect()
         }
         Some(answer) => answer.acts.iter().skip(1).map(|it| &it.scope).collect(),
         None => Vec::new(),
     };
     let base_leaf = answer.and_then(|it| Hash::from_hex(&it.acts.first()?.leaf));
     // Nothing overtakes the other acts, so they keep a random id.
-    let is_decision = effect::gate(&leaf).is_some()
+    let is_decision = effect::as_publish_or_hold(&leaf).is_some()
         || matches!(
             leaf,
             Leaf::Review(_)
@@ -130,7 +132,7 @@ fn pending_acts(
         Some(base_leaf) => PendingAct::from(leaf.naming(&LeafHash::from_hash(base_leaf))),
         None => leaf.into(),
     };
-    let narrower = scopes.into_iter().filter(|_| with_named);
+    let narrower = scopes.into_iter().filter(|_| overrides_narrower);
     let narrower = narrower.filter_map(|scope| act_for_scope(session, &leaf, scope));
     Acts {
         narrower: narrower.map(pending).collect(),
@@ -143,7 +145,7 @@ fn act_for_scope(session: &SigningSession, leaf: &Leaf, scope: &str) -> Option<L
     let gate = Gate {
         header: session.header(),
         scope: Scope::parse(scope).filter(|scope| *scope != Scope::All)?,
-        reason: effect::gate(leaf)?.reason.clone(),
+        reason: effect::as_publish_or_hold(leaf)?.reason.clone(),
     };
     Some(if matches!(leaf, Leaf::Hold(_)) {
         Leaf::Hold(gate)

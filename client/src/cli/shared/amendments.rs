@@ -12,8 +12,8 @@ use receipt::leaf::Amendment;
 use receipt::{Bundle, Election, Fingerprint, Leaf};
 
 use super::send::SendResult;
-use super::{Outcome, Remote, SigningSession, trust, warn};
-use crate::cli::on_network;
+use super::{NetworkAndBundleFlags, Outcome, SigningSession, trust, warn};
+use crate::cli::block_on;
 
 /// How long a command that also works offline waits for the nodes.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(2);
@@ -28,7 +28,7 @@ pub(crate) fn update_bundle(session: &SigningSession, result: &SendResult) -> St
     let folder = folder.filter(|folder| !folder.join("..").join(CHECKPOINT).exists());
     let updated_folder = folder.and_then(|folder| {
         let outbox = session.outbox.disk().path();
-        let receipt = std::fs::read(outbox.join(format!("{}.receipt", result.entry))).ok()?;
+        let receipt = std::fs::read(outbox.join(format!("{}.receipt", result.outbox_name))).ok()?;
         let name = bundle::amendment_name(Bundle::amendment_in(&receipt)?.index());
         std::fs::write(folder.join(name), receipt).ok()?;
         Some(folder.display())
@@ -82,9 +82,9 @@ pub(crate) async fn fetch_leaves(connections: &Connections) -> Option<Vec<Leaf>>
 }
 
 /// Opens the bundle of `--bundle`. If nodes were given and have more amendments, it uses their bundle.
-pub(crate) fn open_latest(remote: &Remote) -> Outcome<Arc<Election>> {
-    let saved = trust::open_folder(&remote.trust)?.election;
-    let answer = on_network(async {
+pub(crate) fn open_latest(remote: &NetworkAndBundleFlags) -> Outcome<Arc<Election>> {
+    let saved = trust::open_bundle(&remote.trust)?.election;
+    let answer = block_on(async {
         let connections = remote.network.connect()?;
         let request = bundle::fetch(&connections, Fingerprint::of(*saved.genesis()));
         Ok(tokio::time::timeout(FETCH_TIMEOUT, request).await)

@@ -23,7 +23,7 @@ pub(crate) fn parse_telephone(text: &str) -> Result<Telephone, &'static str> {
 /// The addresses of the nodes and their certificate authority.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Cluster")]
-pub(crate) struct Network {
+pub(crate) struct NetworkFlags {
     /// Addresses of all nodes, separated by commas. The client uses any that responds.
     #[arg(
         long,
@@ -38,7 +38,7 @@ pub(crate) struct Network {
     pub(crate) ca: Option<PathBuf>,
 }
 
-impl Network {
+impl NetworkFlags {
     /// Prepares connections to the nodes; it sends nothing yet.
     pub(crate) fn connect(&self) -> Outcome<Connections> {
         let ca = files::read(self.ca_file()?)?;
@@ -46,7 +46,7 @@ impl Network {
     }
 
     /// The clients for headquarters on each node. Call this inside the runtime that drives the connections.
-    pub(crate) fn desks(&self) -> Outcome<Desks> {
+    pub(crate) fn desk_client(&self) -> Outcome<Desks> {
         // Fails with the same messages as other commands if a flag is missing.
         self.connect()?;
         let ca = files::read(self.ca_file()?)?;
@@ -82,7 +82,7 @@ pub(crate) fn system_ca_file() -> Option<&'static str> {
 /// The election bundle and its fingerprint.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Trust")]
-pub(crate) struct Trust {
+pub(crate) struct BundleFlags {
     /// Folder of the election bundle.
     #[arg(long, env = "TALLY_BUNDLE", value_name = "DIR", hide_env_values = true)]
     pub(crate) bundle: Option<PathBuf>,
@@ -91,25 +91,25 @@ pub(crate) struct Trust {
     pub(crate) fingerprint: Option<Fingerprint>,
 }
 
-impl Trust {
+impl BundleFlags {
     /// Warns if the fingerprint is the short code of earlier elections. The client accepts it, but the author of the
     /// election could have made a second one with the same code.
-    pub(crate) fn warn_if_short(&self, output: Output) {
-        warn_if_short(self.fingerprint, output);
+    pub(crate) fn warn_if_short_fingerprint(&self, output: Output) {
+        warn_if_short_fingerprint(self.fingerprint, output);
     }
 }
 
 /// The nodes to ask, and the election that they must serve.
 #[derive(Debug, Clone, Args)]
-pub(crate) struct Remote {
+pub(crate) struct NetworkAndBundleFlags {
     #[command(flatten)]
-    pub(crate) network: Network,
+    pub(crate) network: NetworkFlags,
     #[command(flatten)]
-    pub(crate) trust: Trust,
+    pub(crate) trust: BundleFlags,
 }
 
-/// As [`Trust::warn_if_short`], for a fingerprint alone.
-pub(crate) fn warn_if_short(fingerprint: Option<Fingerprint>, output: Output) {
+/// As [`BundleFlags::warn_if_short_fingerprint`], for a fingerprint alone.
+pub(crate) fn warn_if_short_fingerprint(fingerprint: Option<Fingerprint>, output: Output) {
     if fingerprint.is_some_and(|code| code.is_short()) {
         output.say(
             "the fingerprint given is a short code, and two elections can be made with the same one; \

@@ -15,14 +15,14 @@ pub(crate) struct CardAddresses {
 
 /// The flag that stands beside every `--pages`.
 #[derive(Debug, Args)]
-pub(crate) struct SecondPages {
+pub(crate) struct SecondPagesFlag {
     /// A second address of the pages, on other machines, such as `https://report2.example`. People use it if the first
     /// does not open.
     #[arg(long, env = "TALLY_SECOND_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
     second_pages: Option<String>,
 }
 
-impl SecondPages {
+impl SecondPagesFlag {
     /// Both addresses. It warns if they are not fit for a live election.
     pub(crate) fn addresses(&self, first: &str, election: &Election) -> Outcome<CardAddresses> {
         let trim = |address: &str| address.trim_end_matches('/').to_owned();

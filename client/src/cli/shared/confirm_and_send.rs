@@ -50,24 +50,24 @@ impl Acts {
 impl SigningSession {
     /// Asks the nodes for the effect of one act.
     pub(crate) async fn effect_of(&self, leaf: &Leaf) -> Option<ActEffect> {
-        effect::fetch(self.live_connections()?, &leaf.text()).await
+        effect::fetch_for_text(self.reachable_connections()?, &leaf.text()).await
     }
 
     /// Asks the nodes for the effect of an act that is about to be signed. `request` has its flags.
     ///
     /// Under an embargo the totals of a publish or hold need a key. Its passphrase is asked for only if the act can be
     /// recorded.
-    pub(crate) async fn effect_to_sign(
+    pub(crate) async fn preview_effect(
         &mut self,
         leaf: &Leaf,
         request: GetEffectRequest,
     ) -> Outcome<Option<ActEffect>> {
         let text = leaf.text();
         let request = GetEffectRequest { text, ..request };
-        let Some(connections) = self.live_connections() else {
+        let Some(connections) = self.reachable_connections() else {
             return Ok(None);
         };
-        let answer = effect::request_effect(connections, request.clone()).await;
+        let answer = effect::fetch_for_request(connections, request.clone()).await;
         let hides_totals = |it: &ActEffect| {
             let is_embargoed = it.before.as_ref().is_some_and(|night| night.embargoed);
             is_embargoed
@@ -79,11 +79,11 @@ impl SigningSession {
             return Ok(answer);
         }
         self.unlock_read_key().await?;
-        let Some(connections) = self.live_connections() else {
+        let Some(connections) = self.reachable_connections() else {
             return Ok(answer);
         };
         effect::authenticate_reader(connections, leaf).await;
-        let with_totals = effect::request_effect(connections, request).await;
+        let with_totals = effect::fetch_for_request(connections, request).await;
         Ok(with_totals.or(answer))
     }
 
@@ -99,8 +99,8 @@ impl SigningSession {
         for act in &acts.narrower {
             self.check_signers(&act.leaf, &act.signatures)?;
         }
-        let signer_count = answer.and_then(|it| usize::try_from(it.signers).ok());
-        signers.needed = signers.needed.max(signer_count.unwrap_or_default());
+        let required_signers = answer.and_then(|it| usize::try_from(it.signers).ok());
+        signers.needed = signers.needed.max(required_signers.unwrap_or_default());
         let wording = self.wording_for(leaf, answer).await;
         let description = self.describe(acts, answer, &wording);
         if !self.options.dry_run {
@@ -145,7 +145,7 @@ impl SigningSession {
         let narrower = acts
             .narrower
             .iter()
-            .filter_map(|act| effect::gate(&act.leaf));
+            .filter_map(|act| effect::as_publish_or_hold(&act.leaf));
         let names = narrower.map(|act| describe::scope(&self.election, &act.scope, wording));
         let names: Vec<String> = names.collect();
         if !names.is_empty() {
@@ -156,7 +156,7 @@ impl SigningSession {
             return description;
         }
         // An earlier release computes the effect of the first act alone.
-        let answer = answer.filter(|it| names.is_empty() || !effect::lacks_warnings(it));
+        let answer = answer.filter(|it| names.is_empty() || !effect::predates_warnings(it));
         if let Some(answer) = answer {
             description.extend(EffectView { leaf, answer }.changes(wording));
         }
@@ -208,7 +208,7 @@ impl SigningSession {
         for warning in &answer.warnings {
             warnings::print(warning, wording);
         }
-        if effect::lacks_warnings(answer) {
+        if effect::predates_warnings(answer) {
             warn("the nodes run an earlier release, which sends no warnings about an act");
             if !answer.refusal.is_empty() {
                 warn(&format!("the nodes will refuse this: {}", answer.refusal));
@@ -224,7 +224,8 @@ impl SigningSession {
                 "if the embargo still lasts, publishing everything ends it: every report becomes public for good",
             );
         }
-        if effect::gate(leaf).is_some_and(|act| !matches!(act.scope, Scope::Unit(_))) {
+        if effect::as_publish_or_hold(leaf).is_some_and(|act| !matches!(act.scope, Scope::Unit(_)))
+        {
             warn(
                 "no node shows the effect or its warnings; counties and precincts that were published or withheld by name stay as they are",
             );
@@ -251,6 +252,7 @@ impl SigningSession {
         if let Some(answer) = &self.effect_of(leaf).await {
             let effect = EffectView { leaf, answer };
             result.add_line(&effect.state().join("\n"));
+            // The act is recorded by now, so `before` is the state with it.
             result.facts = result
                 .facts
                 .with("night", &answer.before)

@@ -26,7 +26,7 @@ pub(crate) fn winning_rules(rules: &Rules, roster: &Roster) -> Vec<String> {
     let contests = rules.parts().filter(|contest_rules| {
         rules.has_contests()
             || contest_rules.method() != Method::default()
-            || contest_rules.delegation().is_some()
+            || contest_rules.delegate_rule().is_some()
     });
     let lines = contests.map(|contest_rules| {
         let name = contest_rules
@@ -54,7 +54,7 @@ pub(crate) fn winning_rules(rules: &Rules, roster: &Roster) -> Vec<String> {
             ""
         };
         let split = split.unwrap_or_default();
-        match contest_rules.delegation() {
+        match contest_rules.delegate_rule() {
             Some(it) => format!(
                 "{name}: {} The votes are those of {precincts}{split}.",
                 it.in_words()

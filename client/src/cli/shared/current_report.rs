@@ -40,14 +40,14 @@ pub(crate) async fn find(
     let trace = fetch_trace(connections, unit, false)
         .await
         .map_err(|error| trust::no_answer("fetch the unit's current report", &error))?;
-    let (Some(result), Some(head)) = (&trace.result, &trace.head) else {
+    let (Some(result), Some(report)) = (&trace.result, &trace.head) else {
         return Ok(None);
     };
     let entry_at = |index: u64| trace.trail.iter().find(|entry| entry.leaf_index == index);
     // The act signs this hash, so it is computed from the note that was shown.
-    let hash = entry_at(head.leaf_index)
+    let hash = entry_at(report.leaf_index)
         .map(|entry| leaf_hash(&entry.note))
-        .filter(|hash| hash.as_bytes().as_slice() == &*head.leaf_hash)
+        .filter(|hash| hash.as_bytes().as_slice() == &*report.leaf_hash)
         .ok_or_else(|| {
             inconsistent_node("the hash of the current report does not match the note")
         })?;
@@ -61,9 +61,9 @@ pub(crate) async fn find(
         .ok_or_else(|| inconsistent_node("the leaf that should have the figures has none"))?;
     let open = trace.findings.iter().filter(|it| it.state == "open");
     Ok(Some(CurrentReport {
-        leaf_index: head.leaf_index,
+        leaf_index: report.leaf_index,
         hash,
-        seq: head.seq,
+        seq: report.seq,
         state: result.standing.clone(),
         is_published: result.released,
         open_findings: open.cloned().collect(),
@@ -78,7 +78,8 @@ pub(crate) async fn fetch_unit(connections: &Connections, id: &UnitId) -> Option
     let trace = fetch_trace(connections, id, true).await.ok()?;
     let unit = Unit::parse_line(&trace.roster_line).ok();
     let unit = unit.filter(|unit| unit.id == *id)?;
-    if !trace.open {
+    let is_on_roster = trace.open;
+    if !is_on_roster {
         warn(&format!(
             "{} ({id}) was closed or meets with another precinct; its figures do not count",
             unit.name
@@ -100,11 +101,11 @@ pub(crate) async fn is_settled(connections: &Connections, id: &UnitId) -> bool {
 async fn fetch_trace(
     connections: &Connections,
     id: &UnitId,
-    local: bool,
+    allow_stale: bool,
 ) -> Result<v1::UnitTrace, Error> {
     let request = v1::GetUnitRequest {
         unit: id.to_string(),
-        local,
+        local: allow_stale,
         ..v1::GetUnitRequest::default()
     };
     let ask = |channel| async {
@@ -113,7 +114,7 @@ async fn fetch_trace(
             .get_unit(connections.request(request.clone()))
             .await
     };
-    if local {
+    if allow_stale {
         return connections.any(ask).await;
     }
     // One node may have old data, so a majority is asked if it answers, and the newest answer counts.
@@ -127,8 +128,8 @@ async fn fetch_trace(
     });
     let outcome = answer.await;
     let newest = answers.into_iter().max_by_key(|trace| {
-        let head = trace.head.as_ref().map(|head| head.leaf_index);
-        (trace.tree_size, head)
+        let report_index = trace.head.as_ref().map(|report| report.leaf_index);
+        (trace.tree_size, report_index)
     });
     newest.map_or_else(|| outcome.map(|()| v1::UnitTrace::default()), Ok)
 }
@@ -176,7 +177,7 @@ pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> Outcom
 
 impl CurrentReport {
     /// Whether a leaf had one of these effects on the unit when it was recorded.
-    pub(crate) fn had_effect(&self, leaf: u64, effects: &[&str]) -> bool {
+    pub(crate) fn leaf_had_effect(&self, leaf: u64, effects: &[&str]) -> bool {
         let entry = self.trail.iter().rfind(|entry| entry.leaf_index == leaf);
         let mut events = entry.into_iter().flat_map(|entry| &entry.effects);
         events.any(|event| effects.contains(&event.as_str()))
@@ -189,7 +190,7 @@ impl CurrentReport {
     }
 
     /// The newest signed notes about the unit.
-    pub(crate) fn notes(&self) -> impl Iterator<Item = &[u8]> {
+    pub(crate) fn signed_acts(&self) -> impl Iterator<Item = &[u8]> {
         self.trail.iter().map(|entry| &*entry.note)
     }
 
@@ -239,6 +240,7 @@ pub(crate) fn changes(rules: &Rules, before: &Worksheet, after: &Worksheet) -> V
     // Contests that the unit does not have are missing from both sheets.
     let absent = after.missing_groups(rules);
     let added = added.filter(|group| !(rules.has_contests() && absent.contains(group)));
-    let added = added.map(|group| format!("{}: the row was missing", wording.row(group.as_str())));
+    let added =
+        added.map(|group| format!("{}: the row was missing", wording.row_name(group.as_str())));
     added.chain(changes).chain(ties).collect()
 }

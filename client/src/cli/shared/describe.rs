@@ -89,7 +89,7 @@ pub(crate) fn columns(rules: &Rules, worksheet: &Worksheet) -> Vec<String> {
         worksheet: worksheet.clone(),
         evidence: Vec::new(),
     };
-    attested_columns(rules, &figures.attested(), &Wording::from_rules(rules))
+    sheet_lines(rules, &figures.attested(), &Wording::from_rules(rules))
 }
 
 /// The name of a cell.
@@ -98,7 +98,7 @@ pub(crate) fn cell(rules: &Rules, cell: &Cell, wording: &Wording) -> String {
     let column = column.map_or(cell.column.as_str(), |column| &column.name);
     let uses_names = rules.has_contests() || !wording.is_json();
     match &cell.group {
-        Some(row) if uses_names && let Some(name) = rules.row_name(row) => {
+        Some(group) if uses_names && let Some(name) = rules.row_name(group) => {
             format!("{name}, {column}")
         }
         Some(group) => format!("{group} {column}"),
@@ -149,7 +149,7 @@ pub(crate) fn row(name: &str, value: impl AsRef<str>) -> String {
 
 /// Describes a game of chance.
 fn game_text(tie: &Tie, wording: &Wording) -> String {
-    let groups = tie.groups().iter().map(|it| wording.row(it.as_str()));
+    let groups = tie.groups().iter().map(|it| wording.row_name(it.as_str()));
     let groups: Vec<&str> = groups.collect();
     let (prize, verdict) = match tie.kind() {
         TieKind::Award => ("a delegate more", "won by"),
@@ -159,14 +159,14 @@ fn game_text(tie: &Tie, wording: &Wording) -> String {
     format!(
         "{prize} between {}: {verdict} {} by {}",
         groups.join(", "),
-        wording.row(tie.settled_for().as_str()),
+        wording.row_name(tie.settled_for().as_str()),
         tie.by()
     )
 }
 
 /// The room's numbers, the columns and the games of chance. Groups with zero people are left out; `?` is an unreadable
 /// cell.
-fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording) -> Vec<String> {
+fn sheet_lines(rules: &Rules, figures: &AttestedFigures, wording: &Wording) -> Vec<String> {
     let cell_text =
         |cell: &Option<u64>| cell.map_or_else(|| "?".to_owned(), |number| number.to_string());
     let total_row = |sheet: &Worksheet<_>, column: &Column| {
@@ -193,7 +193,7 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording)
             row(&column.name, cells.collect::<Vec<_>>().join(separator))
         }));
         if rules.has_contests() {
-            let contest_columns = contest_rules.each_columns().iter();
+            let contest_columns = contest_rules.per_contest_columns().iter();
             lines.extend(contest_columns.map(|column| total_row(&sheet, column)));
         }
     }
@@ -256,7 +256,7 @@ impl Describer<'_> {
             Leaf::Enrol(enrol) => self.enrol(enrol),
             Leaf::Vouchers(it) => vec![format!("Give {} telephone codes", self.unit(&it.unit))],
             Leaf::Revoke(revoke) => revocation(revoke, self.wording),
-            Leaf::Roster(change) => vec![self.amendment(&change.amendment)],
+            Leaf::Roster(change) => vec![self.roster_change(&change.amendment)],
             Leaf::Amend(amend) => amend::amendment_lines(amend, self.election),
             Leaf::Close(close) => match close.certified() {
                 Some(totals) => vec![
@@ -394,7 +394,7 @@ impl Describer<'_> {
 
     /// These lines, followed by a whole sheet with its evidence.
     fn with_sheet(&self, mut lines: Vec<String>, figures: &AttestedFigures) -> Vec<String> {
-        lines.extend(attested_columns(self.rules(), figures, self.wording));
+        lines.extend(sheet_lines(self.rules(), figures, self.wording));
         for file in &figures.evidence {
             let (media_type, hash) = (file.media_type.as_str(), file.hash.to_hex());
             let text = format!("{media_type}, {} bytes, sha256 {hash}", file.bytes);
@@ -403,7 +403,7 @@ impl Describer<'_> {
         lines
     }
 
-    fn amendment(&self, amendment: &Amendment) -> String {
+    fn roster_change(&self, amendment: &Amendment) -> String {
         match amendment {
             Amendment::Add(unit) => format!("Add to the roster: {}", unit.to_line()),
             Amendment::Close(unit) => format!(

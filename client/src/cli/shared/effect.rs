@@ -14,7 +14,7 @@ use super::describe::row;
 use super::{Output, Wording, warnings};
 
 /// Asks the nodes for the effect of an act. `None` if no node answers, or all run a release without effects.
-pub(crate) async fn request_effect(
+pub(crate) async fn fetch_for_request(
     connections: &Connections,
     request: GetEffectRequest,
 ) -> Option<ActEffect> {
@@ -27,22 +27,23 @@ pub(crate) async fn request_effect(
     answer.await.ok()
 }
 
-/// As [`request_effect`], for the text of one act, or for the state if it is empty.
-pub(crate) async fn fetch(connections: &Connections, text: &str) -> Option<ActEffect> {
+/// As [`fetch_for_request`], for the text of one act, or for the state if it is empty.
+pub(crate) async fn fetch_for_text(connections: &Connections, text: &str) -> Option<ActEffect> {
     let request = GetEffectRequest {
         text: text.to_owned(),
         ..GetEffectRequest::default()
     };
-    request_effect(connections, request).await
+    fetch_for_request(connections, request).await
 }
 
 /// The state of the election.
 pub(crate) async fn fetch_night_state(connections: &Connections) -> Option<NightState> {
-    fetch(connections, "").await?.before
+    fetch_for_text(connections, "").await?.before
 }
 
 /// Whether an answer comes from a release that sends no warnings.
-pub(crate) const fn lacks_warnings(answer: &ActEffect) -> bool {
+pub(crate) const fn predates_warnings(answer: &ActEffect) -> bool {
+    // Later releases always say how many signers the act needs.
     answer.signers == 0
 }
 
@@ -50,22 +51,23 @@ pub(crate) const fn lacks_warnings(answer: &ActEffect) -> bool {
 /// answer about these acts without it, but leave out the totals. Requests are signed only after a refusal, and the effect
 /// of a close is refused.
 pub(crate) async fn authenticate_reader(connections: &Connections, leaf: &Leaf) {
-    if let Some(Gate { header, reason, .. }) = gate(leaf).cloned() {
-        fetch(connections, &Leaf::Close(Close { header, reason }).text()).await;
+    if let Some(Gate { header, reason, .. }) = as_publish_or_hold(leaf).cloned() {
+        fetch_for_text(connections, &Leaf::Close(Close { header, reason }).text()).await;
     }
 }
 
 /// Prints the state after acts that were signed earlier, and warns of the scopes that each has left as they were.
 pub(crate) async fn print_state(output: Output, connections: &Connections, acts: &[Leaf]) {
-    let is_multi_unit =
-        |leaf: &Leaf| gate(leaf).is_some_and(|it| !matches!(it.scope, Scope::Unit(_)));
+    let is_multi_unit = |leaf: &Leaf| {
+        as_publish_or_hold(leaf).is_some_and(|it| !matches!(it.scope, Scope::Unit(_)))
+    };
     let mut remaining = acts.len();
     for leaf in acts {
         remaining = remaining.saturating_sub(1);
         if remaining > 0 && !is_multi_unit(leaf) {
             continue;
         }
-        let Some(answer) = &fetch(connections, &leaf.text()).await else {
+        let Some(answer) = &fetch_for_text(connections, &leaf.text()).await else {
             return;
         };
         for warning in &answer.warnings {
@@ -77,8 +79,8 @@ pub(crate) async fn print_state(output: Output, connections: &Connections, acts:
     }
 }
 
-/// The gate of a publish or hold.
-pub(crate) const fn gate(leaf: &Leaf) -> Option<&Gate> {
+/// The content of a publish or hold; `None` for other acts.
+pub(crate) const fn as_publish_or_hold(leaf: &Leaf) -> Option<&Gate> {
     if let Leaf::Publish(gate) | Leaf::Hold(gate) = leaf {
         Some(gate)
     } else {
@@ -105,7 +107,7 @@ impl EffectView<'_> {
             return Vec::new();
         };
         let mut rows = night_changes(before, after, wording);
-        if gate(self.leaf).is_some() && before.published == after.published {
+        if as_publish_or_hold(self.leaf).is_some() && before.published == after.published {
             let text = format!("stays at {}", published_text(after));
             rows.push(row("published", text));
         }
@@ -114,7 +116,10 @@ impl EffectView<'_> {
         let changed = answer.leads.iter().filter(|it| self.shows_change(it));
         rows.extend(changed.map(|lead| lead_row(lead, wording)));
         rows.extend(answer.summaries.iter().filter_map(headline_row));
-        if gate(self.leaf).is_some() && !answer.leads.is_empty() && after.under_review > 0 {
+        if as_publish_or_hold(self.leaf).is_some()
+            && !answer.leads.is_empty()
+            && after.under_review > 0
+        {
             let units = after.under_review;
             let text = format!("{units} of all precincts; if published, they count above");
             rows.push(row("under review", text));

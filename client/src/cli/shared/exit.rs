@@ -33,7 +33,7 @@ pub(crate) enum Exit {
 
 impl Exit {
     /// [`Exit::Done`] if `is_ok`, else this exit.
-    pub(crate) const fn unless(self, is_ok: bool) -> Exit {
+    pub(crate) const fn or_done_if(self, is_ok: bool) -> Exit {
         if is_ok { Exit::Done } else { self }
     }
 }

@@ -76,7 +76,7 @@ impl Failure {
 
     /// Adds an error and all its sources, each once.
     #[must_use]
-    pub(crate) fn because(mut self, error: &dyn Error) -> Failure {
+    pub(crate) fn caused_by(mut self, error: &dyn Error) -> Failure {
         self.why.extend(causes(error));
         self.why.dedup();
         self
@@ -108,7 +108,7 @@ pub(crate) trait OrFail<T>: Sized {
 
 impl<T, E: Error> OrFail<T> for Result<T, E> {
     fn or_fail(self, exit: Exit, what: impl Into<String>) -> Outcome<T> {
-        self.map_err(|error| Failure::new(exit, what).because(&error))
+        self.map_err(|error| Failure::new(exit, what).caused_by(&error))
     }
 }
 
@@ -126,12 +126,12 @@ impl<T> Advise for Outcome<T> {
 }
 
 impl From<ListError> for Failure {
-    fn from(ListError { what, why, now }: ListError) -> Failure {
+    fn from(ListError { what, why, advice }: ListError) -> Failure {
         let exit = Exit::Usage;
         Failure {
             what,
             why,
-            advice: now,
+            advice,
             exit,
         }
     }
@@ -140,7 +140,7 @@ impl From<ListError> for Failure {
 /// A question at the terminal got no answer.
 impl From<dialoguer::Error> for Failure {
     fn from(error: dialoguer::Error) -> Failure {
-        Failure::new(Exit::Interrupted, "no answer to the question").because(&error)
+        Failure::new(Exit::Interrupted, "no answer to the question").caused_by(&error)
     }
 }
 

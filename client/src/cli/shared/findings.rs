@@ -7,7 +7,7 @@ use super::Wording;
 
 /// What was found, about whom, with which numbers, and the code that `tally review` takes.
 pub(crate) fn describe(finding: &v1::Finding, wording: &Wording) -> String {
-    let figures = details(finding);
+    let raw_details = details(finding);
     let Some(code) = FindingCode::parse(&finding.code) else {
         return finding.for_headquarters.clone();
     };
@@ -16,18 +16,18 @@ pub(crate) fn describe(finding: &v1::Finding, wording: &Wording) -> String {
     } else if code == FindingCode::RivalDiffers {
         differences(finding, "other report", wording)
     } else if matches!(code, FindingCode::Asked | FindingCode::HeldByReview) {
-        format!("\"{figures}\"")
+        format!("\"{raw_details}\"")
     } else {
         let mut rows: Vec<&str> = Vec::new();
         for (row, _) in finding.cells.iter().filter_map(|it| it.split_once(' ')) {
-            let is_named = figures.split(' ').any(|word| word == row);
-            if !is_named && !rows.contains(&wording.row(row)) {
-                rows.push(wording.row(row));
+            let is_named = raw_details.split(' ').any(|word| word == row);
+            if !is_named && !rows.contains(&wording.row_name(row)) {
+                rows.push(wording.row_name(row));
             }
         }
-        let figures = wording.with_names(figures);
-        rows.retain(|row| !figures.starts_with(&format!("{row}: ")));
-        let parts = [rows.join(", "), figures];
+        let named_details = wording.replace_ids(raw_details);
+        rows.retain(|row| !named_details.starts_with(&format!("{row}: ")));
+        let parts = [rows.join(", "), named_details];
         let parts: Vec<String> = parts.into_iter().filter(|it| !it.is_empty()).collect();
         parts.join(": ")
     };
@@ -102,7 +102,7 @@ fn details(finding: &v1::Finding) -> &str {
 /// Each cell with its two numbers. Nodes of earlier releases send them only as text, which is shown as it is.
 fn differences(finding: &v1::Finding, other_label: &str, wording: &Wording) -> String {
     if finding.differences.is_empty() {
-        return wording.with_names(details(finding));
+        return wording.replace_ids(details(finding));
     }
     let line = |it: &v1::CellPair| {
         let cell = cell_name(it, wording);

@@ -9,13 +9,13 @@ use lists::names;
 use super::{Exit, OrFail as _, Outcome, files};
 
 pub(crate) fn read_roster(path: &Path) -> Outcome<Roster> {
-    files::read_lines(path, names::roster)
+    files::read_lines(path, names::parse_roster)
         .and_then(|parsed| parsed.or_fail(Exit::Usage, "the roster cannot be read"))
         .map_err(|failure| ExpectedFileKind::Roster.wrong_kind_or(path, failure))
 }
 
 pub(crate) fn read_rules(path: &Path) -> Outcome<Rules> {
-    files::read_lines(path, names::rules)
+    files::read_lines(path, names::parse_rules)
         .and_then(|parsed| parsed.or_fail(Exit::Usage, "the rules cannot be read"))
         .map_err(|failure| ExpectedFileKind::Rules.wrong_kind_or(path, failure))
 }

@@ -88,7 +88,7 @@ fn from_receipt(file: &std::path::Path, election: &Election) -> Outcome<FoundLea
     let unverified = UnverifiedReceipt::parse(&repaired)
         .or_fail(Exit::Usage, what)
         .advise("`tally outbox list` lists the leaves of the reports in this outbox")?;
-    trust::require_known_kind(&unverified, election)?;
+    trust::require_known_leaf_kind(&unverified, election)?;
     let receipt =
         verify_receipt(&unverified, election).map_err(|why| trust::invalid_receipt(file, why))?;
     Ok(FoundLeaf::from_entry(receipt.entry()))
@@ -125,18 +125,19 @@ pub(crate) async fn fetch_receipt(
 }
 
 /// The request for a leaf by its hash.
-pub(crate) fn hash_request(hash: &LeafHash) -> v1::get_receipt_request::Leaf {
+pub(crate) fn selector_for_hash(hash: &LeafHash) -> v1::get_receipt_request::Leaf {
     v1::get_receipt_request::Leaf::LeafHash(hash.as_bytes().to_vec().into())
 }
 
 async fn fetch_by_hash(hash: &LeafHash, connections: &Connections) -> Outcome<FoundLeaf> {
-    let entry = match fetch_receipt(connections, hash_request(hash), v1::Level::Receipt).await? {
-        FoundReceipt::Receipt(receipt) => Some(receipt.entry().to_vec()),
-        FoundReceipt::Pending(index) => {
-            Some(current_report::fetch_entry(connections, index).await?)
-        }
-        FoundReceipt::Unknown => None,
-    };
+    let entry =
+        match fetch_receipt(connections, selector_for_hash(hash), v1::Level::Receipt).await? {
+            FoundReceipt::Receipt(receipt) => Some(receipt.entry().to_vec()),
+            FoundReceipt::Pending(index) => {
+                Some(current_report::fetch_entry(connections, index).await?)
+            }
+            FoundReceipt::Unknown => None,
+        };
     entry
         .map(|entry| FoundLeaf::from_entry(&entry))
         .filter(|found| found.hash == *hash)

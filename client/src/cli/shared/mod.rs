@@ -45,8 +45,8 @@ pub(crate) mod warnings;
 pub(crate) mod wording;
 pub(crate) mod zone_flag;
 
-pub(crate) use act::{Act, SignedAct};
-pub(crate) use args::{Network, OutboxFolder, Remote, RetryFlag, Trust};
+pub(crate) use act::{Act, ActCommand};
+pub(crate) use args::{BundleFlags, NetworkAndBundleFlags, NetworkFlags, OutboxFolder, RetryFlag};
 pub(crate) use client_core::cause::causes;
 pub(crate) use exit::Exit;
 pub(crate) use facts::Facts;
@@ -56,6 +56,6 @@ pub(crate) use progress::Progress;
 pub(crate) use read_key::ReadKeyFlag;
 pub(crate) use secrets::Passphrases;
 pub(crate) use session_key::SessionKey;
-pub(crate) use signing_session::{ReasonFlag, SendOptions, Signers, SigningSession};
+pub(crate) use signing_session::{ReasonFlag, SendOptions, SignerFlags, SigningSession};
 pub(crate) use table::table;
 pub(crate) use wording::Wording;

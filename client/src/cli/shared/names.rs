@@ -1,10 +1,10 @@
 //! Warns of names that printed papers cannot show.
 
 use caucus::{Roster, Rules, counted};
-pub(crate) use lists::names::{card_name_fault, fault, roster, rules};
+pub(crate) use lists::names::{card_name_fault, find_fault, parse_roster, parse_rules};
 
 /// Warns of the names of precincts and counties that the printed font lacks.
-pub(crate) fn warn_of_unprintable(roster: &Roster) {
+pub(crate) fn warn_of_unprintable_roster(roster: &Roster) {
     let units = roster.units().map(|unit| unit.name.as_str());
     let counties = roster.counties().map(|county| county.name.as_str());
     let mut names = units.chain(counties).filter(|name| is_unprintable(name));
@@ -22,7 +22,7 @@ fn is_unprintable(name: &str) -> bool {
 }
 
 /// Warns of the names in these rules that printed papers cannot show.
-pub(crate) fn warn_of_missing_letters(rules: &Rules) {
+pub(crate) fn warn_of_unprintable_rules(rules: &Rules) {
     let groups = rules.parts().flat_map(Rules::groups);
     let contests = rules.parts().filter_map(Rules::contest);
     let names = contests.map(|it| it.name.as_str());

@@ -20,7 +20,7 @@ pub(crate) struct Output {
     /// Print no messages.
     pub(crate) quiet: bool,
     /// Print no result, because the command is a step of another one.
-    pub(crate) is_step: bool,
+    pub(crate) is_nested_command: bool,
 }
 
 /// A JSON object with the name of its schema.
@@ -39,7 +39,7 @@ impl Output {
         value: &T,
         text: impl FnOnce() -> String,
     ) -> Outcome {
-        if self.is_step {
+        if self.is_nested_command {
             return Ok(Exit::Done);
         }
         if !self.json {
@@ -155,7 +155,7 @@ pub(crate) fn print_bytes(bytes: &[u8]) -> Outcome {
         // The reader closed the pipe early, as in `tally results | head`. That is not an error.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(Exit::Done),
         Err(error) => {
-            Err(Failure::new(Exit::Failed, "cannot write to standard output").because(&error))
+            Err(Failure::new(Exit::Failed, "cannot write to standard output").caused_by(&error))
         }
         Ok(()) => Ok(Exit::Done),
     }

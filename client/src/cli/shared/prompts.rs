@@ -108,7 +108,7 @@ fn ask_contests(
         }
         let (id, name) = (contest.id.row(), contest.name.clone());
         let contest_row = caucus::Group { id, name };
-        let contest_columns = contest_rules.each_columns();
+        let contest_columns = contest_rules.per_contest_columns();
         for column in contest_columns {
             ask_cell(prompter, &mut raw, &contest_row, column)?;
             save(&raw)?;
@@ -250,7 +250,7 @@ fn ask_game(
 
 /// Asks for every cell of a sheet for a second record. It calculates and compares nothing, because the record must have
 /// the figures as they are on the sheet.
-pub(crate) fn ask_attested(
+pub(crate) fn ask_second_entry(
     prompter: &mut impl Prompter,
     unit: &Unit,
     rules: &Rules,
@@ -276,7 +276,7 @@ pub(crate) fn ask_attested(
             groups.map(|it| (contest_rules.whole_group(&it.id), &it.name, form.columns()));
         let contest_row = contest_rules
             .contest()
-            .map(|it| (it.id.row(), &it.name, contest_rules.each_columns()));
+            .map(|it| (it.id.row(), &it.name, contest_rules.per_contest_columns()));
         for (id, name, columns) in qualified_groups.chain(contest_row) {
             for column in columns {
                 let cell = prompter.cell(&format!("{}, {name}", column.name))?;

@@ -7,7 +7,7 @@ use clap::Args;
 use client_core::connection::Connections;
 use note::SignerKey;
 
-use super::{Network, Outcome, Output, Passphrases, effect};
+use super::{NetworkFlags, Outcome, Output, Passphrases, effect};
 
 // A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Clone, Default, Args)]
@@ -38,7 +38,7 @@ impl ReadKeyFlag {
     }
 
     /// Prepares connections that read with the key, if one was given.
-    pub(crate) fn connect(&self, output: Output, network: &Network) -> Outcome<Connections> {
+    pub(crate) fn connect(&self, output: Output, network: &NetworkFlags) -> Outcome<Connections> {
         self.add_to(output, network.connect()?)
     }
 
@@ -54,7 +54,7 @@ impl ReadKeyFlag {
     }
 
     /// Whether files that were fetched with this key must stay secret. If no node says otherwise, they must.
-    pub(crate) async fn reads_embargoed(&self, network: &Network) -> bool {
+    pub(crate) async fn reads_embargoed(&self, network: &NetworkFlags) -> bool {
         let (Some(_), Ok(connections)) = (&self.read_key, network.connect()) else {
             return false;
         };

@@ -32,7 +32,7 @@ pub(crate) enum RivalStatus {
 }
 
 /// Says how a second entry compares with the current report. Under an embargo, its author learns this only after sending.
-pub(crate) async fn compare_attestation(client: &Client, leaf: &Leaf) -> Option<String> {
+pub(crate) async fn compare_second_entry(client: &Client, leaf: &Leaf) -> Option<String> {
     let Leaf::Attest(attest) = leaf else {
         return None;
     };
@@ -98,13 +98,13 @@ pub(crate) async fn fetch_status(
     let index = receipted.receipt.index().get();
     Some(if current.hash == own_hash {
         RivalStatus::Current
-    } else if current.had_effect(index, &["stray"]) {
+    } else if current.leaf_had_effect(index, &["stray"]) {
         RivalStatus::NotCounted
     } else if current.worksheet == report.figures.worksheet {
         RivalStatus::SameFigures {
             current_leaf: current.leaf_index,
         }
-    } else if current.had_effect(index, &["reported", "corrected", "superseded"]) {
+    } else if current.leaf_had_effect(index, &["reported", "corrected", "superseded"]) {
         RivalStatus::Replaced
     } else {
         RivalStatus::Rival

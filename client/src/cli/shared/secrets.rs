@@ -38,7 +38,7 @@ impl Passphrases {
         let mut last_error = None;
         for source in sources {
             let passphrase = read_passphrase(&source)?;
-            match read_quietly(path)?.open(Some(&passphrase)) {
+            match read_without_warning(path)?.open(Some(&passphrase)) {
                 Ok(key) => return Ok(key),
                 Err(error @ keyfile::Error::WrongPassphrase { .. }) => last_error = Some(error),
                 Err(error) => return Err(failure(path, &error)),
@@ -173,20 +173,20 @@ fn new_salt_and_iv() -> SaltAndIv {
 
 /// Reads a key file without decrypting it.
 pub(crate) fn read(path: &Path) -> Outcome<KeyFile> {
-    let file = read_quietly(path)?;
-    warn_if_exposed(path, file.exposed());
+    let file = read_without_warning(path)?;
+    warn_if_exposed(path, file.exposure());
     Ok(file)
 }
 
 /// As [`read`], without the warning.
-pub(crate) fn read_quietly(path: &Path) -> Outcome<KeyFile> {
+pub(crate) fn read_without_warning(path: &Path) -> Outcome<KeyFile> {
     keyfile::read(path).map_err(|error| failure(path, &error))
 }
 
 /// Reads another secret, such as a certificate authority's key or a voucher.
 pub(crate) fn read_text(path: &Path) -> Outcome<String> {
     let file = SecretFile::read(path).or_unreadable(path)?;
-    warn_if_exposed(path, file.exposed());
+    warn_if_exposed(path, file.exposure());
     let text = file.text().or_unreadable(path)?;
     Ok(text.to_owned())
 }
@@ -194,7 +194,7 @@ pub(crate) fn read_text(path: &Path) -> Outcome<String> {
 fn read_passphrase(path: &Path) -> Outcome<Passphrase> {
     let what = format!("there is no passphrase in `{}`", path.display());
     let passphrase = Passphrase::read(path).or_fail(Exit::Usage, what)?;
-    warn_if_exposed(path, passphrase.exposed());
+    warn_if_exposed(path, passphrase.exposure());
     Ok(passphrase)
 }
 
@@ -226,7 +226,7 @@ fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> Outcome<SecretKe
         let input = dialoguer::Password::new()
             .with_prompt(format!("passphrase of {}", file.verifier().name()))
             .interact()?;
-        let file = read_quietly(path)?;
+        let file = read_without_warning(path)?;
         Ok(Passphrase::parse(&input).and_then(|passphrase| file.open(Some(&passphrase))))
     };
     for _ in 0..RETRIES {
@@ -257,14 +257,14 @@ pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
     let file_name = path.display();
     match error {
         keyfile::Error::Read { source, .. } => {
-            Failure::usage(format!("cannot read `{file_name}`")).because(source)
+            Failure::usage(format!("cannot read `{file_name}`")).caused_by(source)
         }
         keyfile::Error::Write { source, .. } => {
-            Failure::new(Exit::Failed, format!("cannot write `{file_name}`")).because(source)
+            Failure::new(Exit::Failed, format!("cannot write `{file_name}`")).caused_by(source)
         }
         keyfile::Error::WrongPassphrase { .. } | keyfile::Error::NeedsPassphrase { .. } => {
             Failure::usage(format!("the key in `{file_name}` was not opened"))
-                .because(error)
+                .caused_by(error)
                 .advise("check that the passphrase belongs to this key; `tally key show FILE` names the key")
         }
         keyfile::Error::BadPlainKey(_)
@@ -274,7 +274,7 @@ pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
         | keyfile::Error::OtherKind { .. }
         | keyfile::Error::BadPassphrase => {
             Failure::usage(format!("`{file_name}` is not a secret key"))
-                .because(error)
+                .caused_by(error)
                 .advise("a key is one line that begins with PRIVATE+KEY+, or a file that `tally key` encrypted")
         }
     }

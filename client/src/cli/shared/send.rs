@@ -24,7 +24,7 @@ pub(crate) struct SendResult {
     pub(crate) facts: Facts,
     /// The name of the outbox entry.
     #[serde(skip)]
-    pub(crate) entry: String,
+    pub(crate) outbox_name: String,
     /// `receipted`, `recorded`, `refused` or `waiting`.
     #[serde(skip)]
     pub(crate) state: &'static str,
@@ -58,7 +58,7 @@ impl SendResult {
                 .with("act", leaf.map(|leaf| leaf.kind().to_string()))
                 .with_nonempty("unit", leaf.and_then(Leaf::unit).map(UnitId::as_str))
                 .with("note", &file),
-            entry: name.to_string(),
+            outbox_name: name.to_string(),
             state: "waiting",
             message: format!("Not sent yet. It is safe here: {}", file.display()),
             exit: Exit::NoAnswer,
@@ -111,7 +111,7 @@ pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> Outcome<Ent
             Err(error) => {
                 let what = "the note could not be saved, so it was not sent";
                 return Err(Failure::new(Exit::Failed, what)
-                    .because(&error)
+                    .caused_by(&error)
                     .advise("make room or give another folder with --outbox DIR, and try again"));
             }
         }
@@ -150,7 +150,7 @@ pub(crate) async fn deliver(
                 && receipted.receipt.leaf().unit().is_some()
             {
                 let comparison =
-                    rival::compare_attestation(&client, receipted.receipt.leaf()).await;
+                    rival::compare_second_entry(&client, receipted.receipt.leaf()).await;
                 result.message.extend(comparison);
                 let night = super::effect::fetch_night_state(connections).await;
                 if night.is_none_or(|night| night.embargoed) {
@@ -319,7 +319,7 @@ fn node_name(connections: &Connections, node: usize) -> &str {
 impl From<OutboxError> for Failure {
     fn from(error: OutboxError) -> Failure {
         Failure::new(Exit::Failed, "the answer could not be saved in the outbox")
-            .because(&error)
+            .caused_by(&error)
             .advise(
                 "the report itself is in the outbox; `tally outbox send` fetches the answer again",
             )

@@ -18,7 +18,7 @@ pub(crate) struct SessionKey {
 impl SessionKey {
     /// Reads a key file, and opens it unless that needs a person.
     pub(crate) fn read(output: Output, passphrases: &Passphrases, path: &Path) -> Outcome<Self> {
-        let file = secrets::read_quietly(path)?;
+        let file = secrets::read_without_warning(path)?;
         if !(file.is_sealed() && passphrases.needs_prompt() && output.can_ask()) {
             return passphrases.signer(output, path).map(Self::from);
         }

@@ -24,13 +24,14 @@ use receipt::{Election, Header, Leaf};
 use super::send::{self, SendResult};
 use super::signers::{self, NoteSigners};
 use super::{
-    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Remote, RetryFlag,
-    SessionKey, Wording, current_report, describe, effect, files, key_card, trust, warn,
+    Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
+    Passphrases, RetryFlag, SessionKey, Wording, current_report, describe, effect, files, key_card,
+    trust, warn,
 };
 
 /// The keys that sign, and the options for sending.
 #[derive(Debug, Args)]
-pub(crate) struct Signers {
+pub(crate) struct SignerFlags {
     /// A signer's secret key; give it once for each signer.
     #[arg(
         long = "key",
@@ -62,7 +63,7 @@ pub(crate) struct SendOptions {
     #[command(flatten)]
     pub(crate) retry: RetryFlag,
     #[command(flatten)]
-    pub(crate) remote: Remote,
+    pub(crate) remote: NetworkAndBundleFlags,
     #[command(flatten)]
     pub(crate) outbox: OutboxFolder,
     #[command(flatten)]
@@ -89,9 +90,9 @@ pub(crate) struct SigningSession {
     clock: SystemClock,
 }
 
-impl Signers {
+impl SignerFlags {
     /// If only one person signs here, writes to this file instead of sending, as --sign-only does.
-    pub(crate) fn sign_only_if_alone(&mut self, file: &Path) {
+    pub(crate) fn write_to_file_if_one_signer(&mut self, file: &Path) {
         let options = &mut self.options;
         if self.keys.len().saturating_add(self.cards.len()) == 1 && !options.dry_run {
             options.sign_only.get_or_insert_with(|| file.to_owned());
@@ -100,13 +101,13 @@ impl Signers {
 
     /// Reads the keys and opens the election, for a command that reads figures.
     pub(crate) async fn open(self, output: Output) -> Outcome<SigningSession> {
-        let mut session = self.open_locked(output).await?;
+        let mut session = self.open_with_locked_keys(output).await?;
         session.unlock_read_key().await?;
         Ok(session)
     }
 
     /// As [`Self::open`], without asking for a passphrase. Under an embargo the session may then read no figures.
-    pub(crate) async fn open_locked(self, output: Output) -> Outcome<SigningSession> {
+    pub(crate) async fn open_with_locked_keys(self, output: Output) -> Outcome<SigningSession> {
         let read = |path: &PathBuf| SessionKey::read(output, &self.options.passphrases, path);
         let keys = self.keys.iter().map(read).collect::<Outcome<_>>()?;
         let mut session = self.options.open(output, keys).await?;
@@ -119,7 +120,7 @@ impl Signers {
             session.keys.push(key.into());
         }
         if session.keys.first().is_some_and(|key| !key.is_locked()) {
-            session.read_with_first_key()?;
+            session.use_first_key_for_reads()?;
         }
         Ok(session)
     }
@@ -168,7 +169,7 @@ impl SigningSession {
     pub(crate) async fn unlock_read_key(&mut self) -> Outcome<()> {
         let is_locked = self.keys.first().is_some_and(SessionKey::is_locked);
         let may_need_key = is_locked && self.rules().embargo().is_some();
-        let Some(connections) = self.live_connections().filter(|_| may_need_key) else {
+        let Some(connections) = self.reachable_connections().filter(|_| may_need_key) else {
             return Ok(());
         };
         let night = effect::fetch_night_state(connections).await;
@@ -178,10 +179,10 @@ impl SigningSession {
         self.output.say(
             "the figures are under embargo, so reading them needs your key; this signs no act",
         );
-        self.read_with_first_key()
+        self.use_first_key_for_reads()
     }
 
-    fn read_with_first_key(&mut self) -> Outcome<()> {
+    fn use_first_key_for_reads(&mut self) -> Outcome<()> {
         let key = self.first_key()?;
         self.connections = self.connections.clone().map(|it| it.reading_with(key));
         Ok(())
@@ -238,13 +239,13 @@ impl SigningSession {
     }
 
     /// The connections, if a node has answered when the session began.
-    pub(crate) fn live_connections(&self) -> Option<&Connections> {
+    pub(crate) fn reachable_connections(&self) -> Option<&Connections> {
         self.connections.as_ref().filter(|_| self.is_reachable)
     }
 
     /// A unit with the changes of the night, such as a merge. If no node knows better, it is the bundle's.
     pub(crate) async fn unit(&self, id: &UnitId) -> Option<Unit> {
-        let current = match self.live_connections() {
+        let current = match self.reachable_connections() {
             Some(connections) => current_report::fetch_unit(connections, id).await,
             None => None,
         };

@@ -9,7 +9,9 @@ use client_core::connection::{self, Connections};
 use receipt::leaf::UnknownKind;
 use receipt::{Bundle, Election, Fingerprint, Leaf, UnverifiedReceipt};
 
-use super::{Advise, Exit, Failure, OrFail, Outcome, Output, Remote, Trust, warn};
+use super::{
+    Advise, BundleFlags, Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, warn,
+};
 
 /// An election that was verified with a fingerprint.
 #[derive(Debug)]
@@ -32,7 +34,7 @@ pub(crate) enum FingerprintSource {
 }
 
 /// Opens the bundle in the folder of `--bundle`.
-pub(crate) fn open_folder(trust: &Trust) -> Outcome<VerifiedElection> {
+pub(crate) fn open_bundle(trust: &BundleFlags) -> Outcome<VerifiedElection> {
     let folder = trust.bundle.as_ref().ok_or_else(|| {
         Failure::usage("no election bundle").advise(
             "give --bundle DIR or set TALLY_BUNDLE; `tally election bundle DIR` fetches one",
@@ -42,11 +44,11 @@ pub(crate) fn open_folder(trust: &Trust) -> Outcome<VerifiedElection> {
 }
 
 /// The fingerprint to check against: the given one, else that of the bundle in `--bundle`.
-pub(crate) fn expected_fingerprint(trust: &Trust) -> Outcome<Option<Fingerprint>> {
+pub(crate) fn expected_fingerprint(trust: &BundleFlags) -> Outcome<Option<Fingerprint>> {
     match (trust.fingerprint, &trust.bundle) {
         (Some(fingerprint), _) => Ok(Some(fingerprint)),
         (None, Some(_)) => {
-            let opened = open_folder(trust)?;
+            let opened = open_bundle(trust)?;
             Ok(Some(Fingerprint::of(*opened.election.genesis())))
         }
         (None, None) => Ok(None),
@@ -92,11 +94,11 @@ pub(crate) fn bundle_fingerprint(bundle: &Bundle) -> Option<Fingerprint> {
 /// whether a node responded.
 pub(crate) async fn open_for_sending(
     output: Output,
-    remote: &Remote,
+    remote: &NetworkAndBundleFlags,
     outbox: &Path,
 ) -> Outcome<(VerifiedElection, Option<Connections>, bool)> {
-    let Remote { network, trust } = remote;
-    trust.warn_if_short(output);
+    let NetworkAndBundleFlags { network, trust } = remote;
+    trust.warn_if_short_fingerprint(output);
     let saved = saved_bundle(trust, outbox)?;
     let expected = match (&saved, trust.fingerprint) {
         (_, Some(fingerprint)) => fingerprint,
@@ -137,7 +139,7 @@ pub(crate) async fn open_for_sending(
                 let what = "the nodes serve another election; nothing was sent";
                 let advice =
                     "check the addresses and the fingerprint; if both are right, tell headquarters";
-                Err(Failure::invalid(what).because(&error).advise(advice))
+                Err(Failure::invalid(what).caused_by(&error).advise(advice))
             }
         },
     }
@@ -162,9 +164,9 @@ fn cache_folder(outbox: &Path, fingerprint: &Fingerprint) -> PathBuf {
     outbox.join(format!("bundle-{}", fingerprint.code()))
 }
 
-fn saved_bundle(trust: &Trust, outbox: &Path) -> Outcome<Option<VerifiedElection>> {
+fn saved_bundle(trust: &BundleFlags, outbox: &Path) -> Outcome<Option<VerifiedElection>> {
     if trust.bundle.is_some() {
-        return open_folder(trust).map(Some);
+        return open_bundle(trust).map(Some);
     }
     let Some(fingerprint) = trust.fingerprint else {
         return Ok(None);
@@ -190,7 +192,7 @@ fn awaits_init(error: &connection::Error) -> bool {
 /// The failure if no node gave an answer, with the reason of each node.
 pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
     let connection::Error::AllFailed(errors) = error else {
-        return Failure::new(Exit::NoAnswer, format!("cannot {action}")).because(error);
+        return Failure::new(Exit::NoAnswer, format!("cannot {action}")).caused_by(error);
     };
     if let Some(notice) = errors.iter().find_map(|(_, it)| it.embargo()) {
         return embargo_failure(action, notice);
@@ -239,7 +241,10 @@ pub(crate) const UPDATE_ADVICE: &str =
     "update this program; if it is the newest release, do not trust these files";
 
 /// Fails if a receipt is for a leaf of a later release. Commands ask this before they call a receipt invalid.
-pub(crate) fn require_known_kind(receipt: &UnverifiedReceipt, election: &Election) -> Outcome<()> {
+pub(crate) fn require_known_leaf_kind(
+    receipt: &UnverifiedReceipt,
+    election: &Election,
+) -> Outcome<()> {
     match UnknownKind::of(receipt.entry(), election.id(), election.genesis()) {
         Some(kind) if receipt.verify(election).needs_newer_program() => {
             let failure = Failure::new(Exit::CannotVerify, "the receipt cannot be verified");

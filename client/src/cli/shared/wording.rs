@@ -10,7 +10,7 @@ use client_core::clock::timestamp;
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
-use super::{Network, time, zone_flag};
+use super::{NetworkFlags, time, zone_flag};
 
 /// How long a command waits for the time zone. A node that does not respond must not delay it for longer.
 const ZONE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -68,8 +68,8 @@ impl Wording {
     }
 
     /// Asks the nodes for the election's time zone.
-    pub(crate) async fn with_zone_of(mut self, network: &Network) -> Self {
-        let request = async { network.desks().ok()?.time_zone().await };
+    pub(crate) async fn with_zone_of(mut self, network: &NetworkFlags) -> Self {
+        let request = async { network.desk_client().ok()?.time_zone().await };
         let name = tokio::time::timeout(ZONE_TIMEOUT, Box::pin(request)).await;
         self.zone = name
             .ok()
@@ -88,7 +88,7 @@ impl Wording {
     }
 
     /// The name of a candidate or contest.
-    pub(crate) fn row<'w>(&'w self, id: &'w str) -> &'w str {
+    pub(crate) fn row_name<'w>(&'w self, id: &'w str) -> &'w str {
         self.rows.get(id).map_or(id, String::as_str)
     }
 
@@ -100,18 +100,18 @@ impl Wording {
     /// The name of a cell that a node writes as `biden final` or `attendees`.
     pub(crate) fn cell(&self, cell: &str) -> String {
         match cell.split_once(' ') {
-            Some((row, column)) => format!("{}, {}", self.row(row), self.column(column)),
+            Some((row, column)) => format!("{}, {}", self.row_name(row), self.column(column)),
             None => self.column(cell).to_owned(),
         }
     }
 
     /// Replaces the ids of candidates in a calculation by their names. Numbers and the shortest ids stay, because they
     /// may be ordinary words.
-    pub(crate) fn with_names(&self, text: &str) -> String {
+    pub(crate) fn replace_ids(&self, text: &str) -> String {
         let name = |word: &str| {
             let id = word.trim_end_matches([',', ':', ';']);
             if id.len() > 2 && id.contains(char::is_alphabetic) {
-                word.replacen(id, self.row(id), 1)
+                word.replacen(id, self.row_name(id), 1)
             } else {
                 word.to_owned()
             }
@@ -138,8 +138,8 @@ mod tests {
         assert_eq!(wording.cell("biden final"), "Joe Biden, final alignment");
         assert_eq!(wording.cell("attendees"), "people present");
         assert_eq!(wording.cell("later extra"), "later, extra");
-        let named_rows = wording.with_names("the award: biden 2, yang, bidens 1");
-        assert_eq!(named_rows, "the award: Joe Biden 2, Andrew Yang, bidens 1");
+        let text = wording.replace_ids("the award: biden 2, yang, bidens 1");
+        assert_eq!(text, "the award: Joe Biden 2, Andrew Yang, bidens 1");
     }
 
     #[test]

@@ -49,7 +49,7 @@ impl Check {
 }
 
 // The earlier names.
-pub use self::{run as of, run_until as until};
+pub use self::{run as of, run_with_closing_time as until};
 
 /// The result of a check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -66,11 +66,15 @@ pub enum Verdict {
 /// Runs every check, in the order in which problems should be fixed. If no node answers, only the first
 /// check is returned.
 pub fn run(view: &View, now: UnixSeconds) -> Vec<Check> {
-    run_until(view, now, None)
+    run_with_closing_time(view, now, None)
 }
 
 /// The same as [`run`], for an election that closes at this time: certificates must be valid until then.
-pub fn run_until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<Check> {
+pub fn run_with_closing_time(
+    view: &View,
+    now: UnixSeconds,
+    closes: Option<UnixSeconds>,
+) -> Vec<Check> {
     if view.responding().next().is_none() {
         return vec![check_nodes(view)];
     }
@@ -138,7 +142,7 @@ fn check_embargo(view: &View) -> Option<Check> {
 /// whole log always remains. Empty if there is no leader, or if one more loss would stop reporting. If the
 /// leader does not answer or gets no work done, only it may be stopped. A node whose files were deleted would
 /// not start again, and one in a refill would take new reports.
-/// The answer rests on a test only if the view is [tested](View::fetch_tested).
+/// The answer rests on a self-test only if the view comes from [`View::fetch_with_self_test`].
 pub fn restartable(view: &View) -> Vec<String> {
     if let Some(leader) = Outage::detect(view).as_ref().and_then(Outage::node_to_stop) {
         return vec![leader.to_owned()];
@@ -148,10 +152,10 @@ pub fn restartable(view: &View) -> Vec<String> {
         return silent.into_iter().map(str::to_owned).collect();
     };
     let voters = || leader.status().members.iter().filter(|member| member.voter);
-    let is_near = |member: &&_| view::is_near(leader.status(), member);
-    let (total, synced) = (voters().count(), voters().filter(is_near).count());
+    let is_caught_up = |member: &&_| view::is_near(leader.status(), member);
+    let (total, synced) = (voters().count(), voters().filter(is_caught_up).count());
     let keeps_majority =
-        |member: &&_| synced.saturating_sub(usize::from(is_near(member))) > total / 2;
+        |member: &&_| synced.saturating_sub(usize::from(is_caught_up(member))) > total / 2;
     let mut stoppable: Vec<_> = voters().filter(keeps_majority).collect();
     if let Some(working) = Voters::of(view) {
         stoppable.retain(|member| !working.is_endangered_by(Loss::Stop, &member.name));
@@ -278,7 +282,7 @@ fn check_agreement(view: &View) -> Check {
 fn check_faults(view: &View) -> Check {
     let leaderless = health::leaderless(view).is_some();
     let faults = view.statuses().flat_map(|status| {
-        let faults = health::own_faults(status, leaderless);
+        let faults = health::local_faults(status, leaderless);
         faults.map(|fault| format!("{}: {}", fault.node, fault.sentence))
     });
     check(
@@ -444,7 +448,7 @@ mod tests {
     }
 
     fn problems(view: &View) -> Vec<(&'static str, Verdict)> {
-        let checks = of(view, NOW).into_iter();
+        let checks = run(view, NOW).into_iter();
         let problems = checks.filter(|check| check.verdict != Verdict::Passed);
         problems.map(|check| (check.check, check.verdict)).collect()
     }
@@ -470,7 +474,7 @@ mod tests {
         };
         assert!(restartable(&empty_view).is_empty());
         assert_eq!(problems(&empty_view), [("nodes", Verdict::Failed)]);
-        assert_eq!(of(&empty_view, NOW).len(), 1);
+        assert_eq!(run(&empty_view, NOW).len(), 1);
     }
 
     #[test]
@@ -507,7 +511,7 @@ mod tests {
         let view = view(three(&[]));
         let closes = |days| Some(UnixSeconds::new(NOW.get() + days * DAY_SECONDS));
         let found = |closes| {
-            let checks = run_until(&view, NOW, closes).into_iter();
+            let checks = run_with_closing_time(&view, NOW, closes).into_iter();
             let mut problems = checks.filter(|check| check.verdict != Verdict::Passed);
             problems.next().map(|check| check.says)
         };

@@ -25,7 +25,7 @@ const NO_LEADER_CAUSES: [Cause; 5] = [
 ];
 
 /// The faults of the whole cluster, which precede those of its nodes. The verdict of an outage comes first.
-pub fn headlines(view: &View) -> Vec<String> {
+pub fn cluster_problems(view: &View) -> Vec<String> {
     let outage = Outage::detect(view);
     let is_explained = outage.as_ref().and_then(Outage::node_to_stop).is_some();
     let symptom = leaderless(view).or_else(|| blackout(view));
@@ -34,7 +34,7 @@ pub fn headlines(view: &View) -> Vec<String> {
 }
 
 /// The ids of the voters that did not test the path of a report when they were asked to, as earlier releases do not.
-pub fn untested_voters(view: &View) -> Vec<&str> {
+pub fn untested_nodes(view: &View) -> Vec<&str> {
     let statuses = view.statuses();
     let is_voter = |it: &NodeStatus| view::voters(it).contains(&it.ordinal);
     let untested = statuses.filter(|it| it.path_works.is_none() && is_voter(it));
@@ -139,7 +139,7 @@ pub fn not_responding(view: &View, address: &NodeAddress, error: &Trouble) -> St
 
 /// The faults that a node reports about itself, without those that [`leaderless`] covers or that follow from broken
 /// links.
-pub fn causes(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
+pub fn root_faults(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
     let mut faults = faults::list(status);
     let is_cut = |it: &Fault<'_>| it.cause == Cause::LinkBroken && it.severity == Severity::Failed;
     let is_unlinked = faults.iter().any(is_cut);
@@ -158,16 +158,16 @@ pub fn causes(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
     faults
 }
 
-/// The [`causes`] that concern this node alone. A drain is no fault, and [`links::faults`] judges the links.
-pub fn own_faults(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = Fault<'_>> {
-    let causes = causes(status, leaderless).into_iter();
-    causes.filter(|fault| ![Cause::Drained, Cause::LinkBroken].contains(&fault.cause))
+/// The [`root_faults`] that concern this node alone. A drain is no fault, and [`links::faults`] judges the links.
+pub fn local_faults(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = Fault<'_>> {
+    let faults = root_faults(status, leaderless).into_iter();
+    faults.filter(|fault| ![Cause::Drained, Cause::LinkBroken].contains(&fault.cause))
 }
 
-/// The sentences of a node's [`causes`].
+/// The sentences of a node's [`root_faults`].
 pub fn of_node(status: &NodeStatus, leaderless: bool) -> Vec<&str> {
-    let causes = causes(status, leaderless).into_iter();
-    causes.map(|fault| fault.sentence).collect()
+    let faults = root_faults(status, leaderless).into_iter();
+    faults.map(|fault| fault.sentence).collect()
 }
 
 /// The contradictions between nodes, one sentence each.
@@ -180,7 +180,7 @@ pub fn disagreements(view: &View) -> Vec<String> {
         let count = leaders.len();
         sentences.push(format!("the nodes name {count} different leaders"));
     }
-    sentences.extend(contradictions(view));
+    sentences.extend(state_mismatches(view));
     let elections: BTreeSet<&str> = view.statuses().map(|it| it.election.as_str()).collect();
     if elections.len() > 1 {
         sentences.push("the addresses lead to different elections".to_owned());
@@ -189,7 +189,7 @@ pub fn disagreements(view: &View) -> Vec<String> {
 }
 
 /// The sizes at which nodes have different trees or states, one sentence each.
-pub fn contradictions(view: &View) -> Vec<String> {
+pub fn state_mismatches(view: &View) -> Vec<String> {
     let mut states: BTreeMap<u64, BTreeSet<_>> = BTreeMap::new();
     for status in view.statuses() {
         let at_size = states.entry(status.tree_size).or_default();
@@ -205,8 +205,8 @@ pub fn contradictions(view: &View) -> Vec<String> {
 
 /// The same as [`of_node`], but a node that an administrator has drained has no fault because of that.
 pub fn faults_of(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = &str> {
-    let causes = causes(status, leaderless).into_iter();
-    causes.filter_map(|fault| (fault.cause != Cause::Drained).then_some(fault.sentence))
+    let faults = root_faults(status, leaderless).into_iter();
+    faults.filter_map(|fault| (fault.cause != Cause::Drained).then_some(fault.sentence))
 }
 
 /// Whether a node's sentence is about its links.

@@ -23,7 +23,7 @@ pub fn faults(view: &View) -> Vec<String> {
         .collect();
     for status in view.statuses() {
         let fault = faults::find(status, &[Cause::LinkBroken]);
-        let fault = fault.filter(|_| has_running_peer(view, status));
+        let fault = fault.filter(|_| may_be_link_fault(view, status));
         faults.extend(fault.map(|fault| format!("{}: {}", fault.node, fault.sentence)));
     }
     faults.extend(connection_faults(view));
@@ -86,7 +86,7 @@ fn is_broken(view: &View, one: &str, other: &str) -> bool {
 }
 
 /// Whether the node's complaint can be about a link. If every node that it misses is down, it is not.
-fn has_running_peer(view: &View, status: &NodeStatus) -> bool {
+fn may_be_link_fault(view: &View, status: &NodeStatus) -> bool {
     let is_down = |member: &Member| {
         let mut silent = view.nodes.iter().filter(|(_, answer)| answer.is_err());
         silent.any(|(address, _)| member.api_address == address.as_str())

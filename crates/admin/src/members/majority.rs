@@ -37,7 +37,10 @@ impl Voters {
     pub fn of(view: &View) -> Option<Self> {
         let wait = ReceiptWait::detect(view).filter(|wait| wait.leader.is_some());
         let without_leader = wait.map(|wait| Self::without_leader(view, &wait));
-        if without_leader.as_ref().is_some_and(Self::are_majority) {
+        if without_leader
+            .as_ref()
+            .is_some_and(Self::has_healthy_majority)
+        {
             return without_leader;
         }
         let leader = view.leader().ok()?.status();
@@ -80,7 +83,7 @@ impl Voters {
     }
 
     /// Whether the healthy voters are a majority.
-    pub fn are_majority(&self) -> bool {
+    pub fn has_healthy_majority(&self) -> bool {
         self.healthy.len() > self.count() / 2
     }
 

@@ -19,8 +19,8 @@ use crate::order;
 
 /// How long a node may take to carry out an order; a change of members is two entries in the log.
 const ORDER_TIMEOUT: Duration = Duration::from_secs(12);
-/// How long an election may take.
-const ELECTION_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long the nodes may take to choose a leader.
+const LEADER_CHANGE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The controls of an administrator: the nodes, the election, and the key that signs.
 #[derive(Debug, Clone)]
@@ -36,14 +36,20 @@ pub struct Controls<'d> {
 }
 
 impl Controls<'_> {
-    /// Signs an order and sends it to one node.
+    /// Signs an order and sends it to one node. `expected_state` is a term, a membership index or a run, by the verb.
     pub async fn order(
         &self,
         node: RespondingNode<'_>,
-        expects: u64,
+        expected_state: u64,
         verb: OrderVerb,
     ) -> Result<v1::Obeyed, Error> {
-        let note = order::sign(self.election, self.key, self.clock.unix(), expects, verb)?;
+        let note = order::sign(
+            self.election,
+            self.key,
+            self.clock.unix(),
+            expected_state,
+            verb,
+        )?;
         self.send_note(node, &note).await
     }
 
@@ -105,7 +111,7 @@ impl Controls<'_> {
                 result => Ok(result.map(Some)),
             }
         };
-        poll_until(&self.clock, ELECTION_TIMEOUT, order).await?
+        poll_until(&self.clock, LEADER_CHANGE_TIMEOUT, order).await?
     }
 
     /// Admits a node with an empty directory, without a vote. It sends an order to the leader, and then
@@ -202,7 +208,7 @@ impl Controls<'_> {
         });
         answer.await?;
         // A leader that was removed continues until its successor is elected.
-        self.wait_for_view("another node to lead", ELECTION_TIMEOUT, |view| {
+        self.wait_for_view("another node to lead", LEADER_CHANGE_TIMEOUT, |view| {
             (view.leader().ok()?.status().ordinal != ordinal).then_some(())
         })
         .await
@@ -214,7 +220,7 @@ impl Controls<'_> {
         let leads = |view: &View| Ok::<_, Error>(view.leader()?.status().ordinal == ordinal);
         self.order_leader(|view| Ok((!leads(view)?).then_some(OrderVerb::Transfer(ordinal))))
             .await?;
-        self.wait_for_view(&format!("`{id}` to lead"), ELECTION_TIMEOUT, |view| {
+        self.wait_for_view(&format!("`{id}` to lead"), LEADER_CHANGE_TIMEOUT, |view| {
             leads(view).ok()?.then_some(())
         })
         .await
@@ -260,7 +266,7 @@ impl Controls<'_> {
 
     /// Waits until a node leads.
     pub async fn led(&self) -> Result<View, Error> {
-        View::led(self.connections, ELECTION_TIMEOUT, &self.clock).await
+        View::led(self.connections, LEADER_CHANGE_TIMEOUT, &self.clock).await
     }
 
     /// Looks at the cluster until `extract` returns a value.

@@ -36,7 +36,7 @@ impl Outage {
     /// The leader, if the other nodes are a majority that can work without it.
     pub fn node_to_stop(&self) -> Option<&str> {
         let leader = self.leader.as_deref();
-        leader.filter(|_| self.voters.are_majority())
+        leader.filter(|_| self.voters.has_healthy_majority())
     }
 }
 
@@ -47,7 +47,7 @@ impl fmt::Display for Outage {
             return write!(f, "{node} leads and gets no work done. Stop {node}.");
         }
         let problems = self.voters.problems();
-        if self.voters.are_majority() {
+        if self.voters.has_healthy_majority() {
             return write!(f, "The nodes elect no leader.");
         }
         let problems = problems.join(", ");
@@ -115,7 +115,7 @@ mod tests {
         };
         for view in [view(|_| {}), view(|it| it[1] = None), view(earlier)] {
             assert_eq!(verdict(&view).as_deref(), Some(STOP));
-            assert_eq!(health::headlines(&view), [STOP]);
+            assert_eq!(health::cluster_problems(&view), [STOP]);
             assert_eq!(health::leads_silently(&view), None);
             assert_eq!(checkup::restartable(&view), ["n2"]);
             assert_eq!(checkup::run(&view, UnixSeconds::new(0))[0].says, STOP);

@@ -23,10 +23,12 @@ use super::checkup::{Check, Verdict};
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Checks the certificates of these servers as browsers do. Leaves out addresses without a public name,
-/// which no phone opens, and servers that do not answer. With `is_explicit` they were given as those of the
-/// pages, and it leaves out none.
-pub async fn phones(servers: &[NodeAddress], is_explicit: bool) -> Option<Check> {
-    let servers = servers.iter().filter(|it| is_explicit || is_public(it));
+/// which no phone opens, and servers that do not answer. With `are_page_servers` they were given as
+/// those of the pages, and it leaves out none.
+pub async fn phones(servers: &[NodeAddress], are_page_servers: bool) -> Option<Check> {
+    let servers = servers
+        .iter()
+        .filter(|it| are_page_servers || is_public(it));
     let servers: Vec<_> = servers.collect();
     if servers.is_empty() {
         return None;
@@ -38,7 +40,7 @@ pub async fn phones(servers: &[NodeAddress], is_explicit: bool) -> Option<Check>
                 .iter()
                 .map(|server| check_machines(server, &tls_config));
             let results = join_all(checks).await;
-            let shared = shared_machine_faults(&results).filter(|_| is_explicit);
+            let shared = shared_machine_faults(&results).filter(|_| are_page_servers);
             let machines = servers.iter().zip(&results).flat_map(|(server, machines)| {
                 machines.iter().map(move |(address, result)| match address {
                     Some(it) if machines.len() > 1 => {
@@ -47,7 +49,7 @@ pub async fn phones(servers: &[NodeAddress], is_explicit: bool) -> Option<Check>
                     Some(_) | None => (format!("https://{server}"), result),
                 })
             });
-            refusals(machines, is_explicit)
+            refusals(machines, are_page_servers)
                 .into_iter()
                 .chain(shared)
                 .collect()
@@ -85,13 +87,13 @@ impl CertificateReader {
 /// One sentence for each reason, with the servers that it applies to.
 fn refusals<'s>(
     results: impl Iterator<Item = (String, &'s PhoneCheck)>,
-    is_explicit: bool,
+    are_page_servers: bool,
 ) -> Vec<String> {
     let mut by_reason: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for (server, result) in results {
         let why = match result {
             PhoneCheck::Refused(why) => why.to_string(),
-            PhoneCheck::NoAnswer if is_explicit => "it does not answer".to_owned(),
+            PhoneCheck::NoAnswer if are_page_servers => "it does not answer".to_owned(),
             PhoneCheck::Accepted(_) | PhoneCheck::NoAnswer => continue,
         };
         by_reason.entry(why).or_default().push(server);

@@ -28,8 +28,8 @@ impl<'v> ReceiptWait<'v> {
         let seconds = statuses().filter(is_waiting).map(waited_seconds).min()?;
         let leader = named_leader(view);
         let has_silent_node = view.nodes.iter().any(|(_, answer)| answer.is_err());
-        let is_silent = has_silent_node && leader.is_some_and(|id| view.node(id).is_err());
-        let waiting = statuses().filter(is_waiting).count() + usize::from(is_silent);
+        let is_leader_silent = has_silent_node && leader.is_some_and(|id| view.node(id).is_err());
+        let waiting = statuses().filter(is_waiting).count() + usize::from(is_leader_silent);
         (waiting > view::voters(status).len() / 2).then_some(Self {
             seconds,
             leader,

@@ -88,7 +88,7 @@ impl Controls<'_> {
         let what = "every node to be healthy before the first is restarted";
         if other_nodes == OtherNodes::Healthy {
             let poll = async || {
-                let view = &View::fetch_tested(self.connections).await;
+                let view = &View::fetch_with_self_test(self.connections).await;
                 (restart.is_sole_option(view) || all_healthy(view)).then_some(())
             };
             self.wait_for(what, restart.patience, poll).await?;
@@ -146,7 +146,7 @@ impl Controls<'_> {
                 view.node(id)
                     .ok()
                     .filter(|it| it.status().run != old_run && it.status().ready)?;
-                let view = &View::fetch_tested(self.connections).await;
+                let view = &View::fetch_with_self_test(self.connections).await;
                 let node = view.node(id).ok()?.status();
                 let is_healthy = match other_nodes {
                     OtherNodes::Healthy => all_healthy(view),

@@ -18,9 +18,9 @@ pub use proto::members::{NEAR, answers, behind, is_near, member, member_named, v
 pub(crate) const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The same with a test, which may take three seconds. A node that is late would count as safe to restart.
-const TEST_TIMEOUT: Duration = Duration::from_secs(5);
+const SELF_TEST_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// One look at all nodes.
+/// The status of all nodes at one time.
 #[derive(Debug)]
 pub struct View {
     /// Each address with the node's status, in the order of the addresses.
@@ -34,7 +34,7 @@ pub struct RespondingNode<'v> {
     pub index: usize,
     /// Its address.
     pub address: &'v NodeAddress,
-    /// The released name of [`Self::status`].
+    /// The status that it reported. Prefer [`Self::status`].
     pub says: &'v NodeStatus,
 }
 
@@ -59,12 +59,13 @@ impl View {
 
     /// Asks every node to test the path of a report first, unless it has passed that test within the last second. Use
     /// this before you call the cluster healthy or stop a node.
-    pub async fn fetch_tested(connections: &Connections) -> View {
-        Self::fetch_tested_within(connections, 1).await
+    pub async fn fetch_with_self_test(connections: &Connections) -> View {
+        Self::fetch_with_recent_self_test(connections, 1).await
     }
 
-    /// Like [`Self::fetch_tested`], for a caller that asks again and again and accepts a test that is so many seconds old.
-    pub async fn fetch_tested_within(connections: &Connections, seconds: u64) -> View {
+    /// Like [`Self::fetch_with_self_test`], for a caller that asks again and again and accepts a test that is so
+    /// many seconds old.
+    pub async fn fetch_with_recent_self_test(connections: &Connections, seconds: u64) -> View {
         let mut nodes = fetch_statuses(connections, Some(seconds)).await;
         if nodes.iter().any(|(_, answer)| answer.is_err()) {
             // A test may have passed just before that node failed.
@@ -72,7 +73,7 @@ impl View {
             let tests = answers.map(async |(index, (_, answer))| {
                 if answer.as_ref().is_ok_and(|it| it.path_works == Some(true)) {
                     let retest =
-                        connections.one(index, TEST_TIMEOUT, |it| fetch_status(it, Some(0)));
+                        connections.one(index, SELF_TEST_TIMEOUT, |it| fetch_status(it, Some(0)));
                     *answer = retest.await.map(connection::read_status);
                 }
             });
@@ -159,7 +160,7 @@ async fn fetch_statuses(
     connections: &Connections,
     test_age_seconds: Option<u64>,
 ) -> Vec<(NodeAddress, Result<NodeStatus, Trouble>)> {
-    let timeout = test_age_seconds.map_or(STATUS_TIMEOUT, |_| TEST_TIMEOUT);
+    let timeout = test_age_seconds.map_or(STATUS_TIMEOUT, |_| SELF_TEST_TIMEOUT);
     let answers = connections.all(timeout, |channel| fetch_status(channel, test_age_seconds));
     let answers = answers.await.into_iter();
     answers

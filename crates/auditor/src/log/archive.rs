@@ -296,11 +296,11 @@ impl Archive {
             .into_iter()
             .filter(|tile| tile.width == TILE_WIDTH && !tile.fits(old_size))
             .map(|tile| tile.path());
-        let bundles = EntryBundle::all_of(new_size)
+        let entry_bundles = EntryBundle::all_of(new_size)
             .into_iter()
             .filter(|entry_bundle| entry_bundle.width == TILE_WIDTH && !entry_bundle.fits(old_size))
             .map(|entry_bundle| entry_bundle.path());
-        for full_path in tiles.chain(bundles) {
+        for full_path in tiles.chain(entry_bundles) {
             let partial = self.folder.path().join(format!("{full_path}.p"));
             let _ = std::fs::remove_dir_all(partial);
         }

@@ -151,9 +151,9 @@ fn receipts(
             return Err(bundle_file_error(name, what));
         }
         let note = name.replace(RECEIPT, NOTE);
-        let is_of_later_kind = manifests.iter().any(|(first_note, manifest)| {
+        let is_of_later_kind = manifests.iter().any(|(manifest_note, manifest)| {
             let election = &manifest.header.election;
-            UnknownKind::of(receipt.entry(), election, &first_note.text_hash()).is_some()
+            UnknownKind::of(receipt.entry(), election, &manifest_note.text_hash()).is_some()
         });
         let is_of_manifest = !is_of_later_kind && !Amend::begins(receipt.entry());
         if is_of_manifest && files.get(&note).map(Vec::as_slice) != Some(receipt.entry()) {
@@ -163,8 +163,8 @@ fn receipts(
         parsed.push((name.clone(), receipt));
     }
     // The first version must be leaf 0, with or without a receipt.
-    let first_note = first_manifest(manifests).map(|note| *note.leaf_hash().as_hash());
-    if first_note.is_some() && first_note != tree.leaf(0) {
+    let first_leaf_hash = first_manifest(manifests).map(|note| *note.leaf_hash().as_hash());
+    if first_leaf_hash.is_some() && first_leaf_hash != tree.leaf(0) {
         return Err(bundle_file_error(
             "manifest-1.note",
             "it is not leaf 0 of the log",

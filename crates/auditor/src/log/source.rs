@@ -258,8 +258,8 @@ impl Web {
             }
             // A later version's place in the log comes from its receipt, which proves it.
             let receipt = if version > 1 {
-                let leaf = note.leaf_hash().as_hash().to_hex();
-                let receipt = self.get(&format!("v1/receipts/{leaf}")).await;
+                let leaf_hash = note.leaf_hash().as_hash().to_hex();
+                let receipt = self.get(&format!("v1/receipts/{leaf_hash}")).await;
                 receipt.ok().flatten()
             } else {
                 None
@@ -268,10 +268,10 @@ impl Web {
                 let index = UnverifiedReceipt::parse(&bytes).ok()?.index();
                 Some((index, bytes))
             });
-            let (leaf, receipt) = proof.unzip();
+            let (leaf_index, receipt) = proof.unzip();
             bundle.manifests.push(BundledManifest {
                 note,
-                leaf,
+                leaf: leaf_index,
                 receipt,
             });
         }

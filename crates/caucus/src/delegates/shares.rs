@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
-use super::{Award, StepLog, TieToBreak, count_after_tie};
+use super::{Award, StepLog, TieToBreak, adjust_by_one};
 use crate::award_steps::{Part, Step};
 use crate::count::{Delegates, People};
 use crate::id::GroupId;
@@ -84,19 +84,19 @@ impl<'a> Shares<'a> {
     /// R6 and R7: takes one delegate from each group that is furthest above its share, or gives one to each that is
     /// furthest below, until the sum is right.
     pub(super) fn correct_total(mut self) -> Award {
-        let to_elect = self.to_award;
+        let to_award = self.to_award;
         let mut awarded = Delegates::sum(self.rows.iter().map(|row| row.delegates));
-        if awarded != to_elect {
+        if awarded != to_award {
             self.log.add(|| Step::Given {
                 given: awarded,
-                elect: to_elect,
+                elect: to_award,
             });
         }
         loop {
-            let (direction, gap) = match awarded.cmp(&to_elect) {
+            let (direction, gap) = match awarded.cmp(&to_award) {
                 Ordering::Equal => return self.into_settled(),
-                Ordering::Greater => (Direction::Take, awarded.checked_sub(to_elect)),
-                Ordering::Less => (Direction::Give, to_elect.checked_sub(awarded)),
+                Ordering::Greater => (Direction::Take, awarded.checked_sub(to_award)),
+                Ordering::Less => (Direction::Give, to_award.checked_sub(awarded)),
             };
             let gap = gap.unwrap_or_default().get();
             let Some((claim, count)) = self.strongest_claim(direction) else {
@@ -146,7 +146,7 @@ impl<'a> Shares<'a> {
                 continue;
             };
             let kind = direction.kind();
-            row.delegates = count_after_tie(row.delegates, kind).unwrap_or(row.delegates);
+            row.delegates = adjust_by_one(row.delegates, kind).unwrap_or(row.delegates);
             let to = row.delegates;
             let group = row.group;
             self.log.add(|| match direction {

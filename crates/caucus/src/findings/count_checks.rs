@@ -15,20 +15,24 @@ use crate::rules::Rules;
 use crate::worksheet::Worksheet;
 
 /// The findings about a count, apart from the form's own checks.
-pub(super) fn count_findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Finding> {
+pub(super) fn plain_vote_findings(
+    unit: &Unit,
+    rules: &Rules,
+    worksheet: &Worksheet,
+) -> Vec<Finding> {
     let mut findings = Vec::new();
-    let result = rules.form().result();
-    let votes = worksheet.total(result);
-    let min = rules.min_ballots(worksheet, result);
-    let cells = || result.columns().map(Cell::total).collect();
+    let result_columns = rules.form().result();
+    let votes = worksheet.total(result_columns);
+    let min = rules.min_ballots(worksheet, result_columns);
+    let cells = || result_columns.columns().map(Cell::total).collect();
     if let Some(size) = unit.size().filter(|size| min > *size) {
-        let figures = match rules.method().marks() {
+        let detail = match rules.method().marks() {
             1 => alloc::format!("{votes} counted, {size} may vote here"),
             _ => {
                 alloc::format!("{votes} votes need at least {min} ballots, {size} may vote here")
             }
         };
-        findings.push(Finding::new(FindingCode::AboveRoster, cells(), figures));
+        findings.push(Finding::new(FindingCode::AboveRoster, cells(), detail));
     }
     let precinct_columns = rules.form().room();
     // A sheet without numbers of the room cannot show that nobody came.
@@ -38,11 +42,11 @@ pub(super) fn count_findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) 
             alloc::format!("{} {number}", column.name)
         });
         let people = people.collect::<Vec<_>>();
-        let figures = match people.as_slice() {
+        let detail = match people.as_slice() {
             [] => "0 votes".to_string(),
             people => people.join(", "),
         };
-        findings.push(Finding::new(FindingCode::NoVotes, cells(), figures));
+        findings.push(Finding::new(FindingCode::NoVotes, cells(), detail));
     }
     findings
 }
@@ -50,7 +54,7 @@ pub(super) fn count_findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) 
 impl Unit {
     /// Whether a finding shows no wrong figure once reviewers have accepted it. A unit for absentee ballots is listed with
     /// 0 voters, and so always has more ballots.
-    pub fn is_excused_from(&self, code: FindingCode) -> bool {
+    pub fn is_excused_once_accepted(&self, code: FindingCode) -> bool {
         code == FindingCode::AboveRoster && self.size() == Some(0)
     }
 }
@@ -147,7 +151,7 @@ fn run_check(
         Weight::Should => FindingCode::Should,
     };
     let (left, right) = (left.describe(is_larger), right.describe(!is_larger));
-    let figures = alloc::format!(
+    let detail = alloc::format!(
         "{} {left}, {} {right}: {demand}",
         rules.form().names(&check.left),
         rules.form().names(&check.right)
@@ -157,5 +161,5 @@ fn run_check(
         group: group.cloned(),
     };
     let columns = check.left.columns().chain(check.right.columns());
-    Some(Finding::new(code, columns.map(cell).collect(), figures))
+    Some(Finding::new(code, columns.map(cell).collect(), detail))
 }

@@ -16,47 +16,47 @@ use crate::viability::Threshold;
 
 impl SheetFacts<'_> {
     pub(super) fn check_delegate_total(&self, findings: &mut Vec<Finding>) {
-        let code = match self.awarded.cmp(&self.seats) {
+        let code = match self.reported_total.cmp(&self.seats) {
             core::cmp::Ordering::Greater => FindingCode::OverAwarded,
             core::cmp::Ordering::Less => FindingCode::UnderAwarded,
             core::cmp::Ordering::Equal => return,
         };
-        let figures = alloc::format!("{} given, {} to elect", self.awarded, self.seats);
-        findings.push(column_finding(code, ColumnId::DELEGATES, figures));
+        let detail = alloc::format!("{} given, {} to elect", self.reported_total, self.seats);
+        findings.push(column_finding(code, ColumnId::DELEGATES, detail));
     }
 
     /// Checks the delegates of each group. Call this only if at least one delegate was given.
     pub(super) fn check_distribution(&self, needed: People, findings: &mut Vec<Finding>) {
         let before = findings.len();
-        let viable = self.count_viable(needed, |row| row.last);
+        let viable = self.count_viable(needed, |row| row.final_size);
         for row in &self.rows {
             let mut report = |code| {
                 let cells = award_cells(row.group);
-                let Row { last, awarded, .. } = row;
-                let figures = alloc::format!("final {last}, needed {needed}, {awarded} delegates");
-                findings.push(Finding::new(code, cells, figures));
+                let (size, count) = (row.final_size, row.reported);
+                let detail = alloc::format!("final {size}, needed {needed}, {count} delegates");
+                findings.push(Finding::new(code, cells, detail));
             };
-            let has_delegate = row.awarded > Delegates::ZERO;
-            if has_delegate && row.last < needed {
+            let has_delegate = row.reported > Delegates::ZERO;
+            if has_delegate && row.final_size < needed {
                 report(FindingCode::NonviableAwarded);
                 // If no group reached the threshold, its rounding is not the cause.
-                if viable > 0 && self.is_one_short(row.last) {
+                if viable > 0 && self.is_one_short(row.final_size) {
                     report(FindingCode::ThresholdRoundedDown);
                 }
-                if row.last == People::ZERO {
+                if row.final_size == People::ZERO {
                     report(FindingCode::AwardWithoutVotes);
                 }
             }
-            if viable <= self.seats.get() && row.last >= needed && !has_delegate {
+            if viable <= self.seats.get() && row.final_size >= needed && !has_delegate {
                 report(FindingCode::ViableUnrewarded);
             }
         }
         let are_groups_right = findings.len() == before;
         self.check_inversions(needed, findings);
-        if self.award.permits(&self.counts.reported) {
+        if self.computed_award.permits(&self.counts.reported) {
             return;
         }
-        if are_groups_right && self.awarded == self.seats {
+        if are_groups_right && self.reported_total == self.seats {
             let code = FindingCode::Distribution;
             findings.push(column_finding(code, ColumnId::DELEGATES, self.award_diff()));
         }
@@ -80,24 +80,26 @@ impl SheetFacts<'_> {
 
     /// A larger viable group has fewer delegates than a smaller viable one. No game of chance can lead to this.
     fn check_inversions(&self, needed: People, findings: &mut Vec<Finding>) {
-        let viable = || self.rows.iter().filter(move |row| row.last >= needed);
+        let viable = || self.rows.iter().filter(move |row| row.final_size >= needed);
         for larger in viable() {
-            let favoured = |row: &&Row<'_>| row.last < larger.last && row.awarded > larger.awarded;
+            let favoured = |row: &&Row<'_>| {
+                row.final_size < larger.final_size && row.reported > larger.reported
+            };
             let Some(smaller) = viable().find(favoured) else {
                 continue;
             };
             let mut cells = award_cells(larger.group);
             cells.extend(award_cells(smaller.group));
-            let figures = alloc::format!(
+            let detail = alloc::format!(
                 "{} of {} people has {}, {} of {} people has {}",
                 larger.group,
-                larger.last,
-                larger.awarded,
+                larger.final_size,
+                larger.reported,
                 smaller.group,
-                smaller.last,
-                smaller.awarded
+                smaller.final_size,
+                smaller.reported
             );
-            findings.push(Finding::new(FindingCode::OrderInversion, cells, figures));
+            findings.push(Finding::new(FindingCode::OrderInversion, cells, detail));
         }
     }
 
@@ -107,7 +109,7 @@ impl SheetFacts<'_> {
         let describe = |awards: &BTreeMap<GroupId, Delegates>| {
             format_counts(awards.iter().map(|(group, count)| (group, *count)))
         };
-        let expected = match settle_ties(self.award.clone(), self.counts) {
+        let expected = match settle_ties(self.computed_award.clone(), self.counts) {
             Award::Settled { by: awards, .. } => describe(&awards),
             Award::TieToBreak(tie) => alloc::format!(
                 "{} and a game of chance ({}) for {} of {}",
@@ -124,21 +126,21 @@ impl SheetFacts<'_> {
 
     /// R8: the room decides, so a delegate for another group than the largest is only a warning.
     pub(super) fn check_single_delegate(&self, findings: &mut Vec<Finding>) {
-        if self.awarded > self.seats {
+        if self.reported_total > self.seats {
             self.check_delegate_total(findings);
         }
-        let max = self.rows.iter().map(|row| row.last).max();
+        let max = self.rows.iter().map(|row| row.final_size).max();
         let max = max.unwrap_or_default();
-        for row in self.rows.iter().filter(|row| row.awarded > Delegates::ZERO) {
+        for row in self.rows.iter().filter(|it| it.reported > Delegates::ZERO) {
             let mut report = |code| {
                 let cells = award_cells(row.group);
-                let figures = alloc::format!("final {}, the largest has {max}", row.last);
-                findings.push(Finding::new(code, cells, figures));
+                let detail = alloc::format!("final {}, the largest has {max}", row.final_size);
+                findings.push(Finding::new(code, cells, detail));
             };
-            if row.last == People::ZERO {
+            if row.final_size == People::ZERO {
                 report(FindingCode::AwardWithoutVotes);
             }
-            if row.last < max {
+            if row.final_size < max {
                 report(FindingCode::SingleDelegateNotTop);
             }
         }
@@ -147,10 +149,10 @@ impl SheetFacts<'_> {
     /// R7a: a game of chance decides. The finding is also made if the sheet records the game, and then includes the
     /// record.
     pub(super) fn check_games_of_chance(&self, findings: &mut Vec<Finding>) {
-        let (groups, prize, recorded) = match &self.award {
+        let (groups, prize, recorded) = match &self.computed_award {
             Award::TieToBreak(tie) => {
                 let prize = alloc::format!("{} ({})", tie.prizes, tie.kind);
-                let award = settle_ties(self.award.clone(), self.counts);
+                let award = settle_ties(self.computed_award.clone(), self.counts);
                 (&tie.groups, prize, matches!(award, Award::Settled { .. }))
             }
             // The room may settle an equal vote in any way, but the sheet should record how it did.
@@ -169,9 +171,9 @@ impl SheetFacts<'_> {
             String::from(NOT_RECORDED)
         };
         let cells = groups.iter().flat_map(award_cells);
-        let figures = alloc::format!("{} groups tied for {prize}: {recorded}", groups.len());
+        let detail = alloc::format!("{} groups tied for {prize}: {recorded}", groups.len());
         let code = FindingCode::GameOfChance;
-        findings.push(Finding::new(code, cells.collect(), figures));
+        findings.push(Finding::new(code, cells.collect(), detail));
     }
 
     fn ties_text(&self) -> String {

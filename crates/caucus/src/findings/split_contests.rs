@@ -51,7 +51,7 @@ fn run_check(
     }
     let contests = parts.iter().filter_map(|it| it.contest());
     let names: Vec<String> = contests.map(|it| it.name.clone()).collect();
-    let figures = alloc::format!(
+    let detail = alloc::format!(
         "{} together: {} need at least {total} ballots, {} {ballot_limit}: the first must not be larger",
         listed(&names, "and"),
         rules.form().names(&check.left),
@@ -62,5 +62,5 @@ fn run_check(
         totals.map(|cell| part.whole_cell(&cell))
     });
     let cells = part_cells.chain(check.right.columns().map(Cell::total));
-    Some(Finding::new(FindingCode::Must, cells.collect(), figures))
+    Some(Finding::new(FindingCode::Must, cells.collect(), detail))
 }

@@ -13,7 +13,7 @@ use crate::id::{DistrictId, GroupId};
 use crate::national_delegates::{Apportionment, OpenSeats, Votes};
 use crate::results::Results;
 use crate::roster::Roster;
-use crate::rules::{DelegateRounding, Delegation, Rules};
+use crate::rules::{DelegateRounding, DelegateRule, Rules};
 use crate::sde::Sde;
 
 pub(super) fn can_change(
@@ -21,8 +21,8 @@ pub(super) fn can_change(
     results: &Results,
     open: &[&OpenUnit<'_>],
 ) -> bool {
-    let delegation = rules.delegation().filter(|_| !open.is_empty());
-    let Some(mut fixed) = delegation.and_then(|_| Apportionment::new(rules, results)) else {
+    let delegate_rule = rules.delegate_rule().filter(|_| !open.is_empty());
+    let Some(mut fixed) = delegate_rule.and_then(|_| Apportionment::new(rules, results)) else {
         return false;
     };
     if open.iter().any(|unit| unit.is_unbounded()) {
@@ -55,7 +55,7 @@ pub(super) fn can_change(
                 && outcomes_differ(rule, &extreme_cases(votes, max_votes(Some(id))), *seats)
         }
         None => outcomes_differ(rule, &statewide, *seats),
-    }) || [rule.at_large, rule.leaders]
+    }) || [rule.at_large, rule.party_leaders]
         .into_iter()
         .any(|seats| outcomes_differ(rule, &statewide, seats))
 }
@@ -70,7 +70,7 @@ fn extreme_cases(fixed: &Votes, max_votes: u64) -> Vec<Votes> {
 }
 
 /// The allocations must have the same base, and if the order decides the rounding, the same order.
-fn outcomes_differ(rule: &Delegation, extreme_cases: &[Votes], seats: Delegates) -> bool {
+fn outcomes_differ(rule: &DelegateRule, extreme_cases: &[Votes], seats: Delegates) -> bool {
     let outcomes = extreme_cases.iter().map(|votes| {
         let (allocation, qualified) = (rule.allocate(votes, seats), rule.qualified(votes));
         let groups = || qualified.iter().map(|(group, _)| *group);

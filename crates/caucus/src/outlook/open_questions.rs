@@ -39,10 +39,10 @@ impl<'a> OpenUnit<'a> {
     /// The unit, if something is open about it.
     pub(super) fn new(rules: &Rules, state: &UnitState<'a>) -> Option<Self> {
         let (unit, worksheet) = (state.unit, state.worksheet);
-        let result = rules.form().result();
+        let result_columns = rules.form().result();
         let groups = || rules.groups().iter().map(|group| &group.id);
         let current: Vec<u64> = groups()
-            .map(|group| worksheet.map_or(0, |worksheet| worksheet.of_group(result, group)))
+            .map(|group| worksheet.map_or(0, |worksheet| worksheet.of_group(result_columns, group)))
             .collect();
         let (kind, chance_ranges) = match (state.standing, worksheet) {
             (Standing::Silent, _) | (_, None) => (OpenKind::Silent, None),
@@ -52,18 +52,22 @@ impl<'a> OpenUnit<'a> {
                 Dispute::Settled => (OpenKind::Chance, Some(tie_ranges(rules, unit, worksheet)?)),
             },
         };
-        let size = match &unit.kind {
+        let voters_or_delegates = match &unit.kind {
             // A unit for absentee ballots has no voters of its own.
             Kind::Precinct { size, .. } => size.filter(|it| *it > 0 || rules.award().is_some()),
             Kind::Satellite { .. } => Some(0),
         };
-        let ballots = |sheet| rules.min_ballots(sheet, result).max(rules.base_of(sheet));
+        let ballots = |sheet| {
+            rules
+                .min_ballots(sheet, result_columns)
+                .max(rules.base_of(sheet))
+        };
         Some(Self {
             unit,
             worksheet,
             kind,
             current,
-            max: size.map(|size| size.max(worksheet.map_or(0, ballots))),
+            max: voters_or_delegates.map(|size| size.max(worksheet.map_or(0, ballots))),
             chance_ranges,
         })
     }
@@ -105,7 +109,7 @@ impl<'a> OpenUnit<'a> {
 
 impl OpenPool<'_> {
     /// The first reason for which a site's attendance is open, and with it the whole pool.
-    pub(super) fn attendance_open_kind(&self) -> Option<OpenKind> {
+    pub(super) fn why_attendance_is_open(&self) -> Option<OpenKind> {
         let kinds = self.units.iter().map(|unit| unit.kind);
         kinds.filter(|kind| *kind != OpenKind::Chance).min()
     }

@@ -68,7 +68,7 @@ pub fn delegates_can_change(
     results: &Results,
     units: &[UnitState<'_>],
 ) -> bool {
-    let units = units.iter().filter(|_| rules.delegation().is_some());
+    let units = units.iter().filter(|_| rules.delegate_rule().is_some());
     let open: Vec<_> = units.filter_map(|it| OpenUnit::new(rules, it)).collect();
     delegate_bounds::can_change((rules, roster), results, &Vec::from_iter(&open))
 }
@@ -76,6 +76,7 @@ pub fn delegates_can_change(
 impl OutlookInput<'_> {
     pub(super) fn prospect(&self, mut outlook: Outlook) -> Prospect {
         let area = outlook.contest.clone();
+        // Leaves out the test line.
         let results = self.results.clone().counted(self.roster);
         let ranking = match &area {
             OutlookArea::Statewide => Ranking::of(self.rules, &results.statewide, &[]),

@@ -32,7 +32,7 @@ pub(super) fn can_change(rules: &Rules, ranking: &Ranking, open: &[&OpenUnit<'_>
     let base = sheets.fold(ranking.base, |base, it| {
         base.without(rules.base_terms_of(it))
     });
-    let max_base = base.base().saturating_add(max_votes);
+    let max_base = base.net().saturating_add(max_votes);
     let threshold = ranking.method().needs();
     let bounds = VoteBounds {
         ranking,
@@ -53,8 +53,8 @@ impl VoteBounds<'_> {
         let (method, candidates) = (self.ranking.method(), self.ranking.candidates());
         let fixed: Vec<u64> = candidates.iter().map(|it| self.fixed_votes(it)).collect();
         let max = |votes: u64| votes.saturating_add(self.max_votes);
-        if let Some(answer) = self.ranking.in_favour() {
-            let (votes, passes) = (self.fixed_votes(answer), answer.seat == Seat::In);
+        if let Some(yes_line) = self.ranking.in_favour() {
+            let (votes, passes) = (self.fixed_votes(yes_line), yes_line.seat == Seat::In);
             let is_same = |votes| (votes >= self.needed) == passes;
             return fixed.iter().any(|it| *it > 0) && is_same(votes) && is_same(max(votes));
         }

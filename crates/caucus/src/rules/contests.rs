@@ -15,7 +15,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::{Delegation, Group, Method, Rules};
+use super::{DelegateRule, Group, Method, Rules};
 use crate::column::{Cell, Column, ColumnId};
 use crate::id::{ContestId, GroupId, SheetId};
 
@@ -42,7 +42,7 @@ pub(super) type Splits = BTreeMap<SheetId, ContestId>;
 
 /// How rules relate to contests.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum ContestScope {
+pub(super) enum ContestCoverage {
     /// The election asks one question, which has no id.
     Single,
     /// One contest of several.
@@ -82,40 +82,40 @@ pub(super) struct ContestOutline {
 pub(super) struct ContestSettings {
     pub(super) omitted: Option<ColumnId>,
     pub(super) method: Method,
-    pub(super) delegation: Option<Delegation>,
+    pub(super) delegate_rule: Option<DelegateRule>,
 }
 
 impl Rules {
     /// Whether these are the rules of a whole election with contests, or of one of its sheets.
     pub const fn has_contests(&self) -> bool {
-        matches!(self.scope, ContestScope::Several { .. })
+        matches!(self.coverage, ContestCoverage::Several { .. })
     }
 
     /// The contest, if these rules are a part.
     pub const fn contest(&self) -> Option<&ContestHeading> {
-        match &self.scope {
-            ContestScope::Part { heading, .. } => Some(heading),
-            ContestScope::Single | ContestScope::Several { .. } => None,
+        match &self.coverage {
+            ContestCoverage::Part { heading, .. } => Some(heading),
+            ContestCoverage::Single | ContestCoverage::Several { .. } => None,
         }
     }
 
     /// The row and the name of the contest, if these rules are a part.
     pub(crate) const fn contest_row(&self) -> Option<(&GroupId, &String)> {
-        match &self.scope {
-            ContestScope::Part { heading, row, .. } => Some((row, &heading.name)),
-            ContestScope::Single | ContestScope::Several { .. } => None,
+        match &self.coverage {
+            ContestCoverage::Part { heading, row, .. } => Some((row, &heading.name)),
+            ContestCoverage::Single | ContestCoverage::Several { .. } => None,
         }
     }
 
     /// One count for each contest, in the order of the paper. Rules without contests are their own only part.
     pub fn parts(&self) -> impl Iterator<Item = &Self> + Clone {
         let only_part = (!self.has_contests()).then_some(self).into_iter();
-        only_part.chain(self.shared_parts().iter().map(Arc::as_ref))
+        only_part.chain(self.part_arcs().iter().map(Arc::as_ref))
     }
 
     /// The count of one contest.
     pub fn part(&self, id: ContestId) -> Option<&Arc<Self>> {
-        let mut parts = self.shared_parts().iter();
+        let mut parts = self.part_arcs().iter();
         parts.find(|part| part.contest().is_some_and(|contest| contest.id == id))
     }
 
@@ -136,9 +136,9 @@ impl Rules {
     }
 
     /// The `each` numbers that this contest has. Empty unless these rules are a part.
-    pub fn each_columns(&self) -> &[Column] {
-        match self.scope {
-            ContestScope::Part {
+    pub fn per_contest_columns(&self) -> &[Column] {
+        match self.coverage {
+            ContestCoverage::Part {
                 shared_column_count,
                 ..
             } => self
@@ -146,28 +146,28 @@ impl Rules {
                 .precinct_columns
                 .get(shared_column_count..)
                 .unwrap_or_default(),
-            ContestScope::Single | ContestScope::Several { .. } => &[],
+            ContestCoverage::Single | ContestCoverage::Several { .. } => &[],
         }
     }
 
     /// The `each` numbers in the row of this contest.
     pub fn columns_in_row(&self, row: &GroupId) -> &[Column] {
         let part = ContestId::parse(row.as_str()).and_then(|id| self.part(id));
-        part.map_or(&[], |it| it.each_columns())
+        part.map_or(&[], |it| it.per_contest_columns())
     }
 
     /// The `each` number that this contest does not have.
     pub const fn omitted_column(&self) -> Option<ColumnId> {
-        match self.scope {
-            ContestScope::Part { omitted, .. } => omitted,
-            ContestScope::Single | ContestScope::Several { .. } => None,
+        match self.coverage {
+            ContestCoverage::Part { omitted, .. } => omitted,
+            ContestCoverage::Single | ContestCoverage::Several { .. } => None,
         }
     }
 
-    fn shared_parts(&self) -> &[Arc<Self>] {
-        match &self.scope {
-            ContestScope::Several { parts, .. } => parts,
-            ContestScope::Single | ContestScope::Part { .. } => &[],
+    fn part_arcs(&self) -> &[Arc<Self>] {
+        match &self.coverage {
+            ContestCoverage::Several { parts, .. } => parts,
+            ContestCoverage::Single | ContestCoverage::Part { .. } => &[],
         }
     }
 
@@ -182,9 +182,9 @@ impl Rules {
     }
 
     fn sheets_by_id(&self) -> Option<&BTreeMap<SheetId, Self>> {
-        match &self.scope {
-            ContestScope::Several { sheets, .. } => Some(sheets),
-            ContestScope::Single | ContestScope::Part { .. } => None,
+        match &self.coverage {
+            ContestCoverage::Several { sheets, .. } => Some(sheets),
+            ContestCoverage::Single | ContestCoverage::Part { .. } => None,
         }
     }
 
@@ -221,16 +221,16 @@ impl Rules {
     }
 
     const fn split_on(&self) -> Option<&Splits> {
-        match &self.scope {
-            ContestScope::Part { split_on, .. } => Some(split_on),
-            ContestScope::Single | ContestScope::Several { .. } => None,
+        match &self.coverage {
+            ContestCoverage::Part { split_on, .. } => Some(split_on),
+            ContestCoverage::Single | ContestCoverage::Several { .. } => None,
         }
     }
 
     const fn sheet_id(&self) -> Option<&SheetId> {
-        match &self.scope {
-            ContestScope::Several { own_id, .. } => own_id.as_ref(),
-            ContestScope::Single | ContestScope::Part { .. } => None,
+        match &self.coverage {
+            ContestCoverage::Several { own_id, .. } => own_id.as_ref(),
+            ContestCoverage::Single | ContestCoverage::Part { .. } => None,
         }
     }
 
@@ -281,10 +281,10 @@ impl Rules {
 
     /// Whether a cell of this part is a number of the room that all contests share.
     fn is_shared(&self, cell: &Cell) -> bool {
-        let ContestScope::Part {
+        let ContestCoverage::Part {
             shared_column_count,
             ..
-        } = self.scope
+        } = self.coverage
         else {
             return false;
         };
@@ -300,7 +300,10 @@ impl Rules {
                 groups.map(move |group| Cell::of(column.id, &group.id))
             });
             let is_prefixed = self.has_contests();
-            let numbers = part.each_columns().iter().filter(move |_| is_prefixed);
+            let numbers = part
+                .per_contest_columns()
+                .iter()
+                .filter(move |_| is_prefixed);
             let numbers = numbers.map(|column| Cell::total(column.id));
             columns.chain(numbers).map(move |cell| {
                 if is_prefixed {
@@ -335,11 +338,11 @@ impl Rules {
         }
     }
 
-    /// These rules with other contests and sheets, which get their heading and their form.
+    /// These rules with other contests and sheets, which get their title and their form.
     pub(super) fn with_outline(self, mut outline: ContestOutline) -> Self {
         let template = Self {
             groups: Vec::new(),
-            scope: ContestScope::Single,
+            coverage: ContestCoverage::Single,
             ..self
         };
         let contests = outline.contests.into_iter();
@@ -355,10 +358,10 @@ impl Rules {
                 template.join_parts(parts.cloned().collect(), BTreeMap::new(), Some(id.clone()));
             (id, sheet)
         });
-        template.join_parts(election.shared_parts().to_vec(), sheets.collect(), None)
+        template.join_parts(election.part_arcs().to_vec(), sheets.collect(), None)
     }
 
-    /// Passes a changed heading on to the parts and sheets.
+    /// Passes a changed title, telephone number, time or flag on to the parts and sheets.
     pub(super) fn with_parts_rebuilt(self) -> Self {
         if self.has_contests() {
             let outline = self.outline();
@@ -378,9 +381,9 @@ impl Rules {
         Self {
             form: self.form.for_contest(settings.omitted),
             method: settings.method,
-            delegation: settings.delegation,
+            delegate_rule: settings.delegate_rule,
             groups,
-            scope: ContestScope::Part {
+            coverage: ContestCoverage::Part {
                 row: heading.id.row(),
                 heading,
                 shared_column_count: self.form.precinct_columns.len(),
@@ -409,7 +412,7 @@ impl Rules {
         let sheets = Arc::new(sheets);
         Self {
             groups,
-            scope: ContestScope::Several {
+            coverage: ContestCoverage::Several {
                 parts,
                 sheets,
                 own_id,
@@ -428,8 +431,8 @@ impl Rules {
                 }
             }
             write!(f, "{}", part.method)?;
-            if let Some(delegation) = &part.delegation {
-                write!(f, "{delegation}")?;
+            if let Some(delegate_rule) = &part.delegate_rule {
+                write!(f, "{delegate_rule}")?;
             }
             for group in &part.groups {
                 writeln!(f, "group {} {}", group.id, group.name)?;

@@ -100,7 +100,7 @@ impl Method {
     }
 
     /// The method that ranks a count. A threshold applies only to all votes, so a partial count has none.
-    pub(crate) fn effective(self) -> Self {
+    pub(crate) fn for_ranking(self) -> Self {
         let threshold = self.threshold.filter(|_| !self.is_partial);
         Self { threshold, ..self }
     }

@@ -5,11 +5,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 mod contests;
-mod delegation;
+mod delegate_rule;
 mod form;
 mod method;
 
-use super::contests::{ContestOutline, ContestScope};
+use super::contests::{ContestCoverage, ContestOutline};
 use super::{
     AwardRules, Group, HEADING, Half, MAX_GROUPS, National, Pool, Reads, Rounding, Rules,
     SatelliteStep, Share, Variant, ViabilityRule, ViabilityStep,
@@ -37,10 +37,10 @@ impl Rules {
         let first_results = optional(&mut lines, "first-results", time, LocalTime::parse)?;
         let has_embargo = read_embargo(&mut lines, first_results.as_ref())?;
         let has_safeguards = read_safeguards(&mut lines)?;
-        let (form, award, first_pool) = read_form_and_award(&mut lines)?;
+        let (form, award, first_pool_line) = read_form_and_award(&mut lines)?;
         let method = method::read_top_level(&mut lines, &form, award.is_some())?;
-        let delegation = delegation::read(&mut lines)?;
-        if delegation.is_some() && lines.peek_after("contest").is_some() {
+        let delegate_rule = delegate_rule::read(&mut lines)?;
+        if delegate_rule.is_some() && lines.peek_after("contest").is_some() {
             return Err(lines.error("write the `delegates` lines below their `contest` line"));
         }
         let (groups, outline) = read_groups_or_contests(&mut lines, &form, award.as_ref())?;
@@ -50,7 +50,7 @@ impl Rules {
         };
         lines.expect_end("the end of the file")?;
         if let (Some(national), Some(award)) = (&national, &award) {
-            check_districts(first_pool, &award.pools, national)?;
+            check_districts(first_pool_line, &award.pools, national)?;
         }
         let rules = Self {
             title,
@@ -61,10 +61,10 @@ impl Rules {
             form,
             award,
             method,
-            delegation,
+            delegate_rule,
             groups,
             national,
-            scope: ContestScope::Single,
+            coverage: ContestCoverage::Single,
         };
         let rules = match outline {
             Some(outline) => rules.with_outline(outline),
@@ -74,9 +74,9 @@ impl Rules {
         let at_large = (1..)
             .zip(text.lines())
             .filter(|(_, it)| it.starts_with("delegates at-large "));
-        let parts = rules.parts().filter(|it| it.delegation.is_some());
+        let parts = rules.parts().filter(|it| it.delegate_rule.is_some());
         let error = at_large.zip(parts).find_map(|((line, _), part)| {
-            Some(LineError::new(line, delegation::why_invalid(part)?))
+            Some(LineError::new(line, delegate_rule::why_invalid(part)?))
         });
         error.map_or(Ok(rules), Err)
     }
@@ -96,7 +96,7 @@ fn read_form_and_award(
     }
     let (viability, rounding, half) = read_thresholds(lines)?;
     let satellites = read_satellites(lines)?;
-    let first_pool = lines.number();
+    let first_pool_line = lines.number();
     let award = AwardRules {
         variant: Variant::Iowa2020,
         inputs: Reads::iowa_2020(),
@@ -106,7 +106,7 @@ fn read_form_and_award(
         satellites,
         pools: read_pools(lines)?,
     };
-    Ok((Form::iowa_2020(), Some(award), first_pool))
+    Ok((Form::iowa_2020(), Some(award), first_pool_line))
 }
 
 /// Reads one list of groups, or the contests with theirs.

@@ -16,7 +16,7 @@ use proto::v1;
 use tokio::time::Instant;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
-use self::classify::{classify_status, may_be_electing};
+use self::classify::{classify_status, may_be_choosing_leader};
 use super::read_key::ReadKey;
 use crate::answer::{Answer, Trouble};
 use crate::cause;
@@ -36,8 +36,8 @@ const FILE_HEDGE_DELAY: Duration = Duration::from_secs(10);
 /// A connection without traffic is pinged this often, so that a frozen node is noticed.
 const PING_INTERVAL: Duration = Duration::from_secs(5);
 /// How long the nodes are asked again while they may be electing a leader, and the pause between two rounds.
-const ELECTION_TIMEOUT: Duration = Duration::from_secs(3);
-const ELECTION_PAUSE: Duration = Duration::from_millis(250);
+const LEADER_CHANGE_TIMEOUT: Duration = Duration::from_secs(3);
+const LEADER_CHANGE_PAUSE: Duration = Duration::from_millis(250);
 /// The largest answer that is read; a bundle with the roll of the largest contest fits.
 const MAX_ANSWER_BYTES: usize = 256 * 1024 * 1024;
 
@@ -127,10 +127,10 @@ impl Connections {
     /// Prepares channels to these nodes; `ca_pem` is the PEM certificate that must have signed
     /// theirs. No byte is sent yet. Must be called within a tokio runtime.
     pub fn open(addresses: &[NodeAddress], ca_pem: &[u8]) -> Result<Connections, Error> {
-        Connections::open_within(addresses, ca_pem, CONNECT_TIMEOUT)
+        Connections::with_connect_timeout(addresses, ca_pem, CONNECT_TIMEOUT)
     }
 
-    fn open_within(
+    fn with_connect_timeout(
         addresses: &[NodeAddress],
         ca_pem: &[u8],
         timeout: Duration,
@@ -269,10 +269,10 @@ impl Connections {
                 Err(troubles) => troubles,
             };
             let waited = first_failure.get_or_insert_with(Instant::now).elapsed();
-            if had_answer || waited >= ELECTION_TIMEOUT || !may_be_electing(&troubles) {
+            if had_answer || waited >= LEADER_CHANGE_TIMEOUT || !may_be_choosing_leader(&troubles) {
                 return Err(Error::AllFailed(troubles));
             }
-            tokio::time::sleep(ELECTION_PAUSE).await;
+            tokio::time::sleep(LEADER_CHANGE_PAUSE).await;
         }
     }
 

@@ -176,8 +176,8 @@ where
             break;
         }
         if now >= ask_at {
-            for busy_node in &state.busy {
-                slow_nodes.mark_slow(*busy_node, now);
+            for in_flight_node in &state.in_flight_nodes {
+                slow_nodes.mark_slow(*in_flight_node, now);
             }
             if let Some(node) = state.next(|node| slow_nodes.is_slow(node, now)) {
                 in_flight.push(async move {
@@ -231,7 +231,7 @@ struct DeliveryState {
     refusals: BTreeMap<usize, (Refused, Option<Head>)>,
     /// The position in the rotation. Notes start at different nodes, chosen by their hash.
     turn: usize,
-    busy: Vec<usize>,
+    in_flight_nodes: Vec<usize>,
     /// Answers without a result since the last pause.
     failures: usize,
     cycles: u32,
@@ -248,7 +248,7 @@ impl DeliveryState {
             recording_nodes: BTreeSet::new(),
             refusals: BTreeMap::new(),
             turn,
-            busy: Vec::new(),
+            in_flight_nodes: Vec::new(),
             failures: 0,
             cycles: 0,
             jitter,
@@ -260,12 +260,12 @@ impl DeliveryState {
         let turns = (0..self.nodes).map(|offset| self.turn.wrapping_add(offset));
         let idle_nodes: Vec<_> = turns
             .filter_map(|turn| Some((turn, turn.checked_rem(self.nodes)?)))
-            .filter(|(_, node)| !self.busy.contains(node))
+            .filter(|(_, node)| !self.in_flight_nodes.contains(node))
             .collect();
         let fast_node = idle_nodes.iter().find(|(_, node)| !is_slow(*node));
         let (turn, node) = *fast_node.or_else(|| idle_nodes.first())?;
         self.turn = turn.wrapping_add(1);
-        self.busy.push(node);
+        self.in_flight_nodes.push(node);
         self.not_yet.attempts = self.not_yet.attempts.saturating_add(1);
         Some(node)
     }
@@ -277,7 +277,7 @@ impl DeliveryState {
         answer: Result<Answer, Trouble>,
         verify: &impl Fn(&[u8]) -> Result<T, String>,
     ) -> Option<Delivery<T>> {
-        self.busy.retain(|other| *other != node);
+        self.in_flight_nodes.retain(|other| *other != node);
         let trouble = match answer {
             Err(trouble) => trouble,
             Ok(Answer {

@@ -233,7 +233,7 @@ impl Sheet {
 
 /// The empty table of one contest, with its `each` numbers.
 fn blank_table(contest_rules: &Rules) -> String {
-    let contest_columns = contest_rules.each_columns();
+    let contest_columns = contest_rules.per_contest_columns();
     let columns = contest_rules.form().columns().iter();
     let names: Vec<&str> = columns.clone().map(|it| it.name.as_str()).collect();
     let zeros: Vec<String> = columns.map(|it| format!("{} = 0", it.id)).collect();

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use serde::de::{Deserializer, Error, Visitor};
-use text::{DecimalMark, whole_digits};
+use text::{DecimalMark, whole_number_digits};
 
 /// Reads a count such as ` 60 ` or `1,060`. The error is shown to the person who typed it.
 pub fn whole_number(text: &str) -> Result<i64, String> {
@@ -12,7 +12,7 @@ pub fn whole_number(text: &str) -> Result<i64, String> {
         Some(number) => ("-", number),
         None => ("", text),
     };
-    let digits = whole_digits(number, DecimalMark::Point);
+    let digits = whole_number_digits(number, DecimalMark::Point);
     let number = digits.and_then(|digits| format!("{sign}{digits}").parse().ok());
     number.ok_or_else(|| format!("`{text}` is not a count; write it in plain digits, such as 1060"))
 }

@@ -75,10 +75,13 @@ impl ContestDelegates {
         true_sheets: &[(&Unit, &Worksheet)],
         reports: &[(&Unit, &Worksheet)],
     ) -> Vec<Self> {
-        let parts = records.rules.parts().filter(|it| it.delegation().is_some());
+        let parts = records
+            .rules
+            .parts()
+            .filter(|it| it.delegate_rule().is_some());
         let describe = |part, sheets| {
             let ranking = ranking(records, part, sheets);
-            with_full_stops(ranking.iter().flat_map(|it| it.delegate_sentences(true)))
+            with_full_stops(ranking.iter().flat_map(|it| it.national_sentences(true)))
         };
         let contests = parts.map(|part| Self {
             name: part

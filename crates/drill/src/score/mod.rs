@@ -13,7 +13,7 @@ use self::leaders::leaders;
 pub use self::leaders::{ContestDelegates, ContestLeaders};
 pub use self::records::{Records, UnitRecord, UnitVersion};
 pub use self::totals::TotalsCheck;
-use self::unit::PlayedUnit;
+use self::unit::StartedUnit;
 pub use self::unit::{Miss, MissState, Task};
 use crate::journal::{Journal, Outage, StepResult};
 use crate::plan::{Mistake, Plan};
@@ -114,11 +114,11 @@ impl Score {
         let units = played_units(plan, journal, records);
         let results = || done.values().map(|(_, step)| *step);
         let waits = || results().filter_map(|step| step.leaf.map(|_| step.took_ms));
-        let count = |predicate: fn(&PlayedUnit<'_>) -> bool| {
+        let count = |predicate: fn(&StartedUnit<'_>) -> bool| {
             units.iter().filter(|unit| predicate(unit)).count()
         };
         let (mut true_sheets, mut reports) = (Vec::new(), Vec::new());
-        for PlayedUnit { plan, record, .. } in &units {
+        for StartedUnit { plan, record, .. } in &units {
             true_sheets.push((&plan.unit, &plan.paper));
             reports.extend(record.current().map(|sheet| (&plan.unit, sheet)));
         }
@@ -144,9 +144,11 @@ impl Score {
             unflagged_contradictions: unflagged.map(|it| it.plan.unit.id.to_string()).collect(),
             totals,
             kinds: by_task(&units),
-            flagged_without_mistake: count(|it| it.plan.mistake.is_none() && it.was_flagged()),
+            flagged_without_mistake: count(|it| {
+                it.plan.mistake.is_none() && it.was_ever_under_review()
+            }),
             right_but_under_review: count(|it| it.is_under_review() && it.miss().is_none()),
-            misses: units.iter().filter_map(PlayedUnit::miss).collect(),
+            misses: units.iter().filter_map(StartedUnit::miss).collect(),
             true_leaders: leaders(records, first_contest, &true_sheets),
             current_leaders: leaders(records, first_contest, &reports),
             contests: ContestLeaders::all(records, &true_sheets, &reports),
@@ -180,7 +182,7 @@ fn played_units<'a>(
     plan: &'a Plan,
     journal: &Journal,
     records: &'a Records,
-) -> Vec<PlayedUnit<'a>> {
+) -> Vec<StartedUnit<'a>> {
     let mut first_steps = BTreeMap::new();
     for (time, step) in journal.steps().into_values() {
         let unit = step.unit.as_str();
@@ -188,7 +190,7 @@ fn played_units<'a>(
     }
     let units = plan.units.iter().filter_map(|it| {
         let (started_at, first_report_leaf) = *first_steps.get(it.unit.id.as_str())?;
-        Some(PlayedUnit {
+        Some(StartedUnit {
             plan: it,
             record: records.units.get(&it.unit.id)?,
             started_at,
@@ -198,17 +200,21 @@ fn played_units<'a>(
     units.collect()
 }
 
-fn by_task(units: &[PlayedUnit<'_>]) -> Vec<TaskScore> {
+fn by_task(units: &[StartedUnit<'_>]) -> Vec<TaskScore> {
     let planted = Mistake::ALL.map(Task::Planted).into_iter();
     let tasks = planted.chain([Task::Call, Task::Photograph]);
     let scores = tasks.map(|kind| {
         let matching = || units.iter().filter(|unit| unit.task() == Some(kind));
-        let repairs: Vec<u64> = matching().filter_map(PlayedUnit::repair_seconds).collect();
+        let repairs: Vec<u64> = matching().filter_map(StartedUnit::repair_seconds).collect();
         let needs_review = matches!(kind, Task::Planted(mistake) if mistake.needs_review());
         TaskScore {
             kind,
             planted: matching().count(),
-            flagged: needs_review.then(|| matching().filter(|unit| unit.was_flagged()).count()),
+            flagged: needs_review.then(|| {
+                matching()
+                    .filter(|unit| unit.was_ever_under_review())
+                    .count()
+            }),
             repaired: repairs.len(),
             median_seconds: percentile(repairs, 50),
         }

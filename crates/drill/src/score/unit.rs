@@ -50,7 +50,7 @@ pub enum MissState {
 }
 
 /// A unit whose part has begun.
-pub(super) struct PlayedUnit<'a> {
+pub(super) struct StartedUnit<'a> {
     pub(super) plan: &'a UnitPlan,
     pub(super) record: &'a UnitRecord,
     /// When its first step was done, in Unix seconds.
@@ -59,7 +59,7 @@ pub(super) struct PlayedUnit<'a> {
     pub(super) first_report_leaf: Option<u64>,
 }
 
-impl PlayedUnit<'_> {
+impl StartedUnit<'_> {
     pub(super) fn task(&self) -> Option<Task> {
         match (self.plan.mistake, &self.plan.channel) {
             (Some(mistake), _) => Some(Task::Planted(mistake)),
@@ -69,12 +69,15 @@ impl PlayedUnit<'_> {
         }
     }
 
-    pub(super) fn was_flagged(&self) -> bool {
-        self.record.versions.iter().any(is_in_review)
+    pub(super) fn was_ever_under_review(&self) -> bool {
+        self.record.versions.iter().any(is_version_under_review)
     }
 
     pub(super) fn is_under_review(&self) -> bool {
-        self.record.versions.last().is_some_and(is_in_review)
+        self.record
+            .versions
+            .last()
+            .is_some_and(is_version_under_review)
     }
 
     /// Whether a contradiction was recorded without starting a review. A later review does not excuse that.
@@ -82,7 +85,7 @@ impl PlayedUnit<'_> {
         let mut versions = self.record.versions.iter();
         self.plan.mistake == Some(Mistake::Contradiction)
             && versions.any(|version| {
-                Some(version.leaf) == self.first_report_leaf && !is_in_review(version)
+                Some(version.leaf) == self.first_report_leaf && !is_version_under_review(version)
             })
     }
 
@@ -103,7 +106,7 @@ impl PlayedUnit<'_> {
             None => MissState::Missing,
             Some(cells) if cells.is_empty() => return None,
             Some(_) if self.is_under_review() => MissState::UnderReview,
-            Some(_) if self.was_flagged() => MissState::Accepted,
+            Some(_) if self.was_ever_under_review() => MissState::Accepted,
             Some(_) => MissState::Unnoticed,
         };
         Some(Miss {
@@ -124,6 +127,6 @@ impl PlayedUnit<'_> {
     }
 }
 
-fn is_in_review(version: &UnitVersion) -> bool {
+fn is_version_under_review(version: &UnitVersion) -> bool {
     version.standing == Standing::Held
 }

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use caucus::{Alignments, AwardRules, Cell, ColumnId, GroupId, Rules, Sum, Worksheet};
 
-/// The sheet from which an award reads these figures. If the award adds up two columns, `early` returns the
+/// The sheet from which an award reads these figures. If the award adds up two columns, `early_part_of` returns the
 /// part of a number that belongs in the first. The sheet is empty if the rules award nothing.
 pub fn to_worksheet(
     rules: &Rules,
     counts: &Alignments,
-    mut early: impl FnMut(u64) -> u64,
+    mut early_part_of: impl FnMut(u64) -> u64,
 ) -> Worksheet {
     let Some(inputs) = rules.award().map(AwardRules::reads) else {
         return Worksheet::new([], Vec::new());
@@ -18,7 +18,7 @@ pub fn to_worksheet(
     let mut write_cell = |sum: &Sum, group: Option<&GroupId>, number: u64| {
         let columns: Vec<ColumnId> = sum.columns().collect();
         let early_part = if columns.len() > 1 {
-            early(number)
+            early_part_of(number)
         } else {
             number
         };
@@ -41,9 +41,10 @@ pub fn to_worksheet(
     write_cell(&inputs.attendees, None, counts.attendees.get());
     // People who voted early are counted in the first column, and the others in the second.
     let mut attendee_columns = inputs.attendees.columns();
-    if let (Some(early), Some(present)) = (attendee_columns.next(), attendee_columns.next()) {
+    if let (Some(early_column), Some(present)) = (attendee_columns.next(), attendee_columns.next())
+    {
         let rest = counts.attendees.get().saturating_sub(early_total);
-        cells.insert(Cell::total(early), counts.attendees.get() - rest);
+        cells.insert(Cell::total(early_column), counts.attendees.get() - rest);
         cells.insert(Cell::total(present), rest);
     }
     Worksheet::new(cells, counts.ties.clone())

@@ -2,7 +2,7 @@
 
 use caucus::{Cell, Rules, Unit, Worksheet};
 
-use super::room_simulation::Strengths;
+use super::room_simulation::CandidateStrengths;
 use crate::random::Random;
 
 /// The sheet of one contest, with its further marks and only those voters who have the contest.
@@ -10,7 +10,7 @@ pub(super) fn apply_marks(
     random: &mut Random,
     (unit, sheet_rules): (&Unit, &Rules),
     part: &Rules,
-    strengths: &Strengths,
+    strengths: &CandidateStrengths,
     mut sheet: Worksheet,
 ) -> Worksheet {
     if part.is_split_in(unit) {
@@ -43,7 +43,7 @@ pub(super) fn apply_marks(
 fn extra_marks(
     random: &mut Random,
     part: &Rules,
-    strengths: &Strengths,
+    strengths: &CandidateStrengths,
     sheet: &Worksheet,
 ) -> Vec<u64> {
     let group_strengths = part.groups().iter().map(|it| {

@@ -10,7 +10,7 @@ mod slips;
 mod true_sheets;
 
 pub use award_sheet::to_worksheet;
-pub(crate) use race::Race;
-pub use room_simulation::{Strengths, cast_votes, simulate_caucus};
+pub(crate) use race::SeatRace;
+pub use room_simulation::{CandidateStrengths, cast_votes, simulate_caucus};
 pub use slips::{Slip, first_error, plant_slip};
 pub use true_sheets::{Unsatisfiable, complete, generate};

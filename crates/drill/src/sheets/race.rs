@@ -5,13 +5,13 @@ use std::cmp::Reverse;
 use caucus::{Cell, GroupId, Rules, Unit, Worksheet};
 
 /// The last group with a seat and the first one without, by their ids in reports.
-pub(crate) struct Race<'r> {
+pub(crate) struct SeatRace<'r> {
     rules: &'r Rules,
     ahead: GroupId,
     behind: GroupId,
 }
 
-impl<'r> Race<'r> {
+impl<'r> SeatRace<'r> {
     /// The race of each contest that has two candidates.
     pub(crate) fn all(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Vec<Self> {
         let race = |part| Self::for_contest(part, sheets);
@@ -77,7 +77,7 @@ impl<'r> Race<'r> {
         let yes_group = rules.answer_in_favour().map(|it| rules.whole_group(&it.id));
         let mut pair = [&self.ahead, &self.behind];
         pair.sort_by_key(|group| Some(*group) != yes_group.as_ref());
-        let (mut base_votes, mut threshold_votes) = (0, 0_u64);
+        let (mut base_votes, mut tested_group_votes) = (0, 0_u64);
         let parts = sheets
             .iter_mut()
             .filter_map(|(_, sheet)| Some((sheet.part(rules)?, sheet)));
@@ -85,12 +85,12 @@ impl<'r> Race<'r> {
             let [votes, other] = pair.map(|group| sheet.number(column, Some(group)));
             let both = votes + other;
             base_votes += rules.base_of(&part);
-            threshold_votes += sheet.of_group(rules.form().result(), pair[0]) - votes;
+            tested_group_votes += sheet.of_group(rules.form().result(), pair[0]) - votes;
             // Precincts lean to both sides, so that they do not all have the same share.
             let wanted =
-                threshold.of(base_votes).saturating_sub(threshold_votes) + both * lean / 12;
+                threshold.of(base_votes).saturating_sub(tested_group_votes) + both * lean / 12;
             let new_votes = wanted.saturating_sub(both / 12).min(both);
-            threshold_votes += new_votes;
+            tested_group_votes += new_votes;
             let cells = pair.into_iter().map(|group| Cell::of(column, group));
             *sheet = sheet.clone().with(cells.zip([new_votes, both - new_votes]));
         }

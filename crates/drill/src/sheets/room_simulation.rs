@@ -11,7 +11,7 @@ use super::award_sheet::to_worksheet;
 use crate::random::Random;
 
 /// How popular each group is, relative to the others.
-pub type Strengths = BTreeMap<GroupId, u64>;
+pub type CandidateStrengths = BTreeMap<GroupId, u64>;
 
 /// In two rooms of five, people leave between the two counts: one in twelve of those who may leave.
 const LEAVER_ROOMS_PER_MILLE: u64 = 400;
@@ -21,7 +21,7 @@ const LEAVERS_PER_MILLE: u64 = 80;
 pub fn simulate_caucus(
     random: &mut Random,
     rules: &Rules,
-    strengths: &Strengths,
+    strengths: &CandidateStrengths,
     unit: &Unit,
     attendees: People,
 ) -> Alignments {
@@ -53,7 +53,7 @@ pub fn simulate_caucus(
 pub fn cast_votes(
     random: &mut Random,
     rules: &Rules,
-    strengths: &Strengths,
+    strengths: &CandidateStrengths,
     people: People,
 ) -> BTreeMap<GroupId, u64> {
     Room::populate(random, rules, strengths, people.get()).sizes
@@ -71,7 +71,12 @@ struct Room {
 
 impl Room {
     /// Every person stands for a group. Each room has its own preferences.
-    fn populate(random: &mut Random, rules: &Rules, strengths: &Strengths, attendees: u64) -> Self {
+    fn populate(
+        random: &mut Random,
+        rules: &Rules,
+        strengths: &CandidateStrengths,
+        attendees: u64,
+    ) -> Self {
         let strength = |group: &GroupId| strengths.get(group).copied().unwrap_or(1);
         let mut preferences = BTreeMap::new();
         for Group { id, .. } in rules.groups() {
@@ -118,7 +123,7 @@ impl Room {
         threshold: Threshold,
         max_groups: Option<Delegates>,
     ) {
-        let may_leave = random.chance(LEAVER_ROOMS_PER_MILLE);
+        let may_leave = random.chance_per_mille(LEAVER_ROOMS_PER_MILLE);
         let viable = self.viable(threshold);
         if viable.is_empty() {
             self.merge_until_viable(threshold);
@@ -156,7 +161,7 @@ impl Room {
         for group in from {
             let size = self.sizes.insert(group.clone(), 0).unwrap_or_default();
             for _ in 0..size {
-                if !(may_leave && random.chance(LEAVERS_PER_MILLE)) {
+                if !(may_leave && random.chance_per_mille(LEAVERS_PER_MILLE)) {
                     self.join(random, into);
                 }
             }

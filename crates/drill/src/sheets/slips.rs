@@ -53,7 +53,7 @@ pub fn plant_slip(
     worksheet: &mut Worksheet,
 ) -> Option<Slip> {
     if rules.form().column(ColumnId::ATTENDEES).is_none() {
-        return slip_other_form(random, rules, worksheet);
+        return plant_slip_without_alignments(random, rules, worksheet);
     }
     let weights = FREQUENCIES.map(|(_, weight)| weight);
     for _ in 0..40 {
@@ -78,7 +78,11 @@ pub fn first_error(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Option<
 }
 
 /// Outside Iowa: one delegate too many, or in a count a number with two digits too many.
-fn slip_other_form(random: &mut Random, rules: &Rules, worksheet: &mut Worksheet) -> Option<Slip> {
+fn plant_slip_without_alignments(
+    random: &mut Random,
+    rules: &Rules,
+    worksheet: &mut Worksheet,
+) -> Option<Slip> {
     let (slip, cell, number) = if rules.award().is_some() {
         let delegates = rules.form().result().columns().next()?;
         let awarded = worksheet.column(delegates).iter();
@@ -97,8 +101,8 @@ fn slip_other_form(random: &mut Random, rules: &Rules, worksheet: &mut Worksheet
 /// The columns of a sheet as plain numbers, by row.
 struct Columns {
     groups: Vec<GroupId>,
-    first: Vec<u64>,
-    last: Vec<u64>,
+    first_alignment: Vec<u64>,
+    final_alignment: Vec<u64>,
     awarded: Vec<u64>,
 }
 
@@ -109,16 +113,16 @@ impl Columns {
         let groups = column(ColumnId::FINAL).filter_map(|(cell, _)| cell.group.clone());
         Self {
             groups: groups.collect(),
-            first: numbers(ColumnId::FIRST),
-            last: numbers(ColumnId::FINAL),
+            first_alignment: numbers(ColumnId::FIRST),
+            final_alignment: numbers(ColumnId::FINAL),
             awarded: numbers(ColumnId::DELEGATES),
         }
     }
 
     fn into_worksheet(self, original: &Worksheet) -> Worksheet {
         let columns = [
-            (ColumnId::FIRST, &self.first),
-            (ColumnId::FINAL, &self.last),
+            (ColumnId::FIRST, &self.first_alignment),
+            (ColumnId::FINAL, &self.final_alignment),
             (ColumnId::DELEGATES, &self.awarded),
         ];
         let cells = columns.into_iter().flat_map(|(column, numbers)| {
@@ -129,12 +133,14 @@ impl Columns {
     }
 
     fn apply(&mut self, slip: Slip, random: &mut Random) {
-        let (last, awarded) = (&mut self.last, &mut self.awarded);
+        let (final_alignment, awarded) = (&mut self.final_alignment, &mut self.awarded);
         match slip {
             Slip::PeopleJoined => {
-                edit_cell(pick_cell(last, random, 1..), |it| it + random.between(1, 9));
+                edit_cell(pick_cell(final_alignment, random, 1..), |it| {
+                    it + random.between(1, 9)
+                });
             }
-            Slip::GroupShrank => edit_cell(pick_cell(last, random, 2..), |it| {
+            Slip::GroupShrank => edit_cell(pick_cell(final_alignment, random, 2..), |it| {
                 it - random.between(1, it.min(6))
             }),
             Slip::NonviableAwarded => {
@@ -148,10 +154,12 @@ impl Columns {
                 edit_cell(pick_cell(awarded, random, 1..), |count| count + 1);
             }
             Slip::WrongRow => {
-                let moved = pick_cell(last, random, 1..).map_or(0, std::mem::take);
-                edit_cell(pick_cell(last, random, 0..=0), |count| count + moved);
+                let moved = pick_cell(final_alignment, random, 1..).map_or(0, std::mem::take);
+                edit_cell(pick_cell(final_alignment, random, 0..=0), |count| {
+                    count + moved
+                });
             }
-            Slip::FirstColumnMissing => self.first.fill(0),
+            Slip::FirstColumnMissing => self.first_alignment.fill(0),
             Slip::DelegatesMissing => self.awarded.fill(0),
             Slip::WrongTotal => {}
         }

@@ -8,8 +8,8 @@ use super::award_sheet::to_worksheet;
 use super::checks::satisfy_checks;
 use super::contests::{derive_sheet, report_cells, shared_cells};
 use super::marks::apply_marks;
-use super::race::Race;
-use super::room_simulation::{Strengths, cast_votes, simulate_caucus};
+use super::race::SeatRace;
+use super::room_simulation::{CandidateStrengths, cast_votes, simulate_caucus};
 use super::slips::first_error;
 use crate::random::Random;
 
@@ -40,14 +40,14 @@ pub fn generate(
         random,
         rules,
         strengths,
-        used_fingerprints: BTreeSet::new(),
+        used_digests: BTreeSet::new(),
     };
     let sheets = units
         .into_iter()
         .map(|unit| generator.sheet(&unit).map(|sheet| (unit, sheet)));
     let mut sheets = sheets.collect::<Result<Vec<_>, _>>()?;
     if rules.award().is_none() {
-        for race in Race::all(rules, &sheets) {
+        for race in SeatRace::all(rules, &sheets) {
             race.make_close(&mut sheets);
             race.approach_threshold(&mut sheets);
         }
@@ -96,7 +96,7 @@ fn complete_part(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
 }
 
 /// Candidates get a random rank, and each is weaker than the one before.
-fn draw_strengths(random: &mut Random, rules: &Rules) -> Strengths {
+fn draw_strengths(random: &mut Random, rules: &Rules) -> CandidateStrengths {
     let mut groups: Vec<_> = rules.groups().iter().map(|it| it.id.clone()).collect();
     random.shuffle(&mut groups);
     let mut strength = 1_000;
@@ -117,8 +117,8 @@ fn contest_of(part: &Rules) -> Option<ContestId> {
 struct Generator<'r> {
     random: Random,
     rules: &'r Rules,
-    strengths: BTreeMap<Option<ContestId>, Strengths>,
-    used_fingerprints: BTreeSet<String>,
+    strengths: BTreeMap<Option<ContestId>, CandidateStrengths>,
+    used_digests: BTreeSet<String>,
 }
 
 impl Generator<'_> {
@@ -133,7 +133,7 @@ impl Generator<'_> {
             } else if ties.is_empty()
                 && Prints::of(self.rules.of_unit(unit), &sheet)
                     .all
-                    .is_none_or(|fingerprint| self.used_fingerprints.insert(fingerprint))
+                    .is_none_or(|digest| self.used_digests.insert(digest))
             {
                 return Ok(sheet);
             } else {
@@ -221,7 +221,12 @@ impl Generator<'_> {
     }
 
     /// Each group's votes, spread over the columns of the result.
-    fn draw_votes(&mut self, rules: &Rules, strengths: &Strengths, people: People) -> Worksheet {
+    fn draw_votes(
+        &mut self,
+        rules: &Rules,
+        strengths: &CandidateStrengths,
+        people: People,
+    ) -> Worksheet {
         let mut cells = Vec::new();
         for (group, mut rest) in cast_votes(&mut self.random, rules, strengths, people) {
             let mut columns = rules.form().result().columns().peekable();

@@ -38,11 +38,11 @@
 mod read;
 mod write;
 
-pub(crate) use read::read;
+pub(crate) use read::verify;
 pub(crate) use write::{Log, Unit, log_json, unit_json, write};
 
 /// The name of the format.
 pub const SCHEMA: &str = "precinct-tally/results/v1";
 
 /// The name of the format if the rule file has its own form.
-const COUNT_SCHEMA: &str = "precinct-tally/count/v1";
+const CUSTOM_FORM_SCHEMA: &str = "precinct-tally/count/v1";

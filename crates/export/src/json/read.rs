@@ -7,7 +7,7 @@ use caucus::{Basis, ColumnId};
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
-use super::{COUNT_SCHEMA, SCHEMA};
+use super::{CUSTOM_FORM_SCHEMA, SCHEMA};
 use crate::Format;
 use crate::expected::{Column, ExpectedValues, Field};
 use crate::fault::{Difference, ExportFault};
@@ -46,19 +46,19 @@ impl<'a> Deserialize<'a> for Object<'a> {
 }
 
 /// Reads the document back and compares every value with the publication.
-pub(crate) fn read(expected: &ExpectedValues<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
+pub(crate) fn verify(expected: &ExpectedValues<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
     let document: Object<'_> = serde_json::from_slice(bytes).map_err(|error| unreadable(&error))?;
     let checker = ValueChecker(expected);
     for (name, value) in &document.0 {
         match *name {
-            "schema" if [SCHEMA, COUNT_SCHEMA].contains(&parse::<&str>(value)?) => {}
-            "contest" => checker.check_member(PlaceId::WHOLE, Field::Contest.as_str(), value)?,
+            "schema" if [SCHEMA, CUSTOM_FORM_SCHEMA].contains(&parse::<&str>(value)?) => {}
+            "contest" => checker.check_member(PlaceId::DOCUMENT, Field::Contest.as_str(), value)?,
             "contest_name" => {
-                checker.check_member(PlaceId::WHOLE, Field::ContestName.as_str(), value)?;
+                checker.check_member(PlaceId::DOCUMENT, Field::ContestName.as_str(), value)?;
             }
             "log" => {
                 for (name, value) in parse::<Object<'_>>(value)?.0 {
-                    checker.check_member(PlaceId::WHOLE, &format!("log_{name}"), value)?;
+                    checker.check_member(PlaceId::DOCUMENT, &format!("log_{name}"), value)?;
                 }
             }
             // It follows from the rows of `national`, which are compared.
@@ -84,11 +84,11 @@ pub(crate) fn read(expected: &ExpectedValues<'_>, bytes: &[u8]) -> Result<(), Ex
             }
             "national" => {
                 for (basis, row) in rows(value)? {
-                    let place = Level::National.with_id(row.str_member("part")?);
+                    let place = Level::NationalDelegates.with_id(row.str_member("part")?);
                     checker.check_row(place, basis, &row)?;
                 }
             }
-            name => checker.check_member(PlaceId::WHOLE, name, value)?,
+            name => checker.check_member(PlaceId::DOCUMENT, name, value)?,
         }
     }
     Ok(())
@@ -160,7 +160,7 @@ impl ValueChecker<'_, '_> {
                 "is_final" => Field::Final,
                 _ => continue,
             };
-            self.check_member(PlaceId::WHOLE, field.as_str(), value)?;
+            self.check_member(PlaceId::DOCUMENT, field.as_str(), value)?;
         }
         Ok(())
     }

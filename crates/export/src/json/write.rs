@@ -6,12 +6,12 @@ use std::collections::BTreeMap;
 use caucus::{Basis, Column, ColumnId, GroupId, ResultRow, Rules};
 use serde::{Serialize, Serializer};
 
-use super::{COUNT_SCHEMA, SCHEMA};
+use super::{CUSTOM_FORM_SCHEMA, SCHEMA};
 use crate::areas::{Area, Counts, area_rows, areas};
 use crate::decimal::Decimal;
 use crate::expected::{sde_decimal, sde_fraction};
+use crate::outcomes_and_fips::OutcomesAndFips;
 use crate::publication::{Figures, Head, LogHead, Publication, UnitRow};
-use crate::supplement::Supplement;
 
 #[derive(Serialize)]
 struct SnapshotFile<'a> {
@@ -191,7 +191,7 @@ struct UnitFigures<'a> {
 /// The document's bytes.
 pub(crate) fn write(
     publication: &Publication,
-    supplement: &Supplement,
+    supplement: &OutcomesAndFips,
 ) -> Result<Vec<u8>, serde_json::Error> {
     let groups = publication.rules.groups().iter();
     let areas = areas(publication);
@@ -208,7 +208,7 @@ pub(crate) fn write(
     let document = SnapshotFile {
         schema: match publication.rules.form().column(ColumnId::ATTENDEES) {
             Some(_) => SCHEMA,
-            None => COUNT_SCHEMA,
+            None => CUSTOM_FORM_SCHEMA,
         },
         election: publication.election.as_str(),
         title: &publication.title,
@@ -244,7 +244,7 @@ pub(crate) fn write(
             .map(|area| area_row(publication, supplement, area))
             .collect(),
         national: national.collect(),
-        national_open: publication.national_open(),
+        national_open: publication.open_national_delegates(),
         units: units.collect(),
     };
     serde_json::to_vec(&document)
@@ -260,7 +260,7 @@ pub(crate) fn log_json(head: LogHead) -> Log {
 
 fn area_row<'a>(
     publication: &'a Publication,
-    supplement: &Supplement,
+    supplement: &OutcomesAndFips,
     area: &Area<'a>,
 ) -> AreaRow<'a> {
     let counts = area.counts;
@@ -277,10 +277,10 @@ fn area_row<'a>(
         counts,
         percent_reporting: Decimal(counts.percent_reporting()),
         percent_verified: Decimal(counts.percent_verified()),
-        precincts_total: area.precincts.units,
-        precincts_reported: area.precincts.reported,
-        precincts_confirmed: area.precincts.verified,
-        precincts_percent_reported: Decimal(area.precincts.percent_reporting()),
+        precincts_total: area.counts_without_test_line.units,
+        precincts_reported: area.counts_without_test_line.reported,
+        precincts_confirmed: area.counts_without_test_line.verified,
+        precincts_percent_reported: Decimal(area.counts_without_test_line.percent_reporting()),
         test_line: area.is_test_line(),
         fips_code: supplement.fips(area.place),
         results: results.collect(),

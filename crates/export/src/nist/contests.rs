@@ -10,11 +10,11 @@ use super::output::{
 use super::values::{PARTY_ID, STATE_ID, count_type, gp_id, identifier, text};
 use super::{CONTEST_DISTRICT, other_type};
 use crate::areas::{Area, area_rows};
-use crate::cells::{Cell, area_cells, unit_cells};
+use crate::cells::{Cell, area_cells, unit_group_cells};
 use crate::decimal::Decimal;
+use crate::outcomes_and_fips::OutcomesAndFips;
 use crate::place::{Level, PlaceId};
 use crate::publication::{Publication, UnitRow};
-use crate::supplement::Supplement;
 
 /// One contest of a publication.
 pub(super) struct Contest<'a> {
@@ -81,7 +81,7 @@ impl<'a> Contest<'a> {
         })
     }
 
-    pub(super) fn candidates(&self, supplement: &Supplement) -> Vec<OutputCandidate<'a>> {
+    pub(super) fn candidates(&self, supplement: &OutcomesAndFips) -> Vec<OutputCandidate<'a>> {
         if self.rules.is_question() {
             return Vec::new();
         }
@@ -157,14 +157,14 @@ impl<'a> Contest<'a> {
     fn votes(&self, areas: &[Area<'_>], group: &GroupId) -> Vec<OutputVoteCounts> {
         let mut counts = Vec::new();
         let rules = &self.publication.rules;
-        let has_no_award = rules.award().is_none();
+        let is_vote_count = rules.award().is_none();
         let areas = areas.iter().map(|area| (area.place, area.place));
         // The contest's district has all its units, so it has the sums of the state.
         let district = self.own_district().map(|place| (place, PlaceId::STATE));
         for (place, sum_place) in areas.chain(district) {
             let rows = area_rows(self.publication, Basis::Reported, sum_place).unwrap_or_default();
             if let Some(row) = rows.iter().find(|row| row.group.as_ref() == Some(group)) {
-                let result = has_no_award.then(|| row.sde.decimal(0));
+                let result = is_vote_count.then(|| row.sde.decimal(0));
                 let cells = area_cells(rules, Basis::Reported, row);
                 counts.extend(vote_counts(place, cells, result));
             }
@@ -173,8 +173,8 @@ impl<'a> Contest<'a> {
             if let Some(figures) = row.report.figures() {
                 let place = Level::Unit.with_id(row.unit.as_str());
                 let result = figures.worksheet.of_group(rules.form().result(), group);
-                let result = has_no_award.then(|| result.to_string());
-                let cells = unit_cells(rules, figures, group);
+                let result = is_vote_count.then(|| result.to_string());
+                let cells = unit_group_cells(rules, figures, group);
                 counts.extend(vote_counts(place, cells, result));
             }
         }

@@ -62,7 +62,7 @@ mod values;
 mod write;
 
 pub use check::{Problem, ProblemKind, check};
-pub(crate) use read::read;
+pub(crate) use read::verify;
 pub(crate) use subset::subset;
 pub(crate) use write::write;
 
@@ -76,7 +76,7 @@ const EARLY: &str = "early";
 
 const RECEIPT: &str = "submission-receipt-sha256";
 const LEAF: &str = "log-leaf-index";
-const SEQ: &str = "sheet-version";
+const SHEET_VERSION: &str = "sheet-version";
 const LOG_SIZE: &str = "log-size";
 const LOG_ROOT: &str = "log-root-sha256";
 const ELECTION: &str = "election-id";

@@ -6,7 +6,8 @@ use caucus::{Basis, ColumnId};
 use super::input::{Contest, Election, File, GpUnit, Selection, Status, identifier_value};
 use super::{BALLOTS, CONTEST_DISTRICT, EARLY, REGISTERED, REJECTED};
 use super::{
-    ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL_PREFIX, SATELLITE, SEQ, column_of,
+    ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL_PREFIX, SATELLITE, SHEET_VERSION,
+    column_of,
 };
 use crate::Format;
 use crate::expected::{Column, ExpectedValues, Field, join_words};
@@ -15,7 +16,7 @@ use crate::place::{Level, PlaceId, place_of};
 use crate::publication::Mark;
 
 /// Reads the document back and compares every value with the publication.
-pub(crate) fn read(expected: &ExpectedValues<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
+pub(crate) fn verify(expected: &ExpectedValues<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
     let file: File<'_> = serde_json::from_slice(bytes)
         .map_err(|error| ExportFault::unreadable(Format::Nist, &error))?;
     let checker = ValueChecker(expected);
@@ -64,12 +65,12 @@ impl ValueChecker<'_, '_> {
     }
 
     fn check_header(&self, file: &File<'_>) -> Result<(), ExportFault> {
-        let whole = PlaceId::WHOLE;
+        let document = PlaceId::DOCUMENT;
         let program = file.vendor_application_id.split_once(" rules-sha256=");
         let (build, rules) = program.ok_or_else(|| unexpected(&file.vendor_application_id))?;
-        self.check(whole, Field::Build, build)?;
-        self.check(whole, Field::RulesHash, rules)?;
-        self.check(whole, Field::Generated, &file.generated_date)?;
+        self.check(document, Field::Build, build)?;
+        self.check(document, Field::RulesHash, rules)?;
+        self.check(document, Field::Generated, &file.generated_date)?;
         let (mode, issuer) = match (file.issuer.strip_prefix(REHEARSAL_PREFIX), file.is_test) {
             (None, Some(false)) => ("live", file.issuer.as_str()),
             (Some(issuer), Some(true)) => ("rehearsal", issuer),
@@ -77,11 +78,11 @@ impl ValueChecker<'_, '_> {
                 return Err(unexpected(&file.issuer));
             }
         };
-        self.check(whole, Field::Mode, mode)?;
-        self.check(whole, Field::Issuer, issuer)?;
+        self.check(document, Field::Mode, mode)?;
+        self.check(document, Field::Issuer, issuer)?;
         let identifier_value = |kind| identifier_value(&file.external_identifier, kind);
-        self.check_optional(whole, Field::LogSize, identifier_value(LOG_SIZE))?;
-        self.check_optional(whole, Field::LogRoot, identifier_value(LOG_ROOT))
+        self.check_optional(document, Field::LogSize, identifier_value(LOG_SIZE))?;
+        self.check_optional(document, Field::LogRoot, identifier_value(LOG_ROOT))
     }
 
     fn check_gp_unit(&self, gp_unit: &GpUnit) -> Result<(), ExportFault> {
@@ -97,17 +98,17 @@ impl ValueChecker<'_, '_> {
             (word, "") | (_, word) => word,
         };
         self.check(place, Field::Level, level)?;
-        for part in &gp_unit.composing_gp_unit_ids {
+        for child in &gp_unit.composing_gp_unit_ids {
             // The state has no id that its parts could refer to.
             if place != PlaceId::STATE {
-                self.check(parse_gp_id(part)?, Field::Within, place.id)?;
+                self.check(parse_gp_id(child)?, Field::Within, place.id)?;
             }
         }
         if place.level == Level::Unit {
             return self.check_unit(place, gp_unit);
         }
         self.check_optional(place, Field::Units, gp_unit.total_sub_units)?;
-        self.check_optional(place, Field::Reported, gp_unit.sub_units_reported)
+        self.check_optional(place, Field::UnitsReleased, gp_unit.sub_units_reported)
     }
 
     /// The district of a contest. The checker compares its numbers of units with its parts.
@@ -117,7 +118,7 @@ impl ValueChecker<'_, '_> {
         }
         let name = gp_unit.name.content();
         self.0
-            .check_repeated(contest, Column::Field(Field::Name), name)?;
+            .check_repeatable(contest, Column::Field(Field::Name), name)?;
         let units = gp_unit.composing_gp_unit_ids.iter();
         let units = units.map(|id| id.strip_prefix("gp-unit-").ok_or_else(|| unexpected(id)));
         let units = join_words(units.collect::<Result<Vec<_>, _>>()?);
@@ -128,7 +129,7 @@ impl ValueChecker<'_, '_> {
         let identifier_value = |kind| identifier_value(&gp_unit.external_identifier, kind);
         self.check_optional(place, Field::LeafHash, identifier_value(RECEIPT))?;
         self.check_optional(place, Field::Leaf, identifier_value(LEAF))?;
-        self.check_optional(place, Field::Seq, identifier_value(SEQ))?;
+        self.check_optional(place, Field::SheetVersion, identifier_value(SHEET_VERSION))?;
         let statuses = Statuses(&gp_unit.count_status);
         self.check(place, Field::Published, statuses.published())?;
         self.check(place, Field::Standing, statuses.standing())?;
@@ -138,25 +139,28 @@ impl ValueChecker<'_, '_> {
             self.check(place, Field::Marks, &marks)?;
         }
         if let Some(registered) = gp_unit.voters_registered {
-            self.0
-                .check_repeated(place, row_column("", REGISTERED)?, &registered.to_string())?;
+            self.0.check_repeatable(
+                place,
+                ballot_count_column("", REGISTERED)?,
+                &registered.to_string(),
+            )?;
         }
         // The ballots cast have the same number. Both must be the published one.
         if let Some(attendees) = gp_unit.voters_participated {
             self.0
-                .check_repeated(place, ATTENDEES_CELL, &attendees.to_string())?;
+                .check_repeatable(place, ATTENDEES_CELL, &attendees.to_string())?;
         }
         Ok(())
     }
 
     fn check_election(&self, election: &Election<'_>) -> Result<(), ExportFault> {
-        let whole = PlaceId::WHOLE;
-        self.check(whole, Field::Title, election.name.content())?;
-        self.check(whole, Field::Day, &election.start_date)?;
+        let document = PlaceId::DOCUMENT;
+        self.check(document, Field::Title, election.name.content())?;
+        self.check(document, Field::Day, &election.start_date)?;
         self.0
-            .check_repeated(whole, Column::Field(Field::Day), &election.end_date)?;
+            .check_repeatable(document, Column::Field(Field::Day), &election.end_date)?;
         let id = identifier_value(&election.external_identifier, ELECTION);
-        self.check_optional(whole, Field::Election, id)?;
+        self.check_optional(document, Field::Election, id)?;
         for candidate in &election.candidate {
             let group = Level::Group.with_id(group_of(&candidate.id)?);
             self.check(group, Field::Name, candidate.ballot_name.content())?;
@@ -172,7 +176,7 @@ impl ValueChecker<'_, '_> {
                 EARLY => EARLY,
                 _ => &ballots.other_type,
             };
-            let (row, count_name) = count_name.split_once('.').unwrap_or(("", count_name));
+            let (contest_id, count_name) = count_name.split_once('.').unwrap_or(("", count_name));
             if count_name == REJECTED && ballots.ballots_cast.is_some() {
                 return Err(unexpected(&ballots.other_type));
             }
@@ -180,10 +184,10 @@ impl ValueChecker<'_, '_> {
                 (count_name, ballots.ballots_cast),
                 (REJECTED, ballots.ballots_rejected),
             ] {
-                let column = row_column(row, name)?;
+                let column = ballot_count_column(contest_id, name)?;
                 // The numbers of areas are sums. The checker adds them up.
                 if let (Level::Unit, Some(number)) = (place.level, number) {
-                    self.0.check_repeated(place, column, number.get())?;
+                    self.0.check_repeatable(place, column, number.get())?;
                 }
             }
         }
@@ -201,9 +205,9 @@ impl ValueChecker<'_, '_> {
         let id = contest.id.strip_prefix("contest-");
         let place = Level::Contest.with_id(id.ok_or_else(|| unexpected(&contest.id))?);
         self.0
-            .check_repeated(place, Column::Field(Field::Name), &contest.name)?;
+            .check_repeatable(place, Column::Field(Field::Name), &contest.name)?;
         self.check_optional(place, Field::Units, contest.total_sub_units)?;
-        self.check_optional(place, Field::Reported, contest.sub_units_reported)?;
+        self.check_optional(place, Field::UnitsReleased, contest.sub_units_reported)?;
         let district = contest.election_district_id.as_str();
         if district != "gp-state" && district.strip_prefix(CONTEST_PREFIX) != Some(place.id) {
             return Err(unexpected(district));
@@ -254,7 +258,7 @@ impl ValueChecker<'_, '_> {
                 if gp_unit_id.starts_with(CONTEST_PREFIX)
                     && *gp_unit_id == contest.election_district_id
                 {
-                    self.0.check_repeated(PlaceId::STATE, column, count)?;
+                    self.0.check_repeatable(PlaceId::STATE, column, count)?;
                 } else {
                     self.0
                         .check_value(parse_gp_id(gp_unit_id)?, column, count)?;
@@ -265,10 +269,10 @@ impl ValueChecker<'_, '_> {
     }
 }
 
-/// A number in the row of a contest. If `row` is empty, a number of the room.
-fn row_column<'a>(row: &'a str, name: &str) -> Result<Column<'a>, ExportFault> {
+/// A number in the row of a contest. If `contest_id` is empty, a number of the room.
+fn ballot_count_column<'a>(contest_id: &'a str, name: &str) -> Result<Column<'a>, ExportFault> {
     let column = ColumnId::parse(name).ok_or_else(|| unexpected(name))?;
-    Ok(Column::Cell(Basis::Reported, column, row))
+    Ok(Column::Cell(Basis::Reported, column, contest_id))
 }
 
 /// How the id of a contest's district begins.

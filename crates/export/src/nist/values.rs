@@ -25,7 +25,7 @@ pub(super) fn text<'a>(content: impl Into<Cow<'a, str>>) -> OutputText<'a> {
     OutputText { text: [string] }
 }
 
-/// An id that is also valid in the standard's XML, because it begins with a letter.
+/// The id of a geopolitical unit (`GpUnit`). It is also valid in the standard's XML, because it begins with a letter.
 pub(super) fn gp_id(place: PlaceId<'_>) -> String {
     match place.id {
         "" => STATE_ID.to_owned(),

@@ -14,18 +14,19 @@ use super::output::{
 use super::values::{PARTY_ID, STATE_ID, count_type, gp_id, identifier, text};
 use super::{BALLOTS, REGISTERED, REJECTED};
 use super::{
-    ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL_PREFIX, SATELLITE, SEQ, other_type,
+    ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL_PREFIX, SATELLITE, SHEET_VERSION,
+    other_type,
 };
 use crate::Official;
-use crate::areas::{Area, areas, places_of};
-use crate::place::{Level, PlaceId, area_of};
+use crate::areas::{Area, areas, areas_of};
+use crate::outcomes_and_fips::OutcomesAndFips;
+use crate::place::{Level, PlaceId, county_or_pool_of};
 use crate::publication::{Mark, Mode, Publication, Published, UnitRow};
-use crate::supplement::Supplement;
 
 /// The document's bytes.
 pub(crate) fn write(
     publication: &Publication,
-    supplement: &Supplement,
+    supplement: &OutcomesAndFips,
 ) -> Result<Vec<u8>, serde_json::Error> {
     let (areas, contests) = (areas(publication), Contest::all(publication));
     let state_counts = areas.first().map(|area| area.counts).unwrap_or_default();
@@ -116,7 +117,7 @@ fn notes(publication: &Publication) -> String {
 }
 
 /// The standard has no field for whether a question has passed, or for a seat that is not filled.
-fn outcome_lines(rules: &Rules, supplement: &Supplement) -> String {
+fn outcome_lines(rules: &Rules, supplement: &OutcomesAndFips) -> String {
     let lines = rules.parts().filter_map(|contest_rules| {
         let text = supplement.outcome(contest_rules)?.text();
         Some(format!("\n{}: {text}", contest_name(contest_rules)))
@@ -156,17 +157,17 @@ fn area_gp_unit<'a>(
         }
         Level::Pool => ("other", Some(POOL), id("state-level")),
         Level::State
-        | Level::Whole
+        | Level::Document
         | Level::Unit
-        | Level::National
+        | Level::NationalDelegates
         | Level::Group
         | Level::Contest => ("state", None, Vec::new()),
     };
-    let parts = areas.iter().filter(|part| part.is_part_of(place));
+    let children = areas.iter().filter(|child| child.is_child_of(place));
     let units = publication.roster.units();
-    let units = units.filter(|unit| area_of(unit) == place);
-    let parts = parts
-        .map(|part| part.place)
+    let units = units.filter(|unit| county_or_pool_of(unit) == place);
+    let children = children
+        .map(|child| child.place)
         .chain(units.map(|unit| Level::Unit.with_id(unit.id.as_str())))
         .map(gp_id);
     OutputGpUnit {
@@ -174,7 +175,7 @@ fn area_gp_unit<'a>(
         r#type,
         other_type,
         name: text(area.name),
-        composing_gp_unit_ids: parts.collect(),
+        composing_gp_unit_ids: children.collect(),
         sub_units_reported: Some(area.counts.reported),
         total_sub_units: Some(area.counts.units),
         external_identifier: identifiers,
@@ -191,7 +192,7 @@ fn roster_gp_unit<'a>(rules: &Rules, unit: &'a Unit, row: &'a UnitRow) -> Output
     if let Some(head) = row.report.head() {
         identifiers.push(other_identifier(RECEIPT, head.hash.to_hex()));
         identifiers.push(other_identifier(LEAF, head.leaf.to_string()));
-        identifiers.push(other_identifier(SEQ, head.seq.to_string()));
+        identifiers.push(other_identifier(SHEET_VERSION, head.seq.to_string()));
     }
     OutputGpUnit {
         id: gp_id(Level::Unit.with_id(row.unit.as_str())),
@@ -250,7 +251,7 @@ fn statuses(rules: &Rules, row: &UnitRow) -> Vec<OutputStatus> {
 
 fn election<'a>(
     publication: &'a Publication,
-    supplement: &Supplement,
+    supplement: &OutcomesAndFips,
     areas: &[Area<'a>],
     contests: &[Contest<'a>],
 ) -> OutputElection<'a> {
@@ -351,7 +352,7 @@ fn cell_numbers(publication: &Publication, areas: &[Area<'_>], cell: &Cell) -> V
             continue;
         };
         units.push((gp_id(Level::Unit.with_id(row.unit.as_str())), *number));
-        for place in places_of(publication, unit) {
+        for place in areas_of(publication, unit) {
             let sum = sums.entry(place).or_default();
             *sum = sum.saturating_add(*number);
         }

@@ -46,7 +46,7 @@ impl Colours {
             return Ok(());
         };
         let size = view.tree_size()?;
-        while self.size < size && rules.parts().any(|part| self.has_free_colour(part)) {
+        while self.size < size && rules.parts().any(|it| self.has_free_colour(it)) {
             for change in view.unit_changes(LeafIndex::new(self.size.get()))? {
                 if let (None, Some(head)) = (change.before.head, change.after.head)
                     && !change.unit.is_canary()

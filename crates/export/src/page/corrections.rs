@@ -16,10 +16,10 @@ const MAX_CHANGES: usize = 10_000;
 
 /// The changes that were read from the log, the oldest first.
 #[derive(Debug, Clone, Default)]
-pub struct CorrectionLog(Vec<Arc<FigureChange>>);
+pub struct CorrectionLog(Vec<Arc<RecordedChange>>);
 
 #[derive(Debug)]
-struct FigureChange {
+struct RecordedChange {
     leaf: LeafIndex,
     time: u64,
     kind: ChangeKind,
@@ -116,7 +116,7 @@ impl CorrectionLog {
         if self.0.len() >= 2 * MAX_CHANGES {
             self.0.drain(..MAX_CHANGES);
         }
-        self.0.push(Arc::new(FigureChange {
+        self.0.push(Arc::new(RecordedChange {
             leaf,
             time,
             kind,
@@ -154,7 +154,7 @@ impl CorrectionLog {
     }
 }
 
-impl FigureChange {
+impl RecordedChange {
     /// Whether the view's contest lists this change. If the unit is withheld, all its contests do, so that readers
     /// cannot tell which figures have changed.
     fn concerns<T: Tables>(
@@ -175,11 +175,11 @@ impl FigureChange {
     }
 
     fn to_public<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<Change, Fault> {
-        let closed_unit = match roster.unit(&self.unit) {
+        let removed_unit = match roster.unit(&self.unit) {
             Some(_) => None,
             None => view.unit(&self.unit)?.map(|it| it.unit),
         };
-        let unit = roster.unit(&self.unit).or(closed_unit.as_ref());
+        let unit = roster.unit(&self.unit).or(removed_unit.as_ref());
         let county = unit.and_then(|unit| roster.county(unit.county()?));
         let is_released = view.released(&self.unit)? == Some(Release::Released);
         // A reason may contain figures. The reason for withholding figures is always shown.

@@ -35,34 +35,36 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
     };
     for amend in view.amendments()?.into_iter().rev() {
         for AppliedEdit { edit, before } in amend.edits {
-            let (contest, is_heading) = contest_of(&rules, edit.subject()).unzip();
+            let (contest, renames_contest) = contest_of(&rules, edit.subject()).unzip();
             if contest.is_some() && selected.is_some() && contest != selected {
                 continue;
             }
-            let is_heading = is_heading.unwrap_or_default();
+            let renames_contest = renames_contest.unwrap_or_default();
             let heading = contest.and_then(|id| rules.part(id)?.contest());
             listed.push(ListedEdit {
                 leaf: amend.leaf.index.get(),
                 time: amend.claimed.get(),
-                kind: if is_heading {
+                kind: if renames_contest {
                     "contest"
                 } else {
                     edit.subject().word()
                 },
                 id: edit.subject().id().map(str::to_owned),
-                contest_name: heading.filter(|_| !is_heading).map(|it| it.name.clone()),
+                contest_name: heading
+                    .filter(|_| !renames_contest)
+                    .map(|it| it.name.clone()),
                 before,
                 after: edit.text().to_owned(),
                 reason: amend.reason.to_string(),
             });
         }
     }
-    for (row, leaf) in view.withdrawals()? {
-        let contest = contest_of(&rules, &EditSubject::Group(row.clone())).map(|(id, _)| id);
+    for (row_id, leaf) in view.withdrawals()? {
+        let contest = contest_of(&rules, &EditSubject::Group(row_id.clone())).map(|(id, _)| id);
         let contest_rules = contest.map_or(Some(&rules), |id| rules.part(id));
         let contest_rules = contest_rules.filter(|_| selected.is_none() || selected == contest);
         let Some((contest_rules, group)) =
-            contest_rules.and_then(|it| Some((it, it.group(&it.part_group(&row)?)?)))
+            contest_rules.and_then(|it| Some((it, it.group(&it.part_group(&row_id)?)?)))
         else {
             continue;
         };
@@ -72,7 +74,7 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
             leaf: leaf.get(),
             time: signed_at.unwrap_or_default().get(),
             kind: "withdraw",
-            id: Some(row.to_string()),
+            id: Some(row_id.to_string()),
             contest_name: contest_rules.contest().map(|it| it.name.clone()),
             before: None,
             after: group.name.clone(),
@@ -86,8 +88,8 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
 /// The contest that an edit is about, and whether it renames the contest itself.
 fn contest_of(rules: &Rules, subject: &EditSubject) -> Option<(ContestId, bool)> {
     match subject {
-        EditSubject::Group(row) | EditSubject::NewGroup(row) => {
-            let (contest, group) = ContestId::split(row).filter(|_| rules.has_contests())?;
+        EditSubject::Group(row_id) | EditSubject::NewGroup(row_id) => {
+            let (contest, group) = ContestId::split(row_id).filter(|_| rules.has_contests())?;
             Some((contest, group.is_none()))
         }
         EditSubject::County(_)

@@ -89,8 +89,8 @@ fn events<T: Tables>(
 ) -> Result<Vec<StoryEvent>, Fault> {
     let figures_now = figures_after(view, trail)?;
     // A second entry may come before the report, and is then compared with that.
-    let has_head = |change: &&LeafChange| change.units.iter().any(|it| it.after.head.is_some());
-    let first_report = trail.iter().find(has_head);
+    let has_report = |change: &&LeafChange| change.units.iter().any(|it| it.after.head.is_some());
+    let first_report = trail.iter().find(has_report);
     let mut figures_then = figures_after(view, first_report.map_or(&[], slice::from_ref))?;
     let mut events = Vec::new();
     for change in trail {

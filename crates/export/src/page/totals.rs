@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{ColumnId, Delegates, Delegation, Ranking, ResultRow, Results, Rules, Standing};
+use caucus::{ColumnId, DelegateRule, Delegates, Ranking, ResultRow, Results, Rules, Standing};
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 use merkle::LeafIndex;
 use receipt::ElectionKind;
@@ -198,7 +198,7 @@ impl Totals {
             let districts = national.districts.iter().map(|(_, seats)| *seats);
             districts.chain([national.at_large, national.leaders])
         });
-        let seats = seats.chain(rules.delegation().map(Delegation::total));
+        let seats = seats.chain(rules.delegate_rule().map(DelegateRule::total));
         Ok(Some(Self {
             election: manifest.header.election.to_string(),
             title: rules.title().to_owned(),
@@ -218,7 +218,7 @@ impl Totals {
                 corrected: it.is_corrected,
             }),
             revoked_certification: view.revoked_certification()?.map(LeafIndex::get),
-            recovered: view.recovery()?.map(|it| it.signed.get()),
+            recovered: view.recovery()?.map(|it| it.signed_at.get()),
             official: summary.official().as_str(),
             question: rules.is_question(),
             split: rules.is_split(),
@@ -227,7 +227,7 @@ impl Totals {
             groups: groups(view, &summary, colours)?,
             sheet_wide: sheet_wide_totals(view, &rules, results, &units)?,
             national: seats.map(Delegates::get).fold(0, u64::saturating_add),
-            national_rule: rules.delegation().map(Delegation::in_words),
+            national_rule: rules.delegate_rule().map(DelegateRule::in_words),
             whole,
             withheld: active_holds(view, &units)?,
         }))
@@ -265,14 +265,14 @@ impl Counties {
             return Ok(None);
         };
         let mut units: BTreeMap<(&str, &str), Vec<UnitSummary<'_>>> = BTreeMap::new();
-        let summaries = precincts(view, &roster)?;
-        let Some(summary) = Summary::of(view, Shown::Released, &summaries)? else {
+        let unit_summaries = precincts(view, &roster)?;
+        let Some(summary) = Summary::of(view, Shown::Released, &unit_summaries)? else {
             return Ok(None);
         };
-        for summary in summaries {
-            let kind = &summary.unit.kind;
+        for unit_summary in unit_summaries {
+            let kind = &unit_summary.unit.kind;
             let area = units.entry((kind.as_str(), kind.area())).or_default();
-            area.push(summary);
+            area.push(unit_summary);
         }
         let area = |kind, id: &str, name: &str, rows| {
             let units = units.get(&(kind, id))?;

@@ -50,7 +50,7 @@ fn a_whole_generated_night_is_valid_by_the_official_schema() {
 fn the_real_night_of_2020_is_valid_by_the_official_schema() {
     let schema = schema();
     let folder = shared_data("iowa2020").unwrap();
-    let night = Night::from_release(&folder).unwrap();
+    let night = Night::from_published(&folder).unwrap();
     valid(
         &schema,
         &publication(&night, |_| Stage::Released(Standing::Received)),

@@ -199,8 +199,8 @@ impl Poll {
             build: "tally".to_owned(),
         };
         let publication = Publication::of(&self.view(), edition).unwrap().unwrap();
-        let supplement = export::Supplement::read(&self.view()).unwrap();
-        String::from_utf8(download.checked_with(&publication, &supplement).unwrap()).unwrap()
+        let supplement = export::OutcomesAndFips::read(&self.view()).unwrap();
+        String::from_utf8(download.write_checked(&publication, &supplement).unwrap()).unwrap()
     }
 }
 

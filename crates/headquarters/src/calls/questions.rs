@@ -10,37 +10,37 @@ use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::add_remark;
 use crate::items::processing::check_cells;
-use crate::people::staff::Author;
+use crate::people::staff::Actor;
 use crate::queue::Queue;
 use crate::state::item::{Caller, Ending, ILLEGIBLE, Item, ItemContent, Question, Remark};
 use crate::state::rows::{ENDED_ITEMS, Rows};
 
-impl<T: Tables> Author<'_, '_, T> {
+impl<T: Tables> Actor<'_, '_, T> {
     /// Adds a question to the call that the chair waits for, or to a new one.
     pub(crate) fn ask_chair(
         &mut self,
         id: ItemId,
         question: &str,
         cells: Vec<String>,
-        waits: bool,
+        item_waits: bool,
     ) -> Result<Answer, Failure> {
         let mut item = self.own_item(id)?;
         let unit = item.unit.clone();
         let unit = unit.ok_or_else(|| Refusal::malformed("set the precinct first"))?;
-        let waits = waits && self.rows.has_rule(RuleChange::SettledReadings)?;
+        let item_waits = item_waits && self.rows.has_rule_level(RuleChange::SettledReadings)?;
         let empty_cells = cells.iter().map(|cell| (cell.clone(), String::new()));
         check_cells(&empty_cells.collect())?;
         let open_call = self.rows.open_call_of(&unit)?.filter(|call| call.id != id);
         let mut call = match open_call {
             Some(call) => call,
-            None => self.rows.question_call(unit, waits)?,
+            None => self.rows.question_call(unit, item_waits)?,
         };
         if self.rows.is_answered_by_report(&call)? {
             call.remarks.retain(|remark| !remark.is_question);
         }
-        let is_review_question = waits
+        let is_review_question = item_waits
             && item.queue() == Queue::Review
-            && self.rows.has_rule(RuleLevel::TASKS_FOLLOW_LOG)?;
+            && self.rows.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)?;
         item.questioned_report = is_review_question.then_some(self.rows.current_report(&item)?);
         // A new report does not answer a question about a photograph.
         let has_photo_question = call.questioned_report.is_none()
@@ -49,10 +49,10 @@ impl<T: Tables> Author<'_, '_, T> {
         add_remark(&mut call, Some(self.person.number), question)?;
         if let Some(question_remark) = call.remarks.last_mut() {
             question_remark.is_question = true;
-            question_remark.question = waits.then_some(Question { about: id, cells });
+            question_remark.question = item_waits.then_some(Question { about: id, cells });
         }
         self.rows.put_item(&call);
-        if waits {
+        if item_waits {
             item.waits_for = Some(call.id);
             self.rows.requeue(item)?;
         }
@@ -68,7 +68,7 @@ impl<T: Tables> Author<'_, '_, T> {
         figures: BTreeMap<String, String>,
         answer_text: &str,
     ) -> Result<Answer, Failure> {
-        self.rows.require_rule(RuleChange::SettledReadings)?;
+        self.rows.require_rule_level(RuleChange::SettledReadings)?;
         let mut call = self.own_item(id)?;
         check_cells(&figures)?;
         let is_about_item = |it: &Remark| {
@@ -80,7 +80,7 @@ impl<T: Tables> Author<'_, '_, T> {
             return Err(Refusal::NoItem.into());
         }
         call.remarks.retain(|remark| !is_about_item(remark));
-        if let Some(mut item) = self.rows.open_item(about)? {
+        if let Some(mut item) = self.rows.find_open_item(about)? {
             for reading in &mut item.readings {
                 for (name, figure_read) in &mut reading.figures {
                     if let Some(figure) = figures.get(name).filter(|_| figure_read == ILLEGIBLE) {

@@ -9,13 +9,13 @@ use crate::command::Contact;
 use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::add_remark;
-use crate::people::staff::{Author, check_line};
+use crate::people::staff::{Actor, check_short_text};
 use crate::state::item::{Caller, Ending, Item, ItemContent};
 
-impl<T: Tables> Author<'_, '_, T> {
-    /// Creates a call for the person who is on the author's telephone now.
+impl<T: Tables> Actor<'_, '_, T> {
+    /// Creates a call for the person who is on the actor's telephone now.
     pub(crate) fn start_call(&mut self) -> Result<Answer, Failure> {
-        self.require_separate_entries()?;
+        self.require_upgraded_nodes()?;
         self.rows.release_item(self.person.number)?;
         let content = ItemContent::call(String::new(), String::new(), Caller::Other);
         let mut item = self.rows.new_item(content, None)?;
@@ -30,7 +30,7 @@ impl<T: Tables> Author<'_, '_, T> {
         unit: &str,
         code: &str,
     ) -> Result<Answer, Failure> {
-        self.require_separate_entries()?;
+        self.require_upgraded_nodes()?;
         let mut item = self.own_item(id)?;
         let unit = self.rows.known_unit(unit)?;
         let code = VoucherCode::parse(code)
@@ -63,19 +63,22 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Records the caller's name and number.
     pub(crate) fn set_contact(&mut self, id: ItemId, contact: Contact) -> Result<Answer, Failure> {
-        self.require_separate_entries()?;
+        self.require_upgraded_nodes()?;
         let mut item = self.own_item(id)?;
         let ItemContent::Call { phone, caller, .. } = &mut item.content else {
             return Err(Refusal::malformed("this is not a call").into());
         };
-        (*phone, *caller) = (check_line(contact.phone)?, check_line(contact.caller)?);
+        (*phone, *caller) = (
+            check_short_text(contact.phone)?,
+            check_short_text(contact.caller)?,
+        );
         self.rows.put_item(&item);
         Ok(Answer::with_item(id))
     }
 
     /// Adds a note for the next person who works on the item.
-    pub(crate) fn add_note(&mut self, id: ItemId, text: &str) -> Result<Answer, Failure> {
-        self.require_separate_entries()?;
+    pub(crate) fn leave_remark(&mut self, id: ItemId, text: &str) -> Result<Answer, Failure> {
+        self.require_upgraded_nodes()?;
         let mut item = self.own_item(id)?;
         add_remark(&mut item, Some(self.person.number), text)?;
         if let Some(new_remark) = item.remarks.last_mut() {
@@ -86,8 +89,8 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Refuses the act until all nodes support it.
-    fn require_separate_entries(&self) -> Result<(), Failure> {
-        if self.rows.has_rule(RuleChange::SeparateEntries)? {
+    fn require_upgraded_nodes(&self) -> Result<(), Failure> {
+        if self.rows.has_rule_level(RuleChange::SeparateEntries)? {
             return Ok(());
         }
         let what = "this works once every node has been upgraded; put the call into the queue";
@@ -123,7 +126,7 @@ impl<T: Tables> Author<'_, '_, T> {
         if new_call.typed.is_some() {
             queued_call.typed.clone_from(&new_call.typed);
         }
-        self.rows.close(new_call, None, Ending::Settled);
+        self.rows.mark_ended(new_call, None, Ending::Settled);
         queued_call
     }
 }

@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use crate::answer::{Answer, Refusal};
 use crate::chairs::phone_list::CHAIRS;
 use crate::failure::Failure;
-use crate::people::staff::Author;
+use crate::people::staff::Actor;
 use crate::queries::Headquarters;
 use crate::signed_requests::{Signable, parse_note};
 use crate::state::item::{Ending, Item, ItemContent};
@@ -69,7 +69,7 @@ pub enum Addressees {
 }
 
 impl Signable for ChairMessage {
-    const HEAD: &'static str = "precinct-tally/message/v1";
+    const FIRST_LINE: &'static str = "precinct-tally/message/v1";
 }
 
 /// A message that was sent.
@@ -167,11 +167,11 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 }
 
-impl<T: Tables> Author<'_, '_, T> {
-    /// Sends a message that the author has signed. If it answers the question that the author works on, that question
+impl<T: Tables> Actor<'_, '_, T> {
+    /// Sends a message that the actor has signed. If it answers the question that the actor works on, that question
     /// ends.
     pub(crate) fn send_message(&mut self, note: String) -> Result<Answer, Failure> {
-        self.rows.require_rule(RuleChange::Chairs)?;
+        self.rows.require_rule_level(RuleChange::Chairs)?;
         let (message, key) = self.signed_message(&note)?;
         check_message(&message.text)?;
         let own_item = self.rows.current_item(self.person.number)?;
@@ -206,14 +206,16 @@ impl<T: Tables> Author<'_, '_, T> {
         }
     }
 
-    /// Parses a message and finds the author's key that has signed it.
+    /// Parses a message and finds the actor's key that has signed it.
     fn signed_message(&self, note: &str) -> Result<(ChairMessage, String), Failure> {
         let ledger = self.rows.ledger();
         let in_force = ledger.keys_of(self.person.role.signs_as())?;
         let own_keys = self.person.keys.iter().filter(|key| in_force.contains(key));
         let mut refusal = Refusal::BadSignature;
         for key in own_keys {
-            match Failure::split_refusal(self.rows.verify(note, 1, |_| Ok(vec![key.clone()])))? {
+            match Failure::split_refusal(
+                self.rows.verify_signers(note, 1, |_| Ok(vec![key.clone()])),
+            )? {
                 Ok((message, _)) => return Ok((message, key.clone())),
                 Err(why) => refusal = why,
             }
@@ -240,7 +242,7 @@ impl<T: Tables> Author<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// Adds a chair's question to the call that she waits for, or to a new one.
     pub(crate) fn add_question(&mut self, unit: String, question: String) -> Result<Item, Failure> {
-        self.require_rule(RuleChange::Chairs)?;
+        self.require_rule_level(RuleChange::Chairs)?;
         check_message(&question)?;
         let mut item = self.call_to_chair(unit)?;
         if item.chair_questions.len() >= MAX_QUESTIONS {

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
-use crate::people::staff::{Author, check_line};
+use crate::people::staff::{Actor, check_short_text};
 use crate::signed_requests::Signable;
 use crate::state::item::{Caller, Item, ItemContent};
 use crate::state::person::Role;
@@ -67,7 +67,7 @@ pub struct ChairContact {
 }
 
 impl Signable for ChairList {
-    const HEAD: &'static str = "precinct-tally/chairs/v1";
+    const FIRST_LINE: &'static str = "precinct-tally/chairs/v1";
 }
 
 /// The phone numbers and progress of a precinct's chair.
@@ -130,10 +130,10 @@ pub struct CallOfChair {
     pub by: Option<String>,
 }
 
-impl<T: Tables> Author<'_, '_, T> {
+impl<T: Tables> Actor<'_, '_, T> {
     /// Adds calls to these chairs to the queue. A chair who already waits for a call keeps that one.
     pub(crate) fn call_chairs(&mut self, units: &[String]) -> Result<Answer, Failure> {
-        self.rows.require_rule(RuleChange::Chairs)?;
+        self.rows.require_rule_level(RuleChange::Chairs)?;
         if !self.person.role.may_call_chairs() {
             return Err(Refusal::NotYours.into());
         }
@@ -160,7 +160,7 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Applies a registrar's list.
     pub(crate) fn apply_chair_list(&mut self, note: &str) -> Result<Answer, Failure> {
-        self.require_rule(RuleChange::Chairs)?;
+        self.require_rule_level(RuleChange::Chairs)?;
         let list: ChairList = self.verify_registrars(note, 1)?;
         self.check_list_time(list.time)?;
         for entry in list.chairs {
@@ -175,7 +175,7 @@ impl<T: Tables> Rows<'_, T> {
             }
             chair.people.clear();
             for ChairContact { name, phone } in entry.people {
-                let (name, phone) = (check_line(name)?, check_line(phone)?);
+                let (name, phone) = (check_short_text(name)?, check_short_text(phone)?);
                 chair.people.push(ChairContact { name, phone });
             }
             (chair.ends, chair.list_time) = (entry.ends, list.time);
@@ -189,20 +189,20 @@ impl<T: Tables> Rows<'_, T> {
         &mut self,
         unit: &str,
         practised: bool,
-        read: u64,
+        last_read_message: u64,
     ) -> Result<Answer, Failure> {
-        self.require_rule(RuleChange::Chairs)?;
+        self.require_rule_level(RuleChange::Chairs)?;
         let old_chair = self.chair(unit)?;
         let mut chair = old_chair.clone();
         let now = self.now;
         chair.opened.get_or_insert(now);
-        if self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)? {
             chair.last_opened = Some(now);
         }
         if practised {
             chair.practised.get_or_insert(now);
         }
-        chair.read = chair.read.max(read);
+        chair.read = chair.read.max(last_read_message);
         if chair != old_chair {
             self.put(CHAIRS, unit, &chair);
         }

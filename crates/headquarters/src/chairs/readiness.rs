@@ -29,16 +29,16 @@ impl<T: Tables> Headquarters<'_, T> {
         let mut views = Vec::new();
         for unit in roster.precincts() {
             let mut view = self.rows.chair_view(&unit.id)?;
-            let county_id = unit.kind.area();
+            let area_id = unit.kind.area();
             view.name.clone_from(&unit.name);
-            county_id.clone_into(&mut view.county_id);
+            area_id.clone_into(&mut view.county_id);
             let pools = rules.iter().flat_map(|rules| rules.pools());
-            let mut pools = pools.filter(|pool| pool.id.as_str() == county_id);
-            let county = counties.get(county_id).copied();
+            let mut pools = pools.filter(|pool| pool.id.as_str() == area_id);
+            let county = counties.get(area_id).copied();
             let county = county.or_else(|| Some(pools.next()?.name.as_str()));
-            county.unwrap_or(county_id).clone_into(&mut view.county);
+            county.unwrap_or(area_id).clone_into(&mut view.county);
             if let Some(call) = calls.remove(unit.id.as_str()) {
-                let by = self.rows.name_of(call.worker(&present))?;
+                let by = self.rows.name_of(call.present_holder(&present))?;
                 view.call = Some(CallOfChair { by });
             }
             views.push(view);

@@ -28,11 +28,11 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Moves the items that a new report has ended to the ended ones, and returns the others.
-    pub(crate) fn close_answered(&mut self) -> Result<Vec<Item>, Fault> {
+    pub(crate) fn close_answered_and_list_open(&mut self) -> Result<Vec<Item>, Fault> {
         let mut open_items = Vec::new();
         for item in self.all(OPEN_ITEMS)? {
             if self.is_ended_by_report(&item)? {
-                self.close(item, None, Ending::Settled);
+                self.mark_ended(item, None, Ending::Settled);
             } else {
                 open_items.push(item);
             }

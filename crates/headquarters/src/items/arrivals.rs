@@ -6,16 +6,16 @@ use note::b64;
 use receipt::VoucherCode;
 
 use crate::answer::{Answer, Refusal};
-use crate::command::{Mail, MailedImage, NewCall};
+use crate::command::{ImageInfo, Mail, NewCall};
 use crate::failure::Failure;
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
-use crate::people::staff::{Author, check_line};
+use crate::people::staff::{Actor, check_short_text};
 use crate::photos::limits;
 use crate::queue::Queue;
 use crate::signed_requests::{ChairRequest, Wish};
 use crate::state::item::{Caller, DisplaySettings, Ending, Image, Item, ItemContent, Message};
 use crate::state::person::Role;
-use crate::state::rows::{IMAGES, ITEM_BY_SOURCE, KnownImage, Rows};
+use crate::state::rows::{IMAGES, ITEM_BY_REQUEST_HASH, KnownImage, Rows};
 
 /// The largest accepted image, in bytes. Pages and the mailbox's program shrink larger ones.
 const MAX_IMAGE_BYTES: u64 = 12 << 20;
@@ -23,7 +23,7 @@ const MAX_IMAGE_BYTES: u64 = 12 << 20;
 /// Most images of one item.
 const MAX_IMAGES: usize = 16;
 
-impl<T: Tables> Author<'_, '_, T> {
+impl<T: Tables> Actor<'_, '_, T> {
     /// Adds a call that came by telephone.
     pub(crate) fn queue_call(&mut self, call: NewCall) -> Result<Answer, Failure> {
         let unit = call.unit.map(|unit| self.rows.known_unit(&unit));
@@ -39,7 +39,10 @@ impl<T: Tables> Author<'_, '_, T> {
                     .put_chair_call(unit.to_string(), call.phone, call.caller)?
             }
             (unit, None | Some(_)) => {
-                let (phone, caller) = (check_line(call.phone)?, check_line(call.caller)?);
+                let (phone, caller) = (
+                    check_short_text(call.phone)?,
+                    check_short_text(call.caller)?,
+                );
                 let content = ItemContent::call(phone, caller, Caller::Other);
                 let unit = unit.map(|unit| unit.to_string());
                 self.rows.new_item(content, unit)?
@@ -53,15 +56,15 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Adds a message as an item. If the message is fetched again, it does not become a second item.
     pub(crate) fn add_mail(&mut self, mail: Mail) -> Result<Answer, Failure> {
         self.require_role(Role::Mailbox)?;
-        if let Some(item) = self.rows.get(ITEM_BY_SOURCE, &mail.hash)? {
+        if let Some(item) = self.rows.get(ITEM_BY_REQUEST_HASH, &mail.hash)? {
             return Ok(Answer::with_item(item));
         }
         if mail.text.len() > MAX_TEXT_BYTES {
             return Err(Refusal::malformed("the text is too long").into());
         }
         let message = Message {
-            sender: check_line(mail.sender)?,
-            subject: check_line(mail.subject)?,
+            sender: check_short_text(mail.sender)?,
+            subject: check_short_text(mail.subject)?,
             text: mail.text,
         };
         // An unknown precinct is only a wrong guess. An unreadable state is an error.
@@ -73,7 +76,7 @@ impl<T: Tables> Author<'_, '_, T> {
             add_remark(&mut item, None, text)?;
         }
         self.rows.put_item(&item);
-        self.rows.put(ITEM_BY_SOURCE, &mail.hash, &item.id);
+        self.rows.put(ITEM_BY_REQUEST_HASH, &mail.hash, &item.id);
         Ok(Answer::with_item(item.id))
     }
 }
@@ -85,7 +88,7 @@ impl<T: Tables> Rows<'_, T> {
         request: ChairRequest,
         note: &str,
     ) -> Result<Answer, Failure> {
-        let source = match &request.wish {
+        let identity = match &request.wish {
             // A phone that was closed in between signs a new request when it sends the same photographs again. They are
             // therefore identified by the unit and their hashes.
             Wish::Photo { images } => {
@@ -97,8 +100,8 @@ impl<T: Tables> Rows<'_, T> {
                 note.to_owned()
             }
         };
-        let source = b64::encode_hash(&sha256(source.as_bytes()));
-        if let Some(item) = self.get(ITEM_BY_SOURCE, &source)? {
+        let request_hash = b64::encode_hash(&sha256(identity.as_bytes()));
+        if let Some(item) = self.get(ITEM_BY_REQUEST_HASH, &request_hash)? {
             return Ok(Answer::with_item(item));
         }
         let unit = request.unit;
@@ -106,7 +109,7 @@ impl<T: Tables> Rows<'_, T> {
             Wish::Call { phone, caller } => self.put_chair_call(unit, phone, caller)?.id,
             Wish::NoCall => {
                 // A call stays open if somebody has already taken down its figures.
-                let keeps_readings = self.has_rule(RuleChange::SeparateEntries)?;
+                let keeps_readings = self.has_rule_level(RuleChange::SeparateEntries)?;
                 let idle_call = self.open_call_of(&unit)?.filter(|item| {
                     item.holder.is_none() && (!keeps_readings || item.readings.is_empty())
                 });
@@ -114,7 +117,7 @@ impl<T: Tables> Rows<'_, T> {
                     return Ok(Answer::DONE);
                 };
                 let id = item.id;
-                self.close(item, None, Ending::Settled);
+                self.mark_ended(item, None, Ending::Settled);
                 id
             }
             Wish::Photo { images } => self.new_photo_item(None, images, Some(unit))?.id,
@@ -123,7 +126,7 @@ impl<T: Tables> Rows<'_, T> {
                 return self.record_progress(&unit, practised, read);
             }
         };
-        self.put(ITEM_BY_SOURCE, &source, &item);
+        self.put(ITEM_BY_REQUEST_HASH, &request_hash, &item);
         Ok(Answer::with_item(item))
     }
 
@@ -134,7 +137,11 @@ impl<T: Tables> Rows<'_, T> {
         phone: String,
         caller: String,
     ) -> Result<Item, Failure> {
-        let content = ItemContent::call(check_line(phone)?, check_line(caller)?, Caller::Chair);
+        let content = ItemContent::call(
+            check_short_text(phone)?,
+            check_short_text(caller)?,
+            Caller::Chair,
+        );
         match self.open_call_of(&unit)? {
             Some(mut item) => {
                 item.content = content;
@@ -150,14 +157,14 @@ impl<T: Tables> Rows<'_, T> {
     fn new_photo_item(
         &mut self,
         mail: Option<Message>,
-        images: Vec<MailedImage>,
+        images: Vec<ImageInfo>,
         unit: Option<String>,
     ) -> Result<Item, Failure> {
         if images.len() > MAX_IMAGES {
             let what = format!("more than {MAX_IMAGES} images");
             return Err(Refusal::malformed(what).into());
         }
-        let quota_owner = if self.has_rule(RuleChange::PhotographLimits)? {
+        let quota_owner = if self.has_rule_level(RuleChange::PhotographLimits)? {
             let owner = limits::quota_owner(mail.as_ref(), unit.as_deref());
             self.check_quotas(&owner, &images)?;
             Some(owner)

@@ -9,37 +9,37 @@ use ledger::{Fault, RuleChange, Tables};
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
 use crate::item_id::ItemId;
-use crate::people::staff::Author;
+use crate::people::staff::Actor;
 use crate::queue::Queue;
 use crate::state::call_order;
-use crate::state::item::{End, Ending, Holder, Item, ItemContent};
+use crate::state::item::{EndRecord, Ending, Holder, Item, ItemContent};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::{Rows, SESSIONS};
 
-impl<T: Tables> Author<'_, '_, T> {
-    /// Gives the author the next item of a queue. An author who already works on an item gets that one.
+impl<T: Tables> Actor<'_, '_, T> {
+    /// Gives the actor the next item of a queue. An actor who already works on an item gets that one.
     pub(crate) fn take_next(&mut self, queue: Option<Queue>) -> Result<Answer, Failure> {
-        let author = &self.person;
-        if let Some(current) = self.rows.current_item(author.number)? {
+        let actor = &self.person;
+        if let Some(current) = self.rows.current_item(actor.number)? {
             return Ok(Answer::with_item(current.id));
         }
-        if let Some(mut reserved_item) = self.rows.reserved_item(author.number)? {
+        if let Some(mut reserved_item) = self.rows.reserved_item(actor.number)? {
             return self.take(&mut reserved_item);
         }
-        let items = self.rows.close_answered()?;
-        let queue = queue.unwrap_or_else(|| author.assigned_queue());
+        let items = self.rows.close_answered_and_list_open()?;
+        let queue = queue.unwrap_or_else(|| actor.assigned_queue());
         let (now, present) = (self.rows.now, self.rows.present_people()?);
-        let has_separate_entries = self.rows.has_rule(RuleChange::SeparateEntries)?;
-        let has_settled_readings = self.rows.has_rule(RuleChange::SettledReadings)?;
-        let may_take_from = |owner| owner == author.number || !present.contains(&owner);
-        let can_take = |item: &Item| item.can_be_taken_by(author.number, &present);
+        let has_separate_entries = self.rows.has_rule_level(RuleChange::SeparateEntries)?;
+        let has_settled_readings = self.rows.has_rule_level(RuleChange::SettledReadings)?;
+        let may_take_from = |owner| owner == actor.number || !present.contains(&owner);
+        let can_take = |item: &Item| item.can_be_taken_by(actor.number, &present);
         let is_eligible = |item: &&Item| {
             item.queue() == queue
                 && !item.is_being_worked_on(&present)
                 && item.not_before <= now
                 && item.has_all_images()
                 && item.reserved_for(now).is_none_or(may_take_from)
-                && (!item.for_supervisor || author.role == Role::Supervisor)
+                && (!item.for_supervisor || actor.role == Role::Supervisor)
                 && match item.content {
                     ItemContent::Call { .. } if has_separate_entries => can_take(item),
                     ItemContent::Photo { .. } | ItemContent::Review { .. }
@@ -50,18 +50,19 @@ impl<T: Tables> Author<'_, '_, T> {
                     ItemContent::Call { .. }
                     | ItemContent::Listen { .. }
                     | ItemContent::Photo { .. }
-                    | ItemContent::Review { .. } => item.reading_of(author.number).is_none(),
+                    | ItemContent::Review { .. } => item.reading_of(actor.number).is_none(),
                 }
         };
         let next_id = match queue {
             Queue::Calls => {
-                let is_listener = |item: &&Item| matches!(item.content, ItemContent::Listen { .. });
-                let prefers_signing = self.rows.has_rule(RuleChange::SignaturesFirst)?;
+                let is_listen_item =
+                    |item: &&Item| matches!(item.content, ItemContent::Listen { .. });
+                let prefers_signing = self.rows.has_rule_level(RuleChange::SignaturesFirst)?;
                 let needs_signature =
-                    |item: &&Item| prefers_signing && item.reading_of(author.number).is_some();
+                    |item: &&Item| prefers_signing && item.reading_of(actor.number).is_some();
                 let eligible = || items.iter().filter(is_eligible);
-                let (rows, listener) = (&mut self.rows, eligible().find(is_listener));
-                match listener.or_else(|| eligible().find(needs_signature)) {
+                let (rows, listen_item) = (&mut self.rows, eligible().find(is_listen_item));
+                match listen_item.or_else(|| eligible().find(needs_signature)) {
                     Some(urgent) => Some(urgent.id),
                     None => rows.next_call(&items, &present, |it| is_eligible(&it))?,
                 }
@@ -80,7 +81,7 @@ impl<T: Tables> Author<'_, '_, T> {
         next.map_or(Ok(Answer::DONE), |mut item| self.take(&mut item))
     }
 
-    /// Gives an item to the author, and answers with it.
+    /// Gives an item to the actor, and answers with it.
     pub(crate) fn take(&mut self, item: &mut Item) -> Result<Answer, Failure> {
         let holder = Holder {
             person: self.person.number,
@@ -102,7 +103,7 @@ impl<T: Tables> Author<'_, '_, T> {
         let id = self.rows.known_unit(&unit)?;
         let me = self.person.number;
         let present = self.rows.present_people()?;
-        let mut items = self.rows.close_answered()?.into_iter();
+        let mut items = self.rows.close_answered_and_list_open()?.into_iter();
         let review_item =
             items.find(|item| item.queue() == Queue::Review && item.unit.as_ref() == Some(&unit));
         let mut item = if let Some(item) = review_item {
@@ -112,7 +113,7 @@ impl<T: Tables> Author<'_, '_, T> {
             let content = ItemContent::Review { note, images };
             self.rows.new_item(content, Some(unit))?
         };
-        if let Some(other) = item.worker(&present).filter(|worker| *worker != me) {
+        if let Some(other) = item.present_holder(&present).filter(|holder| *holder != me) {
             return Err(self.rows.taken_refusal(other)?.into());
         }
         if let ItemContent::Review { images, .. } = &mut item.content {
@@ -125,14 +126,14 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Reopens an item for the person who has just ended it or left it for others.
     pub(crate) fn reopen(&mut self, id: ItemId) -> Result<Answer, Failure> {
         let me = self.person.number;
-        if self.rows.has_rule(RuleChange::SeparateEntries)?
-            && let Some(item) = self.rows.open_item(id)?
+        if self.rows.has_rule_level(RuleChange::SeparateEntries)?
+            && let Some(item) = self.rows.find_open_item(id)?
         {
             return self.take_back(item);
         }
         let mut item = self.rows.remove_ended(id)?.ok_or(Refusal::NoItem)?;
         let ended_at = match item.end.take() {
-            Some(End {
+            Some(EndRecord {
                 how: Ending::Settled | Ending::Press | Ending::Junk,
                 by: Some(by),
                 at,
@@ -153,11 +154,11 @@ impl<T: Tables> Author<'_, '_, T> {
         self.take(&mut item)
     }
 
-    /// Takes back an item that the author has put off or handed to a supervisor, unless somebody else works on it now.
+    /// Takes back an item that the actor has put off or handed to a supervisor, unless somebody else works on it now.
     fn take_back(&mut self, mut item: Item) -> Result<Answer, Failure> {
         let me = self.person.number;
-        if let Some(worker) = item.worker(&self.rows.present_people()?) {
-            return Err(self.rows.taken_refusal(worker)?.into());
+        if let Some(holder) = item.present_holder(&self.rows.present_people()?) {
+            return Err(self.rows.taken_refusal(holder)?.into());
         }
         if item.left_by != Some(me) {
             return Err(Refusal::NotYours.into());
@@ -172,7 +173,7 @@ impl<T: Tables> Rows<'_, T> {
     /// The people who are present. Items of absent people go to the next person who takes one.
     pub(crate) fn present_people(&self) -> Result<BTreeSet<PersonNumber>, Fault> {
         let sessions = self.all(SESSIONS)?.into_iter();
-        let live_sessions = sessions.filter(|session| session.is_live(self.now));
+        let live_sessions = sessions.filter(|session| session.is_present(self.now));
         Ok(live_sessions.map(|session| session.person).collect())
     }
 
@@ -182,7 +183,7 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         items: impl Iterator<Item = &'i Item>,
     ) -> Result<Option<ItemId>, Fault> {
-        let prefers_known = self.has_rule(RuleChange::PhotographLimits)?;
+        let prefers_known = self.has_rule_level(RuleChange::PhotographLimits)?;
         let mut oldest = None;
         for item in items {
             let ItemContent::Photo { mail, .. } = &item.content else {
@@ -227,7 +228,7 @@ impl<T: Tables> Rows<'_, T> {
     /// Puts an item back into its queue, where it has kept its place. The next person who takes a call continues with
     /// what was typed. If somebody listens to the call, that person's item ends.
     pub(crate) fn requeue(&mut self, mut item: Item) -> Result<(), Failure> {
-        let keeps_readings = self.has_rule(RuleChange::SeparateEntries)?;
+        let keeps_readings = self.has_rule_level(RuleChange::SeparateEntries)?;
         let holder = item.holder.take();
         if keeps_readings {
             item.left_by = holder.map(|holder| holder.person);
@@ -236,16 +237,16 @@ impl<T: Tables> Rows<'_, T> {
             if !keeps_readings {
                 item.readings.clear();
             }
-            if let Some(listener) = self.listener_of(item.id)? {
+            if let Some(listen_item) = self.listen_item_of(item.id)? {
                 // What the second person has typed is also kept for the next one.
                 if keeps_readings
-                    && let Some(typed) = &listener.typed
+                    && let Some(typed) = &listen_item.typed
                     && item.reading_of(typed.by).is_none()
                     && !item.readings.is_empty()
                 {
                     item.typed = Some(typed.clone());
                 }
-                self.close(listener, None, Ending::Settled);
+                self.mark_ended(listen_item, None, Ending::Settled);
             }
         }
         self.put_item(&item);

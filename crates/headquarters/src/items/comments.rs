@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
-use crate::people::staff::Author;
+use crate::people::staff::Actor;
 use crate::queries::Headquarters;
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::RowKind;
@@ -43,9 +43,9 @@ pub struct CommentView {
     pub text: String,
 }
 
-impl<T: Tables> Author<'_, '_, T> {
+impl<T: Tables> Actor<'_, '_, T> {
     pub(crate) fn comment(&mut self, unit: &str, text: String) -> Result<Answer, Failure> {
-        self.rows.require_rule(RuleChange::Supervision)?;
+        self.rows.require_rule_level(RuleChange::Supervision)?;
         if self.person.role == Role::Mailbox {
             return Err(Refusal::NotYours.into());
         }

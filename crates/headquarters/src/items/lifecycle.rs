@@ -6,19 +6,19 @@ use ledger::{Fault, Tables};
 use crate::answer::Refusal;
 use crate::failure::Failure;
 use crate::item_id::ItemId;
-use crate::people::staff::Author;
+use crate::people::staff::Actor;
 use crate::queue::Queue;
-use crate::state::item::{End, Ending, Item, ItemContent, Remark};
+use crate::state::item::{EndRecord, Ending, Item, ItemContent, Remark};
 use crate::state::person::PersonNumber;
 use crate::state::rows::Rows;
 
 /// The longest remark, question or note.
 pub(crate) const MAX_TEXT_BYTES: usize = 8_192;
 
-impl<T: Tables> Author<'_, '_, T> {
-    /// Returns the item if the author works on it.
+impl<T: Tables> Actor<'_, '_, T> {
+    /// Returns the item if the actor works on it.
     pub(crate) fn own_item(&self, id: ItemId) -> Result<Item, Failure> {
-        let item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
+        let item = self.rows.find_open_item(id)?.ok_or(Refusal::NoItem)?;
         match item.holder {
             Some(holder) if holder.person == self.person.number => Ok(item),
             Some(holder) => Err(self.rows.taken_refusal(holder.person)?.into()),
@@ -42,9 +42,9 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Ends an item.
-    pub(crate) fn close(&mut self, mut item: Item, by: Option<PersonNumber>, how: Ending) {
+    pub(crate) fn mark_ended(&mut self, mut item: Item, by: Option<PersonNumber>, how: Ending) {
         let at = self.now;
-        item.end = Some(End { how, by, at });
+        item.end = Some(EndRecord { how, by, at });
         self.put_ended(&item);
     }
 

@@ -11,7 +11,7 @@ use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
-use crate::people::staff::Author;
+use crate::people::staff::Actor;
 use crate::photos::limits;
 use crate::state::item::{Ending, Item, ItemContent, Reading, TypedCells};
 use crate::state::person::{PersonNumber, Role};
@@ -20,7 +20,7 @@ use crate::state::rows::{KNOWN_SENDERS, Rows};
 /// Enough for the typed cells of a sheet with many groups.
 const MAX_CELLS: usize = 400;
 
-impl<T: Tables> Author<'_, '_, T> {
+impl<T: Tables> Actor<'_, '_, T> {
     pub(crate) fn save_cells(
         &mut self,
         id: ItemId,
@@ -44,10 +44,10 @@ impl<T: Tables> Author<'_, '_, T> {
         item.readings.clear();
         item.voucher = None;
         if let ItemContent::Call { .. } = item.content
-            && let Some(mut listener) = self.rows.listener_of(id)?
+            && let Some(mut listen_item) = self.rows.listen_item_of(id)?
         {
-            listener.unit = Some(unit.clone());
-            self.rows.put_item(&listener);
+            listen_item.unit = Some(unit.clone());
+            self.rows.put_item(&listen_item);
         }
         item.unit = Some(unit);
         self.rows.put_item(&item);
@@ -68,7 +68,7 @@ impl<T: Tables> Author<'_, '_, T> {
         }
         let mut sheet_item = match item.content {
             ItemContent::Listen { call, .. } => {
-                self.rows.open_item(call)?.ok_or(Refusal::NoItem)?
+                self.rows.find_open_item(call)?.ok_or(Refusal::NoItem)?
             }
             ItemContent::Call { .. } | ItemContent::Photo { .. } | ItemContent::Review { .. } => {
                 item
@@ -88,11 +88,11 @@ impl<T: Tables> Author<'_, '_, T> {
 
     pub(crate) fn request_listener(&mut self, id: ItemId) -> Result<Answer, Failure> {
         let call = self.own_item(id)?;
-        if self.rows.listener_of(id)?.is_none() {
+        if self.rows.listen_item_of(id)?.is_none() {
             let station = self.session.station.clone();
             let content = ItemContent::Listen { call: id, station };
-            let listener = self.rows.new_item(content, call.unit)?;
-            self.rows.put_listener(id, listener.id);
+            let listen_item = self.rows.new_item(content, call.unit)?;
+            self.rows.put_listen_item(id, listen_item.id);
         }
         Ok(Answer::with_item(id))
     }
@@ -102,7 +102,9 @@ impl<T: Tables> Author<'_, '_, T> {
         let wait_ms = u64::from(minutes.min(24 * 60)).saturating_mul(60_000);
         item.not_before = self.rows.now.saturating_add(wait_ms);
         // An item that a supervisor has looked at and put back is available to everybody again.
-        if self.person.role == Role::Supervisor && self.rows.has_rule(RuleChange::Supervision)? {
+        if self.person.role == Role::Supervisor
+            && self.rows.has_rule_level(RuleChange::Supervision)?
+        {
             item.for_supervisor = false;
         }
         self.rows.requeue(item)?;
@@ -126,8 +128,8 @@ impl<T: Tables> Author<'_, '_, T> {
         }
         let is_recorded = matches!(ending, Ending::Recorded { .. });
         let partner_item = match &item.content {
-            ItemContent::Listen { call, .. } if is_recorded => self.rows.open_item(*call)?,
-            ItemContent::Call { .. } => self.rows.listener_of(id)?,
+            ItemContent::Listen { call, .. } if is_recorded => self.rows.find_open_item(*call)?,
+            ItemContent::Call { .. } => self.rows.listen_item_of(id)?,
             ItemContent::Listen { .. } | ItemContent::Photo { .. } | ItemContent::Review { .. } => {
                 None
             }
@@ -135,21 +137,21 @@ impl<T: Tables> Author<'_, '_, T> {
         if let ItemContent::Photo { mail, .. } = &item.content
             && let Some(mail) = mail
             && is_recorded
-            && self.rows.has_rule(RuleChange::PhotographLimits)?
+            && self.rows.has_rule_level(RuleChange::PhotographLimits)?
         {
             self.rows
                 .put(KNOWN_SENDERS, &limits::address(&mail.sender), &true);
         }
         let me = self.person.number;
-        let mut readers = BTreeSet::from([me]);
+        let mut credited_people = BTreeSet::from([me]);
         for ended_item in [Some(item), partner_item].into_iter().flatten() {
             // Every reader is credited, not only the one who submitted the report.
-            if is_recorded && self.rows.has_rule(RuleChange::SeparateEntries)? {
-                readers.extend(ended_item.readings.iter().map(|reading| reading.by));
+            if is_recorded && self.rows.has_rule_level(RuleChange::SeparateEntries)? {
+                credited_people.extend(ended_item.readings.iter().map(|reading| reading.by));
             }
-            self.rows.end_item(ended_item, me, ending.clone())?;
+            self.rows.end_and_count(ended_item, me, ending.clone())?;
         }
-        for number in readers {
+        for number in credited_people {
             let Some(mut person) = self.rows.person(number)? else {
                 continue;
             };
@@ -181,7 +183,7 @@ impl<T: Tables> Rows<'_, T> {
         Ok(())
     }
 
-    fn end_item(&mut self, item: Item, by: PersonNumber, how: Ending) -> Result<(), Fault> {
+    fn end_and_count(&mut self, item: Item, by: PersonNumber, how: Ending) -> Result<(), Fault> {
         let mut counts = self.counts()?;
         let worked_ms = item.time_worked(self.now);
         if let Some(totals) = counts.totals_for(&item.content) {
@@ -189,7 +191,7 @@ impl<T: Tables> Rows<'_, T> {
             totals.worked_ms = totals.worked_ms.saturating_add(worked_ms);
         }
         self.put_counts(&counts);
-        self.close(item, Some(by), how);
+        self.mark_ended(item, Some(by), how);
         Ok(())
     }
 }

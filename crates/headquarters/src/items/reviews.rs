@@ -14,15 +14,19 @@ use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
-use crate::people::staff::Author;
+use crate::people::staff::Actor;
 use crate::queries::to_u64;
 use crate::queue::Queue;
 use crate::state::item::{DisplaySettings, Image, Item, ItemContent, Reading};
 use crate::state::rows::{IMAGES, Rows};
 
-impl<T: Tables> Author<'_, '_, T> {
+impl<T: Tables> Actor<'_, '_, T> {
     /// Leaves a review with its first signature to a second reviewer.
-    pub(crate) fn countersign(&mut self, id: ItemId, note: String) -> Result<Answer, Failure> {
+    pub(crate) fn request_countersignature(
+        &mut self,
+        id: ItemId,
+        note: String,
+    ) -> Result<Answer, Failure> {
         let mut item = self.own_item(id)?;
         let ItemContent::Review {
             note: signed_review,
@@ -49,7 +53,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Rejects another reviewer's decision and puts the item back into the queue. Any reviewer can then decide it,
     /// including these two.
     pub(crate) fn disagree(&mut self, id: ItemId, why: &str) -> Result<Answer, Failure> {
-        self.rows.require_rule(RuleChange::SettledReadings)?;
+        self.rows.require_rule_level(RuleChange::SettledReadings)?;
         let mut item = self.own_item(id)?;
         let decision = match &mut item.content {
             ItemContent::Review { note, .. } => note.take(),
@@ -70,9 +74,11 @@ impl<T: Tables> Author<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// The largest unit that waits for reviewers and has no item yet. Units that a reviewer has left undecided come last.
     pub(crate) fn next_unit_to_review(&self, items: &[Item]) -> Result<Option<String>, Fault> {
-        let (units_with_item, uncounted) =
-            (units_in_review(items), self.ledger().uncounted_units()?);
-        let includes_disputes = self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)?;
+        let (units_with_item, uncounted) = (
+            units_with_review_item(items),
+            self.ledger().uncounted_units()?,
+        );
+        let includes_disputes = self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)?;
         let waiting_units = self
             .ledger()
             .open_questions()?
@@ -95,13 +101,13 @@ impl<T: Tables> Rows<'_, T> {
 
     /// How many units wait for reviewers and have no item yet.
     pub(crate) fn unassigned_reviews(&self, items: &[Item]) -> Result<u64, Fault> {
-        if !self.has_rule(RuleChange::SettledReadings)? {
+        if !self.has_rule_level(RuleChange::SettledReadings)? {
             return Ok(0);
         }
         let ledger = self.ledger();
-        let units_with_item = units_in_review(items);
+        let units_with_item = units_with_review_item(items);
         let mut other_units = BTreeSet::from_iter(ledger.uncounted_units()?);
-        if self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)? {
             let disputed = self.disputed_units()?.into_iter();
             let disputed = disputed.filter(|open_unit| open_unit.standing != Standing::Held);
             other_units.extend(disputed.map(|open_unit| open_unit.unit.id));
@@ -164,7 +170,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 }
 
-fn units_in_review(items: &[Item]) -> BTreeSet<&str> {
+fn units_with_review_item(items: &[Item]) -> BTreeSet<&str> {
     let reviews = items.iter().filter(|item| item.queue() == Queue::Review);
     reviews.filter_map(|item| item.unit.as_deref()).collect()
 }

@@ -5,16 +5,16 @@ use ledger::{RuleChange, Tables};
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
 use crate::item_id::ItemId;
-use crate::people::staff::Author;
+use crate::people::staff::Actor;
 use crate::queue::Queue;
 use crate::state::item::{Holder, Item};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::PEOPLE;
 
-impl<T: Tables> Author<'_, '_, T> {
+impl<T: Tables> Actor<'_, '_, T> {
     /// Takes a waiting item, even if it is reserved for somebody. The item that the supervisor worked on goes back to
     /// its queue.
-    pub(crate) fn open_waiting(&mut self, id: ItemId) -> Result<Answer, Failure> {
+    pub(crate) fn take_waiting(&mut self, id: ItemId) -> Result<Answer, Failure> {
         let mut item = self.waiting_item(id)?;
         let me = self.person.number;
         if !item.is_worked_on_by(me) {
@@ -35,7 +35,7 @@ impl<T: Tables> Author<'_, '_, T> {
         }
         if item.holder.is_some() {
             self.rows.requeue(item)?;
-            item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
+            item = self.rows.find_open_item(id)?.ok_or(Refusal::NoItem)?;
         }
         item.for_supervisor = false;
         item.not_before = 0;
@@ -52,14 +52,14 @@ impl<T: Tables> Author<'_, '_, T> {
         queue: Queue,
     ) -> Result<Answer, Failure> {
         self.require_role(Role::Supervisor)?;
-        let should_notify = self.rows.has_rule(RuleChange::Supervision)?;
+        let has_supervision = self.rows.has_rule_level(RuleChange::Supervision)?;
         // A supervisor who moves one person sees whom, so the check is only for several people.
-        if should_notify && people.len() > 1 {
+        if has_supervision && people.len() > 1 {
             self.check_queues_staffed(people, queue)?;
         }
         for person in people {
             let mut person = self.rows.person(*person)?.ok_or(Refusal::UnknownCard)?;
-            if should_notify && person.assigned_queue() != queue {
+            if has_supervision && person.assigned_queue() != queue {
                 person.queue_change = Some(self.decision_now());
             }
             person.queue = Some(queue);
@@ -92,11 +92,11 @@ impl<T: Tables> Author<'_, '_, T> {
     /// An item that a supervisor may take or assign. An item that another person works on is refused while that person
     /// is present.
     fn waiting_item(&self, id: ItemId) -> Result<Item, Failure> {
-        self.rows.require_rule(RuleChange::Supervision)?;
+        self.rows.require_rule_level(RuleChange::Supervision)?;
         self.require_role(Role::Supervisor)?;
-        let item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
-        let worker = item.worker(&self.rows.present_people()?);
-        if let Some(other) = worker.filter(|worker| *worker != self.person.number) {
+        let item = self.rows.find_open_item(id)?.ok_or(Refusal::NoItem)?;
+        let holder = item.present_holder(&self.rows.present_people()?);
+        if let Some(other) = holder.filter(|holder| *holder != self.person.number) {
             return Err(self.rows.taken_refusal(other)?.into());
         }
         Ok(item)

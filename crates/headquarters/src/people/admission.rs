@@ -5,7 +5,7 @@ use ledger::{RuleChange, Tables};
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
 use crate::people::pin;
-use crate::people::staff::{Author, FIRST_CARDLESS, check_line, check_printable, parse_key};
+use crate::people::staff::{Actor, FIRST_CARDLESS, check_printable, check_short_text, parse_key};
 use crate::state::person::{AdmissionRequest, Person, PersonNumber, Role};
 use crate::state::rows::{ADMISSION_REQUESTS, CARD_KEYS, PEOPLE, Rows};
 use crate::state::secret::SecretHash;
@@ -17,7 +17,7 @@ const MAX_WAITING_DESKS: usize = 100;
 /// they arrive.
 const MAX_PER_SOURCE: usize = 20;
 
-impl<T: Tables> Author<'_, '_, T> {
+impl<T: Tables> Actor<'_, '_, T> {
     /// Admits the desk that displays this code.
     pub(crate) fn admit(
         &mut self,
@@ -27,10 +27,10 @@ impl<T: Tables> Author<'_, '_, T> {
     ) -> Result<Answer, Failure> {
         self.require_role(Role::Supervisor)?;
         if role == Role::Publisher {
-            self.rows.require_rule(RuleChange::Publishers)?;
+            self.rows.require_rule_level(RuleChange::Publishers)?;
         }
         let mut request = self.rows.get(ADMISSION_REQUESTS, code)?;
-        let is_guarded = self.rows.has_rule(RuleChange::GuardedDesks)?;
+        let is_guarded = self.rows.has_rule_level(RuleChange::GuardedDesks)?;
         if is_guarded {
             self.require_fresh_sign_in()?;
             if !matches!(role, Role::Operator | Role::Reviewer) {
@@ -62,7 +62,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Gives a card to a person who was admitted without one. Only the person's browser has its code.
     pub(crate) fn issue_card(&mut self, key: String, pin: SecretHash) -> Result<Answer, Failure> {
-        self.rows.require_rule(RuleChange::GuardedDesks)?;
+        self.rows.require_rule_level(RuleChange::GuardedDesks)?;
         let mut person = self.person.clone();
         parse_key(&key)?;
         if person.has_card() || self.rows.get(CARD_KEYS, &key)?.is_some() {
@@ -77,7 +77,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Unlocks a card that was locked after wrong PINs.
     pub(crate) fn unlock(&mut self, number: PersonNumber) -> Result<Answer, Failure> {
-        self.rows.require_rule(RuleChange::GuardedDesks)?;
+        self.rows.require_rule_level(RuleChange::GuardedDesks)?;
         self.require_role(Role::Supervisor)?;
         self.require_fresh_sign_in()?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
@@ -90,7 +90,7 @@ impl<T: Tables> Author<'_, '_, T> {
     pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<Answer, Failure> {
         self.require_role(Role::Supervisor)?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
-        if self.rows.has_rule(RuleChange::GuardedDesks)? {
+        if self.rows.has_rule_level(RuleChange::GuardedDesks)? {
             self.require_fresh_sign_in()?;
             person.dismissal = Some(self.decision_now());
         }
@@ -109,13 +109,13 @@ impl<T: Tables> Rows<'_, T> {
         mut request: AdmissionRequest,
     ) -> Result<Answer, Failure> {
         request.key = match request.key {
-            Some(key) if self.has_rule(RuleChange::ProvenActs)? => {
+            Some(key) if self.has_rule_level(RuleChange::ProvenActs)? => {
                 parse_key(&key)?;
                 Some(key)
             }
             Some(_) | None => None,
         };
-        let is_guarded = self.has_rule(RuleChange::GuardedDesks)?;
+        let is_guarded = self.has_rule_level(RuleChange::GuardedDesks)?;
         request.source = request.source.filter(|_| is_guarded);
         let (mut waiting_count, mut same_source, mut code_owner) = (0_usize, 0_usize, None);
         for other in self.all(ADMISSION_REQUESTS)? {
@@ -153,8 +153,8 @@ impl<T: Tables> Rows<'_, T> {
         if !is_code {
             return Err(Refusal::malformed("a code is three to eight digits").into());
         }
-        request.station = check_line(request.station)?;
-        request.name = check_line(request.name)?;
+        request.station = check_short_text(request.station)?;
+        request.name = check_short_text(request.name)?;
         self.put(ADMISSION_REQUESTS, &request.code, &request);
         Ok(Answer::DONE)
     }

@@ -5,7 +5,7 @@ use ledger::{RuleChange, Tables};
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
 use crate::people::proof::DeskKey;
-use crate::people::staff::{Author, parse_key};
+use crate::people::staff::{Actor, parse_key};
 use crate::state::person::Person;
 use crate::state::rows::Rows;
 use crate::state::security_key::SecurityKey;
@@ -16,18 +16,18 @@ const MAX_KEYS: usize = 32;
 /// The longest credential of a security key, in bytes of JSON.
 const MAX_CREDENTIAL_BYTES: usize = 4_096;
 
-impl<T: Tables> Author<'_, '_, T> {
-    /// Adds a signing key to the author. `card` is a [`DeskKey`] in which the person's card vouches for it.
+impl<T: Tables> Actor<'_, '_, T> {
+    /// Adds a signing key to the actor. `endorsement` is a [`DeskKey`] in which the person's card vouches for it.
     pub(crate) fn offer_key(
         &mut self,
         vkey: String,
-        card: Option<String>,
+        endorsement: Option<String>,
     ) -> Result<Answer, Failure> {
-        if self.rows.has_rule(RuleChange::GuardedDesks)? {
+        if self.rows.has_rule_level(RuleChange::GuardedDesks)? {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
-        self.rows.add_signing_key(&mut person, vkey, card)?;
+        self.rows.add_signing_key(&mut person, vkey, endorsement)?;
         if person != self.person {
             self.rows.put_person(&person);
         }
@@ -35,7 +35,7 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     pub(crate) fn add_security_key(&mut self, credential: String) -> Result<Answer, Failure> {
-        if self.rows.has_rule(RuleChange::GuardedDesks)? {
+        if self.rows.has_rule_level(RuleChange::GuardedDesks)? {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
@@ -49,7 +49,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Removes one security key. The others still work.
     pub(crate) fn remove_security_key(&mut self, id: &str) -> Result<Answer, Failure> {
-        self.rows.require_rule(RuleChange::GuardedDesks)?;
+        self.rows.require_rule_level(RuleChange::GuardedDesks)?;
         self.require_fresh_sign_in()?;
         let mut person = self.person.clone();
         let key_count = person.security_keys.len();
@@ -66,12 +66,12 @@ impl<T: Tables> Author<'_, '_, T> {
 }
 
 impl<T: Tables> Rows<'_, T> {
-    /// Adds a signing key to a person. `card` is the [`DeskKey`] in which the person's card vouches for it.
+    /// Adds a signing key to a person. `endorsement` is the [`DeskKey`] in which the person's card vouches for it.
     pub(crate) fn add_signing_key(
         &self,
         person: &mut Person,
         vkey: String,
-        card: Option<String>,
+        endorsement: Option<String>,
     ) -> Result<(), Failure> {
         let key = parse_key(&vkey)?;
         // The key's name contains its owner's number. Every entry that it signs therefore names the right person.
@@ -80,7 +80,7 @@ impl<T: Tables> Rows<'_, T> {
         let (kind, number) = (parts.next(), parts.next());
         // Under a name of another form, the key would count as another person's.
         let has_known_form = matches!(kind, Some("person" | "desk")) && parts.next().is_none()
-            || !self.has_rule(RuleChange::OnePersonOneSigner)?;
+            || !self.has_rule_level(RuleChange::OnePersonOneSigner)?;
         let has_owner_name = number == Some(&person.number.0.to_string()) && has_known_form;
         if manifests.is_empty() || !has_owner_name {
             let what = "the key is not named after the person who offers it";
@@ -93,9 +93,9 @@ impl<T: Tables> Rows<'_, T> {
             }
             person.keys.push(vkey.clone());
         }
-        if let (Some(note), Some(card)) = (card, &person.card_key) {
+        if let (Some(note), Some(card_key)) = (endorsement, &person.card_key) {
             let genesis = self.genesis()?;
-            if !DeskKey::is_vouched(&note, &genesis.unwrap_or_default(), &vkey, card) {
+            if !DeskKey::is_vouched(&note, &genesis.unwrap_or_default(), &vkey, card_key) {
                 return Err(Refusal::BadSignature.into());
             }
             person.vouched_keys.insert(vkey, note);

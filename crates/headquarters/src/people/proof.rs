@@ -170,13 +170,13 @@ impl DeskKey {
 }
 
 impl Signable for NewSession {
-    const HEAD: &'static str = "precinct-tally/session/v1";
+    const FIRST_LINE: &'static str = "precinct-tally/session/v1";
 }
 
 impl Signable for SessionAct {
-    const HEAD: &'static str = "precinct-tally/act/v1";
+    const FIRST_LINE: &'static str = "precinct-tally/act/v1";
 }
 
 impl Signable for DeskKey {
-    const HEAD: &'static str = "precinct-tally/desk-key/v1";
+    const FIRST_LINE: &'static str = "precinct-tally/desk-key/v1";
 }

@@ -1,4 +1,4 @@
-//! Sessions: signing in and out, and finding the author of an act.
+//! Sessions: signing in and out, and finding the actor of an act.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use ledger::{Fault, RuleChange, RuleLevel, Tables};
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
 use crate::people::pin;
-use crate::people::staff::{Author, check_line};
+use crate::people::staff::{Actor, check_short_text};
 use crate::state::person::{Person, PersonNumber, Role, Session};
 use crate::state::rows::{CARDS, Rows, SESSIONS};
 use crate::state::secret::SecretHash;
@@ -15,8 +15,8 @@ use crate::state::secret::SecretHash;
 /// Wrong PINs in a row that locked a card permanently, before [`RuleChange::GuardedDesks`].
 const MAX_WRONG_PINS: u8 = 5;
 
-impl<T: Tables> Author<'_, '_, T> {
-    /// Ends a session, and puts the author's item back. For the mailbox's program, this ends all its sessions,
+impl<T: Tables> Actor<'_, '_, T> {
+    /// Ends a session, and puts the actor's item back. For the mailbox's program, this ends all its sessions,
     /// including those of earlier runs that were killed. An abandoned session would otherwise make the mailbox look
     /// unattended.
     pub(crate) fn sign_out(&mut self, session: &SecretHash) -> Result<Answer, Failure> {
@@ -30,7 +30,7 @@ impl<T: Tables> Author<'_, '_, T> {
         Ok(Answer::DONE)
     }
 
-    /// Refuses the act unless the author has just entered the PIN. An abandoned desk therefore cannot be used to decide
+    /// Refuses the act unless the actor has just entered the PIN. An abandoned desk therefore cannot be used to decide
     /// about people and keys.
     pub(crate) const fn require_fresh_sign_in(&self) -> Result<(), Refusal> {
         if self.session.is_fresh(self.rows.now) {
@@ -72,7 +72,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     ) -> Result<Result<(), Refusal>, Fault> {
         Ok(if person.dismissed {
             Err(Refusal::Dismissed)
-        } else if self.has_rule(RuleChange::GuardedDesks)? {
+        } else if self.has_rule_level(RuleChange::GuardedDesks)? {
             pin::try_pin(person, pin, self.now)
         } else {
             try_pin_legacy(person, pin)
@@ -81,7 +81,7 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// Signs in a person whose security key one node has checked. This is enough only for people whom any node could
     /// sign in.
-    pub(crate) fn sign_in_vouched(
+    pub(crate) fn sign_in_checked_by_node(
         &mut self,
         number: PersonNumber,
         session: &SecretHash,
@@ -101,15 +101,18 @@ impl<'a, T: Tables> Rows<'a, T> {
     pub(crate) fn begin_session(
         &mut self,
         person: PersonNumber,
-        hash: &SecretHash,
+        session_hash: &SecretHash,
         station: String,
         key: Option<String>,
     ) -> Result<Answer, Failure> {
-        let station = check_line(station)?;
-        if self.session(hash)?.is_some_and(|old| old.key.is_some()) {
+        let station = check_short_text(station)?;
+        if self
+            .session(session_hash)?
+            .is_some_and(|old| old.key.is_some())
+        {
             return Err(Refusal::malformed("this session has begun already").into());
         }
-        if self.has_rule(RuleChange::GuardedDesks)? {
+        if self.has_rule_level(RuleChange::GuardedDesks)? {
             self.remove_sessions(|rows, session| {
                 let person = rows.person(session.person)?;
                 Ok(person.is_none_or(|person| has_expired(&person, session, rows.now)))
@@ -123,29 +126,31 @@ impl<'a, T: Tables> Rows<'a, T> {
             key,
             answers: BTreeMap::new(),
         };
-        self.put_session(hash, &session);
+        self.put_session(session_hash, &session);
         Ok(Answer::DONE)
     }
 
     /// Refuses a command that needs a rule change, in the same way as earlier releases, until the change is in force.
-    pub(crate) fn require_rule(&self, change: impl Into<RuleLevel>) -> Result<(), Failure> {
-        if self.has_rule(change)? {
+    pub(crate) fn require_rule_level(&self, change: impl Into<RuleLevel>) -> Result<(), Failure> {
+        if self.has_rule_level(change)? {
             Ok(())
         } else {
             Err(Refusal::malformed("headquarters knows no such command").into())
         }
     }
 
-    /// The author of an act in this session.
-    pub(crate) fn author(&mut self, hash: &SecretHash) -> Result<Author<'_, 'a, T>, Failure> {
-        let mut session = self.session(hash)?.ok_or(Refusal::SignedOut)?;
+    /// The actor of an act in this session.
+    pub(crate) fn actor(&mut self, session_hash: &SecretHash) -> Result<Actor<'_, 'a, T>, Failure> {
+        let mut session = self.session(session_hash)?.ok_or(Refusal::SignedOut)?;
         let person = self.person(session.person)?.ok_or(Refusal::SignedOut)?;
-        if self.has_rule(RuleChange::GuardedDesks)? && has_expired(&person, &session, self.now) {
+        if self.has_rule_level(RuleChange::GuardedDesks)?
+            && has_expired(&person, &session, self.now)
+        {
             return Err(Refusal::SignedOut.into());
         }
         session.last_seen = self.now;
-        self.put_session(hash, &session);
-        Ok(Author {
+        self.put_session(session_hash, &session);
+        Ok(Actor {
             rows: self,
             person,
             session,
@@ -169,5 +174,5 @@ fn try_pin_legacy(person: &mut Person, pin: &SecretHash) -> Result<(), Refusal> 
 /// Whether a session has ended because the browser sent nothing for too long. A program's session does not end: it has
 /// no screen that could be left unlocked, and supervisors must notice when it stops.
 pub(crate) fn has_expired(person: &Person, session: &Session, now: u64) -> bool {
-    person.role != Role::Mailbox && session.is_idle(now)
+    person.role != Role::Mailbox && session.has_timed_out(now)
 }

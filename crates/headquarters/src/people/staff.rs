@@ -1,4 +1,4 @@
-//! The people at headquarters, and the author of a command.
+//! The people at headquarters, and the actor of a command.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,7 @@ const MAX_NAME_BYTES: usize = 200;
 
 /// The person who acts, with the session.
 #[derive(Debug)]
-pub(crate) struct Author<'r, 'a, T> {
+pub(crate) struct Actor<'r, 'a, T> {
     pub(crate) rows: &'r mut Rows<'a, T>,
     pub(crate) person: Person,
     pub(crate) session: Session,
@@ -30,7 +30,7 @@ pub(crate) const FIRST_CARDLESS: u32 = 10_001;
 /// How far a signer's clock may differ from the nodes' clocks, in milliseconds.
 pub(crate) const MAX_CLOCK_SKEW_MS: u64 = 10 * 60 * 1000;
 
-impl<T: Tables> Author<'_, '_, T> {
+impl<T: Tables> Actor<'_, '_, T> {
     /// A decision that this person takes now.
     pub(crate) const fn decision_now(&self) -> Decision {
         Decision {
@@ -39,7 +39,7 @@ impl<T: Tables> Author<'_, '_, T> {
         }
     }
 
-    /// Refuses an author who has another role.
+    /// Refuses an actor who has another role.
     pub(crate) fn require_role(&self, role: Role) -> Result<(), Refusal> {
         if self.person.role == role {
             Ok(())
@@ -52,26 +52,26 @@ impl<T: Tables> Author<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// Applies a registrar's list. A list that has a time never replaces a later one.
     pub(crate) fn apply_staff_list(&mut self, staff: Staff) -> Result<Answer, Failure> {
-        let has_proofs = self.has_rule(RuleChange::ProvenActs)?;
+        let has_proofs = self.has_rule_level(RuleChange::ProvenActs)?;
         let time = staff.time.filter(|_| has_proofs);
         self.check_list_time(time.unwrap_or_default())?;
-        for listed in staff.people {
-            if listed.number.0 >= FIRST_CARDLESS {
+        for entry in staff.people {
+            if entry.number.0 >= FIRST_CARDLESS {
                 let what = format!("the number of a card is below {FIRST_CARDLESS}");
                 return Err(Refusal::malformed(what).into());
             }
-            if listed.role == Role::Publisher {
-                self.require_rule(RuleChange::Publishers)?;
+            if entry.role == Role::Publisher {
+                self.require_rule_level(RuleChange::Publishers)?;
             }
-            let old_person = self.person(listed.number)?;
-            let (card, card_key) = card_identity(listed.card, has_proofs)?;
+            let old_person = self.person(entry.number)?;
+            let (card, card_key) = card_identity(entry.card, has_proofs)?;
             let (mut queue, mut ended_items, mut lost_keys) = (None, 0, BTreeSet::new());
             if let Some(old_person) = old_person {
                 if (&old_person.card, &old_person.card_key) == (&card, &card_key) {
                     continue;
                 }
                 if old_person.listed.is_some_and(|later| time <= Some(later)) {
-                    let what = format!("a later list has a new card for {}", listed.number.0);
+                    let what = format!("a later list has a new card for {}", entry.number.0);
                     return Err(Refusal::malformed(what).into());
                 }
                 self.retire_card(&old_person)?;
@@ -90,17 +90,17 @@ impl<T: Tables> Rows<'_, T> {
                 card,
                 listed: time,
                 lost_keys,
-                ..Person::new(listed.number, check_line(listed.name)?, listed.role)
+                ..Person::new(entry.number, check_short_text(entry.name)?, entry.role)
             };
-            if let (Some(note), true) = (listed.signing, has_proofs) {
+            if let (Some(note), true) = (entry.signing, has_proofs) {
                 let vkey = DeskKey::key_in(&note).ok_or(Refusal::BadSignature)?;
                 self.add_signing_key(&mut person, vkey, Some(note))?;
             }
             if let Some(card) = &person.card {
-                self.put(CARDS, card.as_str(), &listed.number);
+                self.put(CARDS, card.as_str(), &entry.number);
             }
             if let Some(key) = &person.card_key {
-                self.put(CARD_KEYS, key, &listed.number);
+                self.put(CARD_KEYS, key, &entry.number);
             }
             self.put_person(&person);
         }
@@ -166,7 +166,7 @@ pub(crate) fn check_printable(text: &str) -> Result<(), Refusal> {
 }
 
 /// Refuses a text that is too long for one line.
-pub(crate) fn check_line(text: String) -> Result<String, Refusal> {
+pub(crate) fn check_short_text(text: String) -> Result<String, Refusal> {
     if text.len() > MAX_NAME_BYTES {
         let what = format!("a name has more than {MAX_NAME_BYTES} bytes");
         return Err(Refusal::malformed(what));

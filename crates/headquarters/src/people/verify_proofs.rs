@@ -16,9 +16,9 @@ use crate::state::security_key::Touch;
 impl<T: Tables> Rows<'_, T> {
     /// Signs in a person who has signed with the key of a card.
     pub(crate) fn sign_in_by_card(&mut self, note: &str) -> Result<Answer, Failure> {
-        self.require_rule(RuleChange::ProvenActs)?;
+        self.require_rule_level(RuleChange::ProvenActs)?;
         let mut card_owner = None;
-        let login = Failure::split_refusal(self.verify(note, 1, |login: &NewSession| {
+        let login = Failure::split_refusal(self.verify_signers(note, 1, |login: &NewSession| {
             let SignInWith::Card { key, .. } = &login.with else {
                 return Ok(Vec::new());
             };
@@ -49,9 +49,9 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn sign_in_by_security_key(
         &mut self,
         text: &str,
-        touch: &Touch,
+        assertion: &Touch,
     ) -> Result<Answer, Failure> {
-        self.require_rule(RuleChange::ProvenActs)?;
+        self.require_rule_level(RuleChange::ProvenActs)?;
         let genesis = self.genesis()?;
         let login = parse_signed_text::<NewSession>(text)
             .filter(|login| genesis.as_ref() == Some(&login.genesis))
@@ -62,7 +62,9 @@ impl<T: Tables> Rows<'_, T> {
         let mut person = self.person(person)?.ok_or(Refusal::UnknownCard)?;
         let challenge = sha256(text.as_bytes());
         let mut keys = person.parsed_security_keys().into_iter();
-        if !keys.any(|key| key.verified_challenge(touch).as_deref() == Some(challenge.as_bytes())) {
+        if !keys
+            .any(|key| key.verified_challenge(assertion).as_deref() == Some(challenge.as_bytes()))
+        {
             return Err(Refusal::BadSignature.into());
         }
         if person.dismissed {
@@ -120,27 +122,29 @@ pub(crate) fn apply_proven_act<T: Tables>(
     note: &str,
 ) -> Result<(Answer, Changes), Failure> {
     let mut rows = Rows::new(tables, now);
-    rows.require_rule(RuleChange::ProvenActs)?;
+    rows.require_rule_level(RuleChange::ProvenActs)?;
     let mut session = None;
-    let signed_act = Failure::split_refusal(rows.verify(note, 1, |act: &SessionAct| {
+    let signed_act = Failure::split_refusal(rows.verify_signers(note, 1, |act: &SessionAct| {
         session = rows.session(&act.session)?;
         Ok(session.iter().filter_map(|it| it.key.clone()).collect())
     }))?;
     let session = session.ok_or(Refusal::SignedOut)?;
     let (signed_act, _) = signed_act?;
-    let (hash, number) = (signed_act.session, signed_act.number);
+    let (session_hash, number) = (signed_act.session, signed_act.number);
     if let Some(answer) = session.answer_to(number) {
         return Ok((answer, Changes::default()));
     }
-    let outcome = rows.author(&hash)?.act(&hash, signed_act.act);
+    let outcome = rows
+        .actor(&session_hash)?
+        .act(&session_hash, signed_act.act);
     let answer = Failure::split_refusal(outcome)?.unwrap_or_else(|refusal| {
         rows = Rows::new(tables, now);
         Answer::Refused(refusal)
     });
     // A session that has just ended has no row any more.
-    if let Some(mut session) = rows.session(&hash)? {
+    if let Some(mut session) = rows.session(&session_hash)? {
         session.store_answer(number, answer.clone());
-        rows.put_session(&hash, &session);
+        rows.put_session(&session_hash, &session);
     }
     Ok((answer, rows.into_changes()))
 }

@@ -5,14 +5,14 @@ use ledger::{Fault, RuleChange, Tables};
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
 use crate::item_id::ItemId;
-use crate::people::staff::Author;
+use crate::people::staff::Actor;
 use crate::state::item::{DisplaySettings, Image, Item, ItemContent};
 use crate::state::rows::{ENDED_ITEMS, IMAGES, KnownImage, Rows, item_key};
 
 /// Most sheets in one picture. More would be illegible.
 const MAX_SHEETS: usize = 12;
 
-impl<T: Tables> Author<'_, '_, T> {
+impl<T: Tables> Actor<'_, '_, T> {
     /// Saves the display settings of an image, for this item and for later items with the same image.
     pub(crate) fn adjust_image(
         &mut self,
@@ -40,7 +40,7 @@ impl<T: Tables> Author<'_, '_, T> {
         if !matches!(item.content, ItemContent::Photo { .. }) {
             return Err(Refusal::malformed("this is not a photograph").into());
         }
-        self.rows.require_rule(RuleChange::SettledReadings)?;
+        self.rows.require_rule_level(RuleChange::SettledReadings)?;
         let mut sheet_items = item.sheets;
         if sheet_items.is_empty() {
             sheet_items.push(id);
@@ -69,14 +69,14 @@ impl<T: Tables> Author<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// An item, open or ended.
     pub(crate) fn any_item(&self, id: ItemId) -> Result<Option<Item>, Fault> {
-        match self.open_item(id)? {
+        match self.find_open_item(id)? {
             Some(item) => Ok(Some(item)),
             None => self.get(ENDED_ITEMS, &item_key(id)),
         }
     }
 
     /// Applies the display settings that people have saved for these images in other items.
-    pub(crate) fn apply_saved_display(&self, images: &mut [Image]) -> Result<(), Fault> {
+    pub(crate) fn apply_saved_display_settings(&self, images: &mut [Image]) -> Result<(), Fault> {
         for image in images {
             let known_image = self.get(IMAGES, &image.hash)?;
             let saved = known_image.map(|known_image| known_image.shown);

@@ -4,7 +4,7 @@
 use ledger::{Fault, Tables};
 
 use crate::answer::Refusal;
-use crate::command::MailedImage;
+use crate::command::ImageInfo;
 use crate::failure::Failure;
 use crate::state::item::Message;
 use crate::state::rows::{IMAGES, KNOWN_SENDERS, KnownImage, Rows};
@@ -42,14 +42,14 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn check_quotas(
         &self,
         quota_owner: &str,
-        new_images: &[MailedImage],
+        new_images: &[ImageInfo],
     ) -> Result<(), Failure> {
         let known_images = self.all(IMAGES)?;
         let is_mailed = |image: &KnownImage| {
             let from = image.from.as_ref();
             from.is_some_and(|from| from.starts_with(MAIL_PREFIX))
         };
-        let is_same_origin = |image: &KnownImage| image.from.as_deref() == Some(quota_owner);
+        let has_same_owner = |image: &KnownImage| image.from.as_deref() == Some(quota_owner);
         let exceeds = |quota: Quota, counted: &dyn Fn(&KnownImage) -> bool| {
             let counted = known_images.iter().filter(|image| counted(image));
             let sizes = counted
@@ -60,7 +60,7 @@ impl<T: Tables> Rows<'_, T> {
             });
             images > quota.images || bytes > quota.bytes
         };
-        let why = if exceeds(SENDER_QUOTA, &is_same_origin) {
+        let why = if exceeds(SENDER_QUOTA, &has_same_owner) {
             "headquarters cannot accept more photographs from this sender; ask to be called instead"
         } else if quota_owner.starts_with(MAIL_PREFIX) && exceeds(MAIL_QUOTA, &is_mailed) {
             "headquarters cannot accept more photographs by mail; ask to be called instead"

@@ -16,7 +16,7 @@ use receipt::leaf::Role as KeyRole;
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
-use crate::command::MailedImage;
+use crate::command::ImageInfo;
 use crate::failure::Failure;
 use crate::people::staff::MAX_CLOCK_SKEW_MS;
 use crate::queries::Headquarters;
@@ -54,13 +54,13 @@ pub struct ScanRelease {
     /// SHA-256 of the photograph, in base64, as in the `evidence` lines of the log.
     pub original: String,
     /// The copy with names covered. None withdraws the released copy.
-    pub copy: Option<MailedImage>,
+    pub copy: Option<ImageInfo>,
     /// When it was signed, in Unix milliseconds. The latest text about a photograph counts.
     pub time: u64,
 }
 
 impl Signable for ScanRelease {
-    const HEAD: &'static str = "precinct-tally/scan/v1";
+    const FIRST_LINE: &'static str = "precinct-tally/scan/v1";
 }
 
 /// The signed notes about one photograph.
@@ -82,7 +82,7 @@ pub struct Scan {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SignedCopy {
     /// The copy.
-    pub copy: MailedImage,
+    pub copy: ImageInfo,
     /// A signed [`ScanRelease`].
     pub note: String,
 }
@@ -102,7 +102,7 @@ pub struct ScanView {
     /// The latest note about it.
     pub note: Option<String>,
     /// The copy in that note.
-    pub copy: Option<MailedImage>,
+    pub copy: Option<ImageInfo>,
 }
 
 /// The state of the copy of a photographed sheet.
@@ -171,10 +171,10 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Applies a note about a copy. With one signature the copy waits, with two it is released.
     pub(crate) fn release_scan(&mut self, note: &str) -> Result<Answer, Failure> {
-        self.require_rule(RuleChange::ReleasedScans)?;
+        self.require_rule_level(RuleChange::ReleasedScans)?;
         let mut keys = self.ledger().keys_of(KeyRole::Publisher)?;
         keys.extend(self.ledger().keys_of(KeyRole::Reviewer)?);
-        let (release, signer_count) = self.verify::<ScanRelease>(note, 1, |_| Ok(keys))?;
+        let (release, signer_count) = self.verify_signers::<ScanRelease>(note, 1, |_| Ok(keys))?;
         let unit = self.known_unit(&release.unit)?.to_string();
         let key = format!("{unit}/{}", release.original);
         let mut scan = self.get(SCANS, &key)?.unwrap_or_else(|| Scan {
@@ -246,7 +246,7 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Announces a copy, so that the nodes accept its bytes. Refuses photographs that came to headquarters, because
     /// their names are not covered.
-    fn announce_copy(&mut self, copy: &MailedImage) -> Result<(), Failure> {
+    fn announce_copy(&mut self, copy: &ImageInfo) -> Result<(), Failure> {
         let is_valid = b64::decode_hash(&copy.hash).is_some()
             && (1..=MAX_COPY_BYTES).contains(&copy.bytes)
             && COPY_MEDIA_TYPES.contains(&copy.media_type.as_str());

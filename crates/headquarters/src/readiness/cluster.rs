@@ -10,7 +10,7 @@ const MAX_CANARY_AGE_SECONDS: u64 = 300;
 #[derive(Debug)]
 pub struct ClusterFacts {
     /// The voters, and how many of them respond.
-    pub machines: NodeCounts,
+    pub node_counts: NodeCounts,
     /// This node's own faults, each with the node's id.
     pub faults: Vec<String>,
     /// The builds that the freeze allows; empty without a freeze.
@@ -41,7 +41,7 @@ impl ClusterFacts {
             nodes,
             responding,
             is_recording,
-        } = self.machines;
+        } = self.node_counts;
         let mut evidence = vec![format!("{responding} of {nodes} nodes respond")];
         evidence.extend((!is_recording).then(|| "nothing can be recorded".to_owned()));
         evidence.extend(self.faults.iter().cloned());

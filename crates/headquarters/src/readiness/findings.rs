@@ -38,7 +38,7 @@ pub struct Findings {
 }
 
 impl Signable for Findings {
-    const HEAD: &'static str = "precinct-tally/findings/v1";
+    const FIRST_LINE: &'static str = "precinct-tally/findings/v1";
 }
 
 /// Why a node does not keep findings.

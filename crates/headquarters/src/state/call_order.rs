@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use hotline::{CallId, CallState, CallStatistics, Lane, SavedCall};
 
-use crate::state::counts::{Counts, EndedItems};
+use crate::state::counts::{EndedItems, ItemCounts};
 use crate::state::item::{Caller, Item, ItemContent};
 use crate::state::person::PersonNumber;
 
@@ -15,7 +15,7 @@ pub(crate) const PLANNED_CALL_LENGTH: Duration = Duration::from_mins(8);
 /// Builds the queue. If the person who took a call is not `present`, the call waits again.
 pub(crate) fn queue<'a>(
     items: impl IntoIterator<Item = &'a Item>,
-    counts: &Counts,
+    counts: &ItemCounts,
     present: &BTreeSet<PersonNumber>,
 ) -> hotline::Queue {
     let calls = items.into_iter().filter_map(|item| {
@@ -37,11 +37,11 @@ pub(crate) fn queue<'a>(
             state,
         })
     });
-    let [chairs, others, ..] = counts.ended;
+    let [chair_calls, other_calls, ..] = counts.ended;
     let history = CallStatistics {
         turns: counts.turns,
-        chairs: count_and_duration(chairs),
-        others: count_and_duration(others),
+        chairs: count_and_duration(chair_calls),
+        others: count_and_duration(other_calls),
     };
     hotline::Queue::restore(calls, history)
 }

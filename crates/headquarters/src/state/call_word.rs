@@ -140,7 +140,7 @@ const WORDS: [&str; 128] = [
 
 /// The code word of a call that came at this millisecond. A stranger does not know the millisecond and has to guess one
 /// word of 128.
-pub(crate) fn code_word(call: ItemId, arrived_ms: u64) -> &'static str {
+pub(crate) fn call_word(call: ItemId, arrived_ms: u64) -> &'static str {
     let hash = sha256(format!("tally-headquarters/word\0{}\0{arrived_ms}", call.0).as_bytes());
     let [first, ..] = hash.as_bytes();
     let index = usize::from(*first) % WORDS.len();
@@ -158,10 +158,10 @@ mod tests {
         let all: BTreeSet<&str> = WORDS.into_iter().collect();
         assert_eq!(all.len(), WORDS.len());
         let drawn_words: BTreeSet<&str> = (0..5_000)
-            .map(|arrived_ms| code_word(ItemId(7), arrived_ms))
+            .map(|arrived_ms| call_word(ItemId(7), arrived_ms))
             .collect();
         assert_eq!(drawn_words, all);
         // Fixed for all releases.
-        assert_eq!(code_word(ItemId(1), 1_700_000_000_000), "canal");
+        assert_eq!(call_word(ItemId(1), 1_700_000_000_000), "canal");
     }
 }

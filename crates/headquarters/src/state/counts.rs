@@ -6,7 +6,7 @@ use crate::state::item::{Caller, ItemContent};
 
 /// Statistics over all items.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Counts {
+pub(crate) struct ItemCounts {
     /// How many items were ever created.
     pub(crate) items: u64,
     /// How many calls were taken, of chairs and of others. The queue derives from it whose turn it is.
@@ -17,14 +17,14 @@ pub(crate) struct Counts {
     pub(crate) ended: [EndedItems; 4],
 }
 
-impl Counts {
+impl ItemCounts {
     /// The statistics for items of this kind. Listening to a call is not counted.
     pub(crate) fn totals_for(&mut self, content: &ItemContent) -> Option<&mut EndedItems> {
-        let [chairs, others, photos, reviews] = &mut self.ended;
+        let [chair_calls, other_calls, photos, reviews] = &mut self.ended;
         match content {
             ItemContent::Call { lane, .. } => match lane {
-                Caller::Chair => Some(chairs),
-                Caller::Other => Some(others),
+                Caller::Chair => Some(chair_calls),
+                Caller::Other => Some(other_calls),
             },
             ItemContent::Listen { .. } => None,
             ItemContent::Photo { .. } => Some(photos),

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::item_id::ItemId;
 use crate::queue::Queue;
-use crate::state::call_word::code_word;
+use crate::state::call_word::call_word;
 use crate::state::person::PersonNumber;
 
 /// Placeholder for a figure that cannot be read.
@@ -72,7 +72,7 @@ pub struct Item {
     pub chair_questions: Vec<String>,
     /// The outcome.
     #[serde(default)]
-    pub end: Option<End>,
+    pub end: Option<EndRecord>,
 }
 
 /// The kinds of items, with their details.
@@ -320,7 +320,7 @@ pub enum Ending {
 
 /// The end of an item.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct End {
+pub struct EndRecord {
     /// The outcome.
     pub how: Ending,
     /// The person who ended it. None if the chair withdrew it.
@@ -380,13 +380,13 @@ impl Item {
     }
 
     /// The person who works on it, if that person is present.
-    pub(crate) fn worker(&self, present: &BTreeSet<PersonNumber>) -> Option<PersonNumber> {
+    pub(crate) fn present_holder(&self, present: &BTreeSet<PersonNumber>) -> Option<PersonNumber> {
         Some(self.holder?.person).filter(|person| present.contains(person))
     }
 
     /// Whether a person who is present works on it.
     pub(crate) fn is_being_worked_on(&self, present: &BTreeSet<PersonNumber>) -> bool {
-        self.worker(present).is_some()
+        self.present_holder(present).is_some()
     }
 
     /// The person for whom it is still reserved, because a supervisor has assigned it.
@@ -409,7 +409,7 @@ impl Item {
     /// The code word that the operator says first when calling a chair. Her page displays it too.
     pub(crate) fn call_word(&self) -> Option<&'static str> {
         self.is_chair_call()
-            .then(|| code_word(self.id, self.arrived_at))
+            .then(|| call_word(self.id, self.arrived_at))
     }
 
     /// Whether the chair has not been asked about it yet: the call is among the `open_items` items.

@@ -284,7 +284,7 @@ impl Session {
     }
 
     /// Whether the session has ended because the browser sent nothing for too long.
-    pub(crate) const fn is_idle(&self, now: u64) -> bool {
+    pub(crate) const fn has_timed_out(&self, now: u64) -> bool {
         now.saturating_sub(self.last_seen) >= IDLE_AFTER_MS
     }
 
@@ -294,7 +294,7 @@ impl Session {
     }
 
     /// Whether the person is present.
-    pub const fn is_live(&self, now: u64) -> bool {
+    pub const fn is_present(&self, now: u64) -> bool {
         now.saturating_sub(self.last_seen) < ABSENT_AFTER_MS
     }
 }

@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::item_id::ItemId;
-use crate::state::counts::Counts;
+use crate::state::counts::ItemCounts;
 use crate::state::item::{DisplaySettings, Holder, Item};
 use crate::state::person::{AdmissionRequest, Person, PersonNumber, Session};
 use crate::state::secret::SecretHash;
@@ -48,14 +48,14 @@ pub(crate) const TAKEN_ITEM: RowKind<ItemId> = RowKind::new("work/taken/");
 /// The last item that a supervisor has assigned to a person.
 pub(crate) const RESERVED_ITEM: RowKind<ItemId> = RowKind::new("work/given/");
 /// The item of the second person who listens to a call, by the call.
-pub(crate) const LISTENERS: RowKind<ItemId> = RowKind::new("work/listener/");
+pub(crate) const LISTEN_ITEMS: RowKind<ItemId> = RowKind::new("work/listener/");
 pub(crate) const ENDED_ITEMS: RowKind<Item> = RowKind::new("work/ended/");
 /// The item that was made from a request or a message, by the hash of its source.
-pub(crate) const ITEM_BY_SOURCE: RowKind<ItemId> = RowKind::new("work/source/");
+pub(crate) const ITEM_BY_REQUEST_HASH: RowKind<ItemId> = RowKind::new("work/source/");
 pub(crate) const IMAGES: RowKind<KnownImage> = RowKind::new("work/image/");
 /// Addresses whose earlier message became a report.
 pub(crate) const KNOWN_SENDERS: RowKind<bool> = RowKind::new("work/sender/");
-pub(crate) const COUNTS: RowKind<Counts> = RowKind::new("work/counts");
+pub(crate) const ITEM_COUNTS: RowKind<ItemCounts> = RowKind::new("work/counts");
 /// The number of commands that have changed what desks show.
 pub(crate) const CHANGE_COUNT: RowKind<u64> = RowKind::new("work/changes");
 pub(crate) const DELETIONS: RowKind<Deletions> = RowKind::new("work/forgotten");
@@ -110,7 +110,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         View::new(&self.overlay)
     }
 
-    pub(crate) fn has_rule(&self, change: impl Into<RuleLevel>) -> Result<bool, Fault> {
+    pub(crate) fn has_rule_level(&self, change: impl Into<RuleLevel>) -> Result<bool, Fault> {
         change.into().holds(&self.overlay)
     }
 
@@ -118,12 +118,12 @@ impl<'a, T: Tables> Rows<'a, T> {
         self.overlay.into_changes()
     }
 
-    pub(crate) fn counts(&self) -> Result<Counts, Fault> {
-        Ok(self.get(COUNTS, "")?.unwrap_or_default())
+    pub(crate) fn counts(&self) -> Result<ItemCounts, Fault> {
+        Ok(self.get(ITEM_COUNTS, "")?.unwrap_or_default())
     }
 
-    pub(crate) fn put_counts(&mut self, counts: &Counts) {
-        self.put(COUNTS, "", counts);
+    pub(crate) fn put_counts(&mut self, counts: &ItemCounts) {
+        self.put(ITEM_COUNTS, "", counts);
     }
 
     pub(crate) fn person(&self, number: PersonNumber) -> Result<Option<Person>, Fault> {
@@ -179,7 +179,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         self.put(IMAGES, &image.hash, image);
     }
 
-    pub(crate) fn open_item(&self, id: ItemId) -> Result<Option<Item>, Fault> {
+    pub(crate) fn find_open_item(&self, id: ItemId) -> Result<Option<Item>, Fault> {
         self.get(OPEN_ITEMS, &item_key(id))
     }
 
@@ -216,18 +216,18 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 
     /// The item of the second person who listens to a call.
-    pub(crate) fn listener_of(&self, call: ItemId) -> Result<Option<Item>, Fault> {
-        self.open_item_at(LISTENERS, &item_key(call))
+    pub(crate) fn listen_item_of(&self, call: ItemId) -> Result<Option<Item>, Fault> {
+        self.open_item_at(LISTEN_ITEMS, &item_key(call))
     }
 
     /// The open item whose id is in this row.
     fn open_item_at(&self, kind: RowKind<ItemId>, key: &str) -> Result<Option<Item>, Fault> {
         let id = self.get(kind, key)?;
-        id.map_or(Ok(None), |id| self.open_item(id))
+        id.map_or(Ok(None), |id| self.find_open_item(id))
     }
 
-    pub(crate) fn put_listener(&mut self, call: ItemId, listener: ItemId) {
-        self.put(LISTENERS, &item_key(call), &listener);
+    pub(crate) fn put_listen_item(&mut self, call: ItemId, listen_item: ItemId) {
+        self.put(LISTEN_ITEMS, &item_key(call), &listen_item);
     }
 
     /// Moves an item to the ended ones.
@@ -246,7 +246,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 
     /// Adds a command's changes, and counts it unless it has only kept a session alive.
-    pub(crate) fn add_and_count_changes(&mut self, changes: Changes) -> Result<(), Fault> {
+    pub(crate) fn add_changes_and_bump_version(&mut self, changes: Changes) -> Result<(), Fault> {
         let (change_count, sessions) = (
             self.get(CHANGE_COUNT, "")?.unwrap_or(0),
             SESSIONS.full_key(""),
@@ -254,7 +254,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         let is_session = |row: &Row| row.key.starts_with(sessions.as_bytes());
         let is_visible_change = !changes.rows.iter().all(is_session);
         self.overlay.absorb(changes);
-        if is_visible_change && self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if is_visible_change && self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)? {
             self.put(CHANGE_COUNT, "", &change_count.wrapping_add(1));
         }
         Ok(())

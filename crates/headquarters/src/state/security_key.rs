@@ -78,14 +78,14 @@ struct ClientData {
 
 impl SecurityKey {
     /// Checks a new credential. Returns the key and the challenge that the browser was given for it.
-    pub fn from_credential(added: &AddedKey) -> Option<(Self, Vec<u8>)> {
-        let client_json = b64::decode(&added.client_data)?;
+    pub fn from_credential(credential: &AddedKey) -> Option<(Self, Vec<u8>)> {
+        let client_json = b64::decode(&credential.client_data)?;
         let (site, challenge) = parse_client_data(&client_json, "webauthn.create")?;
-        check_user_verified(&b64::decode(&added.authenticator_data)?, &site)?;
-        split_algorithm(&b64::decode(&added.key)?)?;
+        check_user_verified(&b64::decode(&credential.authenticator_data)?, &site)?;
+        split_algorithm(&b64::decode(&credential.key)?)?;
         let key = Self {
-            id: added.id.clone(),
-            key: added.key.clone(),
+            id: credential.id.clone(),
+            key: credential.key.clone(),
             site,
             added: None,
             station: None,
@@ -94,17 +94,17 @@ impl SecurityKey {
     }
 
     /// Verifies a signature by this key. Returns the signed challenge if the key's owner was verified.
-    pub fn verified_challenge(&self, touch: &Touch) -> Option<Vec<u8>> {
-        let client_json = b64::decode(&touch.client_data)?;
+    pub fn verified_challenge(&self, assertion: &Touch) -> Option<Vec<u8>> {
+        let client_json = b64::decode(&assertion.client_data)?;
         let (site, challenge) = parse_client_data(&client_json, "webauthn.get")?;
-        let mut signed_bytes = b64::decode(&touch.authenticator_data)?;
+        let mut signed_bytes = b64::decode(&assertion.authenticator_data)?;
         check_user_verified(&signed_bytes, &site)?;
         signed_bytes.extend_from_slice(sha256(&client_json).as_bytes());
         let key = b64::decode(&self.key)?;
         let (key, algorithm) = split_algorithm(&key)?;
-        let signature = b64::decode(&touch.signature)?;
+        let signature = b64::decode(&assertion.signature)?;
         let verification = UnparsedPublicKey::new(algorithm, key).verify(&signed_bytes, &signature);
-        let is_this_key = touch.id == self.id && site == self.site;
+        let is_this_key = assertion.id == self.id && site == self.site;
         (is_this_key && verification.is_ok()).then_some(challenge)
     }
 }

@@ -7,7 +7,7 @@ use crate::chairs::phone_list::ChairView;
 use crate::command::Act;
 use crate::item_id::ItemId;
 use crate::proposals::ProposalView;
-use crate::queries::{AdmissionRequestView, DecisionView, QueueView, StationView};
+use crate::queries::{AdmissionRequestView, DecisionView, PersonView, QueueView};
 use crate::queue::Queue;
 use crate::state::person::{PersonNumber, Role};
 use crate::state::secret::SecretHash;
@@ -47,7 +47,7 @@ pub struct Desk {
     #[serde(default)]
     pub given: Option<OpenItem>,
     /// Everybody at headquarters. Only for supervisors.
-    pub stations: Vec<StationView>,
+    pub stations: Vec<PersonView>,
     /// Desks that wait for admission. Only for supervisors.
     pub doors: Vec<AdmissionRequestView>,
     /// Signing keys that two registrars must enrol. Only for callers who have proved to be a registrar.
@@ -72,7 +72,7 @@ pub struct Desk {
     pub version: Option<String>,
     /// When all personal data was deleted, if it was.
     #[serde(default)]
-    pub forgotten: Option<ForgottenHere>,
+    pub forgotten: Option<NodeDeletion>,
     /// Why it cannot be deleted yet, as a sentence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub still_open: Option<String>,
@@ -91,7 +91,7 @@ pub struct ChairsOverview {
 /// The deletion of all personal data, as carried out by one node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Forgotten"))]
-pub struct ForgottenHere {
+pub struct NodeDeletion {
     /// The node's id in the manifest.
     pub node: String,
     /// How many deletions there were.

@@ -63,7 +63,7 @@ pub struct Forecast {
 impl<T: Tables> Headquarters<'_, T> {
     /// Computes the forecast from the pace and the people who are present.
     pub fn forecast(&self, pace: Pace) -> Result<Forecast, Fault> {
-        let [chairs, others, ..] = self.rows.counts()?.ended;
+        let [chair_calls, other_calls, ..] = self.rows.counts()?.ended;
         let missing_reports = MissingReports {
             missing: pace.expected.saturating_sub(pace.reported),
             recent_reports: if pace.has_stopped() {
@@ -72,9 +72,9 @@ impl<T: Tables> Headquarters<'_, T> {
                 pace.recent_reports
             },
             within: pace.within,
-            call_length: add_totals(chairs, others).average_time(),
+            call_length: add_totals(chair_calls, other_calls).average_time(),
         };
-        let free_people = self.idle_operators()?;
+        let free_people = self.usable_idle_operators()?;
         let seconds_with_extra = |people| {
             missing_reports
                 .time_to_last_report(people)
@@ -93,7 +93,7 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     /// The number of operators who work on nothing, or the number of waiting calls if that is lower.
-    fn idle_operators(&self) -> Result<u32, Fault> {
+    fn usable_idle_operators(&self) -> Result<u32, Fault> {
         let present = self.rows.present_people()?;
         let items = self.rows.open_items()?;
         let waiting = items.iter().filter(|item| {

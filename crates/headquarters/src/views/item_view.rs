@@ -136,24 +136,31 @@ impl<T: Tables> Headquarters<'_, T> {
     fn item_view(&self, item: Item, person: PersonNumber) -> Result<ItemView, Fault> {
         // The listener's reading is stored with the call.
         let call = match item.content {
-            ItemContent::Listen { call, .. } => self.rows.open_item(call)?,
+            ItemContent::Listen { call, .. } => self.rows.find_open_item(call)?,
             ItemContent::Call { .. } | ItemContent::Photo { .. } | ItemContent::Review { .. } => {
                 None
             }
         };
-        let sheet = call.as_ref().unwrap_or(&item);
-        let has_read = sheet.reading_of(person).is_some();
-        let last_signed = sheet.readings.last().filter(|last| last.note.is_some());
+        let sheet_item = call.as_ref().unwrap_or(&item);
+        let has_read = sheet_item.reading_of(person).is_some();
+        let last_signed = sheet_item
+            .readings
+            .last()
+            .filter(|last| last.note.is_some());
         let remarks = item.remarks.iter().map(|remark| self.remark_view(remark));
         let remarks = remarks.collect::<Result<_, _>>()?;
-        let listener = self.rows.listener_of(item.id)?.and_then(|item| item.holder);
+        let listener = self
+            .rows
+            .listen_item_of(item.id)?
+            .and_then(|item| item.holder);
         let listener = self.rows.name_of(listener.map(|holder| holder.person))?;
-        let differences = match sheet.agreeing_reading(person) {
+        let differences = match sheet_item.agreeing_reading(person) {
             Some(_) => Vec::new(),
-            None => self.differences(sheet, person)?,
+            None => self.differences(sheet_item, person)?,
         };
         let mut content = item.content.clone();
-        self.rows.apply_saved_display(content.images_mut())?;
+        self.rows
+            .apply_saved_display_settings(content.images_mut())?;
         let sheets = item.sheets.iter().map(|id| self.sheet_view(*id));
         let sheets = sheets.collect::<Result<_, _>>()?;
         let chair = item.unit_id().map(|unit| self.rows.chair_view(&unit));
@@ -167,13 +174,16 @@ impl<T: Tables> Headquarters<'_, T> {
             read: has_read,
             last_signed_by: last_signed.map(|reading| reading.by),
             corrects: last_signed.and_then(|reading| superseded_hash(reading.note.as_deref()?)),
-            read_by_others: sheet.readings.len().saturating_sub(usize::from(has_read)),
+            read_by_others: sheet_item
+                .readings
+                .len()
+                .saturating_sub(usize::from(has_read)),
             differs_in: differences.iter().map(|it| it.name.clone()).collect(),
             differences,
-            voucher: sheet.voucher.clone(),
+            voucher: sheet_item.voucher.clone(),
             sheets,
             answers: item.answers.clone(),
-            to_sign: sheet.note_to_sign(person).map(ToOwned::to_owned),
+            to_sign: sheet_item.note_to_sign(person).map(ToOwned::to_owned),
             remarks,
             word: item.call_word().map(ToOwned::to_owned),
             chair: chair.transpose()?,
@@ -184,11 +194,13 @@ impl<T: Tables> Headquarters<'_, T> {
 
     /// Another sheet in the same picture.
     fn sheet_view(&self, id: ItemId) -> Result<SheetView, Fault> {
-        let sheet = self.rows.any_item(id)?;
+        let sheet_item = self.rows.any_item(id)?;
         Ok(SheetView {
             id,
-            has_ended: sheet.as_ref().is_none_or(|sheet| sheet.end.is_some()),
-            unit: sheet.and_then(|sheet| sheet.unit),
+            has_ended: sheet_item
+                .as_ref()
+                .is_none_or(|sheet_item| sheet_item.end.is_some()),
+            unit: sheet_item.and_then(|sheet_item| sheet_item.unit),
         })
     }
 
@@ -196,7 +208,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let subject = self.rows.any_item(question.about)?;
         let mut images =
             subject.map_or_else(Vec::new, |mut item| item.content.images_mut().to_vec());
-        self.rows.apply_saved_display(&mut images)?;
+        self.rows.apply_saved_display_settings(&mut images)?;
         Ok(QuestionView {
             about: question.about,
             cells: question.cells.clone(),
@@ -205,9 +217,15 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     /// The figures in which this person's reading differs from the other one.
-    fn differences(&self, sheet: &Item, person: PersonNumber) -> Result<Vec<Difference>, Fault> {
-        let (Some(own), Some(other)) = (sheet.reading_of(person), sheet.other_reading(person))
-        else {
+    fn differences(
+        &self,
+        sheet_item: &Item,
+        person: PersonNumber,
+    ) -> Result<Vec<Difference>, Fault> {
+        let (Some(own), Some(other)) = (
+            sheet_item.reading_of(person),
+            sheet_item.other_reading(person),
+        ) else {
             return Ok(Vec::new());
         };
         let by = self.rows.name_of(Some(other.by))?.unwrap_or_default();

@@ -110,7 +110,7 @@ impl<T: Tables> Headquarters<'_, T> {
             }
             ItemContent::Review { .. } => (ItemKind::Review, String::new()),
         };
-        let question_call = item.waits_for.map(|call| self.rows.open_item(call));
+        let question_call = item.waits_for.map(|call| self.rows.find_open_item(call));
         let question_call = question_call.transpose()?;
         Ok(OpenItem {
             id: item.id,

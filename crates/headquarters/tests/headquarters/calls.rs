@@ -183,7 +183,7 @@ fn an_item_that_was_ended_by_mistake_can_be_reopened() {
     assert_eq!(room.item(1), Some(call.clone()));
     assert!(room.ended().is_empty());
     assert_eq!(room.view().queues().unwrap()[0].ended, 0);
-    assert_eq!(room.view().stations().unwrap()[0].ended, 0);
+    assert_eq!(room.view().staff().unwrap()[0].ended, 0);
     let leaf = "ab".repeat(32);
     room.act(1, end(Ending::Recorded { leaf }));
     assert_eq!(refused(room.act(1, reopen)), Refusal::NotYours);

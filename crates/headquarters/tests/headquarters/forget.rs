@@ -25,7 +25,7 @@ fn room() -> Room {
         subject: "our sheet".to_owned(),
         text: String::new(),
         unit: None,
-        images: vec![headquarters::MailedImage::of("image/jpeg", b"a picture")],
+        images: vec![headquarters::ImageInfo::of("image/jpeg", b"a picture")],
         remarks: Vec::new(),
     };
     assert!(matches!(
@@ -42,7 +42,7 @@ fn room() -> Room {
         read: 0,
     };
     assert_eq!(room.chair(1, progress), DONE);
-    let images = vec![headquarters::MailedImage::of("image/jpeg", b"another")];
+    let images = vec![headquarters::ImageInfo::of("image/jpeg", b"another")];
     room.chair(1, Wish::Photo { images });
     room
 }

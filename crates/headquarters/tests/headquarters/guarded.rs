@@ -102,9 +102,9 @@ fn supervisors_see_who_admitted_and_who_dismissed_whom_and_when() {
             at,
         })
     };
-    let stations = room.view().stations().unwrap();
+    let staff = room.view().staff().unwrap();
     let decisions = |number| {
-        let found = stations.iter().find(|one| one.number == number).unwrap();
+        let found = staff.iter().find(|one| one.number == number).unwrap();
         (found.admission.clone(), found.dismissal.clone())
     };
     let expected = (decision(1, admitted_at), decision(2, room.now));
@@ -195,7 +195,7 @@ fn five_wrong_pins_lock_a_card_for_longer_each_time_until_a_supervisor_unlocks_i
     }
     assert_eq!(lasted, [1, 2, 4, 8, 16, 32, 60, 60]);
     locks(&mut room);
-    let locked = room.view().stations().unwrap()[0].locked_seconds;
+    let locked = room.view().staff().unwrap()[0].locked_seconds;
     assert_eq!(locked, Some(3600));
     room.sign_in(2);
     let person = PersonNumber(1);

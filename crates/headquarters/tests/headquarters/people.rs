@@ -109,7 +109,7 @@ fn a_supervisor_moves_people_and_sees_who_is_free() {
     };
     assert_eq!(refused(room.act(2, assign(&[3]))), Refusal::NotYours);
     assert_eq!(refused(room.act(1, assign(&[2, 9]))), Refusal::UnknownCard);
-    assert_eq!(room.view().stations().unwrap()[1].queue, None);
+    assert_eq!(room.view().staff().unwrap()[1].queue, None);
     let owners = |room: &Room| {
         let queues = room.view().queues().unwrap().into_iter();
         queues.map(|queue| queue.owners.join(", ")).collect()
@@ -123,7 +123,7 @@ fn a_supervisor_moves_people_and_sees_who_is_free() {
     room.passes(100);
     room.act(2, Act::Later { item, minutes: 5 });
     room.passes(10);
-    let free = room.view().stations().unwrap().into_iter();
+    let free = room.view().staff().unwrap().into_iter();
     let free: Vec<_> = free
         .map(|one| (one.queue, one.item, one.for_seconds))
         .collect();

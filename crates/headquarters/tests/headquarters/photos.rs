@@ -2,8 +2,8 @@
 //! figures.
 
 use headquarters::{
-    Act, Answer, DisplaySettings, Ending, ItemContent, Mail, MailedImage, Queue, Refusal, Role,
-    Turn, Wish, Zoom,
+    Act, Answer, DisplaySettings, Ending, ImageInfo, ItemContent, Mail, Queue, Refusal, Role, Turn,
+    Wish, Zoom,
 };
 use merkle::sha256;
 use note::b64;
@@ -12,8 +12,8 @@ use crate::room::{Room, figures, refused};
 
 const DONE: Answer = Answer::Done { item: None };
 
-fn image(of: &str) -> MailedImage {
-    MailedImage {
+fn image(of: &str) -> ImageInfo {
+    ImageInfo {
         hash: b64::encode_hash(&sha256(of.as_bytes())),
         media_type: "image/jpeg".to_owned(),
         bytes: 1_000,

@@ -267,7 +267,7 @@ fn a_security_key_signs_the_session_that_it_begins() {
         let with = SignInWith::SecurityKey {
             person: PersonNumber(person),
         };
-        headquarters::signed_text(&begins(room, at, with))
+        headquarters::text_to_sign(&begins(room, at, with))
     };
     let text = text_for(&room, 1, 5);
     let touch = token.touched(&text);
@@ -339,8 +339,8 @@ fn a_supervisor_lets_in_the_key_that_her_page_has_shown() {
     let stays = act(&room, 3, 1, Act::Stay);
     assert_eq!(room.apply(&stays), DONE);
     assert_eq!(refused(room.act(3, Act::Stay)), Refusal::BadSignature);
-    let stations = room.view().stations().unwrap();
-    assert!(stations.iter().all(|person| person.proven));
+    let staff = room.view().staff().unwrap();
+    assert!(staff.iter().all(|person| person.proven));
 }
 
 #[test]
@@ -381,8 +381,8 @@ fn an_unproven_card_works_as_before() {
     };
     assert_eq!(room.apply(&vouched), DONE);
     assert_eq!(room.act(2, Act::Stay), DONE);
-    let stations = room.view().stations().unwrap();
-    assert!(stations.iter().all(|person| !person.proven));
+    let staff = room.view().staff().unwrap();
+    assert!(staff.iter().all(|person| !person.proven));
 }
 
 /// A node of the previous release ignores what it does not know, and must still compute the same state.
@@ -447,7 +447,7 @@ fn keys_and_texts_are_those_of_the_vectors() {
         let election = ElectionId::parse(&session.election).unwrap();
         let signing = signing_key(&card, &election, PersonNumber(7));
         assert_eq!(signing.verifier().to_string(), code.signing);
-        assert_eq!(headquarters::signed_text(&session), text);
+        assert_eq!(headquarters::text_to_sign(&session), text);
         assert_eq!(signed(&session, &key), note);
     }
 }

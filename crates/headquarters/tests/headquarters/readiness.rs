@@ -14,7 +14,7 @@ const NOW: u64 = 1_000_000;
 
 fn healthy() -> ClusterFacts {
     ClusterFacts {
-        machines: NodeCounts {
+        node_counts: NodeCounts {
             nodes: 3,
             responding: 3,
             is_recording: true,
@@ -71,8 +71,8 @@ fn readiness_is_ready_only_if_every_item_is_proven() {
 #[test]
 fn readiness_names_each_fault_whatever_was_found_outside() {
     let faults: [(fn(&mut ClusterFacts), _); 10] = [
-        (|it| it.machines.responding = 2, Topic::Nodes),
-        (|it| it.machines.is_recording = false, Topic::Nodes),
+        (|it| it.node_counts.responding = 2, Topic::Nodes),
+        (|it| it.node_counts.is_recording = false, Topic::Nodes),
         (|it| it.faults.push("drained".to_owned()), Topic::Nodes),
         (|it| it.allowed_builds.clear(), Topic::Build),
         (|it| it.allowed_builds.push("1.1".to_owned()), Topic::Build),

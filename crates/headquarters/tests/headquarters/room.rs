@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use caucus::{Slot, UnitId};
 use headquarters::{
     Act, Answer, ChairRequest, Command, Headquarters, Item, ItemView, ListedCard, ListedPerson,
-    PersonNumber, Queue, Refusal, Role, SecretHash, Signable, Staff, Wish, signed_text,
+    PersonNumber, Queue, Refusal, Role, SecretHash, Signable, Staff, Wish, text_to_sign,
 };
 use ledger::{Fault, Memory, Outcome, RuleLevel, Table, Tables, UnixMillis, Value, Visit};
 use merkle::LeafHash;
@@ -270,12 +270,12 @@ pub(crate) fn session(person: u32) -> SecretHash {
     SecretHash::of_session(&format!("session {person}"))
 }
 
-pub(crate) fn signed(says: &impl Signable, key: &SignerKey) -> String {
-    signed_by(says, std::slice::from_ref(key))
+pub(crate) fn signed(payload: &impl Signable, key: &SignerKey) -> String {
+    signed_by(payload, std::slice::from_ref(key))
 }
 
-pub(crate) fn signed_by(says: &impl Signable, keys: &[SignerKey]) -> String {
-    let text = signed_text(says);
+pub(crate) fn signed_by(payload: &impl Signable, keys: &[SignerKey]) -> String {
+    let text = text_to_sign(payload);
     let lines = keys.iter().map(|key| key.sign(&text));
     let note = SignedNote::assemble(&text, lines.collect()).unwrap();
     String::from_utf8(note.bytes().to_vec()).unwrap()

@@ -2,7 +2,7 @@
 //! withdraw it.
 
 use caucus::Slot;
-use headquarters::{Answer, Command, MailedImage, Refusal, Role, ScanRelease, ScanState, Wish};
+use headquarters::{Answer, Command, ImageInfo, Refusal, Role, ScanRelease, ScanState, Wish};
 use merkle::sha256;
 use note::b64;
 use receipt::Leaf;
@@ -29,7 +29,7 @@ fn room() -> Room {
     }];
     let chair = Person::Unit(room.unit(0), Slot::A);
     room.record(&Leaf::Submission(submission), &[chair]);
-    let images = vec![MailedImage::of("image/jpeg", PHOTOGRAPH)];
+    let images = vec![ImageInfo::of("image/jpeg", PHOTOGRAPH)];
     assert!(matches!(
         room.chair(0, Wish::Photo { images }),
         Answer::Done { item: Some(_) }
@@ -43,7 +43,7 @@ fn says(room: &Room, copy: Option<&[u8]>) -> ScanRelease {
         genesis: b64::encode_hash(&room.fixture.genesis()),
         unit: room.unit(0).to_string(),
         original: b64::encode_hash(&sha256(PHOTOGRAPH)),
-        copy: copy.map(|copy| MailedImage::of("image/jpeg", copy)),
+        copy: copy.map(|copy| ImageInfo::of("image/jpeg", copy)),
         time: room.now,
     }
 }

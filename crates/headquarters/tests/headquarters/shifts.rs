@@ -38,8 +38,8 @@ fn fifty_people_without_a_phone_are_at_work_within_ten_minutes() {
         all / 1_000
     );
     assert!(all < 600_000, "{} s", all / 1_000);
-    let stations = room.view().stations().unwrap();
-    assert_eq!(stations.len(), 50);
+    let staff = room.view().staff().unwrap();
+    assert_eq!(staff.len(), 50);
 }
 
 /// Twelve people take turns at three tablets. Each signs in with card and PIN, and every entry has the right name.
@@ -74,8 +74,8 @@ fn twelve_people_share_three_tablets_and_every_entry_has_the_right_name() {
         assert_eq!(room.act(person, Act::SignOut), Answer::Done { item: None });
         *done.entry(PersonNumber(person)).or_default() += 1;
     }
-    let stations = room.view().stations().unwrap();
-    let counted = stations.iter().map(|one| (one.number, one.ended));
+    let staff = room.view().staff().unwrap();
+    let counted = staff.iter().map(|one| (one.number, one.ended));
     let counted: BTreeMap<PersonNumber, u32> = counted.collect();
     println!(
         "figures {{\"entries\":{},\"people\":12,\"seconds_to_switch\":{}}}",

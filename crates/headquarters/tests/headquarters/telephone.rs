@@ -97,7 +97,7 @@ fn twelve_operators_on_calls_never_wait_for_each_other() {
     }
     assert_eq!(room.view().queues().unwrap()[0].waiting, 0);
     // Both people who worked on a call are credited.
-    for station in room.view().stations().unwrap() {
+    for station in room.view().staff().unwrap() {
         assert_eq!(station.ended, 2, "{}", station.name);
     }
 }

@@ -5,7 +5,7 @@ use proto::v1::node_activity::{Desks, Queue};
 
 use super::{Diagnosis, Impact};
 use crate::health::{Badge, Row, State};
-use crate::snapshot::Snapshot;
+use crate::observation::Observation;
 use crate::wording::{counted, duration_text};
 
 /// The limits of `TallyReportsRefused`, `TallyReportsStopped`, `TallyQueueUnattended` and `TallyMailboxUnread`.
@@ -15,9 +15,9 @@ const MAX_CALL_WAIT_SECONDS: u64 = 900;
 const MAX_SHEET_WAIT_SECONDS: u64 = 600;
 const MAX_UNREAD_SECONDS: u64 = 120;
 
-pub(super) fn refusals_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Row {
+pub(super) fn refusals_row(observation: &Observation, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Refusals";
-    let Some(answers) = snapshot.answer_counts() else {
+    let Some(answers) = observation.answer_counts() else {
         return Badge::NOT_CHECKED.row(NAME, "no node has sent its counts");
     };
     let counts = answers.refusals.values().copied();
@@ -53,8 +53,8 @@ pub(super) fn refusals_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Ro
     }
 }
 
-pub(super) fn check_stall(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
-    let ready_nodes = snapshot.activities().filter(|(status, _)| status.ready);
+pub(super) fn check_stall(observation: &Observation, diagnosis: &mut Diagnosis) {
+    let ready_nodes = observation.activities().filter(|(status, _)| status.ready);
     let longest = ready_nodes
         .map(|(_, it)| it)
         .max_by_key(|it| it.stalled_seconds);
@@ -70,9 +70,9 @@ pub(super) fn check_stall(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
     }
 }
 
-pub(super) fn queue_rows(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Vec<Row> {
+pub(super) fn queue_rows(observation: &Observation, diagnosis: &mut Diagnosis) -> Vec<Row> {
     let unchecked_rows = |why| vec![Badge::NOT_CHECKED.row("Calls, photographs, reviews", why)];
-    let ready_nodes = snapshot.activities().filter(|(status, _)| status.ready);
+    let ready_nodes = observation.activities().filter(|(status, _)| status.ready);
     let Some((_, activity)) = ready_nodes.max_by_key(|(status, _)| status.applied_index) else {
         return unchecked_rows("no node has the current state");
     };

@@ -2,7 +2,7 @@
 
 use super::{Diagnosis, Impact};
 use crate::health::{Badge, Row, State};
-use crate::snapshot::{AddressProbe, ExternalChecks, MachineProbe, Snapshot};
+use crate::observation::{ExternalChecks, MachineProbe, Observation, SiteProbe};
 use crate::wording::duration_text;
 
 const RUNBOOK: &str = "TallyAddressUnreachable";
@@ -11,20 +11,20 @@ const RUNBOOK: &str = "TallyAddressUnreachable";
 const MIN_VALID_SECONDS: u64 = 7 * 86_400;
 
 pub(super) fn diagnose(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Vec<Row> {
-    let rows = ["first", "second"].into_iter().zip(&external.addresses);
-    let rows = rows.map(|(position, address)| {
+    let rows = ["first", "second"].into_iter().zip(&external.card_sites);
+    let rows = rows.map(|(position, site_probe)| {
         let name = format!("Cards' {position} address");
-        match address {
-            Some(address) => row(name, position, address, diagnosis),
+        match site_probe {
+            Some(site_probe) => row(name, position, site_probe, diagnosis),
             None => Badge::NOT_CHECKED.row(name, "none was given"),
         }
     });
     let rows = rows.collect();
-    let configured = || external.addresses.iter().flatten();
-    if configured().count() > 0 && !configured().any(AddressProbe::serves_page) {
+    let configured = || external.card_sites.iter().flatten();
+    if configured().count() > 0 && !configured().any(SiteProbe::serves_page) {
         diagnosis.raise_impact(Impact::NoPage);
     }
-    if let [Some(first), Some(second)] = &external.addresses {
+    if let [Some(first), Some(second)] = &external.card_sites {
         let is_shared =
             |it: &&MachineProbe| machines(second).any(|other| other.address == it.address);
         for shared in machines(first).filter(is_shared) {
@@ -38,12 +38,12 @@ pub(super) fn diagnose(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> 
     rows
 }
 
-pub(super) fn check_expiry(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
-    for address in snapshot.external.watched_addresses() {
-        for machine in machines(address) {
-            let remaining = machine.expiry.map(|it| it.saturating_sub(snapshot.now));
+pub(super) fn check_expiry(observation: &Observation, diagnosis: &mut Diagnosis) {
+    for site_probe in observation.external.card_and_results_sites() {
+        for machine in machines(site_probe) {
+            let remaining = machine.expiry.map(|it| it.saturating_sub(observation.now));
             if let Some(remaining) = remaining.filter(|remaining| *remaining < MIN_VALID_SECONDS) {
-                let (site, machine) = (&address.site, machine_name(machine));
+                let (site, machine) = (&site_probe.site, machine_name(machine));
                 let remaining = duration_text(remaining);
                 let message =
                     format!("the certificate of {site} on {machine} expires in {remaining}");
@@ -53,17 +53,17 @@ pub(super) fn check_expiry(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
     }
 }
 
-fn row(name: String, position: &str, address: &AddressProbe, diagnosis: &mut Diagnosis) -> Row {
-    let subject = format!("the cards' {position} address, {},", address.site);
-    if let Err(cause) = &address.machines {
+fn row(name: String, position: &str, site_probe: &SiteProbe, diagnosis: &mut Diagnosis) -> Row {
+    let subject = format!("the cards' {position} address, {},", site_probe.site);
+    if let Err(cause) = &site_probe.machines {
         diagnosis.raise_impact(Impact::SomeCannotOpen);
         diagnosis.add(RUNBOOK, &format!("{subject} does not open: {cause}"));
         return State::Failed
             .badge("Fix the DNS")
             .row(name, "leads to no machine");
     }
-    let (total, mut up_count) = (machines(address).count(), 0);
-    for machine in machines(address) {
+    let (total, mut up_count) = (machines(site_probe).count(), 0);
+    for machine in machines(site_probe) {
         let Some(fault) = &machine.fault else {
             up_count += 1;
             continue;
@@ -87,12 +87,12 @@ fn row(name: String, position: &str, address: &AddressProbe, diagnosis: &mut Dia
     }
 }
 
-fn machines(address: &AddressProbe) -> impl Iterator<Item = &MachineProbe> {
-    address.machines.iter().flatten()
+fn machines(site_probe: &SiteProbe) -> impl Iterator<Item = &MachineProbe> {
+    site_probe.machines.iter().flatten()
 }
 
 fn machine_name(machine: &MachineProbe) -> String {
-    let address = machine.address.ip();
+    let ip = machine.address.ip();
     let node = machine.node.as_ref();
-    node.map_or_else(|| address.to_string(), |node| format!("{node} ({address})"))
+    node.map_or_else(|| ip.to_string(), |node| format!("{node} ({ip})"))
 }

@@ -1,5 +1,5 @@
-//! Judges a look. The faults of nodes are those that the nodes report themselves. The other limits are those of the
-//! alerts in `ops/prometheus/rules`, so that the page and the pager agree.
+//! Judges an observation. The faults of nodes are those that the nodes report themselves. The other limits are those
+//! of the alerts in `ops/prometheus/rules`, so that the page and the pager agree.
 
 mod activity;
 mod addresses;
@@ -12,7 +12,7 @@ use admin::members::health::awaits_init;
 
 use crate::health::{ChartData, Health, Problem, Progress, State};
 use crate::history::{CHART_MINUTES, History};
-use crate::snapshot::Snapshot;
+use crate::observation::Observation;
 use crate::wording;
 
 /// The problems so far, and the worst effect on chairs.
@@ -57,7 +57,7 @@ impl Diagnosis {
         self.impact = self.impact.max(impact);
     }
 
-    fn headline(&self, snapshot: &Snapshot) -> (State, &'static str) {
+    fn headline(&self, observation: &Observation) -> (State, &'static str) {
         let (warning, failed) = (State::Warning, State::Failed);
         match self.impact {
             Impact::Unaffected if self.problems.is_empty() => (State::Good, "Chairs get receipts"),
@@ -78,7 +78,7 @@ impl Diagnosis {
                 failed,
                 "Chairs get no receipts unless they have opened the page before",
             ),
-            Impact::NoReceipts if awaits_init(&snapshot.view) => (
+            Impact::NoReceipts if awaits_init(&observation.view) => (
                 failed,
                 "Chairs get no receipts: the cluster has not been started",
             ),
@@ -93,38 +93,43 @@ impl Diagnosis {
     }
 }
 
-pub(crate) fn evaluate(snapshot: &Snapshot, history: &History) -> Health {
+pub(crate) fn evaluate(observation: &Observation, history: &History) -> Health {
     let diagnosis = &mut Diagnosis::default();
-    let [log, scripts] = services::comparison_rows(&snapshot.comparisons, diagnosis);
-    let nodes = nodes::diagnose(snapshot, history, diagnosis);
-    let mut services = addresses::diagnose(&snapshot.external, diagnosis);
-    addresses::check_expiry(snapshot, diagnosis);
+    let [log, scripts] = services::comparison_rows(&observation.comparisons, diagnosis);
+    let nodes = nodes::diagnose(observation, history, diagnosis);
+    let mut services = addresses::diagnose(&observation.external, diagnosis);
+    addresses::check_expiry(observation, diagnosis);
     services.extend([
         scripts,
         log,
-        nodes::self_test_row(&snapshot.view),
-        activity::refusals_row(snapshot, diagnosis),
-        services::test_report_row(snapshot, diagnosis),
-        services::results_row(&snapshot.external, diagnosis),
-        services::backup_row(&snapshot.external, diagnosis),
+        nodes::self_test_row(&observation.view),
+        activity::refusals_row(observation, diagnosis),
+        services::test_report_row(observation, diagnosis),
+        services::results_row(&observation.external, diagnosis),
+        services::backup_row(&observation.external, diagnosis),
     ]);
-    services.extend(services::witness_rows(snapshot, diagnosis));
-    activity::check_stall(snapshot, diagnosis);
-    let headquarters = activity::queue_rows(snapshot, diagnosis);
-    let (state, headline) = diagnosis.headline(snapshot);
+    services.extend(services::witness_rows(observation, diagnosis));
+    activity::check_stall(observation, diagnosis);
+    let headquarters = activity::queue_rows(observation, diagnosis);
+    let (state, headline) = diagnosis.headline(observation);
     let zone = history.zone();
-    let time_ago =
-        |minutes: u64| wording::time(snapshot.now.saturating_sub(minutes * 60), &zone, "%-I:%M");
+    let time_ago = |minutes: u64| {
+        wording::time(
+            observation.now.saturating_sub(minutes * 60),
+            &zone,
+            "%-I:%M",
+        )
+    };
     Health {
         state,
         headline: headline.to_owned(),
         problems: std::mem::take(&mut diagnosis.problems),
         title: history.title.clone(),
         is_rehearsal: history.is_rehearsal,
-        time: wording::time(snapshot.now, &zone, "%-I:%M:%S %p %Z"),
-        leader: nodes::leader_text(&snapshot.view),
+        time: wording::time(observation.now, &zone, "%-I:%M:%S %p %Z"),
+        leader: nodes::leader_text(&observation.view),
         nodes,
-        progress: snapshot.newest_activity().map(|it| Progress {
+        progress: observation.newest_activity().map(|it| Progress {
             reported: it.reported,
             precincts: it.precincts,
         }),

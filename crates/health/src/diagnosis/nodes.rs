@@ -14,7 +14,7 @@ use proto::v1::NodeStatus;
 use super::{Diagnosis, Impact};
 use crate::health::{Badge, NodePanel, Row, State};
 use crate::history::History;
-use crate::snapshot::{NodeSnapshot, Snapshot};
+use crate::observation::{NodeObservation, Observation};
 use crate::wording::{counted, duration_text, plain_cause, time};
 
 /// Faults of a node that has lost the leader. Their sentences claim too much while other nodes record.
@@ -42,46 +42,46 @@ const RUNBOOKS: [(Cause, &str); 9] = [
 ];
 
 pub(super) fn diagnose(
-    snapshot: &Snapshot,
+    observation: &Observation,
     history: &History,
     diagnosis: &mut Diagnosis,
 ) -> Vec<NodePanel> {
-    let (view, outage) = (&snapshot.view, Outage::detect(&snapshot.view));
+    let (view, outage) = (&observation.view, Outage::detect(&observation.view));
     let culprit = outage.as_ref().and_then(Outage::node_to_stop);
     if let Some(outage) = &outage {
         diagnosis.raise_impact(Impact::NoReceipts);
         diagnosis.add_for_node(culprit, outage::RUNBOOK, &outage.to_string());
     }
-    for contradiction in health::contradictions(view) {
+    for contradiction in health::state_mismatches(view) {
         diagnosis.add("TallyRootMismatch", &contradiction);
     }
     if let Some(culprit) = culprit {
         // The other faults of the nodes follow from this one, and their runbooks would lead elsewhere.
-        let nodes = snapshot.nodes.iter();
+        let nodes = observation.nodes.iter();
         return nodes.map(|it| outage_panel(it, culprit)).collect();
     }
     let mut peer_only_count = 0;
     let mut panels = Vec::new();
-    for (node, (_, status)) in snapshot.nodes.iter().zip(&view.nodes) {
+    for (node, (_, status)) in observation.nodes.iter().zip(&view.nodes) {
         panels.push(match status {
-            Ok(status) => responding_panel(node, status, snapshot, history),
-            Err(_) if works_for_peers(node, snapshot, history) => {
+            Ok(status) => responding_panel(node, status, observation, history),
+            Err(_) if works_for_peers(node, observation, history) => {
                 peer_only_count += 1;
                 closed_port_panel(node, diagnosis)
             }
-            Err(failure) => unreachable_panel(node, failure, snapshot, history, diagnosis),
+            Err(failure) => unreachable_panel(node, failure, observation, history, diagnosis),
         });
     }
     add_node_faults(view, diagnosis);
     for fault in links::faults(view) {
         diagnosis.add("TallyLinkBroken", &fault);
     }
-    add_early_warnings(snapshot, diagnosis);
+    add_early_warnings(observation, diagnosis);
     check_majority(view, peer_only_count, diagnosis);
     panels
 }
 
-fn outage_panel(node: &NodeSnapshot, culprit: &str) -> NodePanel {
+fn outage_panel(node: &NodeObservation, culprit: &str) -> NodePanel {
     let (badge, line) = if node.name == culprit {
         let badge = State::Failed.badge("Stop this node");
         (badge, "It leads and gets no work done")
@@ -117,7 +117,7 @@ pub(super) fn self_test_row(view: &View) -> Row {
         names.join(", ")
     };
     let (failed, passed) = (nodes_with(false), nodes_with(true));
-    let untested = health::untested_voters(view).join(", ");
+    let untested = health::untested_nodes(view).join(", ");
     if !failed.is_empty() {
         State::Failed
             .badge("Fails")
@@ -132,12 +132,12 @@ pub(super) fn self_test_row(view: &View) -> Row {
 }
 
 fn responding_panel(
-    node: &NodeSnapshot,
+    node: &NodeObservation,
     status: &NodeStatus,
-    snapshot: &Snapshot,
+    observation: &Observation,
     history: &History,
 ) -> NodePanel {
-    let is_leaderless = health::leaderless(&snapshot.view).is_some();
+    let is_leaderless = health::leaderless(&observation.view).is_some();
     let has_fault = health::faults_of(status, is_leaderless).next().is_some();
     let badge = match (status.ready, status.role.as_str()) {
         _ if status.draining => State::Warning.badge("Drained"),
@@ -160,7 +160,7 @@ fn responding_panel(
     let versions = [
         status
             .certificate_expires
-            .map(|expiry| match expiry.checked_sub(snapshot.now) {
+            .map(|expiry| match expiry.checked_sub(observation.now) {
                 Some(remaining) => format!("Certificate for {}", duration_text(remaining)),
                 None => "Certificate has expired".to_owned(),
             }),
@@ -175,18 +175,18 @@ fn responding_panel(
     }
 }
 
-/// The other nodes answer seconds before a look gives up on a silent one, so they may not have noticed its failure.
-fn has_just_stopped(node: &NodeSnapshot, history: &History) -> bool {
+/// The other nodes answer seconds before a poll gives up on a silent one, so they may not have noticed its failure.
+fn has_just_stopped(node: &NodeObservation, history: &History) -> bool {
     let last_answer = history.last_answers.get(&node.name);
     last_answer.is_some_and(|it| it.missed_polls < 2)
 }
 
 /// Whether a node that does not answer here still works with the other nodes.
-fn works_for_peers(node: &NodeSnapshot, snapshot: &Snapshot, history: &History) -> bool {
+fn works_for_peers(node: &NodeObservation, observation: &Observation, history: &History) -> bool {
     if has_just_stopped(node, history) {
         return false;
     }
-    let mut ready = snapshot.view.statuses().filter(|it| it.ready);
+    let mut ready = observation.view.statuses().filter(|it| it.ready);
     ready.any(|status| {
         let member = view::member_named(status, &node.name);
         let answers_leader = |it| status.role == "leader" && view::answers(status, it);
@@ -195,7 +195,7 @@ fn works_for_peers(node: &NodeSnapshot, snapshot: &Snapshot, history: &History) 
     })
 }
 
-fn closed_port_panel(node: &NodeSnapshot, diagnosis: &mut Diagnosis) -> NodePanel {
+fn closed_port_panel(node: &NodeObservation, diagnosis: &mut Diagnosis) -> NodePanel {
     let name = node.name.clone();
     let message =
         format!("{name} runs and works with the other nodes, but its public port does not answer");
@@ -208,14 +208,14 @@ fn closed_port_panel(node: &NodeSnapshot, diagnosis: &mut Diagnosis) -> NodePane
 }
 
 fn unreachable_panel(
-    node: &NodeSnapshot,
+    node: &NodeObservation,
     failure: &Trouble,
-    snapshot: &Snapshot,
+    observation: &Observation,
     history: &History,
     diagnosis: &mut Diagnosis,
 ) -> NodePanel {
     let (name, last_answer) = (node.name.clone(), history.last_answers.get(&node.name));
-    let silent_seconds = last_answer.map(|it| snapshot.now.saturating_sub(it.unix_seconds));
+    let silent_seconds = last_answer.map(|it| observation.now.saturating_sub(it.unix_seconds));
     let silence = match silent_seconds {
         Some(seconds) => format!("has not answered for {}", duration_text(seconds)),
         None => "does not answer".to_owned(),
@@ -236,7 +236,11 @@ fn unreachable_panel(
         let time = time(it.unix_seconds, &history.zone(), "%-I:%M %p");
         format!("Last heard at {time}{role}")
     });
-    let leader = snapshot.view.leader().ok().filter(|it| it.status().ready);
+    let leader = observation
+        .view
+        .leader()
+        .ok()
+        .filter(|it| it.status().ready);
     let successor = leader.filter(|_| last_answer.is_some_and(|it| it.was_leader));
     let successor = successor.map(|it| format!("{} leads now", it.status().node));
     let last_heard = last_heard.unwrap_or_else(|| "Not heard since the checks began".to_owned());
@@ -262,7 +266,7 @@ fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
                 format!("{node} takes no reports, because an administrator has drained it");
             diagnosis.add_for_node(Some(node), "TallyNodeUnwell", &drained);
         }
-        for fault in health::own_faults(status, is_leaderless) {
+        for fault in health::local_faults(status, is_leaderless) {
             let (check, why) = (fault.name, fault.reason());
             let runbook = RUNBOOKS.iter().find(|(cause, _)| *cause == fault.cause);
             let runbook = runbook.map_or("TallyNodeUnwell", |(_, runbook)| runbook);
@@ -281,13 +285,13 @@ fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
 }
 
 /// The checks of `tally doctor` that warn before a node fails.
-fn add_early_warnings(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
-    let view = &snapshot.view;
+fn add_early_warnings(observation: &Observation, diagnosis: &mut Diagnosis) {
+    let view = &observation.view;
     let is_listed = |cause| {
         view.statuses()
             .any(|it| faults::find(it, &[cause]).is_some())
     };
-    for check in checkup::run(view, UnixSeconds::new(snapshot.now)) {
+    for check in checkup::run(view, UnixSeconds::new(observation.now)) {
         let runbook = match (check.check, check.verdict) {
             (_, Verdict::Passed) => continue,
             ("clocks", _) if !is_listed(Cause::ClockDiffers) => "TallyNodeUnwell",

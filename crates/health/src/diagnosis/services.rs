@@ -3,7 +3,7 @@
 use super::{Diagnosis, Impact};
 use crate::browser::STALE_SECONDS;
 use crate::health::{Badge, Row, State};
-use crate::snapshot::{BackupState, Comparison, Comparisons, ExternalChecks, Snapshot};
+use crate::observation::{BackupState, Comparison, Comparisons, ExternalChecks, Observation};
 use crate::wording::{counted, duration_text};
 
 /// A canary is overdue after this many seconds more than its usual pause.
@@ -38,23 +38,23 @@ pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) 
 }
 
 /// Without a canary in this process, the nodes tell when the log got the last test report.
-pub(super) fn test_report_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Row {
+pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Test report";
     const RUNBOOK: &str = "TallyCanaryFailing";
-    let (age, interval, failed) = if let Some(canary) = snapshot.canary {
+    let (age, interval, failure_streak) = if let Some(canary) = observation.canary {
         let age = canary
             .last_receipt
-            .map(|it| snapshot.now.saturating_sub(it));
-        (age, canary.every_seconds, canary.failed)
+            .map(|it| observation.now.saturating_sub(it));
+        (age, canary.every_seconds, canary.failure_streak)
     } else {
-        let activity = snapshot.newest_activity();
+        let activity = observation.newest_activity();
         (activity.and_then(|it| it.test_report_seconds), 60, 0)
     };
-    if failed > 0 {
-        if failed >= MAX_FAILED_TESTS {
+    if failure_streak > 0 {
+        if failure_streak >= MAX_FAILED_TESTS {
             diagnosis.raise_impact(Impact::TestsFail);
         }
-        let failures = counted(failed, "test report");
+        let failures = counted(failure_streak, "test report");
         let reports = failures.trim_start_matches("1 ");
         let problem = format!("the canary's last {reports} got no receipt");
         diagnosis.add(RUNBOOK, &problem);
@@ -63,7 +63,7 @@ pub(super) fn test_report_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) ->
             .row(NAME, format!("{failures} failed"));
     }
     let Some(age) = age else {
-        let message = match (snapshot.canary, snapshot.newest_activity()) {
+        let message = match (observation.canary, observation.newest_activity()) {
             (Some(_), _) => "the first one is on its way",
             (None, Some(_)) => "no canary has reported",
             (None, None) => "no node has sent its state",
@@ -86,7 +86,7 @@ pub(super) fn test_report_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) ->
 pub(super) fn results_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "What readers see";
     const RUNBOOK: &str = "TallyResultsStale";
-    let site = &external.results_site;
+    let site = &external.results_url;
     match &external.results_age {
         None => Badge::NOT_CHECKED.row(NAME, "no address was given"),
         Some(Ok(age)) if *age <= STALE_SECONDS => {
@@ -129,8 +129,8 @@ pub(super) fn backup_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -
     State::Warning.badge("Overdue").row(NAME, message)
 }
 
-pub(super) fn witness_rows(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Vec<Row> {
-    let leader = snapshot
+pub(super) fn witness_rows(observation: &Observation, diagnosis: &mut Diagnosis) -> Vec<Row> {
+    let leader = observation
         .activities()
         .find(|(it, _)| it.ready && it.role == "leader");
     let witnesses = match leader.map(|(_, activity)| activity.witnesses.as_slice()) {

@@ -1,4 +1,4 @@
-//! Judges invented looks at three nodes, of which n1 leads.
+//! Judges invented observations of three nodes, of which n1 leads.
 
 use admin::members::View;
 use client_core::answer::Trouble;
@@ -7,9 +7,9 @@ use proto::v1::node_status::Member;
 use proto::v1::{NodeActivity, NodeStatus};
 
 use super::*;
-use crate::snapshot::{
-    AddressProbe, BackupState, CanaryState, Comparison, Comparisons, ExternalChecks, MachineProbe,
-    NodeSnapshot,
+use crate::observation::{
+    BackupState, CanaryState, Comparison, Comparisons, ExternalChecks, MachineProbe,
+    NodeObservation, SiteProbe,
 };
 
 const NOW: u64 = 1_800_000_000;
@@ -37,43 +37,43 @@ fn status(own: u64) -> NodeStatus {
     }
 }
 
-fn address(name: &str, machines: &[u8]) -> AddressProbe {
+fn address(name: &str, machines: &[u8]) -> SiteProbe {
     let machine = |number: &u8| MachineProbe {
         address: ([192, 0, 2, *number], 443).into(),
         node: Some(format!("n{number}")),
         fault: None,
         expiry: Some(NOW + 8 * 86_400),
     };
-    AddressProbe {
+    SiteProbe {
         site: name.parse().unwrap(),
         machines: Ok(machines.iter().map(machine).collect()),
     }
 }
 
-fn healthy() -> Snapshot {
+fn healthy() -> Observation {
     let activity = NodeActivity {
         precincts: 100,
         last_minute: Some(LastMinute::default()),
         desks: Some(Desks::default()),
         ..NodeActivity::default()
     };
-    let node = |own| NodeSnapshot {
+    let node = |own| NodeObservation {
         name: format!("n{own}"),
         activity: Some(activity.clone()),
     };
     let answer = |own| (format!("h:{own}").parse().unwrap(), Ok(status(own)));
-    Snapshot {
+    Observation {
         now: NOW,
         view: View {
             nodes: (1..=3).map(answer).collect(),
         },
         nodes: (1..=3).map(node).collect(),
         external: ExternalChecks {
-            addresses: [
+            card_sites: [
                 Some(address("a.example", &[1, 2])),
                 Some(address("b.example", &[3])),
             ],
-            results_site: "https://results.example".to_owned(),
+            results_url: "https://results.example".to_owned(),
             results_probe: None,
             results_age: Some(Ok(2)),
             backup: Some(BackupState::AgeSeconds(300)),
@@ -83,7 +83,7 @@ fn healthy() -> Snapshot {
     }
 }
 
-impl Snapshot {
+impl Observation {
     fn statuses(&mut self) -> impl Iterator<Item = &mut NodeStatus> {
         self.view
             .nodes
@@ -121,29 +121,29 @@ impl Snapshot {
     }
 
     fn hang(&mut self, address: usize) {
-        let address = self.external.addresses[address].as_mut().unwrap();
+        let address = self.external.card_sites[address].as_mut().unwrap();
         for machine in address.machines.iter_mut().flatten() {
             machine.fault = Some("it does not answer in time".to_owned());
         }
     }
 }
 
-/// Judges a look with this fault two minutes after a healthy one. `expected` is a part of the headline, the runbook of
-/// the first problem, and a part of its sentence.
+/// Judges an observation with this fault two minutes after a healthy one. `expected` is a part of the headline, the
+/// runbook of the first problem, and a part of its sentence.
 #[track_caller]
-fn check(fault: impl FnOnce(&mut Snapshot), expected: [&str; 3]) -> Health {
-    let (mut history, mut snapshot) = (History::default(), healthy());
-    history.add(&snapshot);
-    snapshot.now += 120;
-    fault(&mut snapshot);
-    history.add(&snapshot);
-    let first = evaluate(&snapshot, &history).to_string();
+fn check(fault: impl FnOnce(&mut Observation), expected: [&str; 3]) -> Health {
+    let (mut history, mut observation) = (History::default(), healthy());
+    history.add(&observation);
+    observation.now += 120;
+    fault(&mut observation);
+    history.add(&observation);
+    let first = evaluate(&observation, &history).to_string();
     assert!(
         !first.contains("runs and works"),
         "the others may not know yet: {first}"
     );
-    history.add(&snapshot);
-    let health = evaluate(&snapshot, &history);
+    history.add(&observation);
+    let health = evaluate(&observation, &history);
     let first = health.problems.first();
     let (runbook, says) = first.map_or(("", ""), |it| (it.runbook, &it.message));
     let [headline, own_runbook, part] = expected;
@@ -153,17 +153,17 @@ fn check(fault: impl FnOnce(&mut Snapshot), expected: [&str; 3]) -> Health {
     health
 }
 
-const QUIET: [&str; 3] = ["Chairs get receipts", "", ""];
+const NO_PROBLEM: [&str; 3] = ["Chairs get receipts", "", ""];
 const NO_MARGIN: &str = "no further node may fail";
-const NONE: &str = "Chairs get no receipts";
+const NO_RECEIPTS: &str = "Chairs get no receipts";
 const ATTENTION: &str = "something needs attention";
 
 #[test]
 fn health_tells_a_stopped_program_from_a_frozen_node_and_a_closed_port() {
     let stopped = "n3 has not answered for 2 minutes: its machine runs";
     check(|it| it.kill(2), [NO_MARGIN, "TallyNodeDown", stopped]);
-    let time_out = |it: &mut Snapshot| it.view.nodes[2].1 = Err(Trouble::TimedOut);
-    let freeze = |it: &mut Snapshot| {
+    let time_out = |it: &mut Observation| it.view.nodes[2].1 = Err(Trouble::TimedOut);
+    let freeze = |it: &mut Observation| {
         it.kill(2);
         time_out(it);
     };
@@ -172,7 +172,7 @@ fn health_tells_a_stopped_program_from_a_frozen_node_and_a_closed_port() {
         time_out,
         [ATTENTION, "TallyAddressUnreachable", "n3 runs and works"],
     );
-    let hide_leader = |it: &mut Snapshot| it.view.nodes[0].1 = Err(Trouble::TimedOut);
+    let hide_leader = |it: &mut Observation| it.view.nodes[0].1 = Err(Trouble::TimedOut);
     check(
         hide_leader,
         [ATTENTION, "TallyAddressUnreachable", "n1 runs and works"],
@@ -181,30 +181,34 @@ fn health_tells_a_stopped_program_from_a_frozen_node_and_a_closed_port() {
 
 #[test]
 fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
-    let alone = |it: &mut Snapshot| {
+    let alone = |it: &mut Observation| {
         it.kill(1);
         it.kill(2);
         it.fail(&[0], "leader: no majority: nothing can be recorded");
     };
-    check(alone, [NONE, "TallyNodeDown", "n2"]);
-    let unsigned = |it: &mut Snapshot| it.fail(&[1, 2], "cosigning: its root differs");
+    check(alone, [NO_RECEIPTS, "TallyNodeDown", "n2"]);
+    let unsigned = |it: &mut Observation| it.fail(&[1, 2], "cosigning: its root differs");
     check(
         unsigned,
-        [NONE, "TallyNodeUnwell", "n2 fails its check \"cosigning\""],
+        [
+            NO_RECEIPTS,
+            "TallyNodeUnwell",
+            "n2 fails its check \"cosigning\"",
+        ],
     );
-    let stuck = |it: &mut Snapshot| it.fail(&[0, 1, 2], "commits: 2 entries wait");
-    let health = check(stuck, [NONE, "TallyNodeUnwell", "commits"]);
+    let stuck = |it: &mut Observation| it.fail(&[0, 1, 2], "commits: 2 entries wait");
+    let health = check(stuck, [NO_RECEIPTS, "TallyNodeUnwell", "commits"]);
     assert_eq!(health.problems.len(), 2, "{health}");
 }
 
 #[test]
 fn health_says_which_leader_to_stop_and_counts_the_open_wait() {
-    let wait = |it: &mut Snapshot| {
+    let wait = |it: &mut Observation| {
         it.fail(&[1, 2], "cosigning: its root differs");
         it.statuses().for_each(|it| it.waited_ms = Some(41_000));
     };
     let verdict = "No receipt for 41 s. n1 leads and gets no work done. Stop n1.";
-    let health = check(wait, [NONE, "TallyReceiptsPending", verdict]);
+    let health = check(wait, [NO_RECEIPTS, "TallyReceiptsPending", verdict]);
     assert_eq!((health.problems.len(), &*health.leader), (1, "n1 leads."));
     let minute = health.charts.minutes.last().unwrap();
     assert_eq!(minute.longest_wait_ms, Some(41_000));
@@ -217,7 +221,8 @@ fn health_says_which_leader_to_stop_and_counts_the_open_wait() {
 
 #[test]
 fn health_does_not_repeat_a_cut_off_node_that_nothing_is_recorded() {
-    let cut_off = |it: &mut Snapshot| it.fail(&[2], "leader: no majority: nothing can be recorded");
+    let cut_off =
+        |it: &mut Observation| it.fail(&[2], "leader: no majority: nothing can be recorded");
     check(
         cut_off,
         [NO_MARGIN, "TallyLinkBroken", "n3 has lost contact"],
@@ -226,7 +231,7 @@ fn health_does_not_repeat_a_cut_off_node_that_nothing_is_recorded() {
 
 #[test]
 fn health_has_nothing_green_from_nodes_that_do_not_answer() {
-    let dark = |it: &mut Snapshot| {
+    let dark = |it: &mut Observation| {
         (0..3).for_each(|place| it.kill(place));
         it.external = ExternalChecks::default();
     };
@@ -247,7 +252,7 @@ fn health_names_the_machine_that_phones_cannot_reach() {
         |it| (0..2).for_each(|address| it.hang(address)),
         ["opened the page before", unreachable, "first"],
     );
-    let share = |it: &mut Snapshot| it.external.addresses[1] = Some(address("b.example", &[2]));
+    let share = |it: &mut Observation| it.external.card_sites[1] = Some(address("b.example", &[2]));
     check(
         share,
         [
@@ -260,11 +265,11 @@ fn health_names_the_machine_that_phones_cannot_reach() {
 
 #[test]
 fn health_is_quiet_below_the_limits_of_the_alerts() {
-    check(|_| {}, QUIET);
-    check(|it| it.refuse(9, 0), QUIET);
-    check(|it| it.refuse(40, 40), QUIET);
-    check(|it| it.activity().stalled_seconds = 900, QUIET);
-    check(|it| it.external.results_age = Some(Ok(30)), QUIET);
+    check(|_| {}, NO_PROBLEM);
+    check(|it| it.refuse(9, 0), NO_PROBLEM);
+    check(|it| it.refuse(40, 40), NO_PROBLEM);
+    check(|it| it.activity().stalled_seconds = 900, NO_PROBLEM);
+    check(|it| it.external.results_age = Some(Ok(30)), NO_PROBLEM);
 }
 
 #[test]
@@ -289,7 +294,7 @@ fn health_warns_beyond_the_limits_of_the_alerts() {
         waiting: 37,
         oldest_seconds: 1_440,
     });
-    let wait = |it: &mut Snapshot| {
+    let wait = |it: &mut Observation| {
         it.activity().desks = Some(Desks {
             photographs,
             ..Desks::default()
@@ -297,7 +302,7 @@ fn health_warns_beyond_the_limits_of_the_alerts() {
     };
     check(wait, [ATTENTION, "TallyQueueUnattended", "24 minutes"]);
     let canary = Some(CanaryState {
-        failed: 2,
+        failure_streak: 2,
         ..CanaryState::default()
     });
     check(
@@ -308,12 +313,12 @@ fn health_warns_beyond_the_limits_of_the_alerts() {
 
 #[test]
 fn health_names_a_lost_log_before_all_else() {
-    let mut snapshot = healthy();
-    snapshot.kill(1);
-    snapshot.kill(2);
-    snapshot.comparisons.scripts = Some(Comparison::Differs("a script differs".to_owned()));
-    snapshot.comparisons.log = Some(Comparison::Differs("it is shorter".to_owned()));
-    let health = evaluate(&snapshot, &History::default());
+    let mut observation = healthy();
+    observation.kill(1);
+    observation.kill(2);
+    observation.comparisons.scripts = Some(Comparison::Differs("a script differs".to_owned()));
+    observation.comparisons.log = Some(Comparison::Differs("it is shorter".to_owned()));
+    let health = evaluate(&observation, &History::default());
     assert_eq!(
         health.headline,
         "The log has lost entries that had receipts"
@@ -324,14 +329,18 @@ fn health_names_a_lost_log_before_all_else() {
 
 #[test]
 fn health_names_a_certificate_in_its_last_week() {
-    let mut snapshot = healthy();
-    assert!(evaluate(&snapshot, &History::default()).problems.is_empty());
-    let second = snapshot.external.addresses[1].as_mut().unwrap();
+    let mut observation = healthy();
+    assert!(
+        evaluate(&observation, &History::default())
+            .problems
+            .is_empty()
+    );
+    let second = observation.external.card_sites[1].as_mut().unwrap();
     second.machines.as_mut().unwrap()[0].expiry = Some(NOW + 3 * 86_400);
-    let problems = evaluate(&snapshot, &History::default()).problems;
+    let problems = evaluate(&observation, &History::default()).problems;
     let expected = "The certificate of https://b.example on n3 (192.0.2.3) expires in 3 days.";
     assert_eq!(problems[0].message, expected);
-    snapshot.external.results_probe = snapshot.external.addresses[1].take();
-    let problems = evaluate(&snapshot, &History::default()).problems;
+    observation.external.results_probe = observation.external.card_sites[1].take();
+    let problems = evaluate(&observation, &History::default()).problems;
     assert_eq!(problems[0].message, expected);
 }

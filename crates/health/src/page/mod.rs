@@ -13,7 +13,7 @@ use crate::text::{
     NO_FIGURE, PROGRESS_TITLE, QUEUES_TITLE, RECEIPTS_TITLE, SERVICES_TITLE, WAIT_TITLE,
 };
 
-/// An older look is not shown. A look takes up to ten seconds if names and machines do not answer.
+/// An older poll is not shown. A poll takes up to ten seconds if names and machines do not answer.
 pub(crate) const MAX_AGE: Duration = Duration::from_secs(15);
 
 pub(crate) const STYLE: &str = concat!(
@@ -22,7 +22,7 @@ pub(crate) const STYLE: &str = concat!(
 );
 pub(crate) const SCRIPT: &str = include_str!("health.js");
 
-/// The page for a look of this age, or the page that says that there is no current one.
+/// The page for a poll of this age, or the page that says that there is no current one.
 pub(crate) fn health(current: Option<(&Health, Duration)>) -> Markup {
     let remaining = current.map_or(Duration::ZERO, |(_, age)| MAX_AGE.saturating_sub(age));
     let head = html! {

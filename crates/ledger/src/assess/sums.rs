@@ -9,10 +9,10 @@ use caucus::{
 };
 
 use crate::apply_error::ApplyError;
-use crate::draft::Draft;
 use crate::rows::{self, Area, RowKey, SumsKey, TypedTable};
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::totals::to_apply_error;
+use crate::transaction::Transaction;
 use crate::value::CacheableRow;
 
 /// A head as it enters the sums: its unit, its figures and the unit's standing.
@@ -70,16 +70,16 @@ impl<'a> CountedHead<'a> {
 /// Replaces a unit's old part of every sum by its new one. Sums change only here. If a part stays the same, nothing is
 /// written.
 pub(crate) fn replace_unit<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     rules: &Rules,
     before: Option<CountedHead<'_>>,
     after: Option<CountedHead<'_>>,
 ) -> Result<(), ApplyError> {
-    replace_in_contest(draft, rules, before, after)?;
+    replace_in_contest(txn, rules, before, after)?;
     // A unit never changes its sheet.
     if let Some(head) = before.or(after).filter(|_| rules.has_contests()) {
         for contest_rules in rules.of_unit(head.unit).parts() {
-            replace_in_contest(draft, contest_rules, before, after)?;
+            replace_in_contest(txn, contest_rules, before, after)?;
         }
     }
     Ok(())
@@ -87,7 +87,7 @@ pub(crate) fn replace_unit<T: Tables>(
 
 /// As [`replace_unit`], in the sums of one contest or of the whole election.
 fn replace_in_contest<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     rules: &Rules,
     before: Option<CountedHead<'_>>,
     after: Option<CountedHead<'_>>,
@@ -101,19 +101,19 @@ fn replace_in_contest<T: Tables>(
             continue;
         }
         if let Some((unit, sheet)) = before {
-            sums.change(draft, (contest, basis), unit, &sheet, Sign::Remove)?;
+            sums.change(txn, (contest, basis), unit, &sheet, Sign::Remove)?;
         }
         if let Some((unit, sheet)) = after {
-            sums.change(draft, (contest, basis), unit, &sheet, Sign::Add)?;
+            sums.change(txn, (contest, basis), unit, &sheet, Sign::Add)?;
         }
     }
-    sums.write(draft);
+    sums.write(txn);
     let [before, after] = [before, after].map(|head| head?.review_area());
-    Ok(update_review_count(draft, contest, before, after)?)
+    Ok(update_review_count(txn, contest, before, after)?)
 }
 
 fn update_review_count<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     contest: Option<ContestId>,
     before: Option<Area>,
     after: Option<Area>,
@@ -122,23 +122,23 @@ fn update_review_count<T: Tables>(
         return Ok(());
     }
     if let Some(area) = before {
-        adjust_review_count(draft, &(contest, area), |count| count.checked_sub(1))?;
+        adjust_review_count(txn, &(contest, area), |count| count.checked_sub(1))?;
     }
     if let Some(area) = after {
-        adjust_review_count(draft, &(contest, area), |count| count.checked_add(1))?;
+        adjust_review_count(txn, &(contest, area), |count| count.checked_add(1))?;
     }
     Ok(())
 }
 
 fn adjust_review_count<T: Tables>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     area: &(Option<ContestId>, Area),
     adjust: impl FnOnce(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
-    let count = rows::HELD_UNITS.get(draft, area)?.unwrap_or(0);
+    let count = rows::HELD_UNITS.get(txn, area)?.unwrap_or(0);
     match adjust(count) {
-        Some(0) => draft.delete(rows::HELD_UNITS, area),
-        Some(count) => draft.put(rows::HELD_UNITS, area, count),
+        Some(0) => txn.delete(rows::HELD_UNITS, area),
+        Some(count) => txn.put(rows::HELD_UNITS, area, count),
         None => return Err(corrupt(Table::AreaHeld, "a count is below zero")),
     }
     Ok(())
@@ -158,7 +158,8 @@ struct ChangedSums<'m> {
     county_inputs: BTreeMap<CountyId, CountyInputs>,
     counties: BTreeMap<(SumsKey, CountyId), CountyTotal>,
     pools: BTreeMap<(SumsKey, PoolId), PoolTotal>,
-    precincts: BTreeMap<(SumsKey, Option<DistrictId>), PrecinctsTotal>,
+    /// The district `None` is the whole contest.
+    districts: BTreeMap<(SumsKey, Option<DistrictId>), PrecinctsTotal>,
 }
 
 impl<'m> ChangedSums<'m> {
@@ -168,13 +169,13 @@ impl<'m> ChangedSums<'m> {
             county_inputs: BTreeMap::new(),
             counties: BTreeMap::new(),
             pools: BTreeMap::new(),
-            precincts: BTreeMap::new(),
+            districts: BTreeMap::new(),
         }
     }
 
     fn change<T: Tables>(
         &mut self,
-        draft: &Draft<'_, T>,
+        txn: &Transaction<'_, T>,
         sums_key: SumsKey,
         unit: &Unit,
         sheet: &BasisSheet,
@@ -184,24 +185,24 @@ impl<'m> ChangedSums<'m> {
         match &unit.kind {
             Kind::Satellite { pool } => {
                 let key = (sums_key, pool.clone());
-                change_sum(draft, rows::POOL_TOTALS, &mut self.pools, key, |sum| {
+                change_sum(txn, rows::POOL_TOTALS, &mut self.pools, key, |sum| {
                     sum.change(sheet, rules, sign)
                 })
             }
             Kind::Precinct { county, .. } => {
                 let key = (sums_key, county.clone());
-                change_sum(draft, rows::COUNTY_TOTALS, &mut self.counties, key, |sum| {
+                change_sum(txn, rows::COUNTY_TOTALS, &mut self.counties, key, |sum| {
                     sum.change(sheet, sign)
                 })?;
                 let inputs = match self.county_inputs.entry(county.clone()) {
                     Entry::Occupied(entry) => entry.into_mut(),
-                    Entry::Vacant(entry) => entry.insert(read_county_inputs(draft, county)?),
+                    Entry::Vacant(entry) => entry.insert(read_county_inputs(txn, county)?),
                 };
                 let district = inputs.district.clone().map(Some);
                 for district in district.into_iter().chain([None]) {
                     let key = (sums_key, district);
-                    let sums = &mut self.precincts;
-                    change_sum(draft, rows::PRECINCTS_TOTALS, sums, key, |sum| {
+                    let sums = &mut self.districts;
+                    change_sum(txn, rows::DISTRICT_TOTALS, sums, key, |sum| {
                         sum.change(sheet, &inputs.ratio, sign)
                     })?;
                 }
@@ -211,16 +212,16 @@ impl<'m> ChangedSums<'m> {
     }
 
     /// Writes the changed sums. An area without a head has no row.
-    fn write<T: Tables>(self, draft: &mut Draft<'_, T>) {
-        write_sums(draft, rows::COUNTY_TOTALS, self.counties, |sum| sum.units);
-        write_sums(draft, rows::POOL_TOTALS, self.pools, |sum| sum.units);
-        write_sums(draft, rows::PRECINCTS_TOTALS, self.precincts, |it| it.units);
+    fn write<T: Tables>(self, txn: &mut Transaction<'_, T>) {
+        write_sums(txn, rows::COUNTY_TOTALS, self.counties, |sum| sum.units);
+        write_sums(txn, rows::POOL_TOTALS, self.pools, |sum| sum.units);
+        write_sums(txn, rows::DISTRICT_TOTALS, self.districts, |it| it.units);
     }
 }
 
 /// Changes a sum, and reads it first if it has not been changed yet.
 fn change_sum<T: Tables, K: RowKey + Ord, V: CacheableRow + Default>(
-    draft: &Draft<'_, T>,
+    txn: &Transaction<'_, T>,
     table: TypedTable<K, V>,
     cache: &mut BTreeMap<K, V>,
     key: K,
@@ -229,7 +230,7 @@ fn change_sum<T: Tables, K: RowKey + Ord, V: CacheableRow + Default>(
     let sum = match cache.entry(key) {
         Entry::Occupied(sum) => sum.into_mut(),
         Entry::Vacant(sum) => {
-            let row = table.get(draft, sum.key())?;
+            let row = table.get(txn, sum.key())?;
             sum.insert(row.unwrap_or_default())
         }
     };
@@ -237,16 +238,16 @@ fn change_sum<T: Tables, K: RowKey + Ord, V: CacheableRow + Default>(
 }
 
 fn write_sums<T: Tables, K: RowKey, V: CacheableRow>(
-    draft: &mut Draft<'_, T>,
+    txn: &mut Transaction<'_, T>,
     table: TypedTable<K, V>,
     cache: BTreeMap<K, V>,
     units: impl Fn(&V) -> u64,
 ) {
     for (key, sum) in cache {
         if units(&sum) == 0 {
-            draft.delete(table, &key);
+            txn.delete(table, &key);
         } else {
-            draft.put(table, &key, sum);
+            txn.put(table, &key, sum);
         }
     }
 }
@@ -254,7 +255,9 @@ fn write_sums<T: Tables, K: RowKey, V: CacheableRow>(
 fn read_county_inputs<T: Tables>(tables: &T, county: &CountyId) -> Result<CountyInputs, Fault> {
     let county = rows::COUNTIES.get(tables, county)?;
     let county = county.ok_or(corrupt(Table::County, "a precinct's county is missing"))?;
-    let ratio = rows::SCALE.get(tables)?.and_then(|it| it.ratio(&county));
+    let ratio = rows::WORTH_SCALE
+        .get(tables)?
+        .and_then(|it| it.ratio(&county));
     let ratio = ratio.ok_or(corrupt(Table::Meta, "the scale does not fit a county"))?;
     let district = county.district;
     Ok(CountyInputs { ratio, district })
@@ -326,15 +329,15 @@ mod tests {
             value: Some(value.into()),
         });
         state.absorb(Changes { rows: rows.into() });
-        let mut draft = Draft::new(&state);
-        let refused = replace_unit(&mut draft, &rules, None, Some(received(&unit, &sheet(11))));
+        let mut txn = Transaction::new(&state);
+        let refused = replace_unit(&mut txn, &rules, None, Some(received(&unit, &sheet(11))));
         assert!(
             matches!(refused, Err(ApplyError::Refused(Refusal::Malformed { .. }))),
             "{refused:?}"
         );
-        assert!(draft.into_changes().is_empty());
-        let mut draft = Draft::new(&state);
-        assert!(replace_unit(&mut draft, &rules, None, Some(received(&unit, &sheet(10)))).is_ok());
+        assert!(txn.into_changes().is_empty());
+        let mut txn = Transaction::new(&state);
+        assert!(replace_unit(&mut txn, &rules, None, Some(received(&unit, &sheet(10)))).is_ok());
     }
 
     #[test]
@@ -342,28 +345,25 @@ mod tests {
         let unit = Unit::parse_line("unit S-1 satellite CD1 One").unwrap();
         let rules = Rules::iowa_2020();
         let state = Memory::new();
-        let mut draft = Draft::new(&state);
+        let mut txn = Transaction::new(&state);
         let sheet = sheet(25);
         let counted = Some(received(&unit, &sheet));
-        replace_unit(&mut draft, &rules, None, counted).unwrap();
+        replace_unit(&mut txn, &rules, None, counted).unwrap();
         for basis in Basis::ALL {
-            let units = read_sums(&draft, (None, basis)).unwrap().units();
+            let units = read_sums(&txn, (None, basis)).unwrap().units();
             assert_eq!(units, u64::from(basis != Basis::Verified), "{basis}");
         }
         let verified = counted.map(|counted| CountedHead {
             standing: Standing::Verified,
             ..counted
         });
-        replace_unit(&mut draft, &rules, counted, verified).unwrap();
-        assert_eq!(
-            read_sums(&draft, (None, Basis::Verified)).unwrap().units(),
-            1
-        );
-        replace_unit(&mut draft, &rules, verified, None).unwrap();
+        replace_unit(&mut txn, &rules, counted, verified).unwrap();
+        assert_eq!(read_sums(&txn, (None, Basis::Verified)).unwrap().units(), 1);
+        replace_unit(&mut txn, &rules, verified, None).unwrap();
         for basis in Basis::ALL {
-            assert_eq!(read_sums(&draft, (None, basis)).unwrap(), Totals::default());
+            assert_eq!(read_sums(&txn, (None, basis)).unwrap(), Totals::default());
         }
-        let missing = replace_unit(&mut draft, &rules, counted, None);
+        let missing = replace_unit(&mut txn, &rules, counted, None);
         assert!(
             matches!(missing, Err(ApplyError::Fault(Fault::Corrupt { .. }))),
             "{missing:?}"

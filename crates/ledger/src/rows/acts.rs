@@ -60,7 +60,7 @@ pub enum CountKind {
 /// A unit that was closed or merged.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct RemovedRow {
-    pub(crate) line: String,
+    pub(crate) roster_line: String,
     /// The act that closed or merged it.
     pub(crate) leaf: LeafIndex,
     /// The unit it meets with, if it was merged.
@@ -71,7 +71,7 @@ pub(crate) struct RemovedRow {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct RefusedRow {
     pub(crate) time: UnixMillis,
-    pub(crate) code: String,
+    pub(crate) refusal_code: String,
     pub(crate) note: Vec<u8>,
 }
 
@@ -87,8 +87,8 @@ impl_codec!(struct GateRow { release, leaf, shown_until });
 impl_codec!(struct DisputeRow { hash, head_hash, signer, answer });
 impl_codec!(enum CountKind { 0 => Recanvass, 1 => Recount });
 impl_codec!(struct RecountRow { hash, kind, adopted });
-impl_codec!(struct RemovedRow { line, leaf, merged_into });
-impl_codec!(struct RefusedRow { time, code, note });
+impl_codec!(struct RemovedRow { roster_line, leaf, merged_into });
+impl_codec!(struct RefusedRow { time, refusal_code, note });
 impl_codec!(struct ManifestRow { index, text_hash });
 
 impl GateRow {
@@ -117,6 +117,6 @@ impl RemovedRow {
     /// The unit as it was.
     pub(crate) fn unit(&self) -> Result<Unit, Fault> {
         let table = Table::Gone;
-        Unit::from_row(self.line.as_bytes()).map_err(|what| Fault::Corrupt { table, what })
+        Unit::from_row(self.roster_line.as_bytes()).map_err(|what| Fault::Corrupt { table, what })
     }
 }

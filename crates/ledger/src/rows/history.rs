@@ -144,7 +144,7 @@ impl PendingChanges {
     }
 
     /// Records that the leaf is about a county or about everything.
-    pub(crate) fn set_scope(&mut self, scope: Scope) {
+    pub(crate) fn set_leaf_scope(&mut self, scope: Scope) {
         self.scope = Some(scope);
     }
 

@@ -121,7 +121,7 @@ impl KeyRow {
         }
     }
 
-    /// Whether the key may sign anything now.
+    /// Whether the key may sign anything now, even if only rivals.
     pub(crate) fn is_in_force(&self) -> bool {
         self.revoked.is_none() && self.grants.iter().any(|it| it.state != GrantState::Ended)
     }
@@ -148,8 +148,8 @@ impl KeyRow {
         self.grant_state(place) == Some(GrantState::Suspended)
     }
 
-    /// Whether the key may sign in this place now.
-    pub(crate) fn is_active(&self, place: &Place) -> bool {
+    /// Whether the key may sign in this place now, and is not suspended.
+    pub(crate) fn is_active_in(&self, place: &Place) -> bool {
         self.revoked.is_none() && self.grant_state(place) == Some(GrantState::Active)
     }
 

@@ -1,5 +1,5 @@
-//! The types of every table's keys and rows, and the reads that several acts share. [`Draft`](crate::draft::Draft)
-//! writes rows.
+//! The types of every table's keys and rows, and the reads that several acts share.
+//! [`Transaction`](crate::transaction::Transaction) writes rows.
 //!
 //! `row_key.rs` encodes keys, and `codec.rs` encodes rows. The tables of sums store the `caucus` types of the same
 //! names, one row for each basis. They contain only integers, and always equal the sums over all heads. An area without
@@ -44,8 +44,8 @@ pub(crate) use acts::{DisputeRow, GateRow, ManifestRow, RecountRow, RefusedRow, 
 pub(crate) use key::{Grant, GrantState, KeyRow, Revocation, Usage, keys_named};
 pub(crate) use row_key::{Area, RowKey};
 pub(crate) use status::{
-    AttestRow, HeadRow, RecordSet, RivalRow, StatusRow, VoucherRow, attests, head_figures, head_of,
-    leaf_figures, require_head, rivals, status, strays,
+    AttestRow, HeadRow, OtherRecordRow, RecordSet, StatusRow, VoucherRow, attests, head_figures,
+    head_of, leaf_figures, require_head, rivals, status, strays,
 };
 pub(crate) use typed_table::{NamedRow, TypedTable, scan};
 
@@ -55,22 +55,23 @@ pub(crate) type SumsKey = (Option<ContestId>, Basis);
 /// Leaf → its exact bytes.
 pub(crate) const LEAVES: TypedTable<LeafIndex, RawBytes> = TypedTable::new(Table::Leaf);
 /// Level and place of a complete subtree → its hash.
-pub(crate) const NODES: TypedTable<(u8, u64), Hash> = TypedTable::new(Table::Node);
+pub(crate) const TREE_NODES: TypedTable<(u8, u64), Hash> = TypedTable::new(Table::Node);
 /// A note's text → its leaf.
 pub(crate) const TEXTS: TypedTable<Hash, LeafIndex> = TypedTable::new(Table::Text);
 pub(crate) const LEAF_HASHES: TypedTable<LeafHash, LeafIndex> = TypedTable::new(Table::LeafHash);
 pub(crate) const KEYS: TypedTable<KeyReference, KeyRow> = TypedTable::cached(Table::Key);
 /// The leaf in which a signer used an id.
-pub(crate) const SIGNER_IDS: TypedTable<(KeyReference, SubmissionId), LeafIndex> =
+pub(crate) const USED_NOTE_IDS: TypedTable<(KeyReference, SubmissionId), LeafIndex> =
     TypedTable::new(Table::SignerId);
 /// The roster in force.
 pub(crate) const UNITS: TypedTable<UnitId, Unit> = TypedTable::cached(Table::Unit);
 pub(crate) const STATUSES: TypedTable<UnitId, StatusRow> = TypedTable::cached(Table::UnitSheet);
-pub(crate) const RIVALS: TypedTable<(RecordSet, LeafIndex), RivalRow> =
+pub(crate) const OTHER_RECORDS: TypedTable<(RecordSet, LeafIndex), OtherRecordRow> =
     TypedTable::new(Table::Rival);
 /// The predecessors that heads' chains name and that have not arrived.
 pub(crate) const AWAITED_LEAVES: TypedTable<(UnitId, LeafHash), ()> =
     TypedTable::new(Table::Awaited);
+/// Each signer's newest second entry for a unit.
 pub(crate) const ATTESTS: TypedTable<(UnitId, KeyReference), AttestRow> =
     TypedTable::new(Table::Attest);
 /// The vouchers of the roll and of added units, by their hashes.
@@ -86,14 +87,14 @@ pub(crate) const COUNTY_TOTALS: TypedTable<(SumsKey, CountyId), CountyTotal> =
 pub(crate) const POOL_TOTALS: TypedTable<(SumsKey, PoolId), PoolTotal> =
     TypedTable::cached(Table::PoolTotal);
 /// By district, and without one for the whole contest.
-pub(crate) const PRECINCTS_TOTALS: TypedTable<(SumsKey, Option<DistrictId>), PrecinctsTotal> =
+pub(crate) const DISTRICT_TOTALS: TypedTable<(SumsKey, Option<DistrictId>), PrecinctsTotal> =
     TypedTable::cached(Table::PrecinctsTotal);
 /// How many units are under review.
 pub(crate) const HELD_UNITS: TypedTable<(Option<ContestId>, Area), u64> =
     TypedTable::new(Table::AreaHeld);
-/// The leaf digest after each leaf.
+/// The running digest of all rows that are derived from leaves, after each leaf.
 pub(crate) const LEAF_DIGESTS: TypedTable<LeafIndex, Hash> = TypedTable::new(Table::LeafDigest);
-/// Refused notes of a key, by slot.
+/// Refused notes of a key, by their position in its ring buffer.
 pub(crate) const REFUSED_NOTES: TypedTable<(KeyReference, u8), RefusedRow> =
     TypedTable::new(Table::Refused);
 /// How many authentic notes of a key were refused.
@@ -132,10 +133,10 @@ pub(crate) const RULES: NamedRow<Hash> = NamedRow::new(Table::Meta, "rules");
 pub(crate) const AMENDMENTS: NamedRow<Vec<(LeafIndex, Vec<Option<String>>)>> =
     NamedRow::new(Table::Meta, "amendments");
 /// The common denominator of the worth of all counties' delegates.
-pub(crate) const SCALE: NamedRow<Scale> = NamedRow::new(Table::Meta, "scale");
+pub(crate) const WORTH_SCALE: NamedRow<Scale> = NamedRow::new(Table::Meta, "scale");
 /// The manifest version in force.
 pub(crate) const VERSION: NamedRow<u64> = NamedRow::new(Table::Meta, "version");
-pub(crate) const COUNTS: NamedRow<Counts> = NamedRow::new(Table::Meta, "counts");
+pub(crate) const UNIT_COUNTS: NamedRow<Counts> = NamedRow::new(Table::Meta, "counts");
 /// The first closing leaf.
 pub(crate) const FIRST_CLOSE: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closed");
 /// The latest time that came with a command.
@@ -279,24 +280,27 @@ pub(crate) fn manifest_at_leaf<T: Tables>(tables: &T, index: LeafIndex) -> Resul
 
 /// The parsed content of a leaf that a row points at.
 pub(crate) fn parsed_leaf<T: Tables>(tables: &T, index: LeafIndex) -> Result<Arc<Leaf>, Fault> {
-    parsed_leaf_ref(tables, &leaf_ref(tables, index)?)
+    parsed_leaf_by_ref(tables, &leaf_ref(tables, index)?)
 }
 
 /// As [`parsed_leaf`], for callers that have the leaf's hash already.
-pub(crate) fn parsed_leaf_ref<T: Tables>(tables: &T, leaf: &LeafRef) -> Result<Arc<Leaf>, Fault> {
+pub(crate) fn parsed_leaf_by_ref<T: Tables>(
+    tables: &T,
+    leaf: &LeafRef,
+) -> Result<Arc<Leaf>, Fault> {
     parse_cached(tables, leaf.hash.as_hash(), || {
-        Ok(parsed_entry(tables, leaf.index)?.0)
+        Ok(parsed_leaf_and_note(tables, leaf.index)?.0)
     })
 }
 
 pub(crate) fn leaf_ref<T: Tables>(tables: &T, index: LeafIndex) -> Result<LeafRef, Fault> {
-    let hash = NODES.get(tables, &(0, index.get()))?;
+    let hash = TREE_NODES.get(tables, &(0, index.get()))?;
     let hash = hash.ok_or(corrupt(Table::Node, "a leaf's own node is missing"))?;
     Ok(LeafRef::new(index, LeafHash::from_hash(hash)))
 }
 
 /// The content of a leaf that a row points at, and its note. Derived totals have no note.
-pub(crate) fn parsed_entry<T: Tables>(
+pub(crate) fn parsed_leaf_and_note<T: Tables>(
     tables: &T,
     index: LeafIndex,
 ) -> Result<(Leaf, Option<SignedNote>), Fault> {

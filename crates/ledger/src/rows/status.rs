@@ -8,16 +8,16 @@ use receipt::Leaf;
 
 use super::key::Signer;
 use super::row_key::RowKey;
-use super::{ATTESTS, RIVALS, STATUSES, parsed_leaf, parsed_leaf_ref};
+use super::{ATTESTS, OTHER_RECORDS, STATUSES, parsed_leaf, parsed_leaf_by_ref};
 use crate::apply_error::ApplyError;
 use crate::codec::{DecodeError, impl_codec};
 use crate::outcome::{Head, LeafRef};
 use crate::tables::{Fault, Table, Tables, corrupt};
 
-/// The head of a unit.
+/// The head of a unit: its current report.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct HeadRow {
-    pub(crate) head: Head,
+    pub(crate) leaf: Head,
     /// The leaf whose figures count. It differs from the head if a review took the figures of another record.
     pub(crate) figures_leaf: LeafIndex,
     pub(crate) origin: HeadOrigin,
@@ -54,11 +54,11 @@ pub(crate) struct StatusRow {
     /// The codes that reviews of this head have settled, each with the last review, ascending.
     pub(crate) settlements: Vec<(FindingCode, LeafIndex)>,
     /// The last review whose settlements count.
-    pub(crate) accepted_by: Option<LeafIndex>,
+    pub(crate) acceptance_leaf: Option<LeafIndex>,
     /// The last question about this head.
-    pub(crate) asked_by: Option<LeafIndex>,
+    pub(crate) question_leaf: Option<LeafIndex>,
     /// The last review that keeps the unit under review.
-    pub(crate) held_by: Option<LeafIndex>,
+    pub(crate) hold_leaf: Option<LeafIndex>,
     /// The leaf that last changed figures which the result pages had shown.
     pub(crate) changed_after_shown: Option<LeafIndex>,
 }
@@ -67,9 +67,9 @@ pub(crate) struct StatusRow {
 /// means that the key is shared or stolen, and they would flood the reviewers.
 pub const MAX_RIVALS: usize = 16;
 
-/// A submission beside the head.
+/// A record beside the head: a rival, a late predecessor, a voided head or a stray.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct RivalRow {
+pub(crate) struct OtherRecordRow {
     pub(crate) hash: LeafHash,
     pub(crate) standing: RivalStanding,
     pub(crate) signers: Vec<Signer>,
@@ -97,10 +97,10 @@ pub(crate) struct AttestRow {
     pub(crate) slot: Option<Slot>,
 }
 
-impl_codec!(struct HeadRow { head, figures_leaf, origin, signers });
+impl_codec!(struct HeadRow { leaf, figures_leaf, origin, signers });
 impl_codec!(enum HeadOrigin { 0 => Submitted, 1 => Taken, 2 => Adopted });
 impl_codec!(enum VoucherRow { 0 => Unused, 1 => Used(leaf) });
-impl_codec!(struct RivalRow { hash, standing, signers });
+impl_codec!(struct OtherRecordRow { hash, standing, signers });
 impl_codec!(enum RivalStanding { 0 => Agrees, 1 => Differs, 2 => Superseded, 3 => Voided, 4 => Stray });
 impl_codec!(struct AttestRow { leaf, slot });
 impl_codec!(struct StatusRow {
@@ -108,9 +108,9 @@ impl_codec!(struct StatusRow {
     open_codes,
     confirmations,
     settlements,
-    accepted_by,
-    asked_by,
-    held_by,
+    acceptance_leaf,
+    question_leaf,
+    hold_leaf,
     changed_after_shown,
 });
 
@@ -127,7 +127,7 @@ pub(crate) enum RecordSet {
 }
 
 impl RecordSet {
-    /// The group that contains a record with this standing.
+    /// The set that contains a record with this standing.
     pub(crate) fn for_standing(standing: RivalStanding, unit: &UnitId) -> Self {
         match standing {
             RivalStanding::Agrees | RivalStanding::Differs => Self::Rivals(unit.clone()),
@@ -159,7 +159,7 @@ impl RowKey for RecordSet {
     }
 }
 
-impl RivalRow {
+impl OtherRecordRow {
     pub(crate) fn is_signed_by(&self, signer: &Signer) -> bool {
         self.signers.iter().any(|other| other.key == signer.key)
     }
@@ -168,7 +168,7 @@ impl RivalRow {
 impl StatusRow {
     /// The head in the form that outcomes and views return.
     pub(crate) fn head(&self) -> Option<Head> {
-        self.head.as_ref().map(|row| row.head)
+        self.head.as_ref().map(|row| row.leaf)
     }
 
     /// The standing of a unit with this status.
@@ -177,7 +177,7 @@ impl StatusRow {
             Standing::Silent
         } else if !self.open_codes.is_empty() {
             Standing::Held
-        } else if self.confirmations.is_empty() && self.accepted_by.is_none() {
+        } else if self.confirmations.is_empty() && self.acceptance_leaf.is_none() {
             Standing::Received
         } else {
             Standing::Verified
@@ -185,7 +185,7 @@ impl StatusRow {
     }
 
     /// The last review of this head that settled a code, if one did.
-    pub(crate) fn settled_by(&self, code: FindingCode) -> Option<LeafIndex> {
+    pub(crate) fn settlement_leaf(&self, code: FindingCode) -> Option<LeafIndex> {
         let settlement = self.settlements.iter().find(|(it, _)| *it == code);
         settlement.map(|(_, review)| *review)
     }
@@ -209,7 +209,7 @@ pub(crate) fn require_head<T: Tables>(
     expected: LeafHash,
 ) -> Result<(StatusRow, HeadRow), ApplyError> {
     let status = status(tables, unit)?;
-    let head = status.head.clone().filter(|row| row.head.hash == expected);
+    let head = status.head.clone().filter(|row| row.leaf.hash == expected);
     let head = head.ok_or(Refusal::Stale)?;
     Ok((status, head))
 }
@@ -226,16 +226,16 @@ pub(crate) fn head_of<T: Tables>(tables: &T, unit: Option<&UnitId>) -> Result<Op
 pub(crate) fn rivals<T: Tables>(
     tables: &T,
     unit: &UnitId,
-) -> Result<Vec<(LeafIndex, RivalRow)>, Fault> {
-    RIVALS.with_prefix(tables, &RecordSet::Rivals(unit.clone()))
+) -> Result<Vec<(LeafIndex, OtherRecordRow)>, Fault> {
+    OTHER_RECORDS.with_prefix(tables, &RecordSet::Rivals(unit.clone()))
 }
 
 /// A unit's strays, ascending by leaf.
 pub(crate) fn strays<T: Tables>(
     tables: &T,
     unit: &UnitId,
-) -> Result<Vec<(LeafIndex, RivalRow)>, Fault> {
-    let mut rows = RIVALS.with_prefix(tables, &RecordSet::VoidedOrStray(unit.clone()))?;
+) -> Result<Vec<(LeafIndex, OtherRecordRow)>, Fault> {
+    let mut rows = OTHER_RECORDS.with_prefix(tables, &RecordSet::VoidedOrStray(unit.clone()))?;
     rows.retain(|(_, row)| row.standing == RivalStanding::Stray);
     Ok(rows)
 }
@@ -252,9 +252,9 @@ pub(crate) fn attests<T: Tables>(
 
 /// The figures that count for a unit. Every cell has a value.
 pub(crate) fn head_figures<T: Tables>(tables: &T, head: &HeadRow) -> Result<Worksheet, Fault> {
-    let Head { index, hash, .. } = head.head;
+    let Head { index, hash, .. } = head.leaf;
     if head.figures_leaf == index {
-        require_figures(&*parsed_leaf_ref(tables, &LeafRef { index, hash })?)
+        require_figures(&*parsed_leaf_by_ref(tables, &LeafRef { index, hash })?)
     } else {
         leaf_figures(tables, head.figures_leaf)
     }

@@ -31,7 +31,7 @@ impl<T: Tables> View<'_, T> {
         let mut amendments = Vec::new();
         for (index, old_texts) in rows::AMENDMENTS.get(self.tables)?.unwrap_or_default() {
             let leaf = rows::leaf_ref(self.tables, index)?;
-            let Leaf::Amend(amend) = &*rows::parsed_leaf_ref(self.tables, &leaf)? else {
+            let Leaf::Amend(amend) = &*rows::parsed_leaf_by_ref(self.tables, &leaf)? else {
                 return Err(corrupt(Table::Meta, "a listed leaf is not an amendment"));
             };
             let edits = amend.edits.iter().cloned().zip(old_texts);

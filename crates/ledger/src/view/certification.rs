@@ -36,7 +36,7 @@ impl<T: Tables> View<'_, T> {
         let Some((leaf, signed_at, totals)) = certification::newest(self.tables)? else {
             return Ok(None);
         };
-        if self.theft_revocation(leaf)?.is_some() {
+        if self.theft_revocation_of_leaf(leaf)?.is_some() {
             return Ok(None);
         }
         let is_corrected = self.have_names_changed(leaf)?
@@ -55,7 +55,7 @@ impl<T: Tables> View<'_, T> {
         let Some((leaf, ..)) = certification::newest(self.tables)? else {
             return Ok(None);
         };
-        Ok(self.theft_revocation(leaf)?.map(|_| leaf))
+        Ok(self.theft_revocation_of_leaf(leaf)?.map(|_| leaf))
     }
 
     /// Whether this leaf is a certification, even if a later one replaces it.
@@ -109,7 +109,7 @@ impl<T: Tables> View<'_, T> {
         let mut units = Vec::new();
         if let Some(close) = rows::FIRST_CLOSE.get(self.tables)? {
             for (unit, status) in rows::STATUSES.all(self.tables)? {
-                if status.head.as_ref().is_some_and(|it| it.head.index > close) {
+                if status.head.as_ref().is_some_and(|it| it.leaf.index > close) {
                     units.push(unit);
                 }
             }
@@ -124,7 +124,7 @@ impl<T: Tables> View<'_, T> {
         if !self.has_safeguards()? || !self.has_certification()? {
             return Ok(units);
         }
-        for ((records, leaf), _) in rows::RIVALS.all(self.tables)? {
+        for ((records, leaf), _) in rows::OTHER_RECORDS.all(self.tables)? {
             if let RecordSet::Rivals(unit) = records
                 && units.last() != Some(&unit)
                 && self.head(&unit)?.is_none()

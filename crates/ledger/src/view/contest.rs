@@ -60,7 +60,7 @@ impl<T: Tables> View<'_, T> {
     pub(super) fn counts_of_contest(&self) -> Result<Counts, Fault> {
         let unit_count = |basis: Basis| -> Result<u64, Fault> {
             let key = ((self.contest, basis), None);
-            let total = rows::PRECINCTS_TOTALS.get_shared(self.tables, &key)?;
+            let total = rows::DISTRICT_TOTALS.get_shared(self.tables, &key)?;
             Ok(total.map_or(0, |total| total.units))
         };
         let disputes = rows::DISPUTES.all(self.tables)?.into_iter();

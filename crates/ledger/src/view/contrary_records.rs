@@ -85,6 +85,7 @@ struct UnitHistory {
     head_changes: Vec<(LeafIndex, bool)>,
     /// The reports and second entries that are compared with the head.
     compared_leaves: BTreeSet<LeafIndex>,
+    /// The records that count nowhere, such as those sent after it was closed.
     strays: BTreeSet<LeafIndex>,
     /// Its second entries, the oldest first.
     second_entries: Vec<LeafIndex>,
@@ -211,12 +212,12 @@ impl<T: Tables> View<'_, T> {
             }
         }
         let rivals = rows::rivals(self.tables, unit)?.into_iter().map(|it| it.0);
-        let attests = rows::attests(self.tables, unit)?.into_iter().map(|it| it.1);
+        let newest_entries = rows::attests(self.tables, unit)?.into_iter().map(|it| it.1);
         let strays = rows::strays(self.tables, unit)?.into_iter();
         Ok(UnitHistory {
             status: rows::status(self.tables, unit)?,
             head_changes,
-            compared_leaves: rivals.chain(attests).collect(),
+            compared_leaves: rivals.chain(newest_entries).collect(),
             strays: strays.map(|it| it.0).collect(),
             second_entries,
         })
@@ -265,7 +266,7 @@ impl<T: Tables> View<'_, T> {
                 };
                 let head = history.status.head().map(|it| it.index);
                 if history.compared_leaves.contains(&leaf) {
-                    let accepted = self.accepted_after(&history.status, code, leaf)?;
+                    let accepted = self.acceptance_after(&history.status, code, leaf)?;
                     accepted.or_else(|| head.filter(|_| !history.status.open_codes.contains(&code)))
                 } else {
                     let replacement = self.next_entry(leaf, &history.second_entries)?;
@@ -273,7 +274,7 @@ impl<T: Tables> View<'_, T> {
                 }
             }
         };
-        record.settled_by = self.theft_revocation(leaf)?.or(settled_by);
+        record.settled_by = self.theft_revocation_of_leaf(leaf)?.or(settled_by);
         Ok(())
     }
 

@@ -59,11 +59,14 @@ impl<T: Tables> View<'_, T> {
         head: &Head,
         end: LeafIndex,
     ) -> Result<bool, Fault> {
-        let Some(rules) = self.shared_rules()?.filter(|it| it.has_ballot_base()) else {
+        let Some(rules) = self
+            .shared_rules()?
+            .filter(|it| it.threshold_counts_ballots())
+        else {
             return Ok(false);
         };
         let sheet = self.figures_of(head)?.and_then(|it| it.part(&rules));
-        let has_too_many = sheet.is_some_and(|it| rules.has_base_above_voters(unit, &it));
+        let has_too_many = sheet.is_some_and(|it| rules.has_more_ballots_than_voters(unit, &it));
         Ok(has_too_many && self.accepted_codes(unit, head, end)?.is_empty())
     }
 
@@ -79,7 +82,9 @@ impl<T: Tables> View<'_, T> {
             if let Leaf::Review(review) = &*rows::parsed_leaf(self.tables, index)?
                 && (review.of, &review.decision) == (head.hash, &Decision::Accept)
                 && index < end
-                && self.theft_revocation(index)?.is_none_or(|it| it >= end)
+                && self
+                    .theft_revocation_of_leaf(index)?
+                    .is_none_or(|it| it >= end)
             {
                 let names = review.findings.iter();
                 codes.extend(names.filter_map(|it| FindingCode::parse(it.as_str())));
@@ -89,7 +94,10 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The first leaf that revoked a key of this leaf as stolen.
-    pub(super) fn theft_revocation(&self, leaf: LeafIndex) -> Result<Option<LeafIndex>, Fault> {
+    pub(super) fn theft_revocation_of_leaf(
+        &self,
+        leaf: LeafIndex,
+    ) -> Result<Option<LeafIndex>, Fault> {
         let mut revocations = Vec::new();
         for key in second_entry::signers_of_leaf(self.tables, leaf)? {
             revocations.extend(second_entry::last_theft_revocation(self.tables, [&key])?);

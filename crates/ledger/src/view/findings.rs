@@ -84,7 +84,7 @@ impl<T: Tables> View<'_, T> {
         };
         let rules = rules.of_unit(unit);
         let mut findings = self.duplicate_findings(unit, rules, worksheet)?;
-        findings.extend(self.record_findings(unit, rules, (source.figures, worksheet))?);
+        findings.extend(self.other_record_findings(unit, rules, (source.figures, worksheet))?);
         Ok(findings)
     }
 
@@ -102,15 +102,15 @@ impl<T: Tables> View<'_, T> {
             (Some(_) | None, _) => self.findings_without_report(unit, membership)?,
         };
         if let Some(leaf) = status.changed_after_shown {
-            let figures = format!("leaf {} changed figures that had been shown", leaf.get());
+            let detail = format!("leaf {} changed figures that had been shown", leaf.get());
             let code = FindingCode::ChangedAfterPublication;
-            findings.push(Finding::new(code, Vec::new(), figures));
+            findings.push(Finding::new(code, Vec::new(), detail));
         }
         let state = |code: FindingCode| match code.severity() {
             Severity::Warning | Severity::Evidence => FindingState::Noted,
             Severity::Error if status.open_codes.contains(&code) => FindingState::Open,
             Severity::Error => status
-                .settled_by(code)
+                .settlement_leaf(code)
                 .map_or(FindingState::Noted, FindingState::Settled),
         };
         let findings = findings.into_iter().map(|finding| UnitFinding {
@@ -161,18 +161,19 @@ impl<T: Tables> View<'_, T> {
         for group in added_groups::missing_added_groups(self.tables, unit, rules, worksheet)? {
             findings.push(Finding::missing_group(rules, group));
         }
-        let record_findings = self.record_findings(unit, rules, (head.figures_leaf, worksheet))?;
-        findings.extend(record_findings.into_iter().map(|it| it.finding));
+        let other_record_findings =
+            self.other_record_findings(unit, rules, (head.figures_leaf, worksheet))?;
+        findings.extend(other_record_findings.into_iter().map(|it| it.finding));
         for key in self.stolen_keys(unit, status, head)? {
             findings.push(Finding::key_doubted(key.name.as_str()));
         }
-        if let Some(review) = status.asked_by {
+        if let Some(review) = status.question_leaf {
             findings.push(Finding::asked(&self.review_reason(review)?));
         }
-        if let Some(review) = status.held_by {
+        if let Some(review) = status.hold_leaf {
             findings.push(Finding::held_by_review(&self.review_reason(review)?));
         }
-        if let Some(close) = self.close_if_late(status)? {
+        if let Some(close) = self.preceding_close(status)? {
             findings.push(Finding::late_report(head.figures_leaf.get(), close.get()));
         }
         Ok(findings)
@@ -192,7 +193,7 @@ impl<T: Tables> View<'_, T> {
             Ok(duplicates.into_iter().map(|(unit, _)| unit).collect())
         };
         let hashes = CountHashes::new(rules, worksheet);
-        let sheet_duplicates = duplicates(hashes.all)?;
+        let sheet_duplicates = duplicates(hashes.whole_sheet)?;
         for (column, hash) in hashes.columns {
             let mut column_duplicates = duplicates(Some(hash))?;
             column_duplicates.retain(|other| !sheet_duplicates.contains(other));
@@ -209,7 +210,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The findings for rivals and attestations that differ from the head, and for rivals that repeat it.
-    fn record_findings(
+    fn other_record_findings(
         &self,
         unit: &Unit,
         rules: &Rules,
@@ -277,7 +278,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The close, if the head's figures came after it. An adopted recanvass or recount is not a report, and never late.
-    pub(super) fn close_if_late(&self, status: &StatusRow) -> Result<Option<LeafIndex>, Fault> {
+    pub(super) fn preceding_close(&self, status: &StatusRow) -> Result<Option<LeafIndex>, Fault> {
         let Some(row) = &status.head else {
             return Ok(None);
         };

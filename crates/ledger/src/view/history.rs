@@ -49,7 +49,7 @@ impl<T: Tables> View<'_, T> {
     /// The figures that counted while this was a unit's head: those of its leaf, or of the record that a review took.
     pub fn figures_of(&self, head: &Head) -> Result<Option<Worksheet>, Fault> {
         let Head { index, hash, .. } = *head;
-        let leaf = rows::parsed_leaf_ref(self.tables, &LeafRef { index, hash })?;
+        let leaf = rows::parsed_leaf_by_ref(self.tables, &LeafRef { index, hash })?;
         let Some(unit) = leaf.unit() else {
             return Ok(None);
         };
@@ -103,7 +103,7 @@ impl<T: Tables> View<'_, T> {
     pub fn own_trail(&self, id: &UnitId) -> Result<Vec<LeafChange>, Fault> {
         let mut own_changes = Vec::new();
         for change in self.trail(id)? {
-            let leaf = rows::parsed_leaf_ref(self.tables, &change.leaf)?;
+            let leaf = rows::parsed_leaf_by_ref(self.tables, &change.leaf)?;
             if leaf.unit().is_none_or(|unit| unit == id) {
                 own_changes.push(change);
             }
@@ -115,11 +115,12 @@ impl<T: Tables> View<'_, T> {
     pub fn entered_report(&self, id: &UnitId) -> Result<Option<(LeafRef, bool)>, Fault> {
         for index in rows::unit_trail(self.tables, id)?.into_iter().rev() {
             let leaf = rows::leaf_ref(self.tables, index)?;
-            if let Leaf::Submission(report) = &*rows::parsed_leaf_ref(self.tables, &leaf)?
+            if let Leaf::Submission(report) = &*rows::parsed_leaf_by_ref(self.tables, &leaf)?
                 && report.unit == *id
             {
                 let head = rows::status(self.tables, id)?.head;
                 let is_current = head.is_some_and(|head| head.figures_leaf == index);
+                // Only a report that operators have entered names a channel.
                 return Ok(report.channel.map(|_| (leaf, is_current)));
             }
         }
@@ -129,7 +130,7 @@ impl<T: Tables> View<'_, T> {
     fn leaf_change(&self, index: LeafIndex) -> Result<LeafChange, Fault> {
         let bytes = rows::leaf(self.tables, index)?;
         let bytes = bytes.ok_or(corrupt(Table::Leaf, "a leaf of a trail is missing"))?;
-        let (leaf, note) = rows::parsed_entry(self.tables, index)?;
+        let (leaf, note) = rows::parsed_leaf_and_note(self.tables, index)?;
         let signatures = note.iter().flat_map(note::SignedNote::signatures);
         Ok(LeafChange {
             leaf: LeafRef::new(index, merkle::leaf_hash(&bytes)),

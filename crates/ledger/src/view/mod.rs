@@ -144,12 +144,12 @@ impl<'a, T: Tables> View<'a, T> {
             Ordering::Greater => Ok(None),
             // The frontier gives the root of the whole tree. For a smaller tree the nodes must be read.
             Ordering::Equal => Ok(Some(frontier.root())),
-            Ordering::Less => self.root_of_nodes(size).map(Some),
+            Ordering::Less => self.root_of_tree_nodes(size).map(Some),
         }
     }
 
     /// The root of the first `size` leaves, from the tree's nodes alone.
-    pub(crate) fn root_of_nodes(&self, size: TreeSize) -> Result<Hash, Fault> {
+    pub(crate) fn root_of_tree_nodes(&self, size: TreeSize) -> Result<Hash, Fault> {
         merkle::root_at(&StoredNodes(self.tables), size)
     }
 
@@ -173,7 +173,7 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// The hash of a complete subtree, by its level and its index on that level. `None` if leaves of it are missing.
     pub fn node(&self, level: u8, index: u64) -> Result<Option<Hash>, Fault> {
-        rows::NODES.get(self.tables, &(level, index))
+        rows::TREE_NODES.get(self.tables, &(level, index))
     }
 
     /// The leaf whose note has this text, by the text's SHA-256.
@@ -209,14 +209,18 @@ impl<'a, T: Tables> View<'a, T> {
         merkle::prove_consistency(&StoredNodes(self.tables), from, to)
     }
 
-    /// A unit's head.
+    /// A unit's head: its current report.
     pub fn head(&self, unit: &UnitId) -> Result<Option<Head>, Fault> {
         Ok(rows::status(self.tables, unit)?.head())
     }
 
     /// Whether a chair's next report would wait for reviewers instead of counting at once.
     pub fn is_settled(&self, unit: &Unit) -> Result<bool, Fault> {
-        crate::submit::is_settled(self.tables, unit, &rows::status(self.tables, &unit.id)?)
+        crate::submit::next_report_needs_review(
+            self.tables,
+            unit,
+            &rows::status(self.tables, &unit.id)?,
+        )
     }
 
     /// A unit's standing.
@@ -239,7 +243,7 @@ impl<'a, T: Tables> View<'a, T> {
         if self.contest.is_some() {
             return self.counts_of_contest();
         }
-        Ok(rows::COUNTS.get(self.tables)?.unwrap_or_default())
+        Ok(rows::UNIT_COUNTS.get(self.tables)?.unwrap_or_default())
     }
 
     /// The sums of all heads that count on this basis. Those of a whole election with contests count only units.
@@ -282,9 +286,9 @@ impl<'a, T: Tables> View<'a, T> {
         totals::held_units(self.tables, self.contest)
     }
 
-    /// The common denominator of the counties' ratios. `None` before the first manifest.
+    /// The common denominator of the worth of all counties' delegates. `None` before the first manifest.
     pub fn scale(&self) -> Result<Option<Scale>, Fault> {
-        rows::SCALE.get(self.tables)
+        rows::WORTH_SCALE.get(self.tables)
     }
 
     /// The roster in force. `None` before the first manifest.
@@ -368,7 +372,7 @@ impl<'a, T: Tables> View<'a, T> {
     pub fn keys_of(&self, role: Role) -> Result<Vec<String>, Fault> {
         let place = Place::Role(role);
         let keys = rows::KEYS.all(self.tables)?.into_iter();
-        let active = keys.filter(|(_, row)| row.is_active(&place));
+        let active = keys.filter(|(_, row)| row.is_active_in(&place));
         Ok(active.map(|(_, row)| row.vkey.text).collect())
     }
 
@@ -376,7 +380,7 @@ impl<'a, T: Tables> View<'a, T> {
     pub fn keys_named(&self, role: Role, name: &str) -> Result<Vec<String>, Fault> {
         let place = Place::Role(role);
         let keys = rows::keys_named(self.tables, name)?.into_iter();
-        let active = keys.filter(|(_, row)| row.is_active(&place));
+        let active = keys.filter(|(_, row)| row.is_active_in(&place));
         Ok(active.map(|(_, row)| row.vkey.text).collect())
     }
 
@@ -455,7 +459,7 @@ impl<'a, T: Tables> View<'a, T> {
         let place = Place::Role(role);
         Ok(row.is_some_and(|row| {
             let had_role = row.grant(&place).is_some();
-            row.revoked.is_some() || had_role && !row.is_active(&place)
+            row.revoked.is_some() || had_role && !row.is_active_in(&place)
         }))
     }
 
@@ -502,7 +506,7 @@ impl<T: Tables> Nodes for StoredNodes<'_, T> {
     type Error = Fault;
 
     fn node(&self, level: u8, index: u64) -> Result<Hash, Fault> {
-        let node = rows::NODES.get(self.0, &(level, index))?;
+        let node = rows::TREE_NODES.get(self.0, &(level, index))?;
         node.ok_or(corrupt(Table::Node, "a node of the tree is missing"))
     }
 }

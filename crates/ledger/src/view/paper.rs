@@ -88,13 +88,13 @@ impl<T: Tables> View<'_, T> {
         }
         let agreed_before_review = |(index, it): &(LeafIndex, _)| {
             matches!(it, Some((Channel::Paper, Comparison::Equal)))
-                && Some(*index) < status.accepted_by
+                && Some(*index) < status.acceptance_leaf
         };
         let is_mistyped = comparisons.iter().any(agreed_before_review);
         for (index, comparison) in comparisons.into_iter().rev() {
             let (state, overruled_by) = match comparison {
                 Some((Channel::Paper, Comparison::Differs(code))) => {
-                    match self.accepted_after(&status, code, index)? {
+                    match self.acceptance_after(&status, code, index)? {
                         Some(_) if is_mistyped => continue,
                         Some(review) => (PaperState::Overruled, Some(review)),
                         None => (PaperState::Differs, None),
@@ -119,18 +119,18 @@ impl<T: Tables> View<'_, T> {
     /// The leaves of the current figures, the rivals and the second entries, ascending, without those of stolen keys.
     fn trusted_records(&self, unit: &Unit, status: &StatusRow) -> Result<Vec<LeafIndex>, Fault> {
         let keys = |signers: &[Signer]| second_entry::keys_of(signers).cloned().collect();
-        let mut signers = self.newest_sheet_entries(&unit.id)?;
+        let mut keys_by_leaf = self.newest_sheet_entries(&unit.id)?;
         if let Some(head) = &status.head {
-            signers
+            keys_by_leaf
                 .entry(head.figures_leaf)
                 .or_insert_with(|| keys(&head.signers));
         }
         for (index, rival) in rows::rivals(self.tables, &unit.id)? {
-            signers.insert(index, keys(&rival.signers));
+            keys_by_leaf.insert(index, keys(&rival.signers));
         }
         let mut trusted = Vec::new();
-        for (index, signers) in signers {
-            if second_entry::last_theft_revocation(self.tables, &signers)?.is_none() {
+        for (index, keys) in keys_by_leaf {
+            if second_entry::last_theft_revocation(self.tables, &keys)?.is_none() {
                 trusted.push(index);
             }
         }
@@ -158,16 +158,22 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The review that settled `code` after `record` arrived, unless a stolen key signed it.
-    pub(super) fn accepted_after(
+    pub(super) fn acceptance_after(
         &self,
         status: &StatusRow,
         code: FindingCode,
         record: LeafIndex,
     ) -> Result<Option<LeafIndex>, Fault> {
-        let Some(review) = status.settled_by(code).filter(|review| *review > record) else {
+        let Some(review) = status
+            .settlement_leaf(code)
+            .filter(|review| *review > record)
+        else {
             return Ok(None);
         };
-        Ok(self.theft_revocation(review)?.is_none().then_some(review))
+        Ok(self
+            .theft_revocation_of_leaf(review)?
+            .is_none()
+            .then_some(review))
     }
 }
 

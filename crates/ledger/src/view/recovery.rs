@@ -12,9 +12,9 @@ use crate::tables::{Fault, Tables};
 #[non_exhaustive]
 pub struct Recovery {
     /// Its leaf. All earlier leaves come from the copy.
-    pub by: LeafIndex,
+    pub leaf: LeafIndex,
     /// The time that its signers state.
-    pub signed: UnixSeconds,
+    pub signed_at: UnixSeconds,
 }
 
 impl<T: Tables> View<'_, T> {
@@ -23,6 +23,6 @@ impl<T: Tables> View<'_, T> {
         let Some(leaf) = staleness::newest_recovery(self.tables)? else {
             return Ok(None);
         };
-        Ok(staleness::signed_at(self.tables, leaf)?.map(|signed| Recovery { by: leaf, signed }))
+        Ok(staleness::signed_at(self.tables, leaf)?.map(|signed_at| Recovery { leaf, signed_at }))
     }
 }

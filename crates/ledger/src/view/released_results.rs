@@ -186,11 +186,11 @@ impl<T: Tables> View<'_, T> {
         }
         let mut counties = BTreeMap::new();
         for county in inputs.roster.counties() {
-            let gate = gate_release(publish_gates::county_gate(self.tables, &county.id)?);
-            if gate == Release::Withheld {
+            let release = gate_release(publish_gates::county_gate(self.tables, &county.id)?);
+            if release == Release::Withheld {
                 totals.counties.remove(&county.id);
             }
-            counties.insert(county.id.clone(), gate);
+            counties.insert(county.id.clone(), release);
         }
         let context = (&*inputs.rules, &*inputs.roster, &inputs.scale);
         let sums = Totals::of_areas(totals.counties, totals.pools, context);

@@ -14,7 +14,8 @@ use super::membership::Membership;
 use crate::outcome::{Head, LeafRef};
 use crate::publish_gates;
 use crate::rows::{
-    self, CountKind, HeadOrigin, RecordSet, Release, RivalRow, RivalStanding, Signer, StatusRow,
+    self, CountKind, HeadOrigin, OtherRecordRow, RecordSet, Release, RivalStanding, Signer,
+    StatusRow,
 };
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
@@ -242,13 +243,13 @@ impl<T: Tables> View<'_, T> {
             recomputed: rules_and_sheet
                 .map(|(rules, sheet)| caucus::recomputed(rules, &unit, sheet)),
             findings: self.findings_of(&unit, &membership, &status, worksheet.as_ref())?,
-            rivals: self.rivals(&unit.id)?,
+            rivals: self.other_records(&unit.id)?,
             attests: self.attests(&unit, worksheet.as_ref())?,
             release: publish_gates::release_of(tables, &unit)?,
             worksheet: worksheet.zip(rules).map(|(it, rules)| it.completed(rules)),
             held_for: status.open_codes,
             witnesses: status.confirmations,
-            accepted: status.accepted_by,
+            accepted: status.acceptance_leaf,
             disputes,
             counts_again: recounts,
             membership,
@@ -268,21 +269,21 @@ impl<T: Tables> View<'_, T> {
             disputed: Mark::from_bool(disputes.iter().any(|dispute| dispute.answer.is_none())),
             recanvassed: has_kind(CountKind::Recanvass),
             recounted: has_kind(CountKind::Recount),
-            late: Mark::from_bool(self.close_if_late(status)?.is_some()),
+            late: Mark::from_bool(self.preceding_close(status)?.is_some()),
         })
     }
 
-    fn rivals(&self, unit: &UnitId) -> Result<Vec<RivalView>, Fault> {
+    fn other_records(&self, unit: &UnitId) -> Result<Vec<RivalView>, Fault> {
         let mut rows = Vec::new();
         for record_set in [
             RecordSet::Rivals,
             RecordSet::Superseded,
             RecordSet::VoidedOrStray,
         ] {
-            rows.extend(rows::RIVALS.with_prefix(self.tables, &record_set(unit.clone()))?);
+            rows.extend(rows::OTHER_RECORDS.with_prefix(self.tables, &record_set(unit.clone()))?);
         }
         rows.sort_unstable_by_key(|(index, _)| *index);
-        let view = |(index, row): (LeafIndex, RivalRow)| RivalView {
+        let view = |(index, row): (LeafIndex, OtherRecordRow)| RivalView {
             leaf: LeafRef::new(index, row.hash),
             standing: row.standing,
             signers: row.signers,
@@ -290,7 +291,7 @@ impl<T: Tables> View<'_, T> {
         Ok(rows.into_iter().map(view).collect())
     }
 
-    fn attests(&self, unit: &Unit, head: Option<&Worksheet>) -> Result<Vec<AttestView>, Fault> {
+    fn attests(&self, unit: &Unit, sheet: Option<&Worksheet>) -> Result<Vec<AttestView>, Fault> {
         let mut views = Vec::new();
         let Some(rules) = self.shared_rules()? else {
             return Ok(views);
@@ -301,9 +302,9 @@ impl<T: Tables> View<'_, T> {
                 continue;
             };
             let figures = &attest.figures;
-            let standing = match head {
+            let standing = match sheet {
                 None => AttestStanding::Waits,
-                Some(head) if second_entry::differs_from(figures, head) => AttestStanding::Differs,
+                Some(it) if second_entry::differs_from(figures, it) => AttestStanding::Differs,
                 Some(_) if second_entry::can_confirm(figures, unit, &rules) => {
                     AttestStanding::Agrees
                 }

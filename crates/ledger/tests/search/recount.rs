@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::process::{Command, Stdio};
 
-use export::{Download, Edition, Format, Issuer, Moment, Publication, Supplement};
+use export::{Download, Edition, Format, Issuer, Moment, OutcomesAndFips, Publication};
 use ledger::RuleLevel;
 use merkle::LeafIndex;
 use serde_json::{Value, json};
@@ -33,7 +33,7 @@ fn state_of(search: &Search<'_>) -> Value {
     json!({
         "path": search.in_words(),
         "entries": (0..view.tree_size().unwrap().get()).map(leaf).collect::<Vec<_>>(),
-        "results": text(Download::Data(Format::Json).checked_with(&publication, &Supplement::read(&view).unwrap()).unwrap()),
+        "results": text(Download::Data(Format::Json).write_checked(&publication, &OutcomesAndFips::read(&view).unwrap()).unwrap()),
     })
 }
 

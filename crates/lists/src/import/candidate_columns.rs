@@ -1,7 +1,7 @@
 //! Finds the columns with the candidates' names.
 
 use spreadsheet::{Row, Table};
-use text::{has_any, is_among};
+use text::{has_listed_word, is_listed_word};
 
 use super::column_kind::header_words;
 
@@ -45,7 +45,7 @@ impl CandidateColumns {
             _ => None,
         };
         // `pol_first_name` is a candidate's only if no other column is: `Treasurer first name` has the same form.
-        let is_prefixed_part = |cell: &str, part: &str| matches!(&distinctive_words(cell)[..], [_, last] if is_among(last, part));
+        let is_prefixed_part = |cell: &str, part: &str| matches!(&distinctive_words(cell)[..], [_, last] if is_listed_word(last, part));
         let single_column = |index: Option<usize>| Some(vec![index?]);
         single_column(whole_name)
             .or_else(|| parts(is_name_part))
@@ -56,7 +56,7 @@ impl CandidateColumns {
 
     /// A row's name on one line.
     pub fn name(&self, row: Row<'_>) -> String {
-        let parts = self.0.iter().map(|index| row.unwrapped(row.cell(*index)));
+        let parts = self.0.iter().map(|index| row.on_one_line(row.cell(*index)));
         let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
         parts.join(" ")
     }
@@ -65,25 +65,26 @@ impl CandidateColumns {
 /// The words of a heading that tell it from other names.
 fn distinctive_words(cell: &str) -> Vec<String> {
     let mut words = header_words(cell);
-    words.retain(|word| !is_among(word, FILLER_WORDS));
+    words.retain(|word| !is_listed_word(word, FILLER_WORDS));
     words
 }
 
 fn is_name_part(cell: &str, part: &str) -> bool {
-    matches!(&distinctive_words(cell)[..], words @ [_] if has_any(words, part))
+    matches!(&distinctive_words(cell)[..], words @ [_] if has_listed_word(words, part))
 }
 
 /// `Name on ballot`, `Ballot Name`, or `Candidate's name as it will appear on the ballot`.
 fn is_ballot_name(cell: &str) -> bool {
     let words = header_words(cell);
-    let is_ballot_heading =
-        has_any(&words, "ballot") && has_any(&words, "name") || has_any(&words, "ballotname");
-    let is_other_topic = has_any(&words, "office contest race party mate style")
-        || NAME_PARTS.iter().any(|it| has_any(&words, it));
+    let is_ballot_heading = has_listed_word(&words, "ballot") && has_listed_word(&words, "name")
+        || has_listed_word(&words, "ballotname");
+    let is_other_topic = has_listed_word(&words, "office contest race party mate style")
+        || NAME_PARTS.iter().any(|it| has_listed_word(&words, it));
     is_ballot_heading && !is_other_topic
 }
 
 fn is_whole_name(cell: &str) -> bool {
     is_name_part(cell, "full fullname display")
-        || distinctive_words(cell).is_empty() && has_any(&header_words(cell), "candidate cand")
+        || distinctive_words(cell).is_empty()
+            && has_listed_word(&header_words(cell), "candidate cand")
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use caucus::{ContestId, Group, GroupId, TOKEN_MAX};
-use text::{is_among, words};
+use text::{is_listed_word, words};
 
 use super::ids::short_id;
 
@@ -71,31 +71,31 @@ pub fn groups(names: &[String]) -> Result<Vec<Group>, String> {
 /// Whether a line of a list of results counts ballots that have no valid vote.
 pub(super) fn is_blank_ballots(name: &str) -> bool {
     let mut words = words(name);
-    words.retain(|word| !is_among(word, "vote votes ballot ballots or and"));
+    words.retain(|word| !is_listed_word(word, "vote votes ballot ballots or and"));
     let blank_words = "over under overvote overvotes undervote undervotes blank blanks void spoiled spoilt invalid";
     let is_rejected = |word: &String| word == "rejected" && name.to_lowercase().contains("ballot");
     // `Over` and `Under` alone may be answers.
     let is_answer_word = matches!(name.to_lowercase().as_str(), "over" | "under");
-    let means_blank = |word: &String| is_among(word, blank_words) || is_rejected(word);
+    let means_blank = |word: &String| is_listed_word(word, blank_words) || is_rejected(word);
     !words.is_empty() && !is_answer_word && words.iter().all(means_blank)
 }
 
 /// Whether a line counts blank ballots, or is a sum.
 pub fn is_no_candidate(name: &str) -> bool {
     let sum_labels = "total totals totalvotes totalvotescast ballotscast registeredvoters";
-    is_blank_ballots(name) || is_among(&words(name).concat(), sum_labels)
+    is_blank_ballots(name) || is_listed_word(&words(name).concat(), sum_labels)
 }
 
 /// Whether a cell names somebody or something that can be elected.
-pub(super) fn is_person_name(name: &str) -> bool {
+pub(super) fn is_electable_name(name: &str) -> bool {
     !is_write_ins(name)
         && !is_no_candidate(name)
-        && answer_id(name).is_none()
+        && guess_answer_id(name).is_none()
         && !caucus::is_answer(name)
 }
 
 /// `yes`, `no` or `abstain` for a name that begins or ends with such a word: `Approved`, `Bonds No`.
-fn answer_id(name: &str) -> Option<&'static str> {
+fn guess_answer_id(name: &str) -> Option<&'static str> {
     let name_words = words(name);
     let mut end_words = name_words.first().into_iter().chain(name_words.last());
     end_words.find_map(|word| match word.as_str() {
@@ -110,7 +110,7 @@ fn answer_id(name: &str) -> Option<&'static str> {
 
 /// The ids of these names, if they are one answer in favour, one against, and perhaps abstentions.
 fn answer_ids(names: &[String]) -> Option<Vec<&'static str>> {
-    let ids = names.iter().map(|name| answer_id(name));
+    let ids = names.iter().map(|name| guess_answer_id(name));
     let ids: Vec<_> = ids.collect::<Option<_>>()?;
     let distinct_ids: BTreeSet<_> = ids.iter().copied().collect();
     (distinct_ids.len() == ids.len() && distinct_ids.contains("yes") && distinct_ids.contains("no"))
@@ -122,9 +122,9 @@ pub fn is_write_ins(name: &str) -> bool {
     const FILLER_WORDS: &str =
         "all candidates misc miscellaneous other others total totals unassigned unresolved votes";
     let mut name_words = words(name);
-    name_words.retain(|word| !is_among(word, FILLER_WORDS));
+    name_words.retain(|word| !is_listed_word(word, FILLER_WORDS));
     let names = "writein writeins scattering scatterings scattered candidatosnoregistrados";
-    is_among(&name_words.concat(), names)
+    is_listed_word(&name_words.concat(), names)
 }
 
 /// Whether these are the answers to a question, such as `Yes` and `No`.
@@ -164,7 +164,9 @@ pub(super) fn keep_order(groups: &mut [Group]) -> Result<(), String> {
 }
 
 fn number_groups(groups: &mut [Group]) -> Result<(), String> {
-    let people = groups.iter_mut().filter(|group| is_person(&group.id));
+    let people = groups
+        .iter_mut()
+        .filter(|group| takes_order_number(&group.id));
     for (number, group) in (1..).zip(people) {
         group.id = with_prefix(&format!("{number:02}"), &group.id)?;
     }
@@ -189,7 +191,7 @@ pub fn added_id(name: &str, existing: &[Group]) -> Option<GroupId> {
 
 /// Makes an id continue the numbers of [`keep_order`], and come before the write-ins.
 fn continue_order(id: GroupId, existing: &[Group]) -> Option<GroupId> {
-    if !is_person(&id) {
+    if !takes_order_number(&id) {
         return Some(id);
     }
     let number = |group: &Group| group.id.as_str().split_once('-')?.0.parse::<u8>().ok();
@@ -201,7 +203,7 @@ fn continue_order(id: GroupId, existing: &[Group]) -> Option<GroupId> {
     }
 }
 
-fn is_person(id: &GroupId) -> bool {
+fn takes_order_number(id: &GroupId) -> bool {
     !id.is_write_ins() && !matches!(id.as_str(), "other" | "uncommitted")
 }
 

@@ -8,7 +8,7 @@ use text::words;
 use super::column_kind::ColumnKind::{self, Contests, County, Id, Name};
 use super::column_kind::header_words;
 use super::night::Night;
-use super::profile::{Profile, is_wordlike};
+use super::profile::{ColumnProfile, is_wordlike};
 
 /// A column that a person has chosen.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -55,12 +55,12 @@ impl Choice {
     /// A town gives way to the sheets.
     pub fn sheets_as_counties(table: &Table, overrides: &[Self]) -> Option<Self> {
         let kind = County;
-        let header = Some(Columns::label(table, sheet_column(table)?));
-        let is_county = |column: &Profile<'_>| {
+        let header = Some(Columns::label(table, tab_name_column(table)?));
+        let is_county = |column: &ColumnProfile<'_>| {
             column.match_rank(kind).is_some() && !column.header_has("city town ciudad")
         };
         let has_county = overrides.iter().any(|choice| choice.kind == kind)
-            || Profile::all(table).iter().any(is_county);
+            || ColumnProfile::all(table).iter().any(is_county);
         (!has_county).then_some(Self { kind, header })
     }
 
@@ -93,7 +93,7 @@ impl Choice {
 }
 
 /// The index of the column with each row's sheet, which a table has if it joins the sheets of a workbook.
-pub(super) fn sheet_column(table: &Table) -> Option<usize> {
+pub(super) fn tab_name_column(table: &Table) -> Option<usize> {
     let index = table.header().iter().rposition(|name| name == "Sheet")?;
     let is_filled = table.rows().all(|row| !row.cell(index).is_empty());
     is_filled.then_some(index)
@@ -120,7 +120,7 @@ impl Columns {
         // `Precinct 12` is a value, but `Voters 2024` is a name.
         let is_short_number = |word: &String| word.len() < 4 && word.parse::<u16>().is_ok();
         let is_numbered = header.iter().any(is_short_number);
-        let is_regional = kinds.iter().any(|kind| kind.is_regional_name(&header));
+        let is_regional = kinds.iter().any(|kind| kind.is_regional_heading(&header));
         (is_regional
             || header.len() <= MAX_HEADER_WORDS && !is_numbered && has_likeness(Likeness::Partial))
         .then_some(Likeness::Partial)
@@ -220,7 +220,7 @@ impl Columns {
     /// A row's value on one line. Several columns give `2-1` or `Milltown 2 1`.
     pub fn text(&self, row: Row<'_>, kind: ColumnKind) -> String {
         let indexes = self.places(kind).iter();
-        join_cells(indexes.map(|index| row.unwrapped(row.cell(*index))))
+        join_cells(indexes.map(|index| row.on_one_line(row.cell(*index))))
     }
 
     /// The indexes of further columns that look like this kind and have no other use.

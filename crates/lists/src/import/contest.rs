@@ -68,6 +68,7 @@ impl Contest {
                 candidates: Self::candidates_of(part),
                 winning: Winning::of_method(part.method()),
                 delegates: DelegateSettings::default(),
+                // The only column that imported rules omit is that of blank ballots.
                 has_blank: part.omitted_column().map(|_| false),
                 counties: BTreeSet::new(),
                 split_on: split_on.map(|(id, _)| id.clone()).collect(),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use spreadsheet::{Likeness, Row, Table};
-use text::{has_any, is_among, words};
+use text::{has_listed_word, is_listed_word, words};
 
 use super::candidate_columns::CandidateColumns;
 use super::column_kind::header_words;
@@ -53,9 +53,9 @@ pub struct ContestColumns {
     /// Seats, marks and threshold.
     winning: [Option<usize>; 3],
     /// Whether the threshold's heading does not say what it is needed for.
-    pub(super) has_vague_threshold: bool,
+    pub(super) has_unqualified_threshold: bool,
     delegates: [Option<usize>; 4],
-    blank: Option<usize>,
+    blank_ballots: Option<usize>,
     candidate: CandidateColumns,
 }
 
@@ -84,7 +84,9 @@ impl ContestColumns {
     }
 
     /// What a table with the candidates of one contest says about how it is won.
-    #[deprecated(note = "use `of_one_contest` and `terms`, which also return the doubts")]
+    #[deprecated(
+        note = "use `of_one_contest` and `single_contest_settings`, which also return the doubts"
+    )]
     pub fn winning(table: &Table) -> Result<Winning, String> {
         let indexes = [SEAT_HEADINGS, MARK_HEADINGS, THRESHOLD_HEADINGS]
             .map(|names| find_column(table, names));
@@ -130,7 +132,7 @@ impl ContestColumns {
             name,
             district: column(DISTRICT_HEADINGS).filter(|it| Some(*it) != name),
             county: column(COUNTY_HEADINGS),
-            blank: column(BLANK_HEADINGS),
+            blank_ballots: column(BLANK_HEADINGS),
             ..Self::of_one_contest(table, candidate)
         };
         if !has_local_contests(&columns.raw_rows(table)) {
@@ -148,16 +150,19 @@ impl ContestColumns {
             district: None,
             county: None,
             winning: [SEAT_HEADINGS, MARK_HEADINGS, THRESHOLD_HEADINGS].map(column),
-            has_vague_threshold: column(THRESHOLD_HEADINGS)
+            has_unqualified_threshold: column(THRESHOLD_HEADINGS)
                 .is_some_and(|it| Some(it) == column("threshold")),
             delegates: DELEGATE_HEADINGS.map(column),
-            blank: None,
+            blank_ballots: None,
             candidate,
         }
     }
 
     /// What a table with one contest says about how it is won, and the warnings about that.
-    pub fn terms(&self, table: &Table) -> Result<(Winning, DelegateSettings, Vec<String>), String> {
+    pub fn single_contest_settings(
+        &self,
+        table: &Table,
+    ) -> Result<(Winning, DelegateSettings, Vec<String>), String> {
         let rows = self.raw_rows(table);
         let (mut winning, mut delegates) = (Winning::default(), DelegateSettings::default());
         for row in &rows {
@@ -165,16 +170,16 @@ impl ContestColumns {
             winning = winning.and(Winning::of_name(&row.name))?;
             delegates = delegates.and(row.parse_delegates()?)?;
         }
-        if self.has_vague_threshold {
-            delegates.take_threshold(&mut winning.needs);
+        if self.has_unqualified_threshold {
+            delegates.move_threshold_from(&mut winning.needs);
         }
         let mut names = rows.iter().map(|row| row.name.as_str());
         let office = names.find(|it| !it.is_empty());
-        let mut doubts = Vec::from_iter(office.and_then(other_method));
-        doubts.extend(seats_warning(office.map(|it| (it, winning)).into_iter()));
+        let mut warnings = Vec::from_iter(office.and_then(other_method));
+        warnings.extend(seats_warning(office.map(|it| (it, winning)).into_iter()));
         let contest = office.unwrap_or("the contest");
-        doubts.extend(self.unused_column_warnings(table, &rows, |_| (contest, winning)));
-        Ok((winning, delegates, doubts))
+        warnings.extend(self.unused_column_warnings(table, &rows, |_| (contest, winning)));
+        Ok((winning, delegates, warnings))
     }
 
     /// Warnings about contests that the table may mean otherwise.
@@ -183,18 +188,18 @@ impl ContestColumns {
         let races = contests.iter().filter(|it| !it.is_question());
         let races = races.map(|it| (it.name.as_str(), it.winning));
         let methods = races.clone().filter_map(|(name, _)| other_method(name));
-        let mut doubts: Vec<String> = methods.collect();
-        doubts.extend(seats_warning(races));
-        doubts.extend(self.unused_column_warnings(table, &rows, |row| {
+        let mut warnings: Vec<String> = methods.collect();
+        warnings.extend(seats_warning(races));
+        warnings.extend(self.unused_column_warnings(table, &rows, |row| {
             let name = row.display_name();
             let contest = contests.iter().find(|it| it.name == name);
             (name, contest.map(|it| it.winning).unwrap_or_default())
         }));
         let later_contests = contests.iter().skip_while(|it| !it.is_local());
-        doubts.extend(later_contests.filter(|it| !it.is_local()).map(|Contest { name, .. }| {
+        warnings.extend(later_contests.filter(|it| !it.is_local()).map(|Contest { name, .. }| {
             format!("`{name}` has no county, so every county gets it; if that is wrong, write the county into its rows")
         }));
-        doubts
+        warnings
     }
 
     fn unused_column_warnings<'r>(
@@ -224,7 +229,13 @@ impl ContestColumns {
     }
 
     fn unused_indexes(&self, table: &Table) -> Vec<usize> {
-        let single_columns = [self.code, self.name, self.district, self.county, self.blank];
+        let single_columns = [
+            self.code,
+            self.name,
+            self.district,
+            self.county,
+            self.blank_ballots,
+        ];
         let optional = [&single_columns[..], &self.winning, &self.delegates].concat();
         let mut used: Vec<usize> = optional.into_iter().flatten().collect();
         used.extend(&self.candidate.0);
@@ -245,7 +256,7 @@ impl ContestColumns {
         let (mut row_above, mut county) = (<[String; 3]>::default(), String::new());
         let read = |row: Row<'_>| {
             let cell = |index: Option<usize>| {
-                index.map_or_else(String::new, |index| row.unwrapped(row.cell(index)))
+                index.map_or_else(String::new, |index| row.on_one_line(row.cell(index)))
             };
             let mut cells = [self.code, self.name, self.district].map(cell);
             // Data tools write whole numbers so if a column has empty cells.
@@ -265,11 +276,11 @@ impl ContestColumns {
                 line: row.line(),
                 code: code.clone(),
                 name: self.with_district(table, name, district),
-                lacks_district: has_name_only && !district.is_empty(),
+                inherits_district: has_name_only && !district.is_empty(),
                 county: county.clone(),
                 winning: self.winning.map(cell),
                 delegates: self.delegates.map(cell),
-                blank: cell(self.blank),
+                blank_ballots: cell(self.blank_ballots),
                 candidate: self.candidate.name(row),
             }
         };
@@ -308,7 +319,8 @@ fn fill_from_above(cells: [String; 3], row_above: &[String; 3]) -> [String; 3] {
 fn may_be_contest(heading: &str) -> bool {
     let words = header_words(heading);
     let known = "office contest race position sought seeking running for title name desc description long full ballot";
-    has_any(&words, "office contest race") && words.iter().all(|word| is_among(word, known))
+    has_listed_word(&words, "office contest race")
+        && words.iter().all(|word| is_listed_word(word, known))
 }
 
 fn find_column(table: &Table, headings: &str) -> Option<usize> {

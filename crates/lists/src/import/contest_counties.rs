@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use text::{has_any, is_among, words};
+use text::{has_listed_word, is_listed_word, words};
 
-use super::candidates::is_person_name;
+use super::candidates::is_electable_name;
 use super::contest_ids::name_key;
 use super::contest_row::ContestRow;
 
@@ -14,7 +14,7 @@ type CandidatesByCounty = BTreeMap<Vec<String>, BTreeSet<Vec<String>>>;
 /// A county's name without the word for a county.
 pub(super) fn county_key(name: &str) -> Vec<String> {
     let mut words = name_key(name);
-    words.retain(|word| !is_among(word, "county condado parish all statewide"));
+    words.retain(|word| !is_listed_word(word, "county condado parish all statewide"));
     words
 }
 
@@ -25,7 +25,7 @@ pub(super) fn has_local_contests(rows: &[ContestRow]) -> bool {
     let is_local = |(name, counties): (&Vec<String>, &CandidatesByCounty)| {
         let has_own_candidates =
             counties.len() > 1 && counties.values().all(|people| people.len() > 1);
-        !has_county(counties) || has_own_candidates || has_any(name, "county condado")
+        !has_county(counties) || has_own_candidates || has_listed_word(name, "county condado")
     };
     contests.values().any(has_county) && contests.iter().any(is_local)
 }
@@ -64,7 +64,7 @@ fn group_by_contest(rows: &[ContestRow]) -> BTreeMap<Vec<String>, CandidatesByCo
     for row in rows.iter().filter(|row| !row.candidate.is_empty()) {
         let counties = contests.entry(contest_key(row)).or_default();
         let people = counties.entry(county_key(&row.county)).or_default();
-        people.extend(is_person_name(&row.candidate).then(|| words(&row.candidate)));
+        people.extend(is_electable_name(&row.candidate).then(|| words(&row.candidate)));
     }
     contests
 }

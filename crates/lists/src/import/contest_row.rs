@@ -11,14 +11,14 @@ pub(super) struct ContestRow {
     /// With its district, if the table has a column for it.
     pub(super) name: String,
     /// Whether it names the office of the row above without its district, which may mean that district or none.
-    pub(super) lacks_district: bool,
+    pub(super) inherits_district: bool,
     pub(super) county: String,
     /// Seats, marks and threshold.
     pub(super) winning: [String; 3],
     /// Delegates, their threshold, the share that takes all, and the rounding.
     pub(super) delegates: [String; 4],
     /// Whether the contest has a line for blank ballots.
-    pub(super) blank: String,
+    pub(super) blank_ballots: String,
     pub(super) candidate: String,
 }
 

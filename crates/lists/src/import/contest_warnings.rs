@@ -4,9 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use spreadsheet::Table;
-use text::{has_any, words};
+use text::{has_listed_word, words};
 
-use super::candidates::{is_no_candidate, is_person_name, is_question, is_write_ins};
+use super::candidates::{is_electable_name, is_no_candidate, is_question, is_write_ins};
 use super::column_kind::header_words;
 use super::columns::Columns;
 use super::contest_ids::name_key;
@@ -49,8 +49,9 @@ fn has_unused_number(name: &str, winning: Winning) -> bool {
         // `District 3` has its own noun, and so has `Seat 3` if a column gives the seats.
         let prior_word = name_words.get(index.saturating_sub(1)..index);
         let prior_word = prior_word.unwrap_or_default();
-        let is_label = has_any(prior_word, "district dist ward precinct zone area division")
-            || winning.seats.is_some() && has_any(prior_word, "seat position");
+        let is_label =
+            has_listed_word(prior_word, "district dist ward precinct zone area division")
+                || winning.seats.is_some() && has_listed_word(prior_word, "seat position");
         let up_to_near = name_words.iter().take(index + 4);
         let mut near_words = up_to_near.skip(index.saturating_sub(6));
         !is_label && near_words.any(|it| is_seat_word(it))
@@ -88,7 +89,7 @@ pub(super) fn column_warnings(table: &Table, index: usize, rows: &[ParsedRow<'_>
     let stems = ["withdr", "disqual", "drop"];
     let is_withdrawal = |word: &String| stems.iter().any(|it| word.starts_with(it));
     let values = || cells.iter().map(|(cell, _)| *cell);
-    let has_statuses = has_any(&heading, "status") && values().min() != values().max();
+    let has_statuses = has_listed_word(&heading, "status") && values().min() != values().max();
     let has_withdrawals = values().any(|cell| words(cell).first().is_some_and(is_withdrawal));
     if has_statuses || heading.iter().any(is_withdrawal) || has_withdrawals {
         warnings.push(format!(
@@ -129,7 +130,7 @@ fn may_have_seats(heading: &[String], cells: &[(&str, &ParsedRow<'_>)]) -> bool 
 fn divided_contests<'r>(cells: &[(&str, &ParsedRow<'r>)]) -> Vec<&'r str> {
     let mut subgroups: BTreeMap<(&str, Vec<String>), (u8, u8)> = BTreeMap::new();
     for (cell, row) in cells.iter().filter(|(cell, row)| {
-        is_person_name(row.candidate) && (parse_yes_no(cell).is_none() || *cell == "1")
+        is_electable_name(row.candidate) && (parse_yes_no(cell).is_none() || *cell == "1")
     }) {
         let seats = row.winning.seats.or(row.winning.marks).unwrap_or(1);
         let subgroup = (row.contest, name_key(cell));
@@ -146,7 +147,7 @@ fn divided_contests<'r>(cells: &[(&str, &ParsedRow<'r>)]) -> Vec<&'r str> {
 pub fn doubtful_line_warnings(contests: &[&[String]]) -> Vec<String> {
     let races = || contests.iter().filter(|names| !is_question(names));
     let lines = || races().flat_map(|it| *it);
-    let has_full_names = lines().any(|it| is_person_name(it) && outside_brackets(it).len() > 1);
+    let has_full_names = lines().any(|it| is_electable_name(it) && outside_brackets(it).len() > 1);
     let is_doubtful = |name: &&String| {
         let name_words = outside_brackets(name);
         let has_digits = name_words.concat().contains(|it: char| it.is_ascii_digit());
@@ -156,7 +157,7 @@ pub fn doubtful_line_warnings(contests: &[&[String]]) -> Vec<String> {
             && (name_words.len() == 1 && has_full_names
                 || has_digits
                 || is_repeated
-                || !is_ticket && has_any(&name_words, NON_NAME_WORDS))
+                || !is_ticket && has_listed_word(&name_words, NON_NAME_WORDS))
     };
     let is_abstention = |name: &str| words(name).first().is_some_and(|it| it.starts_with("abst"));
     let lines =

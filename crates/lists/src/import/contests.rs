@@ -22,7 +22,7 @@ use super::contest_ids::{contest_ids, name_key};
 use super::contest_marks::parse_yes_no;
 use super::contest_row::ContestRow;
 use super::delegates::DelegateSettings;
-use super::list::name_problem;
+use super::list::invalid_name_reason;
 use super::mangled_cells::describe_mangling;
 use super::winning::Winning;
 
@@ -53,11 +53,14 @@ pub fn contests(
     // A refused row would cause further problems that are not the table's.
     if problems.is_empty() {
         problems.extend(drafts.iter().filter_map(check_candidates));
-        for it in drafts.iter_mut().filter(|_| columns.has_vague_threshold) {
-            it.delegates.take_threshold(&mut it.winning.needs);
+        for it in drafts
+            .iter_mut()
+            .filter(|_| columns.has_unqualified_threshold)
+        {
+            it.delegates.move_threshold_from(&mut it.winning.needs);
         }
         for it in &mut drafts {
-            problems.extend(add_terms_from_name(it).err());
+            problems.extend(add_winning_from_name(it).err());
         }
         problems.extend(check_contests(&drafts));
     }
@@ -90,7 +93,7 @@ fn check_cells(
     row: &ContestRow,
     name_fault: impl Fn(&str) -> Option<String>,
 ) -> Result<(), String> {
-    if row.lacks_district {
+    if row.inherits_district {
         return Err(format!(
             "it may belong to `{}` or to no district; write its district, or `at large`",
             row.name
@@ -98,7 +101,7 @@ fn check_cells(
     }
     let cells = [&row.code, &row.name, &row.candidate];
     for cell in cells.into_iter().filter(|cell| !cell.is_empty()) {
-        if let Some(fault) = name_problem(cell, |cell| {
+        if let Some(fault) = invalid_name_reason(cell, |cell| {
             describe_mangling(cell).or_else(|| name_fault(cell))
         }) {
             return Err(fault);
@@ -127,8 +130,9 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
         contest.winning = contest.winning.and(stated).map_err(in_contest)?;
         let stated = row.parse_delegates()?;
         contest.delegates = contest.delegates.clone().and(stated).map_err(in_contest)?;
-        if !row.blank.is_empty() {
-            let stated = parse_yes_no(&row.blank).filter(|it| contest.has_blank != Some(!it));
+        if !row.blank_ballots.is_empty() {
+            let stated =
+                parse_yes_no(&row.blank_ballots).filter(|it| contest.has_blank != Some(!it));
             let what = "write either `yes` or `no` under `blank ballots`, or rename that column";
             contest.has_blank = Some(stated.ok_or_else(|| in_contest(what.to_owned()))?);
         }
@@ -137,7 +141,7 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
 }
 
 /// Adds what the contest's name says about how it is won.
-fn add_terms_from_name(contest: &mut DraftContest) -> Result<(), Problem> {
+fn add_winning_from_name(contest: &mut DraftContest) -> Result<(), Problem> {
     let problem = |what: &str| Problem::new(contest.line, format!("in `{}`, {what}", contest.name));
     let names: Vec<String> = contest.candidates.iter().map(|it| it.1.clone()).collect();
     let (mut from_name, stated) = (Winning::of_name(&contest.name), contest.winning);

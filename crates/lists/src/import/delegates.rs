@@ -1,6 +1,6 @@
 //! Reads what cells and options say about the national delegates of a contest.
 
-use caucus::{Base, DelegateRounding, Delegation, DistrictId};
+use caucus::{Base, DelegateRounding, DelegateRule, DistrictId};
 use text::words;
 
 use super::winning::Threshold;
@@ -37,7 +37,13 @@ impl DelegateSettings {
             _ if ["never", "no"].contains(&words(text).concat().as_str()) => {
                 Ok(Threshold::Plurality)
             }
-            Ok(share) if share.needs().is_none_or(|it| it.base == Base::Votes) => Ok(share),
+            Ok(share)
+                if share
+                    .required_share()
+                    .is_none_or(|it| it.base == Base::Votes) =>
+            {
+                Ok(share)
+            }
             _ if words(text).iter().any(|it| it == "if" || it == "unless") => Err(format!(
                 "`{text}` has a condition, and Tally cannot apply one; without it the delegates may be wrong, \
                  so read \"What Tally cannot apply\" in the manual's page on delegates"
@@ -78,23 +84,23 @@ impl DelegateSettings {
     }
 
     /// In a contest with delegates, a column that is only called `threshold` has theirs.
-    pub(super) fn take_threshold(&mut self, threshold: &mut Option<Threshold>) {
+    pub(super) fn move_threshold_from(&mut self, threshold: &mut Option<Threshold>) {
         if self.parts.is_some() && self.threshold.is_none() {
             self.threshold =
-                threshold.take_if(|it| it.needs().is_none_or(|it| it.base == Base::Votes));
+                threshold.take_if(|it| it.required_share().is_none_or(|it| it.base == Base::Votes));
         }
     }
 
     /// The `old_rule` rule with these settings. `districts` are those of the contest's precincts.
     pub fn delegation(
         &self,
-        old_rule: Option<&Delegation>,
+        old_rule: Option<&DelegateRule>,
         districts: &[&DistrictId],
-    ) -> Result<Option<Delegation>, String> {
+    ) -> Result<Option<DelegateRule>, String> {
         let is_none = |text: &str| ["", "none", "0"].contains(&words(text).concat().as_str());
         let mut rule = match (self.parts.as_deref(), old_rule.cloned()) {
             (Some(text), _) if is_none(text) => return Ok(None),
-            (Some(text), rule) => rule.unwrap_or_default().with_parts(text, districts).map_err(|why| {
+            (Some(text), rule) => rule.unwrap_or_default().with_parsed_seats(text, districts).map_err(|why| {
                 format!("{why}. Every part is divided in proportion, so leave out officers who go to the winner")
             })?,
             (None, Some(rule)) => rule,
@@ -103,8 +109,12 @@ impl DelegateSettings {
                 return Err("a rule for delegates lacks their number; give --delegates, or a column `delegates`".to_owned());
             }
         };
-        rule.threshold = self.threshold.map_or(rule.threshold, Threshold::needs);
-        rule.takes_all = self.takes_all.map_or(rule.takes_all, Threshold::needs);
+        rule.threshold = self
+            .threshold
+            .map_or(rule.threshold, Threshold::required_share);
+        rule.takes_all = self
+            .takes_all
+            .map_or(rule.takes_all, Threshold::required_share);
         rule.rounding = self.rounding.unwrap_or(rule.rounding);
         Ok(Some(rule))
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use text::{has_any, is_among};
+use text::{has_listed_word, is_listed_word};
 
 use super::contest_ids::name_key;
 
@@ -29,14 +29,17 @@ impl District {
                 .and_then(|it| district_number(it))
                 .is_some()
         };
-        let index = match words.iter().rposition(|it| is_among(it, DISTRICT_NOUNS)) {
+        let index = match words
+            .iter()
+            .rposition(|it| is_listed_word(it, DISTRICT_NOUNS))
+        {
             Some(noun) => {
                 let neighbours = [noun.checked_add(1), noun.checked_sub(1)];
                 neighbours.into_iter().flatten().find(is_number)?
             }
             None if CHAMBERS.iter().any(|it| office_words(&words).contains(*it)) => {
                 let last = words.len().checked_sub(1).filter(is_number);
-                last.filter(|_| !has_any(&words, "seat position place"))?
+                last.filter(|_| !has_listed_word(&words, "seat position place"))?
             }
             None => return None,
         };
@@ -50,7 +53,7 @@ impl District {
         let words = name_key(heading);
         let heading_office = office_words(&words);
         if heading_office.is_empty() {
-            return has_any(&words, DISTRICT_NOUNS) && !self.office.contains("ward");
+            return has_listed_word(&words, DISTRICT_NOUNS) && !self.office.contains("ward");
         }
         let chambers = ["house", "senate", "assembly"];
         let is_chamber = chambers.iter().any(|it| self.office.contains(*it));

@@ -8,7 +8,7 @@ use super::column_kind::ColumnKind::{
 };
 use super::columns::{Choice, Columns};
 use super::night::Night;
-use super::profile::Profile;
+use super::profile::ColumnProfile;
 
 impl Columns {
     /// The columns that a person chose, and the likeliest ones for the rest. The error says what is wrong
@@ -26,11 +26,11 @@ impl Columns {
 
     /// A warning if the guessed column of the voters may be the wrong one.
     pub fn doubt_about_voters(&self, table: &Table) -> Option<String> {
-        let profiles = Profile::all(table);
+        let profiles = ColumnProfile::all(table);
         let voters = profiles.get(self.place(Voters)?)?;
         let mut number_columns: Vec<_> = profiles.iter().collect();
         number_columns.retain(|it| !self.uses(it.index) && it.sum().is_some());
-        let describe = |it: &Profile<'_>| {
+        let describe = |it: &ColumnProfile<'_>| {
             let label = Self::label(table, it.index);
             format!("`{label}` ({} in all)", it.sum().unwrap_or(0))
         };
@@ -59,7 +59,7 @@ impl Columns {
         let is_unchosen = |kind: &ColumnKind| overrides.iter().all(|choice| choice.kind != *kind);
         let mut guess = ColumnGuesser {
             table,
-            profiles: &Profile::all(table),
+            profiles: &ColumnProfile::all(table),
             unchosen_kinds: kinds.iter().copied().filter(is_unchosen).collect(),
             columns: Self::from_choices(table, overrides)?,
         };
@@ -68,7 +68,7 @@ impl Columns {
         guess.guess_first_names();
         guess.prefer_name_to_ward();
         guess.guess_by_values();
-        guess.guess_by_regional_names();
+        guess.guess_by_regional_headings();
         // A list of chairs may have several rows for a precinct, so its repeats prove less.
         guess.resolve_repeats(!kinds.contains(&Phone));
         guess.guess_regional_county();
@@ -78,7 +78,7 @@ impl Columns {
 
 struct ColumnGuesser<'a> {
     table: &'a Table,
-    profiles: &'a [Profile<'a>],
+    profiles: &'a [ColumnProfile<'a>],
     /// The kinds that no person has chosen.
     unchosen_kinds: Vec<ColumnKind>,
     columns: Columns,
@@ -114,7 +114,9 @@ impl<'a> ColumnGuesser<'a> {
     /// Beside the chairs' surnames, a column `Name` has their first names, if another column has the precincts.
     fn guess_first_names(&mut self) {
         let has_precincts = self.column_for(Id).is_some()
-            || self.unused_columns().any(|it| it.has_regional_name(Name));
+            || self
+                .unused_columns()
+                .any(|it| it.has_regional_heading(Name));
         let is_unchosen =
             self.unchosen_kinds.contains(&Name) && self.unchosen_kinds.contains(&Chair);
         if has_precincts
@@ -130,12 +132,16 @@ impl<'a> ColumnGuesser<'a> {
 
     /// A column with the numbers of wards names no precincts if they repeat, and another column has names.
     fn prefer_name_to_ward(&mut self) {
-        let is_ward = |it: &Profile<'_>| {
-            it.is_area() && !it.has_names() && it.distinct_count < self.table.rows().count()
+        let is_ward = |it: &ColumnProfile<'_>| {
+            it.is_area()
+                && !it.has_wordlike_values()
+                && it.distinct_count < self.table.rows().count()
         };
         if self.column_for(Name).is_some_and(is_ward) && !self.unchosen_kinds.contains(&Chair) {
             self.assign_first(Name, |it| {
-                it.header_has("name nombre") && it.header_has_only("name nombre") && it.has_names()
+                it.header_has("name nombre")
+                    && it.header_has_only("name nombre")
+                    && it.has_wordlike_values()
             });
         }
     }
@@ -143,42 +149,48 @@ impl<'a> ColumnGuesser<'a> {
     fn guess_by_values(&mut self) {
         // Without a header the first row may be one with unknown names, so a person must look at it.
         if self.column_for(self.columns.key()).is_none() && self.table.has_header() {
-            self.assign_first(Name, |column| column.has_names() && column.names_building());
-            self.assign_first(Name, Profile::has_precincts);
+            self.assign_first(Name, |column| {
+                column.has_wordlike_values() && column.names_building()
+            });
+            self.assign_first(Name, ColumnProfile::has_precincts);
         }
         if self.column_for(Phone).is_none() {
-            self.assign_first(Phone, Profile::has_phones);
+            self.assign_first(Phone, ColumnProfile::has_phones);
         }
         let key_column = self.columns.place(Name).max(self.columns.place(Id));
-        let is_before = |column: &Profile<'_>| Some(column.index) < key_column;
+        let is_before = |column: &ColumnProfile<'_>| Some(column.index) < key_column;
         // A town after the precinct is part of its address.
-        let is_postal =
-            |county: &Profile<'_>| county.header_has("city town ciudad") && !is_before(county);
+        let is_postal = |county: &ColumnProfile<'_>| {
+            county.header_has("city town ciudad") && !is_before(county)
+        };
         if self.column_for(County).is_none_or(is_postal) {
             self.assign_first(County, |column| {
                 let is_vague = column.header_has_only("name nombre district co cty");
                 column.match_rank(County).is_some()
                     && column.header_has("county locality jurisdiction")
-                    && column.has_names()
+                    && column.has_wordlike_values()
                     || column.has_counties()
-                    || is_vague && is_before(column) && column.has_names() && column.has_runs()
+                    || is_vague
+                        && is_before(column)
+                        && column.has_wordlike_values()
+                        && column.has_value_blocks()
             });
         }
     }
 
-    fn guess_by_regional_names(&mut self) {
+    fn guess_by_regional_headings(&mut self) {
         if self.column_for(self.columns.key()).is_some() {
             return;
         }
-        self.assign_first(Name, |column| column.has_regional_name(Name));
+        self.assign_first(Name, |column| column.has_regional_heading(Name));
         if self.column_for(Name).is_some() && self.column_for(County).is_none() {
-            self.assign_first(County, |column| column.has_regional_name(County));
+            self.assign_first(County, |column| column.has_regional_heading(County));
         }
     }
 
     /// Takes a column such as `CO` for the county, if that tells precincts apart.
     fn guess_regional_county(&mut self) {
-        let is_county = |it: &&Profile<'_>| it.has_regional_name(County);
+        let is_county = |it: &&ColumnProfile<'_>| it.has_regional_heading(County);
         let column = self.unused_columns().find(is_county);
         if self.column_for(County).is_none()
             && let Some(columns) = column.and_then(|it| self.try_columns(County, vec![it.index]))
@@ -197,7 +209,7 @@ impl<'a> ColumnGuesser<'a> {
         // Several wards may meet in one building.
         let ward = self
             .unused_columns()
-            .find(|it| it.is_area() && it.match_rank(Name).is_some() && it.has_names());
+            .find(|it| it.is_area() && it.match_rank(Name).is_some() && it.has_wordlike_values());
         let mut revisions =
             Vec::from_iter(ward.and_then(|ward| self.try_columns(Name, vec![ward.index])));
         revisions.extend(self.with_first_column());
@@ -218,7 +230,7 @@ impl<'a> ColumnGuesser<'a> {
     /// Results often have the precincts in a first column without a name, and a column `No` that is an answer.
     fn with_first_column(&self) -> Option<Columns> {
         let first_column = self.unused_columns().next();
-        let first_column = first_column.filter(|it| it.index == 0 && it.has_names())?;
+        let first_column = first_column.filter(|it| it.index == 0 && it.has_wordlike_values())?;
         let is_unnamed = self.table.header().first().is_some_and(String::is_empty);
         let mut columns = self.try_columns(Id, Vec::new())?;
         columns.set(Name, vec![first_column.index]);
@@ -264,7 +276,7 @@ impl<'a> ColumnGuesser<'a> {
     fn with_other_columns(&self) -> Vec<Columns> {
         let counties = self
             .unused_columns()
-            .filter(|it| self.column_for(County).is_none() && it.has_runs())
+            .filter(|it| self.column_for(County).is_none() && it.has_value_blocks())
             .filter(|it| !it.header_has("candidate choice office contest race"));
         let counties = counties.map(|column| (County, vec![column.index]));
         let no_id = self.column_for(Name).map(|_| (Id, Vec::new()));
@@ -273,7 +285,7 @@ impl<'a> ColumnGuesser<'a> {
                 || it.header_has("precinct pct") && it.match_rank(Name).is_some()
         });
         let keys = keys.filter(|it| !it.header_has("split")).map(|column| {
-            let is_name = column.match_rank(Id).is_none() && column.has_names();
+            let is_name = column.match_rank(Id).is_none() && column.has_wordlike_values();
             (if is_name { Name } else { Id }, vec![column.index])
         });
         let changes = counties.take(MAX_TRIED_COLUMNS);
@@ -289,18 +301,18 @@ impl<'a> ColumnGuesser<'a> {
         self.unchosen_kinds.contains(&kind).then_some(columns)
     }
 
-    fn assign_first(&mut self, kind: ColumnKind, fits: impl Fn(&Profile<'a>) -> bool) {
+    fn assign_first(&mut self, kind: ColumnKind, fits: impl Fn(&ColumnProfile<'a>) -> bool) {
         let column = self.unused_columns().find(|column| fits(column));
         if let Some(columns) = column.and_then(|it| self.try_columns(kind, vec![it.index])) {
             self.columns = columns;
         }
     }
 
-    fn column_for(&self, kind: ColumnKind) -> Option<&'a Profile<'a>> {
+    fn column_for(&self, kind: ColumnKind) -> Option<&'a ColumnProfile<'a>> {
         self.profiles.get(self.columns.place(kind)?)
     }
 
-    fn unused_columns(&self) -> impl Iterator<Item = &'a Profile<'a>> {
+    fn unused_columns(&self) -> impl Iterator<Item = &'a ColumnProfile<'a>> {
         self.profiles
             .iter()
             .filter(|it| !self.columns.uses(it.index))

@@ -57,7 +57,7 @@ impl HeadingStyle {
 }
 
 /// Whether a text begins like `Source: …`, `As of …` or `Page 1 of 3`. `Page 1` is a precinct.
-pub(super) fn begins_as_note(text: &str) -> bool {
+pub(super) fn begins_as_remark(text: &str) -> bool {
     let words = words(text);
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     match *words {

@@ -31,18 +31,18 @@ pub enum JoinRows {
 }
 
 /// The columns in which the rows of one precinct differ.
-pub(super) struct SubrowColumns {
+pub(super) struct DetailColumns {
     /// Those that say which result a row has. Empty if the list has no column of candidates.
     results: Vec<usize>,
     splits: Vec<usize>,
 }
 
-impl SubrowColumns {
+impl DetailColumns {
     pub(super) fn new(table: &Table) -> Self {
         let (mut results, mut splits, mut has_candidates) = (Vec::new(), Vec::new(), false);
         for (index, name) in table.header().iter().enumerate() {
             let header = header_words(name);
-            let header_has = |keywords| text::has_any(&header, keywords);
+            let header_has = |keywords| text::has_listed_word(&header, keywords);
             let is_candidate =
                 header_has(CANDIDATE_WORDS) && table.rows().any(|row| is_wordlike(row.cell(index)));
             has_candidates |= is_candidate;
@@ -74,7 +74,7 @@ impl SubrowColumns {
 pub(super) struct RowsByPrecinct<'a> {
     rows: Vec<Row<'a>>,
     width: usize,
-    columns: SubrowColumns,
+    columns: DetailColumns,
     row_sets: Vec<Vec<&'a Precinct>>,
 }
 
@@ -82,32 +82,33 @@ impl<'a> RowsByPrecinct<'a> {
     pub(super) fn new(table: &'a Table, precincts: &'a [Precinct]) -> Self {
         let mut set_indexes = BTreeMap::new();
         let mut row_sets: Vec<Vec<&Precinct>> = Vec::new();
-        for subrow in precincts {
-            let key = [&subrow.county, &subrow.code, &subrow.name].map(|text| text.to_lowercase());
+        for precinct_row in precincts {
+            let key = [&precinct_row.county, &precinct_row.code, &precinct_row.name]
+                .map(|text| text.to_lowercase());
             let index = *set_indexes.entry(key).or_insert(row_sets.len());
             match row_sets.get_mut(index) {
-                Some(row_set) => row_set.push(subrow),
-                None => row_sets.push(vec![subrow]),
+                Some(row_set) => row_set.push(precinct_row),
+                None => row_sets.push(vec![precinct_row]),
             }
         }
         Self {
             rows: table.rows().collect(),
             width: table.header().len(),
-            columns: SubrowColumns::new(table),
+            columns: DetailColumns::new(table),
             row_sets,
         }
     }
 
     /// Whether the list shows that each group is one precinct, and leaves no doubt about its number.
     pub(super) fn can_join(&self) -> bool {
-        let mut subrows = self.multi_row_sets().flatten();
+        let mut precinct_rows = self.multi_row_sets().flatten();
         let are_splits = !self.columns.splits.is_empty()
             && !self.has_several_districts()
-            && subrows.all(|subrow| subrow.size.is_none());
+            && precinct_rows.all(|precinct_row| precinct_row.size.is_none());
         // Two precincts with one name would have the same candidates.
         let has_each_result_once = |row_set: &Vec<&'a Precinct>| {
             let mut results_seen = BTreeSet::new();
-            let mut rows = row_set.iter().filter_map(|it| self.rows.get(it.row));
+            let mut rows = row_set.iter().filter_map(|it| self.rows.get(it.row_index));
             rows.all(|row| results_seen.insert(self.columns.cells(*row)))
                 && repeated_size(row_set).is_ok()
         };
@@ -140,10 +141,15 @@ impl<'a> RowsByPrecinct<'a> {
                     Err(problem) => problems.push(problem),
                 },
             }
-            for subrow in row_set.iter().skip(1) {
-                precinct.contests.extend([";", subrow.contests.as_str()]);
-                precinct.convention = precinct.convention.or(subrow.convention);
-                precinct.state_delegates = precinct.state_delegates.or(subrow.state_delegates);
+            for precinct_row in row_set.iter().skip(1) {
+                precinct
+                    .contests
+                    .extend([";", precinct_row.contests.as_str()]);
+                precinct.convention_delegates = precinct
+                    .convention_delegates
+                    .or(precinct_row.convention_delegates);
+                precinct.state_delegates =
+                    precinct.state_delegates.or(precinct_row.state_delegates);
             }
             if has_several_districts {
                 precinct.district.clear();
@@ -156,8 +162,10 @@ impl<'a> RowsByPrecinct<'a> {
     /// Adds up the parts. Results repeat them for each candidate, and a row with their total repeats them too.
     fn summed_size(&self, row_set: &[&Precinct]) -> Option<u64> {
         let mut sums: BTreeMap<(bool, Vec<&str>), u64> = BTreeMap::new();
-        for subrow in row_set {
-            if let (Some(size), Some(row)) = (subrow.size, self.rows.get(subrow.row)) {
+        for precinct_row in row_set {
+            if let (Some(size), Some(row)) =
+                (precinct_row.size, self.rows.get(precinct_row.row_index))
+            {
                 let is_total =
                     (0..self.width).any(|index| is_sum_label(&words(row.cell(index)), |_| false));
                 let result = self.columns.results.iter().map(|index| row.cell(*index));
@@ -179,13 +187,13 @@ fn repeated_size(row_set: &[&Precinct]) -> Result<Option<u64>, Problem> {
     let Some((size, first_row)) = sizes.next() else {
         return Ok(None);
     };
-    let Some((other_size, subrow)) = sizes.find(|(other_size, _)| *other_size != size) else {
+    let Some((other_size, precinct_row)) = sizes.find(|(other_size, _)| *other_size != size) else {
         return Ok(Some(size));
     };
     let what = format!(
         "`{}` has {other_size} here and {size} in line {}; correct one number, or give --join-rows add if each line has the \
          number of a part",
-        subrow.name, first_row.line
+        precinct_row.name, first_row.line
     );
-    Err(Problem::new(subrow.line, what))
+    Err(Problem::new(precinct_row.line, what))
 }

@@ -1,7 +1,7 @@
 //! Reads the rows of a list as precincts, and separates the rows that are headings, notes or sums of others.
 
 use spreadsheet::{Row, Table};
-use text::{DecimalMark, whole_digits};
+use text::{DecimalMark, whole_number_digits};
 
 use super::Problem;
 use super::column_kind::ColumnKind;
@@ -83,12 +83,12 @@ pub fn read_precincts(
 ) -> Result<Reading, Vec<Problem>> {
     let classified_rows = classify_rows(table, columns);
     let (rows, mut problems) = read_rows(table, columns, night, &classified_rows);
-    let (sums, subrows) = sums::split_off_sums(&rows);
-    let row_groups = RowsByPrecinct::new(table, &subrows);
-    let join = join.or_else(|| row_groups.can_join().then_some(JoinRows::Once));
+    let (sums, precinct_rows) = sums::split_off_sums(&rows);
+    let rows_by_precinct = RowsByPrecinct::new(table, &precinct_rows);
+    let join = join.or_else(|| rows_by_precinct.can_join().then_some(JoinRows::Once));
     let precincts = match join {
-        Some(mode) => row_groups.join(mode, &mut problems),
-        None => subrows.clone(),
+        Some(mode) => rows_by_precinct.join(mode, &mut problems),
+        None => precinct_rows.clone(),
     };
     for precinct in &precincts {
         let fault = row_fault(precinct, columns, &name_fault);
@@ -104,10 +104,10 @@ pub fn read_precincts(
         problems.sort_by_key(|problem| problem.line);
         return Err(problems);
     }
-    let splits = subrows.len().saturating_sub(precincts.len());
+    let splits = precinct_rows.len().saturating_sub(precincts.len());
     let named_line = |it: &ClassifiedRow<'_>| NamedLine {
         line: it.row.line(),
-        text: it.row.unwrapped(it.text),
+        text: it.row.on_one_line(it.text),
     };
     let left_out = classified_rows.iter().filter(|it| it.is_left_out());
     let doubtful = classified_rows
@@ -123,7 +123,7 @@ pub fn read_precincts(
         doubtful: doubtful.map(named_line).collect(),
         headings: heading_use(&classified_rows, columns),
         join: join.filter(|_| splits > 0),
-        has_dropped_districts: join.is_some() && row_groups.has_several_districts(),
+        has_dropped_districts: join.is_some() && rows_by_precinct.has_several_districts(),
     })
 }
 
@@ -146,7 +146,7 @@ fn read_rows(
             continue;
         }
         let mut precinct = reader.read_classified(classified_row);
-        precinct.row = index;
+        precinct.row_index = index;
         match read_numbers(precinct, row, columns, night) {
             Ok(precinct) => rows.push(precinct),
             Err(problem) => problems.push(problem),
@@ -187,11 +187,14 @@ fn row_fault(
         ));
     }
     let mut names = [name, county].into_iter().filter(|name| !name.is_empty());
-    names.find_map(|name| name_problem(name, &name_fault))
+    names.find_map(|name| invalid_name_reason(name, &name_fault))
 }
 
 /// Why a cell cannot be a name, and what to do.
-pub(super) fn name_problem(name: &str, fault: impl Fn(&str) -> Option<String>) -> Option<String> {
+pub(super) fn invalid_name_reason(
+    name: &str,
+    fault: impl Fn(&str) -> Option<String>,
+) -> Option<String> {
     if let Some((first, _)) = name.split_once('\n') {
         return Some(format!(
             "`{first}` goes on after a line break; remove the break, or close the quotation mark"
@@ -224,7 +227,7 @@ fn read_numbers(
     Ok(Precinct {
         contests: contests.join(";"),
         size: read_number(row, columns, size_column)?,
-        convention: read_number(row, columns, ColumnKind::Convention)?,
+        convention_delegates: read_number(row, columns, ColumnKind::Convention)?,
         state_delegates: read_number(row, columns, ColumnKind::StateDelegates)?,
         ..precinct
     })
@@ -236,8 +239,8 @@ fn read_number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Opti
     if ["", "-", "–", "—", "?", "n/a"].contains(&text.to_lowercase().as_str()) {
         return Ok(None);
     }
-    let digits =
-        whole_digits(text, DecimalMark::Point).or_else(|| whole_digits(text, DecimalMark::Comma));
+    let digits = whole_number_digits(text, DecimalMark::Point)
+        .or_else(|| whole_number_digits(text, DecimalMark::Comma));
     if digits.is_some() && may_have_decimals(text, row.implied_decimal_mark(), kind) {
         let what = format!(
             "`{text}` in the column `{kind}` may have three decimals or be thousands; write plain digits"

@@ -95,7 +95,7 @@ mod tests {
     use super::describe_mangling;
 
     #[test]
-    fn damage_names_the_cause() {
+    fn describe_mangling_names_the_cause() {
         for (cells, cause) in [
             (
                 "3-Feb|03-feb|3-Feb-26|03. Feb|Jan-50|3/2/2026|03/02/26",
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn damage_passes_real_codes() {
+    fn describe_mangling_passes_real_codes() {
         for cell in
             "3-2|1-2-14|1/2/3|22/23/24|MAR-01|May 1|1E2|1E-2|#12|2.1|Nan|3:02|1:2:3".split('|')
         {

@@ -8,7 +8,7 @@ pub struct Precinct {
     /// The line number in an editor.
     pub(crate) line: u64,
     /// Its index among the rows of the table.
-    pub(crate) row: usize,
+    pub(crate) row_index: usize,
     /// Its name. If a list has only codes, the code is the name.
     pub(crate) name: String,
     /// Its id or code; empty if it has none.
@@ -19,7 +19,7 @@ pub struct Precinct {
     /// known.
     pub size: Option<u64>,
     /// Delegates of its county's convention, if the row has the number.
-    pub(crate) convention: Option<u64>,
+    pub(crate) convention_delegates: Option<u64>,
     /// Delegates that its county sends to the state convention, if the row has the number.
     pub(crate) state_delegates: Option<u64>,
     /// Its congressional district; empty if it has none.

@@ -35,7 +35,7 @@ impl<'a> PrecinctReader<'a> {
     pub(super) fn read(&self, row: Row<'_>) -> Precinct {
         let cell_text = |index: &usize| match split_decimal(row.cell(*index)) {
             Some((whole, _)) if self.decimal_columns.contains(index) => whole.to_owned(),
-            Some(_) | None => row.unwrapped(without_dash(row.cell(*index))),
+            Some(_) | None => row.on_one_line(without_dash(row.cell(*index))),
         };
         let [name, code, county, district] =
             NAME_KINDS.map(|kind| join_cells(self.columns.places(kind).iter().map(cell_text)));
@@ -53,7 +53,7 @@ impl<'a> PrecinctReader<'a> {
     pub(super) fn read_classified(&self, classified: &ClassifiedRow<'_>) -> Precinct {
         let mut precinct = self.read(classified.row);
         if precinct.county.is_empty() {
-            precinct.county = classified.row.unwrapped(classified.county);
+            precinct.county = classified.row.on_one_line(classified.county);
         }
         precinct
     }

@@ -16,16 +16,16 @@ pub(super) fn reuse_ids(
     precincts: &[Precinct],
     previous: &Roster,
 ) -> Result<Vec<UnitId>, Vec<Problem>> {
-    let fresh_ids = precinct_ids(precincts)?;
+    let first_import_ids = precinct_ids(precincts)?;
     let earlier_ids = match_earlier_ids(precincts, &UnitIndex::new(previous));
     let mut pairs = precincts.iter().zip(&earlier_ids);
     let has_codes = pairs.any(|(precinct, id)| id.is_some_and(|id| id.as_str() == precinct.code));
     let used_ids = previous.units().map(|unit| unit.id.as_str().to_lowercase());
     let mut used_ids: BTreeSet<String> = used_ids.collect();
-    let mut new_id = |precinct: &Precinct, fresh_id| {
+    let mut unused_id = |precinct: &Precinct, first_import_id| {
         let code = code_as_id(&precinct.code).filter(|_| has_codes);
-        let (made_id, hashed_id) = (generate_id(precinct), hashed_id(precinct));
-        let mut ids = [code, made_id, Some(fresh_id), hashed_id]
+        let (id_from_name, hashed_id) = (generate_id(precinct), hashed_id(precinct));
+        let mut ids = [code, id_from_name, Some(first_import_id), hashed_id]
             .into_iter()
             .flatten();
         ids.find(|id| used_ids.insert(id.as_str().to_lowercase())).ok_or_else(|| {
@@ -33,11 +33,13 @@ pub(super) fn reuse_ids(
             vec![Problem::new(precinct.line, what)]
         })
     };
-    let rows = precincts.iter().zip(earlier_ids).zip(fresh_ids);
-    rows.map(|((precinct, earlier_id), fresh_id)| match earlier_id {
-        Some(id) => Ok(id.clone()),
-        None => new_id(precinct, fresh_id),
-    })
+    let rows = precincts.iter().zip(earlier_ids).zip(first_import_ids);
+    rows.map(
+        |((precinct, earlier_id), first_import_id)| match earlier_id {
+            Some(id) => Ok(id.clone()),
+            None => unused_id(precinct, first_import_id),
+        },
+    )
     .collect()
 }
 

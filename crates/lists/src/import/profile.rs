@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use spreadsheet::{Likeness, Table};
-use text::{DecimalMark, has_any, is_among, whole_digits};
+use text::{DecimalMark, has_listed_word, is_listed_word, whole_number_digits};
 
 use super::column_kind::{ColumnKind, header_words};
 use super::phone;
@@ -20,7 +20,7 @@ const AREA_WORDS: &str =
     "ward wd town city township municipality jurisdiction district village distrito seccion zona";
 
 /// One column.
-pub(super) struct Profile<'a> {
+pub(super) struct ColumnProfile<'a> {
     pub(super) index: usize,
     header: Vec<String>,
     /// Its cells that are not empty.
@@ -30,7 +30,7 @@ pub(super) struct Profile<'a> {
     row_count: usize,
 }
 
-impl<'a> Profile<'a> {
+impl<'a> ColumnProfile<'a> {
     pub(super) fn all(table: &'a Table) -> Vec<Self> {
         let profile = |(index, name): (usize, &String)| {
             let cells = table.rows().map(|row| row.cell(index));
@@ -81,18 +81,18 @@ impl<'a> Profile<'a> {
     }
 
     /// Whether it has values, and the name that some states use for this kind.
-    pub(super) fn has_regional_name(&self, kind: ColumnKind) -> bool {
-        kind.is_regional_name(&self.header) && (self.row_count == 0 || !self.values.is_empty())
+    pub(super) fn has_regional_heading(&self, kind: ColumnKind) -> bool {
+        kind.is_regional_heading(&self.header) && (self.row_count == 0 || !self.values.is_empty())
     }
 
     /// Whether its name has one of these words.
     pub(super) fn header_has(&self, words: &str) -> bool {
-        has_any(&self.header, words)
+        has_listed_word(&self.header, words)
     }
 
     /// Whether its name has no other words than these.
     pub(super) fn header_has_only(&self, words: &str) -> bool {
-        self.header.iter().all(|word| is_among(word, words))
+        self.header.iter().all(|word| is_listed_word(word, words))
     }
 
     /// Whether its name speaks of voters, or of a number without saying which.
@@ -106,7 +106,11 @@ impl<'a> Profile<'a> {
 
     /// The sum of its numbers, if most rows have one.
     pub(super) fn sum(&self) -> Option<u64> {
-        let number = |value: &str| whole_digits(value, DecimalMark::Point)?.parse::<u64>().ok();
+        let number = |value: &str| {
+            whole_number_digits(value, DecimalMark::Point)?
+                .parse::<u64>()
+                .ok()
+        };
         let numbers = self.values.iter().filter_map(|value| number(value));
         self.most_values_are(|value| number(value).is_some())
             .then(|| numbers.fold(0, u64::saturating_add))
@@ -122,14 +126,14 @@ impl<'a> Profile<'a> {
     }
 
     /// Whether its values come in blocks of several rows, as the counties of a sorted list do.
-    pub(super) fn has_runs(&self) -> bool {
+    pub(super) fn has_value_blocks(&self) -> bool {
         let blocks = self.values.chunk_by(|one, next| one == next).count();
         self.most_values_are(|_| true)
             && blocks == self.distinct_count
             && (2..=self.row_count.div_ceil(2)).contains(&blocks)
     }
 
-    pub(super) fn has_names(&self) -> bool {
+    pub(super) fn has_wordlike_values(&self) -> bool {
         self.most_values_are(is_wordlike)
     }
 
@@ -141,7 +145,7 @@ impl<'a> Profile<'a> {
     }
 
     pub(super) fn has_precincts(&self) -> bool {
-        self.most_values_are(|value| has_any(&text::words(value), "precinct pct recinto"))
+        self.most_values_are(|value| has_listed_word(&text::words(value), "precinct pct recinto"))
     }
 
     /// Dates, postal codes and the ids of voters have fewer digits, or no separators.

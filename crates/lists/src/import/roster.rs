@@ -34,8 +34,8 @@ pub fn roster(
     let mut counties: BTreeMap<CountyId, County> = BTreeMap::new();
     let mut units = Vec::new();
     let mut problems = Vec::new();
-    for (words, precincts) in by_county {
-        let listed = ListedCounty::new(words, precincts.iter().map(|(precinct, _)| *precinct));
+    for (name_words, precincts) in by_county {
+        let listed = ListedCounty::new(name_words, precincts.iter().map(|(precinct, _)| *precinct));
         let unit_counties = match listed.counties(night) {
             Ok(unit_counties) => unit_counties,
             Err(problem) => {
@@ -82,7 +82,7 @@ pub fn with_canary(roster: &Roster, night: Night) -> Result<Roster, String> {
 
 /// A county's precincts.
 struct ListedCounty<'a> {
-    words: Vec<String>,
+    name_words: Vec<String>,
     precincts: Vec<&'a Precinct>,
     districts: BTreeSet<&'a str>,
     /// The names that several precincts have, as words.
@@ -90,9 +90,9 @@ struct ListedCounty<'a> {
 }
 
 impl<'a> ListedCounty<'a> {
-    fn new(name: Vec<String>, precincts: impl Iterator<Item = &'a Precinct>) -> Self {
+    fn new(name_words: Vec<String>, precincts: impl Iterator<Item = &'a Precinct>) -> Self {
         let mut listed_county = Self {
-            words: name,
+            name_words,
             precincts: precincts.collect(),
             districts: BTreeSet::new(),
             shared_names: BTreeSet::new(),
@@ -129,7 +129,8 @@ impl<'a> ListedCounty<'a> {
             })?;
             elected = elected.saturating_add(size);
         }
-        let convention = self.stated_number("convention", |precinct| precinct.convention)?;
+        let convention =
+            self.stated_number("convention", |precinct| precinct.convention_delegates)?;
         let convention = convention.unwrap_or_else(|| (elected, self.first_line()));
         if convention.0 != elected {
             let what = format!(
@@ -196,10 +197,11 @@ impl<'a> ListedCounty<'a> {
         };
         let district =
             district_id(&precinct.district).map_err(|name| id_error("district", name))?;
-        let mut id = self.words.clone();
+        let mut id = self.name_words.clone();
         let mut name = self.name().to_owned();
-        if self.words.is_empty() {
-            id.push(WHOLE.0.to_owned());
+        if self.name_words.is_empty() {
+            let (placeholder_id, _) = WHOLE;
+            id.push(placeholder_id.to_owned());
         }
         if let Some(district) = district.as_ref().filter(|_| self.districts.len() > 1) {
             id.push(district.to_string().to_lowercase());
@@ -275,7 +277,7 @@ mod tests {
                 name: cells[1].to_owned(),
                 code: cells[2].to_owned(),
                 size: cells[3].parse().ok(),
-                convention: None,
+                convention_delegates: None,
                 state_delegates: cells[4].parse().ok(),
                 district: cells[5].to_owned(),
                 ..Precinct::default()

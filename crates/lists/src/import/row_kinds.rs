@@ -9,8 +9,8 @@ use spreadsheet::{Row, Table, is_sum_word};
 use text::words;
 
 use super::column_kind::ColumnKind::{Contests, County, Id, Name};
-use super::columns::{Columns, sheet_column};
-use super::heading_style::{HeadingStyle, begins_as_note, is_sentence};
+use super::columns::{Columns, tab_name_column};
+use super::heading_style::{HeadingStyle, begins_as_remark, is_sentence};
 use super::profile::is_wordlike;
 
 /// If rows usually have this many values, a precinct with only a name is rare.
@@ -26,7 +26,7 @@ pub(super) enum RowKind {
     /// It names the area of the rows below it.
     Heading,
     /// A remark, or the names of the columns again.
-    Note,
+    Remark,
 }
 
 /// A row with its kind.
@@ -44,19 +44,19 @@ pub(super) struct ClassifiedRow<'a> {
 
 /// Every row of the table, in its order.
 pub(super) fn classify_rows<'a>(table: &'a Table, columns: &Columns) -> Vec<ClassifiedRow<'a>> {
-    let sheet_index = sheet_column(table);
+    let tab_column = tab_name_column(table);
     let rows = table
         .rows()
-        .map(|row| ClassifiedRow::new(row, table, sheet_index));
+        .map(|row| ClassifiedRow::new(row, table, tab_column));
     let mut rows: Vec<ClassifiedRow<'a>> = rows.collect();
     let pattern = RowPattern::new(&rows, columns);
-    let is_same_sheet = |one: &ClassifiedRow<'a>, next: &ClassifiedRow<'a>| {
-        sheet_index.is_none_or(|column| one.row.cell(column) == next.row.cell(column))
+    let is_same_tab = |one: &ClassifiedRow<'a>, next: &ClassifiedRow<'a>| {
+        tab_column.is_none_or(|column| one.row.cell(column) == next.row.cell(column))
     };
-    let sheet_rows = rows.chunk_by(is_same_sheet);
+    let tab_rows = rows.chunk_by(is_same_tab);
     let headings: BTreeSet<HeadingStyle> =
-        sheet_rows.flat_map(|part| pattern.headings(part)).collect();
-    for part in rows.chunk_by_mut(is_same_sheet) {
+        tab_rows.flat_map(|part| pattern.headings(part)).collect();
+    for part in rows.chunk_by_mut(is_same_tab) {
         let footer_start = pattern.footer_start(part);
         for (index, row) in part.iter_mut().enumerate() {
             if row.kind == RowKind::Precinct && row.value_count == 1 {
@@ -69,10 +69,10 @@ pub(super) fn classify_rows<'a>(table: &'a Table, columns: &Columns) -> Vec<Clas
 }
 
 impl<'a> ClassifiedRow<'a> {
-    fn new(row: Row<'a>, table: &Table, sheet_index: Option<usize>) -> Self {
+    fn new(row: Row<'a>, table: &Table, tab_column: Option<usize>) -> Self {
         let header = table.header().iter().enumerate();
         let filled_cells: Vec<(usize, &String)> = header
-            .filter(|(column, _)| Some(*column) != sheet_index && !row.cell(*column).is_empty())
+            .filter(|(column, _)| Some(*column) != tab_column && !row.cell(*column).is_empty())
             .collect();
         let column_names = filled_cells
             .iter()
@@ -82,7 +82,7 @@ impl<'a> ClassifiedRow<'a> {
         Self {
             row,
             kind: if is_header {
-                RowKind::Note
+                RowKind::Remark
             } else {
                 RowKind::Precinct
             },
@@ -94,11 +94,11 @@ impl<'a> ClassifiedRow<'a> {
     }
 
     pub(super) const fn is_left_out(&self) -> bool {
-        matches!(self.kind, RowKind::Heading | RowKind::Note)
+        matches!(self.kind, RowKind::Heading | RowKind::Remark)
     }
 
     /// Whether lines are missing before `next`. A table has no blank rows, and no exact copies of its header.
-    fn has_gap_before(&self, next: &Self) -> bool {
+    fn has_gap_until(&self, next: &Self) -> bool {
         next.row.line() > self.row.line().saturating_add(1)
     }
 }
@@ -155,8 +155,8 @@ impl<'c> RowPattern<'c> {
         let found = lone_rows.filter_map(|(index, (row, next))| {
             let style = HeadingStyle::new(row.text);
             let row_before = index.checked_sub(1).and_then(|index| rows.get(index));
-            let has_gap = row_before.is_none_or(|row_before| row_before.has_gap_before(row))
-                || row.has_gap_before(next);
+            let has_gap = row_before.is_none_or(|row_before| row_before.has_gap_until(row))
+                || row.has_gap_until(next);
             let heading_score = style.heading_score(&self.styles);
             let has_rows = !self.has_lone_value(next) || HeadingStyle::new(next.text) != style;
             (has_rows && heading_score.saturating_add(usize::from(has_gap)) >= min_score)
@@ -171,7 +171,7 @@ impl<'c> RowPattern<'c> {
         let start = last.and_then(|last| {
             let start = last.saturating_add(1);
             let (last_row, first_row) = (rows.get(last)?, rows.get(start)?);
-            let has_gap = last_row.has_gap_before(first_row) && words(first_row.text).len() > 2;
+            let has_gap = last_row.has_gap_until(first_row) && words(first_row.text).len() > 2;
             (self.width >= MIN_WIDE_ROW && (has_gap || has_sum_word(last_row.text)))
                 .then_some(start)
         });
@@ -186,12 +186,12 @@ impl<'c> RowPattern<'c> {
         is_footer: bool,
     ) -> RowKind {
         let (text, is_name) = (row.text, self.name_columns.contains(&row.column));
-        if begins_as_note(text) || self.width > 1 && !self.has_sentences && is_sentence(text) {
-            RowKind::Note
+        if begins_as_remark(text) || self.width > 1 && !self.has_sentences && is_sentence(text) {
+            RowKind::Remark
         } else if has_sum_word(text) || !is_name && !is_wordlike(text) {
             RowKind::Precinct
         } else if is_footer && !is_numbered(text) {
-            RowKind::Note
+            RowKind::Remark
         } else if !is_name || headings.contains(&HeadingStyle::new(text)) {
             RowKind::Heading
         } else if self.width >= MIN_WIDE_ROW || self.width > 1 && HeadingStyle::new(text).is_county
@@ -240,15 +240,15 @@ mod tests {
     use super::*;
     use crate::import::{ColumnKind, Night, table_of};
 
-    /// One letter for each row: precinct, doubtful, heading or note.
-    fn roles(text: &str) -> String {
+    /// One letter for each row: precinct, doubtful, heading or remark (`n`).
+    fn kind_letters(text: &str) -> String {
         let table = table_of(&text.replace('|', "\n"), ColumnKind::OF_PRECINCTS);
         let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
         let letter = |row: ClassifiedRow<'_>| match row.kind {
             RowKind::Precinct => 'p',
             RowKind::Doubtful => 'd',
             RowKind::Heading => 'h',
-            RowKind::Note => 'n',
+            RowKind::Remark => 'n',
         };
         classify_rows(&table, &columns)
             .into_iter()
@@ -257,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn outline_finds_headings_and_notes() {
+    fn classify_rows_finds_headings_and_notes() {
         for (text, expected) in [
             ("Precinct,X,Y|Hill,a,b|OAK TOWNSHIP,,|Dale,c,d", "php"),
             ("Precinct,X,Y|Hill,a,b|PRECINCT,x,y|Dale,c,d", "pnp"),
@@ -267,12 +267,12 @@ mod tests {
             ("Precinct|Ash County|Hill|Elm County|Dale", "hphp"),
             ("Precinct|Hill|Page 1 of 2|Dale", "pnp"),
         ] {
-            assert_eq!(roles(text), expected, "{text}");
+            assert_eq!(kind_letters(text), expected, "{text}");
         }
     }
 
     #[test]
-    fn outline_keeps_precincts_with_blank_cells() {
+    fn classify_rows_keeps_precincts_with_blank_cells() {
         for (text, expected) in [
             ("Precinct,X,Y|Hill,a,b|Oak Township,,|Dale,c,d", "pdp"),
             ("Precinct,X,Y|OAK TOWNSHIP,,|ELM TOWNSHIP,a,b", "dp"),
@@ -280,7 +280,7 @@ mod tests {
             ("Precinct,Voters|Oak Township,|Hill,5|UNI,", "ppp"),
             ("Precinct|Ash County|Elm County|Page 1|Page 2", "pppp"),
         ] {
-            assert_eq!(roles(text), expected, "{text}");
+            assert_eq!(kind_letters(text), expected, "{text}");
         }
     }
 }

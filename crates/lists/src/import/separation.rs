@@ -6,9 +6,9 @@ use spreadsheet::{Row, Table};
 
 use super::column_kind::ColumnKind::{self, County, District, Id, Name};
 use super::columns::Columns;
-use super::joined_rows::SubrowColumns;
+use super::joined_rows::DetailColumns;
 use super::precinct::Precinct;
-use super::profile::Profile;
+use super::profile::ColumnProfile;
 
 /// How many columns are tried alone, and how many in pairs. Each try may read the whole list.
 const MAX_SINGLE_COLUMNS: usize = 24;
@@ -34,13 +34,17 @@ pub struct Separation {
 
 /// The likeliest choices under which only copies of a whole row repeat. Empty if nothing else repeats now.
 pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> Vec<Separation> {
-    let subrows = SubrowColumns::new(table);
+    let detail_columns = DetailColumns::new(table);
     let rows: Vec<Row<'_>> = table.rows().collect();
     let separates = |columns: &Columns| {
         let mut first_rows = HashMap::new();
         precincts.iter().all(|precinct| {
-            rows.get(precinct.row).is_none_or(|row| {
-                let key = (&precinct.county, columns.row_key(*row), subrows.cells(*row));
+            rows.get(precinct.row_index).is_none_or(|row| {
+                let key = (
+                    &precinct.county,
+                    columns.row_key(*row),
+                    detail_columns.cells(*row),
+                );
                 let first_row: Row<'_> = *first_rows.entry(key).or_insert(*row);
                 (0..table.header().len()).all(|index| first_row.cell(index) == row.cell(index))
             })
@@ -49,18 +53,18 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
     if separates(columns) {
         return Vec::new();
     }
-    let profiles = Profile::all(table);
-    let mut unused: Vec<&Profile<'_>> = profiles.iter().collect();
+    let profiles = ColumnProfile::all(table);
+    let mut unused: Vec<&ColumnProfile<'_>> = profiles.iter().collect();
     unused.retain(|it| {
         let is_unused = !columns.uses(it.index) || columns.places(District).contains(&it.index);
         is_unused
             && it.distinct_count > 1
-            && !subrows.contains(it.index)
+            && !detail_columns.contains(it.index)
             && !it.header_has(EXCLUDED_WORDS)
     });
     unused.retain(|it| !it.has_phones());
     // An area has fewer values than an address or a figure.
-    unused.sort_by_key(|it| (!is_area(it), it.distinct_count));
+    unused.sort_by_key(|it| (!is_local_area(it), it.distinct_count));
     unused.truncate(MAX_SINGLE_COLUMNS);
     let sure_choices = precinct_name_choices(&profiles, &unused, columns).into_iter();
     let sure_choices = sure_choices.map(|indexes| (Name, indexes, true));
@@ -83,8 +87,8 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
 /// The columns that are called like precincts, if a building passes for the name. An area in front makes a name such
 /// as `Ward 1` clear.
 fn precinct_name_choices(
-    profiles: &[Profile<'_>],
-    unused: &[&Profile<'_>],
+    profiles: &[ColumnProfile<'_>],
+    unused: &[&ColumnProfile<'_>],
     columns: &Columns,
 ) -> Vec<Vec<usize>> {
     let name = columns.place(Name).and_then(|index| profiles.get(index));
@@ -93,10 +97,10 @@ fn precinct_name_choices(
         return Vec::new();
     }
     let mut choices = Vec::new();
-    for column in unused.iter().filter(|it| it.has_regional_name(Name)) {
+    for column in unused.iter().filter(|it| it.has_regional_heading(Name)) {
         let areas = unused
             .iter()
-            .filter(|it| is_area(it) && it.index < column.index);
+            .filter(|it| is_local_area(it) && it.index < column.index);
         choices.extend(areas.map(|area| vec![area.index, column.index]));
         choices.push(vec![column.index]);
     }
@@ -104,16 +108,19 @@ fn precinct_name_choices(
 }
 
 /// A column as the county, no ids, and one or two columns beside the name or code.
-fn other_choices(unused: &[&Profile<'_>], columns: &Columns) -> Vec<(ColumnKind, Vec<usize>)> {
+fn other_choices(
+    unused: &[&ColumnProfile<'_>],
+    columns: &Columns,
+) -> Vec<(ColumnKind, Vec<usize>)> {
     let kind = columns.key();
     let key_with = |extra_columns: &[usize]| {
         let mut indexes = [columns.places(kind), extra_columns].concat();
         indexes.sort_unstable();
         (kind, indexes)
     };
-    let counties = unused
-        .iter()
-        .filter(|it| columns.place(County).is_none() && it.has_runs() && !is_area(it));
+    let counties = unused.iter().filter(|it| {
+        columns.place(County).is_none() && it.has_value_blocks() && !is_local_area(it)
+    });
     let mut choices: Vec<_> = counties.map(|it| (County, vec![it.index])).collect();
     if kind == Id && columns.place(Name).is_some() {
         choices.push((Id, Vec::new()));
@@ -126,6 +133,6 @@ fn other_choices(unused: &[&Profile<'_>], columns: &Columns) -> Vec<(ColumnKind,
     choices
 }
 
-fn is_area(column: &Profile<'_>) -> bool {
+fn is_local_area(column: &ColumnProfile<'_>) -> bool {
     column.is_area() || column.header_has("muni twp")
 }

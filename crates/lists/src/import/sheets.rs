@@ -258,8 +258,8 @@ pub fn with_canary_sheet(roster: &Roster, rules: &Rules) -> Result<Roster, Strin
 struct ContestNames<'c> {
     contests: &'c [Contest],
     ids_by_name: BTreeMap<Vec<String>, ContestId>,
-    /// The most words of a name.
-    max_words: usize,
+    /// No name has more words than this.
+    max_name_bytes: usize,
 }
 
 impl<'c> ContestNames<'c> {
@@ -270,11 +270,11 @@ impl<'c> ContestNames<'c> {
         let codes = contests.iter().map(|it| (name_key(&it.code), it.id));
         let all = ids.chain(names).chain(codes);
         let ids_by_name: BTreeMap<_, _> = all.filter(|(key, _)| !key.is_empty()).collect();
-        let max_words = contests.iter().map(|it| it.name.len().max(it.code.len()));
+        let max_name_bytes = contests.iter().map(|it| it.name.len().max(it.code.len()));
         Self {
             contests,
             ids_by_name,
-            max_words: max_words.max().unwrap_or_default(),
+            max_name_bytes: max_name_bytes.max().unwrap_or_default(),
         }
     }
 
@@ -321,7 +321,7 @@ impl<'c> ContestNames<'c> {
         }
         let (mut rest, mut ids) = (tokens.as_slice(), Vec::new());
         while let Some((first, after_first)) = rest.split_first() {
-            let mut lengths = (1..=rest.len().min(self.max_words)).rev();
+            let mut lengths = (1..=rest.len().min(self.max_name_bytes)).rev();
             let named = lengths.find_map(|length| {
                 let (run, after) = rest.split_at_checked(length)?;
                 let run: Vec<String> = run.iter().flat_map(|token| name_key(token)).collect();

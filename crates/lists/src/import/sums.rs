@@ -106,7 +106,7 @@ pub(super) fn suspected_sums(precincts: &[Precinct]) -> Vec<Problem> {
     let problems = precincts.iter().filter_map(|precinct| {
         let size = precinct.size?;
         let county = sums.counties.get(precinct.county.as_str())?;
-        let scope = if is_half(size, &sums.all) {
+        let summed_precincts = if is_half(size, &sums.all) {
             "all other precincts of the list"
         } else if is_half(size, county) {
             "all other precincts of its county"
@@ -115,7 +115,7 @@ pub(super) fn suspected_sums(precincts: &[Precinct]) -> Vec<Problem> {
         };
         let name = &precinct.name;
         let what = format!(
-            "`{name}` has {size}, as many as {scope} together; delete the line if it adds them up, or write `-` if this number \
+            "`{name}` has {size}, as many as {summed_precincts} together; delete the line if it adds them up, or write `-` if this number \
              is wrong"
         );
         Some(Problem::new(precinct.line, what))
@@ -182,14 +182,14 @@ Polk,Ankeny 3,700
 
     #[test]
     fn a_sum_with_the_name_of_a_precinct_is_suspected() {
-        for (row, new) in [
+        for (row, expected) in [
             ("Iowa,Iowa,3200", "of the list"),
             ("Polk,Polk County,2400", "of its county"),
         ] {
             let rows = rows(&format!("{LIST}{row}\n"));
             let suspects = suspected_sums(&rows);
             assert_eq!(suspects.len(), 1, "{row}");
-            assert!(suspects[0].what.contains(new), "{}", suspects[0]);
+            assert!(suspects[0].what.contains(expected), "{}", suspects[0]);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Reads how a contest is won from the cells, the name and the options that say it.
 
 use caucus::{Base, ColumnId, Method, Needs};
-use text::{has_any, is_among, words};
+use text::{has_listed_word, is_listed_word, words};
 
 const NUMBER_WORDS: [&str; 12] = [
     "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven",
@@ -48,7 +48,7 @@ impl Threshold {
         })
     }
 
-    pub(super) const fn needs(self) -> Option<Needs> {
+    pub(super) const fn required_share(self) -> Option<Needs> {
         match self {
             Self::Plurality => None,
             Self::Share(needs) => Some(needs),
@@ -95,14 +95,14 @@ impl Winning {
         for remark in parts.skip(1) {
             let remark_words = words(remark);
             let verb = remark_words.first().map(String::as_str);
-            let verb = verb.filter(|it| is_among(it, "choose select pick mark elect"));
+            let verb = verb.filter(|it| is_listed_word(it, "choose select pick mark elect"));
             winning.marks = winning
                 .marks
                 .or_else(|| marks_after(&remark_words, &[verb?]))
                 .or_else(|| marks_after(&remark_words, &["vote", "por"]));
             let seat_words = "seats openseats positions vacancies tobeelected puestos";
             if let Some((count, rest)) = remark_words.split_first()
-                && is_among(&rest.concat(), seat_words)
+                && is_listed_word(&rest.concat(), seat_words)
             {
                 winning.seats = small_number(count);
             }
@@ -177,7 +177,7 @@ impl Winning {
 /// A warning if this name or cell speaks of a way of voting that cannot be counted.
 pub fn other_method(text: &str) -> Option<String> {
     let method_words = "rank ranked stv rcv irv transferable preferential cumulative instant";
-    has_any(&words(text), method_words).then(|| {
+    has_listed_word(&words(text), method_words).then(|| {
         format!(
             "`{text}` suggests ranked or cumulative voting, which Tally cannot count: it adds up marks, and the most \
              marks win; count such a contest elsewhere"

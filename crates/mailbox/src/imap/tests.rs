@@ -69,7 +69,7 @@ async fn pause_is_the_time_that_exchange_suggests() {
     }
 }
 
-fn recovered() -> Marks {
+fn marks_of_recovered_log() -> Marks {
     let origin = note::Origin::parse_election("tally.example/night/r2").unwrap();
     Marks::default().after_recovery(&origin)
 }
@@ -93,12 +93,17 @@ async fn exchange_moves_what_was_taken_and_a_recovered_log_takes_it_again() {
 
     for expected in [4, 0] {
         assert_eq!(
-            take_all(&server, recovered(), &token).await.unwrap(),
+            take_all(&server, marks_of_recovered_log(), &token)
+                .await
+                .unwrap(),
             expected
         );
     }
     assert_eq!(server.messages_in("Tally taken"), Some(0));
-    assert_eq!(server.messages_in(&recovered().folder), Some(4));
+    assert_eq!(
+        server.messages_in(&marks_of_recovered_log().folder),
+        Some(4)
+    );
 }
 
 /// Gmail keeps keywords, and a search for messages without one finds nothing.
@@ -110,8 +115,8 @@ async fn gmail_keeps_what_was_taken_and_a_recovered_log_takes_it_again() {
     for (marks, expected) in [
         (Marks::default(), 3),
         (Marks::default(), 0),
-        (recovered(), 3),
-        (recovered(), 0),
+        (marks_of_recovered_log(), 3),
+        (marks_of_recovered_log(), 0),
     ] {
         assert_eq!(take_all(&server, marks, &password).await.unwrap(), expected);
     }
@@ -218,8 +223,11 @@ async fn tokens_come_from_a_token_server() {
     );
     assert!(asked[1].contains("refresh_token=1%2F%2Fx"), "{}", asked[1]);
 
-    let open = file.replace(&url, "http://mail.example.org/token");
-    assert!(matches!(TokenFile::parse(&open), Err(TokenError::Insecure)));
+    let insecure_file = file.replace(&url, "http://mail.example.org/token");
+    assert!(matches!(
+        TokenFile::parse(&insecure_file),
+        Err(TokenError::Insecure)
+    ));
 }
 
 #[test]

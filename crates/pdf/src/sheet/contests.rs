@@ -25,8 +25,8 @@ impl SheetPage<'_> {
             if position == grid.first_row {
                 let label = match row {
                     Row::Heading(..) => words::CANDIDATE,
-                    Row::Candidate(..) | Row::Totals(_) | Row::Number(..) => {
-                        [contest_name.as_str(), words::CONTINUED]
+                    Row::Candidate(..) | Row::Totals(_) | Row::ContestFigure(..) => {
+                        [contest_name.as_str(), words::CONTEST_CONTINUED]
                     }
                 };
                 self.draw_header(canvas, label);
@@ -38,15 +38,17 @@ impl SheetPage<'_> {
                 continue;
             };
             match row {
-                Row::Heading(rules, _) => {
-                    self.draw_contest_name(canvas, area, rules, &contest_name);
+                Row::Heading(contest_rules, _) => {
+                    self.draw_contest_name(canvas, area, contest_rules, &contest_name);
                 }
-                Row::Candidate(rules, group) => {
-                    let row_id = rules.whole_group(&group.id);
+                Row::Candidate(contest_rules, group) => {
+                    let row_id = contest_rules.whole_group(&group.id);
                     self.draw_candidate(canvas, area, (&row_id, &group.name), is_striped);
                 }
-                Row::Totals(rules) => self.draw_totals(canvas, area, rules),
-                Row::Number(contest, column) => self.draw_number_row(canvas, area, contest, column),
+                Row::Totals(contest_rules) => self.draw_totals(canvas, area, contest_rules),
+                Row::ContestFigure(contest, column) => {
+                    self.draw_number_row(canvas, area, contest, column);
+                }
             }
             is_striped = matches!(row, Row::Candidate(..)) && !is_striped;
         }
@@ -57,10 +59,16 @@ impl SheetPage<'_> {
         }
     }
 
-    fn draw_contest_name(&self, canvas: &mut Canvas<'_>, row: Rect, rules: &Rules, name: &str) {
+    fn draw_contest_name(
+        &self,
+        canvas: &mut Canvas<'_>,
+        row: Rect,
+        contest_rules: &Rules,
+        name: &str,
+    ) {
         canvas.fill(HEADING_SHADE, [row.inset(0.0, 0.5)]);
         let mut area = row.inset(PADDING, 0.0);
-        if let Some(lines) = voting_rules::rule_lines(self.rules, rules) {
+        if let Some(lines) = voting_rules::rule_lines(self.rules, contest_rules) {
             let (left, right) = area.split_left(area.width / 2.0);
             let lines = lines
                 .map(|line| words::printable_name(canvas.fonts, &line, ""))
@@ -71,11 +79,11 @@ impl SheetPage<'_> {
         canvas.text(Typeface::Bold, 12.0, area, name);
     }
 
-    fn draw_totals(&self, canvas: &mut Canvas<'_>, row: Rect, rules: &Rules) {
+    fn draw_totals(&self, canvas: &mut Canvas<'_>, row: Rect, contest_rules: &Rules) {
         canvas.underline(BLACK, row.split_top(0.0).0);
         let name = self.grid.name_cell(row).inset(PADDING, 0.0);
         canvas.text(Typeface::Bold, 12.0, name, "Total");
-        self.draw_cells(canvas, row, |column| self.total(rules, column));
+        self.draw_cells(canvas, row, |column| self.total(contest_rules, column));
     }
 
     fn draw_number_row(
@@ -98,6 +106,6 @@ impl SheetPage<'_> {
         let id = contest.id.row();
         let figure = self.figure(column.id, Some(&id));
         draw_number(canvas, cell, self.box_count(column.id), figure);
-        self.draw_blot(canvas, cell, column.id, &id);
+        self.draw_blot_if_any(canvas, cell, column.id, &id);
     }
 }

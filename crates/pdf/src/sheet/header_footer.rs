@@ -108,7 +108,12 @@ impl SheetPage<'_> {
             }
             draw_receipt(canvas, last_line);
         } else {
-            canvas.text(Typeface::Bold, 9.0, last_line, words::CONTINUES);
+            canvas.text(
+                Typeface::Bold,
+                9.0,
+                last_line,
+                words::CONTINUES_ON_NEXT_PAGE,
+            );
         }
         let (officer_boxes, rest) =
             Rect::new(0.0, SIGNATURES_TOP + 1.0, WIDTH.into(), 107.0).split_top(40.0);

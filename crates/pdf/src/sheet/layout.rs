@@ -108,8 +108,7 @@ pub(super) struct Grid {
     pub(super) top: u16,
     /// The height of a row.
     pub(super) pitch: u16,
-    /// The width of a column.
-    pub(super) width: u16,
+    pub(super) column_width: u16,
     columns: u16,
     /// The number of rows that follow on the last page.
     closing_rows: u16,
@@ -122,7 +121,7 @@ impl Grid {
 
     /// The row with the columns' names.
     pub(super) fn header(self) -> Rect {
-        let height = header_height(self.width);
+        let height = header_height(self.column_width);
         Rect::full_width(self.top - height, height)
     }
 
@@ -136,8 +135,8 @@ impl Grid {
     }
 
     pub(super) fn cell(self, row: Rect, column: u16) -> Rect {
-        let x = WIDTH - (self.columns - column) * self.width;
-        Rect::new(x.into(), row.y, self.width.into(), row.height)
+        let x = WIDTH - (self.columns - column) * self.column_width;
+        Rect::new(x.into(), row.y, self.column_width.into(), row.height)
     }
 
     /// The space under the totals of the last page.
@@ -180,11 +179,12 @@ fn paginate(rules: &Rules, contest_rows: &[Row<'_>], foot_height: u16, pitch: u1
     };
     let begins_contest =
         |row: u16| matches!(contest_rows.get(usize::from(row)), Some(Row::Heading(..)));
-    let width = MAX_COLUMN_WIDTH.min((WIDTH - MIN_NAME_WIDTH) / columns.max(1));
+    let column_width = MAX_COLUMN_WIDTH.min((WIDTH - MIN_NAME_WIDTH) / columns.max(1));
     let mut sheet_wide_height = len_u16(rules.form().room()).div_ceil(2) * SHEET_WIDE_HEIGHT;
     let (mut grids, mut first_row) = (Vec::new(), 0);
     while first_row < row_count {
-        let top = BODY_TOP + std::mem::take(&mut sheet_wide_height) + 4 + header_height(width);
+        let top =
+            BODY_TOP + std::mem::take(&mut sheet_wide_height) + 4 + header_height(column_width);
         let (remaining, height) = (row_count - first_row, BODY_BOTTOM - top);
         let rows = if (remaining + closing_rows) * pitch + foot_height <= height {
             remaining
@@ -204,7 +204,7 @@ fn paginate(rules: &Rules, contest_rows: &[Row<'_>], foot_height: u16, pitch: u1
             rows,
             top,
             pitch,
-            width,
+            column_width,
             columns,
             closing_rows,
         });

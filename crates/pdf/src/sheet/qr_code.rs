@@ -75,7 +75,7 @@ impl SheetPage<'_> {
             rows,
             top,
             pitch,
-            width,
+            column_width,
             ..
         } = self.grid;
         let list_digits = if self.rules.has_contests() {
@@ -84,7 +84,7 @@ impl SheetPage<'_> {
         } else {
             format!("{group_count:02}{hash_high:03}{first_row:02}")
         };
-        format!("{page:02}{pages:02}{list_digits}{rows:02}{top:03}{pitch:02}{width:03}")
+        format!("{page:02}{pages:02}{list_digits}{rows:02}{top:03}{pitch:02}{column_width:03}")
     }
 }
 

@@ -16,7 +16,7 @@ pub(super) enum Row<'r> {
     Heading(&'r Rules, &'r ContestHeading),
     Candidate(&'r Rules, &'r Group),
     Totals(&'r Rules),
-    Number(&'r ContestHeading, &'r Column),
+    ContestFigure(&'r ContestHeading, &'r Column),
 }
 
 /// The rows of all pages. Empty without contests.
@@ -30,8 +30,8 @@ pub(super) fn rows(rules: &Rules) -> Vec<Row<'_>> {
         let groups = contest_rules.groups().iter();
         rows.extend(groups.map(|it| Row::Candidate(contest_rules, it)));
         rows.extend((!form.checks().is_empty()).then_some(Row::Totals(contest_rules)));
-        let contest_wide_columns = contest_rules.each_columns().iter();
-        rows.extend(contest_wide_columns.map(|it| Row::Number(contest, it)));
+        let contest_wide_columns = contest_rules.per_contest_columns().iter();
+        rows.extend(contest_wide_columns.map(|it| Row::ContestFigure(contest, it)));
     }
     rows
 }

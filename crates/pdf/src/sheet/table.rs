@@ -53,12 +53,12 @@ impl SheetPage<'_> {
         canvas.text(Typeface::Plain, 12.0, name_area, &name);
         self.draw_cells(canvas, row, |column| self.figure(column, Some(id)));
         for (index, column) in (0..).zip(self.rules.form().columns()) {
-            self.draw_blot(canvas, grid.cell(row, index), column.id, id);
+            self.draw_blot_if_any(canvas, grid.cell(row, index), column.id, id);
         }
     }
 
     /// Covers the boxes of a cell, if it is the blotted one.
-    pub(super) fn draw_blot(
+    pub(super) fn draw_blot_if_any(
         &self,
         canvas: &mut Canvas<'_>,
         cell: Rect,

@@ -12,14 +12,14 @@ pub(super) const HOW_TO_FILL: &str = "\
     Write in ink, 0 for none. Sign, then take a photograph with all four black corners.\n\
     Escriba con tinta, 0 si no hay. Firme y tome una foto con las cuatro esquinas negras.";
 
-pub(super) const CONTINUES: &str = "\
+pub(super) const CONTINUES_ON_NEXT_PAGE: &str = "\
     The list continues on the next page. Sign and photograph every page.\n\
     La lista sigue en la próxima página. Firme y fotografíe cada página.";
 
 pub(super) const CANDIDATE: [&str; 2] = ["Candidate", "Candidato"];
 
 /// Stands under the name of a contest that has begun on an earlier page.
-pub(super) const CONTINUED: &str = "continued / continuación";
+pub(super) const CONTEST_CONTINUED: &str = "continued / continuación";
 
 pub(super) const ADDED_TO_CONTEST: &str = "\
     If added by HQ (contest, name):\n\

@@ -8,9 +8,9 @@ use crate::page::{MARGIN, text_width, wrap_lines};
 const TITLE: Style = Style::new(Typeface::Bold, 19.0);
 const HEADING: Style = Style::new(Typeface::Bold, 12.5);
 const TEXT: Style = Style::new(Typeface::Plain, 10.0);
-const HEADER: Style = Style::new(Typeface::Bold, 8.5);
+const TABLE_BOLD: Style = Style::new(Typeface::Bold, 8.5);
 const CELL: Style = Style::new(Typeface::Plain, 8.5);
-const OUTCOME: Style = Style::new(Typeface::Bold, 11.5);
+const ROW_TITLE: Style = Style::new(Typeface::Bold, 11.5);
 const LABELLED: Style = Style::new(Typeface::Plain, 9.0);
 const SMALL_PRINT: Style = Style::new(Typeface::Plain, 7.5);
 
@@ -152,7 +152,7 @@ impl Layout {
         };
         for row in rows {
             let label = [(LABELLED, &row.label), (SMALL_PRINT, &row.caption)];
-            let body = [(OUTCOME, &row.title), (LABELLED, &row.text)];
+            let body = [(ROW_TITLE, &row.title), (LABELLED, &row.text)];
             let left = styled(self, label_width - GAP, label);
             let right = styled(self, body_width, body);
             let [left_height, right_height] =
@@ -199,9 +199,9 @@ impl Layout {
         columns: &[Column],
         rows: impl Iterator<Item = (bool, &'r Vec<String>)>,
     ) {
-        let header = self.row(HEADER, columns, columns.iter().map(Column::heading));
+        let header = self.row(TABLE_BOLD, columns, columns.iter().map(Column::heading));
         for (index, (is_bold, row)) in rows.enumerate() {
-            let lines = self.row(if is_bold { HEADER } else { CELL }, columns, row.iter());
+            let lines = self.row(if is_bold { TABLE_BOLD } else { CELL }, columns, row.iter());
             let height: f32 = lines.iter().chain(&header).map(|_| CELL.height()).sum();
             if self.ensure_space(height.min(MAX_UNBROKEN_HEIGHT) + 2.0 * PADDING) || index == 0 {
                 self.header(&header);
@@ -219,7 +219,7 @@ impl Layout {
 
     fn header(&mut self, lines: &[Line]) {
         for line in lines {
-            self.write(HEADER, line.clone());
+            self.write(TABLE_BOLD, line.clone());
         }
         self.divider(MARGIN);
     }

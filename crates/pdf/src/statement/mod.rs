@@ -110,7 +110,7 @@ struct NumberedPage<'s> {
 }
 
 impl PageContent for NumberedPage<'_> {
-    fn texts(&self) -> Vec<&str> {
+    fn texts_to_check(&self) -> Vec<&str> {
         vec![self.banner, &self.footer]
     }
 

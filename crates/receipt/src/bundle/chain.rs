@@ -42,12 +42,12 @@ pub(super) fn verify(bundle: &Bundle, pinned: Fingerprint) -> Result<Vec<ChainLi
         let (found, pinned) = (ShortCode::of(&first.hash), pinned.code());
         return Err(BundleError::NotPinned { found, pinned });
     }
-    check_endorsed(&first.manifest, first)?;
+    check_authority_signatures(&first.manifest, first)?;
     for link in links.iter().skip(1) {
         let previous = predecessor(&links, link)?;
         check_follows(previous, link, first).map_err(|what| link.does_not_follow(what))?;
         check_no_reuse(&links, link).map_err(|what| link.does_not_follow(what))?;
-        check_endorsed(&previous.manifest, link)?;
+        check_authority_signatures(&previous.manifest, link)?;
     }
     Ok(links)
 }
@@ -88,7 +88,7 @@ impl ChainLink {
     }
 }
 
-fn check_endorsed(signer: &Manifest, link: &ChainLink) -> Result<(), BundleError> {
+fn check_authority_signatures(signer: &Manifest, link: &ChainLink) -> Result<(), BundleError> {
     let version = link.manifest.version;
     signer
         .endorses(&link.note)
@@ -135,9 +135,9 @@ fn check_follows(
 fn check_no_reuse(links: &[ChainLink], link: &ChainLink) -> Result<(), String> {
     let mut ancestor = Some(link);
     while let Some(previous) = ancestor.and_then(|child| predecessor(links, child).ok()) {
-        for old in previous.manifest.machines() {
+        for old in previous.manifest.nodes_and_spares() {
             let same_origin = previous.manifest.origin == link.manifest.origin;
-            let reused = link.manifest.machines().find(|new| {
+            let reused = link.manifest.nodes_and_spares().find(|new| {
                 if same_origin {
                     (new.ordinal == old.ordinal || new.id == old.id) && *new != old
                 } else {

@@ -189,7 +189,7 @@ fn read_iowa_2020<N: Count>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, Mal
 
 impl<N> Figures<N> {
     /// Whether the first release can read these figures.
-    pub(super) fn are_of_iowa_2020(&self) -> bool {
+    pub(super) fn fit_first_release(&self) -> bool {
         let attendees = self.worksheet.get(&Cell::total(ColumnId::ATTENDEES));
         let mut ties = self.worksheet.ties.iter();
         attendees.is_some() && ties.all(|tie| tie.by() != Chance::Cards)

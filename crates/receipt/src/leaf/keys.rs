@@ -66,7 +66,7 @@ impl Enrol {
     pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
         let place = Place::read(lines)?;
         let line = lines.number();
-        let key = lines.value("vkey", "<verifier key of type Ed25519>", parse_person_key)?;
+        let key = lines.value("vkey", "<verifier key of type Ed25519>", parse_ed25519_key)?;
         if let Place::Slot { unit, slot } = &place {
             let name = alloc::format!("{}/{unit}/{}", header.election, slot);
             if key.name().as_str() != name {
@@ -101,7 +101,7 @@ impl Enrol {
 }
 
 /// A key that signs notes: plain Ed25519, not a cosigner's.
-pub(crate) fn parse_person_key(text: &str) -> Option<VerifierKey> {
+pub(crate) fn parse_ed25519_key(text: &str) -> Option<VerifierKey> {
     VerifierKey::parse(text)
         .ok()
         .filter(|key| key.algorithm() == Algorithm::Ed25519)

@@ -32,7 +32,7 @@ pub use figures::{
 };
 pub use gate::{Activate, CertifiedTotals, Close, Gate, Scope};
 pub use header::{Answered, Header, KeyReference, Role, StatedReason};
-pub(crate) use keys::parse_person_key;
+pub(crate) use keys::parse_ed25519_key;
 pub use keys::{Earlier, Enrol, Place, Revoke};
 pub use report::{Attest, CountAgain, Submission};
 pub use review::{Answer, ClaimedCell, Decision, DecisionWord, Dispute, FindingName, Review, Void};
@@ -309,9 +309,9 @@ impl Leaf {
     /// of leaves pass here, because the rule level decides about them.
     pub fn is_of_iowa_2020(&self) -> bool {
         match self {
-            Self::Submission(leaf) => leaf.figures.are_of_iowa_2020(),
-            Self::Attest(leaf) => leaf.figures.are_of_iowa_2020(),
-            Self::Recanvass(leaf) | Self::Recount(leaf) => leaf.figures.are_of_iowa_2020(),
+            Self::Submission(leaf) => leaf.figures.fit_first_release(),
+            Self::Attest(leaf) => leaf.figures.fit_first_release(),
+            Self::Recanvass(leaf) | Self::Recount(leaf) => leaf.figures.fit_first_release(),
             Self::Dispute(leaf) => leaf.cells.iter().all(|claimed| {
                 let Cell { column, group } = &claimed.cell;
                 match *column {

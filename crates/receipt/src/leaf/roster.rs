@@ -31,7 +31,7 @@ pub enum Amendment {
     /// A new precinct or satellite.
     #[display("add {}", _0.to_line())]
     Add(Unit),
-    /// A unit that does not meet. Notes for it are recorded as strays.
+    /// A unit that does not meet. Notes for it are recorded, but do not count.
     #[display("close unit {_0}")]
     Close(UnitId),
     /// Two units that meet as one.

@@ -7,7 +7,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
-use super::{Group, Policy, PolicyLog, PolicyWitness, Quorum, Threshold};
+use super::{Policy, PolicyLog, PolicyWitness, Quorum, SignerGroup, Threshold};
 use crate::leaf::manifest::Manifest;
 
 /// The end of the final-level policy file if the manifest names no outside witness. The key's bytes are the
@@ -42,12 +42,12 @@ impl Policy {
             return None;
         }
         let witnesses = manifest.witnesses.iter().map(|it| it.id.to_string());
-        let outside = Group {
+        let outside = SignerGroup {
             name: OUTSIDE.to_string(),
             needed: Threshold::Any,
             members: witnesses.collect(),
         };
-        let root = Group {
+        let root = SignerGroup {
             name: FINAL.to_string(),
             needed: Threshold::All,
             members: [NODES.to_string(), OUTSIDE.to_string()].into(),
@@ -81,7 +81,7 @@ impl Policy {
         text == Self::final_file(manifest) || text == legacy
     }
 
-    fn new(manifest: &Manifest, groups: Vec<Group>, quorum: &str) -> Self {
+    fn new(manifest: &Manifest, groups: Vec<SignerGroup>, quorum: &str) -> Self {
         let nodes = manifest.nodes.iter().map(|node| (&node.id, &node.cosigner));
         let outside = manifest.witnesses.iter().map(|it| (&it.id, &it.key));
         let logs = manifest.log_keys().cloned();
@@ -111,8 +111,8 @@ fn nodes_section(manifest: &Manifest) -> String {
     text
 }
 
-fn node_group(manifest: &Manifest, count: usize) -> Group {
-    Group {
+fn node_group(manifest: &Manifest, count: usize) -> SignerGroup {
+    SignerGroup {
         name: NODES.to_string(),
         needed: Threshold::Count(count),
         members: manifest.nodes.iter().map(|it| it.id.to_string()).collect(),

@@ -30,7 +30,7 @@ use note::{SignatureLine, SignedCheckpoint, UnixSeconds, VerifierKey};
 pub struct Policy {
     logs: Vec<PolicyLog>,
     witnesses: Vec<PolicyWitness>,
-    groups: Vec<Group>,
+    groups: Vec<SignerGroup>,
     quorum: Quorum,
 }
 
@@ -55,7 +55,7 @@ pub struct PolicyWitness {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Group {
+struct SignerGroup {
     name: String,
     needed: Threshold,
     members: Vec<String>,
@@ -201,7 +201,7 @@ impl Policy {
     }
 }
 
-impl Group {
+impl SignerGroup {
     fn threshold(&self) -> usize {
         match self.needed {
             Threshold::All => self.members.len(),
@@ -245,7 +245,7 @@ fn write_url(f: &mut impl fmt::Write, url: Option<&str>) -> fmt::Result {
     }
 }
 
-impl fmt::Display for Group {
+impl fmt::Display for SignerGroup {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "group {} ", self.name)?;
         match self.needed {

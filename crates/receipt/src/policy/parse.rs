@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use caucus::parse_number;
 use note::{Algorithm, VerifierKey};
 
-use super::{Group, Policy, PolicyLog, PolicyWitness, Quorum, Threshold};
+use super::{Policy, PolicyLog, PolicyWitness, Quorum, SignerGroup, Threshold};
 use crate::lines::Malformed;
 
 /// Maximum size of a policy file in bytes.
@@ -57,7 +57,7 @@ struct PolicyReader {
     line: u32,
     logs: Vec<PolicyLog>,
     witnesses: Vec<PolicyWitness>,
-    groups: Vec<Group>,
+    groups: Vec<SignerGroup>,
     quorum: Option<Quorum>,
     /// Names of witnesses and groups.
     names: BTreeSet<String>,
@@ -133,7 +133,7 @@ impl PolicyReader {
         self.check_limit(self.groups.len())?;
         let name = self.define_name(name)?;
         let members = members.iter().map(ToString::to_string).collect();
-        self.groups.push(Group {
+        self.groups.push(SignerGroup {
             name,
             needed,
             members,

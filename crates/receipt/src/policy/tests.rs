@@ -36,7 +36,7 @@ fn nested() -> String {
     )
 }
 
-fn met(policy: &str, signed_by: &[&str]) -> bool {
+fn has_quorum(policy: &str, signed_by: &[&str]) -> bool {
     let signed_by: BTreeSet<&str> = signed_by.iter().copied().collect();
     Policy::parse(policy).unwrap().quorum_met(&signed_by)
 }
@@ -53,19 +53,25 @@ fn groups_of_groups_are_counted() {
         (&[], false),
         (&["both"], false),
     ] {
-        assert_eq!(met(&policy, signed_by), enough, "{signed_by:?}");
+        assert_eq!(has_quorum(&policy, signed_by), enough, "{signed_by:?}");
     }
 }
 
 #[test]
 fn all_any_none_and_a_single_witness() {
     let two = format!("witness A {}\nwitness B {}\n", vkey(1), vkey(2));
-    assert!(met(&format!("{two}quorum none\n"), &[]));
-    assert!(met(&format!("{two}quorum A\n"), &["A"]));
-    assert!(!met(&format!("{two}quorum A\n"), &["B"]));
-    assert!(met(&format!("{two}group g any A B\nquorum g\n"), &["B"]));
-    assert!(!met(&format!("{two}group g all A B\nquorum g\n"), &["B"]));
-    assert!(met(
+    assert!(has_quorum(&format!("{two}quorum none\n"), &[]));
+    assert!(has_quorum(&format!("{two}quorum A\n"), &["A"]));
+    assert!(!has_quorum(&format!("{two}quorum A\n"), &["B"]));
+    assert!(has_quorum(
+        &format!("{two}group g any A B\nquorum g\n"),
+        &["B"]
+    ));
+    assert!(!has_quorum(
+        &format!("{two}group g all A B\nquorum g\n"),
+        &["B"]
+    ));
+    assert!(has_quorum(
         &format!("{two}group g all A B\nquorum g\n"),
         &["A", "B"]
     ));

@@ -40,28 +40,28 @@ pub struct Signatory {
 }
 
 pub(super) fn check_author(
-    entry: &ParsedEntry,
+    parsed: &ParsedEntry,
     election: &Election,
     parts: &ReceiptParts<'_>,
 ) -> (Check, Author) {
     let name = CheckName::Author;
     let unknown = Author::NotKnown { name: None };
-    let Some(leaf) = &entry.leaf else {
-        let sentence = if parts.entry.is_some() && entry.check.result == CheckResult::NotChecked {
+    let Some(leaf) = &parsed.leaf else {
+        let sentence = if parts.entry.is_some() && parsed.check.result == CheckResult::NotChecked {
             "Not checked: who signed it, because this program does not know who may."
         } else {
             "Not checked: there is no report to look at."
         };
         return (Check::not_checked(name, sentence), unknown);
     };
-    let Some(note) = &entry.note else {
+    let Some(note) = &parsed.note else {
         let sentence = "Nobody signs derived totals: the nodes compute them, and so can anyone.";
         return (Check::passed(name, sentence), Author::Known(Vec::new()));
     };
     let version = election
         .in_force_at_leaf(parts.checkpoint.checkpoint(), parts.index)
         .unwrap_or_else(|| election.latest());
-    let author = match signatories(leaf, note, election, version) {
+    let author = match identify_author(leaf, note, election, version) {
         Ok(author) => author,
         Err(reason) => {
             let sentence = format!("The report's signatures are not valid: {reason}.");
@@ -90,7 +90,7 @@ pub(super) fn check_author(
     (check, author)
 }
 
-fn signatories(
+fn identify_author(
     leaf: &Leaf,
     note: &SignedNote,
     election: &Election,

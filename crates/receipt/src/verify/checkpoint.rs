@@ -48,7 +48,7 @@ pub(super) fn check_lines(
     for line in signed.lines() {
         checker.check_line(line, signed, election, version);
     }
-    let uncounted = signed.uncounted().map(|_| UNCOUNTED.to_string());
+    let uncounted = signed.uncounted().map(|_| UNUSABLE_LINE.to_string());
     checker.ignored.extend(uncounted);
     checker
         .signers
@@ -74,7 +74,7 @@ pub(super) fn check_lines(
 
 /// The sentence for a line that no key here can have made. It does not show the line's name, because the name
 /// is untrusted text.
-const UNCOUNTED: &str =
+const UNUSABLE_LINE: &str =
     "A line was ignored: it has a name that no key here can have, or repeats another line's.";
 
 #[derive(Default)]
@@ -126,12 +126,12 @@ impl LineChecker {
                 }),
                 Some(_) | None => self.bad_cosigner = Some(line.name.clone()),
             },
-            None => self.check_uncounted(line, signed, election, version),
+            None => self.check_foreign_key(line, signed, election, version),
         }
     }
 
     /// Handles a line whose key this version does not count.
-    fn check_uncounted(
+    fn check_foreign_key(
         &mut self,
         line: &SignatureLine,
         signed: &SignedCheckpoint,
@@ -224,7 +224,7 @@ fn find_in_any_version<'e>(
     election.versions().iter().find_map(|version| {
         let manifest = version.manifest();
         let keys = |node: &'e NodeLine| [&node.log, &node.cosigner];
-        let node_key = manifest.machines().flat_map(keys).find(claims);
+        let node_key = manifest.nodes_and_spares().flat_map(keys).find(claims);
         let node = node_key.map(|key| (key, true));
         let witness = || manifest.witnesses.iter().map(|it| &it.key).find(claims);
         node.or_else(|| witness().map(|key| (key, false)))

@@ -35,7 +35,7 @@ impl UnverifiedReceipt {
     pub fn verify(&self, election: &Election) -> Verification {
         let parts = ReceiptParts {
             entry: Some(self.entry()),
-            leaf: self.leaf_hash(),
+            leaf_hash: self.leaf_hash(),
             index: self.index(),
             proof: self.proof(),
             checkpoint: self.checkpoint(),
@@ -46,9 +46,9 @@ impl UnverifiedReceipt {
 
 /// The content of a receipt, from its file or its short form.
 pub(crate) struct ReceiptParts<'r> {
-    /// The exact bytes of the leaf, if they are available. INVARIANT: `leaf` is their hash.
+    /// The exact bytes of the leaf, if they are available. INVARIANT: `leaf_hash` is their hash.
     pub(crate) entry: Option<&'r [u8]>,
-    pub(crate) leaf: LeafHash,
+    pub(crate) leaf_hash: LeafHash,
     pub(crate) index: LeafIndex,
     pub(crate) proof: &'r InclusionProof,
     pub(crate) checkpoint: &'r SignedCheckpoint,
@@ -128,7 +128,7 @@ impl ReceiptParts<'_> {
                 lost: self.recovery_that_lost_leaf(election),
             })),
             (None, None, _) => Verdict::RecordedUnread(Box::new(Unread {
-                leaf: self.leaf,
+                leaf: self.leaf_hash,
                 index: self.index,
                 level,
                 signers,
@@ -185,9 +185,12 @@ impl ReceiptParts<'_> {
 
     fn check_inclusion(&self) -> Check {
         let checkpoint = self.checkpoint.checkpoint();
-        let proven = self
-            .proof
-            .verify(self.index, checkpoint.size, self.leaf, &checkpoint.root);
+        let proven = self.proof.verify(
+            self.index,
+            checkpoint.size,
+            self.leaf_hash,
+            &checkpoint.root,
+        );
         let hashes = self.proof.hashes.len();
         let path = caucus::counted_as(hashes, "hash leads", "hashes lead");
         if proven.is_err() {
@@ -196,7 +199,7 @@ impl ReceiptParts<'_> {
         }
         let sentence = format!(
             "{path} from the report to the root: it is in the log exactly as shown here, under the code {}.",
-            ShortCode::of_leaf(&self.leaf)
+            ShortCode::of_leaf(&self.leaf_hash)
         );
         Check::passed(CheckName::Inclusion, sentence)
     }

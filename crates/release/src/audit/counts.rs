@@ -34,7 +34,7 @@ impl Fraction {
 
 /// How well the rules reproduce the published awards.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Reproduction {
+pub struct ReproducedAwards {
     /// Precincts with groups and without contradictions in totals, alignments or sums of delegates.
     pub clean: Fraction,
     /// Precincts with both alignments. A single delegate must have gone to a largest group.
@@ -66,8 +66,8 @@ pub(super) fn reproduction(
     roster: &Roster,
     sheets: &Sheets,
     codes_by_unit: &BTreeMap<&UnitId, Vec<FindingCode>>,
-) -> Reproduction {
-    let mut reproduction = Reproduction::default();
+) -> ReproducedAwards {
+    let mut reproduction = ReproducedAwards::default();
     for (id, sheet) in &sheets.units {
         let Some(unit) = roster.unit(id) else {
             continue;
@@ -82,8 +82,8 @@ pub(super) fn reproduction(
         let is_reproduced = permitted(rules, unit, sheet, &alignments.reported)
             && !codes.contains(&FindingCode::SingleDelegateNotTop);
         reproduction.all.record(is_reproduced);
-        let has_groups = delegates_to_elect(rules, unit, alignments.attendees).get() > 1;
-        if has_groups && UNCLEAN_CODES.iter().all(|code| !codes.contains(code)) {
+        let elects_several = delegates_to_elect(rules, unit, alignments.attendees).get() > 1;
+        if elects_several && UNCLEAN_CODES.iter().all(|code| !codes.contains(code)) {
             reproduction.clean.record(is_reproduced);
         }
     }

@@ -7,8 +7,8 @@ use caucus::{
     UnitId, Worksheet, findings, published_empty, published_pool,
 };
 
-use super::{LocatedFinding, Subject};
-use crate::published::Published;
+use super::{FindingSubject, LocatedFinding};
+use crate::published::PublishedUnit;
 use crate::series::Series;
 use crate::sheets::Sheets;
 use crate::snapshot::{Equivalents, Snapshot};
@@ -89,7 +89,7 @@ impl SnapshotChecks<'_> {
     pub(super) fn unanswerable(self) -> BTreeMap<FindingCode, &'static str> {
         let reason = "a release does not show the events of the night";
         let mut unanswerable = BTreeMap::from(EVENT_CHECKS.map(|code| (code, reason)));
-        let has_attendance = |published: &Published| published.attendees.is_some();
+        let has_attendance = |published: &PublishedUnit| published.attendees.is_some();
         if !self.snapshot.units.values().any(has_attendance) {
             let reason = "no attendance was published";
             unanswerable.extend(ATTENDANCE_CHECKS.map(|code| (code, reason)));
@@ -181,7 +181,7 @@ impl SnapshotChecks<'_> {
         for (id, (is_complete, rows)) in sites {
             let pool = self.rules.pool(id).filter(|_| is_complete);
             if let Some(finding) = pool.and_then(|pool| published_pool(pool, rows)) {
-                let subject = Subject::Pool(id.clone());
+                let subject = FindingSubject::Pool(id.clone());
                 let entries = by_code.entry(finding.code).or_default();
                 entries.push(LocatedFinding { subject, finding });
             }
@@ -192,7 +192,7 @@ impl SnapshotChecks<'_> {
     /// it.
     fn add_finding(self, by_code: &mut FindingsByCode, id: &UnitId, finding: Finding) {
         let entries = by_code.entry(finding.code).or_default();
-        let subject = Subject::for_unit(self.roster, id);
+        let subject = FindingSubject::for_unit(self.roster, id);
         match entries.iter_mut().find(|it| it.subject == subject) {
             Some(earlier) => {
                 earlier.finding.cells.extend(finding.cells);
@@ -206,7 +206,7 @@ impl SnapshotChecks<'_> {
 
 /// Finds a different number of people in the two alignments. [`findings`] does not report this for a
 /// sheet without delegates, because it regards the sheet as incomplete.
-fn totals_differ(published: &Published) -> Option<Finding> {
+fn totals_differ(published: &PublishedUnit) -> Option<Finding> {
     let (first, last) = (published.first_total(), published.final_total());
     let has_both = first > People::ZERO && last > People::ZERO;
     (has_both && first != last).then(|| Finding::totals_differ(first, last))

@@ -16,7 +16,7 @@ use caucus::{
     TotalsError, UnitId,
 };
 
-pub use counts::{ExactSdes, Fraction, Reproduction};
+pub use counts::{ExactSdes, Fraction, ReproducedAwards};
 
 use crate::series::{Series, Step};
 use crate::sheets::Sheets;
@@ -35,7 +35,7 @@ pub struct Audit {
     /// The findings by code, with an entry for every code. The worst codes come first.
     pub findings: BTreeMap<FindingCode, Vec<LocatedFinding>>,
     /// How well the rules reproduce the published awards.
-    pub reproduction: Reproduction,
+    pub reproduction: ReproducedAwards,
     /// How many units have exactly the published equivalents.
     pub exact_sdes: ExactSdes,
     /// The results, added up from the sheets.
@@ -48,14 +48,14 @@ pub struct Audit {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LocatedFinding {
     /// The place.
-    pub subject: Subject,
+    pub subject: FindingSubject,
     /// The finding.
     pub finding: Finding,
 }
 
 /// What a finding is about.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Subject {
+pub enum FindingSubject {
     /// A precinct.
     Precinct(UnitId),
     /// A satellite.
@@ -66,14 +66,14 @@ pub enum Subject {
 
 /// The units that a line of the published analysis counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Population {
+pub enum CountedUnits {
     /// All units.
     Units,
     /// Only precincts: the analysis did not judge the alignments of satellites.
     Precincts,
 }
 
-impl Population {
+impl CountedUnits {
     /// The units that the published analysis counts for a code.
     pub const fn of(code: FindingCode) -> Self {
         // The analysis is of 2020, so no later code belongs in this list.
@@ -98,8 +98,11 @@ impl Population {
     }
 
     /// Whether it counts this subject.
-    const fn includes(self, subject: &Subject) -> bool {
-        !matches!((self, subject), (Self::Precincts, Subject::Satellite(_)))
+    const fn includes(self, subject: &FindingSubject) -> bool {
+        !matches!(
+            (self, subject),
+            (Self::Precincts, FindingSubject::Satellite(_))
+        )
     }
 }
 
@@ -138,10 +141,8 @@ impl Audit {
             },
             equivalents: snapshot.equivalents,
             reproduction: match snapshot.equivalents {
-                Equivalents::Published => {
-                    counts::reproduction(rules, roster, sheets, &codes_by_unit)
-                }
-                Equivalents::Absent => Reproduction::default(),
+                Equivalents::Present => counts::reproduction(rules, roster, sheets, &codes_by_unit),
+                Equivalents::Absent => ReproducedAwards::default(),
             },
             exact_sdes: counts::exact_sdes(rules, roster, snapshot, sheets, &totals),
             results: totals.results(Basis::Reported, roster.counties(), rules, &scale)?,
@@ -152,24 +153,24 @@ impl Audit {
 
     /// How many places trip a check, counted as the published analysis counts them.
     pub fn count(&self, code: FindingCode) -> u64 {
-        let population = Population::of(code);
+        let counted_units = CountedUnits::of(code);
         let located = self.findings.get(&code).into_iter().flatten();
         to_u64(
             located
-                .filter(|it| population.includes(&it.subject))
+                .filter(|it| counted_units.includes(&it.subject))
                 .count(),
         )
     }
 
     /// How many satellites trip a check that the published analysis counts only by precinct.
-    pub fn uncounted_satellites(&self, code: FindingCode) -> u64 {
+    pub fn satellites_outside_analysis(&self, code: FindingCode) -> u64 {
         let all = self.findings.get(&code).map_or(0, Vec::len);
         to_u64(all).saturating_sub(self.count(code))
     }
 
     /// Units with any error, counted as the published analysis counts them.
     pub fn error_units(&self) -> Vec<&UnitId> {
-        self.units_with_errors(Population::includes)
+        self.units_with_errors(CountedUnits::includes)
     }
 
     /// Units with any error, including satellites that the published analysis does not count.
@@ -177,20 +178,24 @@ impl Audit {
         self.units_with_errors(|_, _| true)
     }
 
-    fn units_with_errors(&self, is_counted: impl Fn(Population, &Subject) -> bool) -> Vec<&UnitId> {
+    fn units_with_errors(
+        &self,
+        is_counted: impl Fn(CountedUnits, &FindingSubject) -> bool,
+    ) -> Vec<&UnitId> {
         let mut units = BTreeSet::new();
         for (code, located) in &self.findings {
             if code.severity() == Severity::Error {
                 let subjects = located.iter().map(|located| &located.subject);
-                let counted = subjects.filter(|subject| is_counted(Population::of(*code), subject));
-                units.extend(counted.filter_map(Subject::unit));
+                let counted =
+                    subjects.filter(|subject| is_counted(CountedUnits::of(*code), subject));
+                units.extend(counted.filter_map(FindingSubject::unit));
             }
         }
         units.into_iter().collect()
     }
 }
 
-impl Subject {
+impl FindingSubject {
     /// The unit. None for a pool.
     pub const fn unit(&self) -> Option<&UnitId> {
         match self {

@@ -8,7 +8,7 @@ use spreadsheet::{TableError, is_table};
 use crate::series::paths_in;
 
 /// The tables whose names begin with `prefix`, in the order of their days.
-pub(super) fn state_files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, TableError> {
+pub(super) fn snapshot_paths(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, TableError> {
     let mut paths = BTreeSet::new();
     for path in paths_in(folder)? {
         let name = stem_of(&path);
@@ -24,25 +24,25 @@ pub(crate) fn stem_of(file: &Path) -> String {
     name.to_string_lossy().into_owned()
 }
 
-/// The day, and perhaps the time, in the name of a state: `20191020-1940`.
+/// The day, and perhaps the time, in the name of a snapshot: `20191020-1940`.
 fn day_of(name: &str) -> String {
     let parts = name.split('-');
     let digits = parts.filter(|part| part.len() >= 4 && part.bytes().all(|it| it.is_ascii_digit()));
     digits.collect::<Vec<_>>().join("-")
 }
 
-/// The turnout of the same state. Failing that, the only one of the same day whose name does not contradict:
+/// The turnout of the same snapshot. Failing that, the only one of the same day whose name does not contradict:
 /// `votes-first-20200222` has `turnout-20200222`, but `votes-final` does not have `turnout-early`.
 pub(super) fn turnout_of<'a>(votes: &str, turnouts: &'a [PathBuf]) -> Option<&'a PathBuf> {
-    let state =
+    let name_words =
         |name: &str| -> BTreeSet<String> { name.split('-').skip(1).map(str::to_owned).collect() };
-    let votes_state = Some(state(votes)).filter(|_| votes.starts_with("votes-"))?;
-    let is_exact = |file: &&PathBuf| state(&stem_of(file)) == votes_state;
+    let votes_words = Some(name_words(votes)).filter(|_| votes.starts_with("votes-"))?;
+    let is_exact = |file: &&PathBuf| name_words(&stem_of(file)) == votes_words;
     let mut near_matches = turnouts.iter().filter(|file| {
         let name = stem_of(file);
-        let other = state(&name);
+        let other = name_words(&name);
         day_of(&name) == day_of(votes)
-            && (other.is_subset(&votes_state) || votes_state.is_subset(&other))
+            && (other.is_subset(&votes_words) || votes_words.is_subset(&other))
     });
     let only_near_match = || near_matches.next().filter(|_| near_matches.count() == 0);
     turnouts.iter().find(is_exact).or_else(only_near_match)

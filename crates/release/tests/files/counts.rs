@@ -3,7 +3,7 @@
 use std::fs;
 
 use caucus::FindingCode;
-use release::{Audit, Equivalents, Places, Series};
+use release::{Audit, Equivalents, RosterFiles, Series};
 use tempfile::TempDir;
 
 use super::{SECOND, folder, rules};
@@ -16,14 +16,14 @@ fn counts(text: &str) -> String {
 
 /// A series in which the second release is followed by one with only counts, and then by a complete
 /// one.
-fn series(third: &str, fourth: &str) -> (TempDir, Places, Series) {
+fn series(third: &str, fourth: &str) -> (TempDir, RosterFiles, Series) {
     let dir = folder("counties.csv", "Adair", "Adair");
     let snapshots = dir.path().join("snapshots");
     fs::write(snapshots.join("03_counts.csv"), third).unwrap();
     fs::write(snapshots.join("04_whole.csv"), fourth).unwrap();
-    let places = Places::read(dir.path(), &rules()).unwrap();
-    let series = Series::read(dir.path(), &places, &rules()).unwrap();
-    (dir, places, series)
+    let roster_files = RosterFiles::read(dir.path(), &rules()).unwrap();
+    let series = Series::read(dir.path(), &roster_files, &rules()).unwrap();
+    (dir, roster_files, series)
 }
 
 #[test]
@@ -36,9 +36,9 @@ fn counts_alone_are_audited_for_what_they_are() {
     // The final alignment has two people fewer, and a viable group has lost them.
     let lost = |text: &str| text.replace("Sanders,30,30", "Sanders,30,28");
     for third in [lost(&counts(SECOND)), lost(&empty.collect::<String>())] {
-        let (_dir, places, mut series) = series(&third, SECOND);
+        let (_dir, roster_files, mut series) = series(&third, SECOND);
         series.steps.pop();
-        let audit = Audit::of(&rules(), &places.roster, &series)
+        let audit = Audit::of(&rules(), &roster_files.roster, &series)
             .unwrap()
             .unwrap();
         assert_eq!(audit.equivalents, Equivalents::Absent);
@@ -78,7 +78,7 @@ fn missing_equivalents_are_no_change() {
         .map(|(unit, finding)| format!("{unit}: {}", finding.figures))
         .collect();
     assert_eq!(changed, ["19001-2SE: sanders sde: 0.3922, now 0.3138"]);
-    let (whole, left_out) = other.with_equivalents();
+    let (whole, left_out) = other.only_with_equivalents();
     assert_eq!(left_out, ["03_counts"]);
     assert_eq!((whole.steps.len(), whole.changed().count()), (3, 1));
 }

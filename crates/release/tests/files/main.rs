@@ -13,7 +13,7 @@ use std::fs;
 use std::path::Path;
 
 use caucus::{Alignments, Rules, UnitId};
-use release::{FieldError, Places, ReleaseError, Series, Sheets, Snapshot, snapshot_files};
+use release::{FieldError, ReleaseError, RosterFiles, Series, Sheets, Snapshot, snapshot_files};
 use tempfile::TempDir;
 
 const RULES: &str = "\
@@ -97,11 +97,11 @@ fn folder(file: &str, from: &str, to: &str) -> TempDir {
     dir
 }
 
-fn read(dir: &Path) -> Result<(Places, Series), ReleaseError> {
+fn read(dir: &Path) -> Result<(RosterFiles, Series), ReleaseError> {
     let rules = rules();
-    let places = Places::read(dir, &rules)?;
-    let series = Series::read(dir, &places, &rules)?;
-    Ok((places, series))
+    let roster_files = RosterFiles::read(dir, &rules)?;
+    let series = Series::read(dir, &roster_files, &rules)?;
+    Ok((roster_files, series))
 }
 
 /// The error for a changed file, without the file's name, and what is wrong. Every error text ends
@@ -135,8 +135,8 @@ fn wrong(error: ReleaseError) -> FieldError {
 #[test]
 fn all_snapshots_are_read_in_order_with_what_each_adds() {
     let dir = folder("counties.csv", "Adair", "Adair");
-    let (places, series) = read(dir.path()).unwrap();
-    assert_eq!(places.roster.unit_count(), 5);
+    let (roster_files, series) = read(dir.path()).unwrap();
+    assert_eq!(roster_files.roster.unit_count(), 5);
     let added: Vec<(&str, usize)> = series
         .steps
         .iter()
@@ -182,9 +182,9 @@ fn a_unit_that_vanishes_is_gone() {
 #[test]
 fn head_counts_and_delegates_are_inferred_from_what_they_were_worth() {
     let dir = folder("counties.csv", "Adair", "Adair");
-    let (places, series) = read(dir.path()).unwrap();
+    let (roster_files, series) = read(dir.path()).unwrap();
     let snapshot = &series.steps.last().unwrap().snapshot;
-    let sheets = Sheets::infer(&rules(), &places.roster, snapshot);
+    let sheets = Sheets::infer(&rules(), &roster_files.roster, snapshot);
     let pools: Vec<u64> = sheets.pools.values().map(|people| people.get()).collect();
     assert_eq!(pools, [80]);
     let findings: Vec<(&str, &str)> = sheets
@@ -214,9 +214,9 @@ fn head_counts_and_delegates_are_inferred_from_what_they_were_worth() {
 #[test]
 fn equivalents_of_no_whole_delegates_are_kept_beside_the_nearest() {
     let dir = folder("snapshots/01_first.csv", "22,0.1569", "22,0.1769");
-    let (places, series) = read(dir.path()).unwrap();
+    let (roster_files, series) = read(dir.path()).unwrap();
     let snapshot = &series.steps.first().unwrap().snapshot;
-    let sheets = Sheets::infer(&rules(), &places.roster, snapshot);
+    let sheets = Sheets::infer(&rules(), &roster_files.roster, snapshot);
     let id = unit("19001-1-NW");
     let finding = sheets.findings.get(&id).unwrap();
     assert_eq!(
@@ -335,7 +335,7 @@ fn read_names_a_missing_file() {
     assert!(error.contains("contains no snapshots"), "{error}");
     let rules = rules();
     let whole = folder("counties.csv", "Adair", "Adair");
-    let places = Places::read(whole.path(), &rules).unwrap();
-    let gone = Snapshot::read(&dir.path().join("06.csv"), &places, &rules);
+    let roster_files = RosterFiles::read(whole.path(), &rules).unwrap();
+    let gone = Snapshot::read(&dir.path().join("06.csv"), &roster_files, &rules);
     assert!(gone.unwrap_err().to_string().contains("06.csv"));
 }

@@ -5,19 +5,19 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use caucus::UnitId;
-use release::{Places, Published, Snapshot};
+use release::{PublishedUnit, RosterFiles, Snapshot};
 
 use super::{SECOND, folder, rules};
 
-type Units = BTreeMap<UnitId, Published>;
+type Units = BTreeMap<UnitId, PublishedUnit>;
 
 /// Reads a snapshot that was saved in this form. Returns its units and the skipped lines.
 fn saved(name: &str, bytes: &[u8]) -> (Units, Option<String>) {
     let dir = folder("counties.csv", "Adair", "Adair");
     let file = dir.path().join("snapshots").join(name);
     fs::write(&file, bytes).unwrap();
-    let places = Places::read(dir.path(), &rules()).unwrap();
-    let snapshot = Snapshot::read(&file, &places, &rules());
+    let roster_files = RosterFiles::read(dir.path(), &rules()).unwrap();
+    let snapshot = Snapshot::read(&file, &roster_files, &rules());
     let said = |error| format!("{error}\n{}", String::from_utf8_lossy(bytes));
     let snapshot = snapshot.map_err(said).unwrap();
     let skipped = snapshot
@@ -114,12 +114,12 @@ fn names_of_places_have_one_spelling() {
     let precincts = dir.path().join("precincts.csv");
     let text = fs::read_to_string(&precincts).unwrap();
     fs::write(&precincts, text.replace("Adair", "Adaír")).unwrap();
-    let places = Places::read(dir.path(), &rules()).unwrap();
-    let county = places.roster.counties().next().unwrap();
+    let roster_files = RosterFiles::read(dir.path(), &rules()).unwrap();
+    let county = roster_files.roster.counties().next().unwrap();
     assert_eq!(county.name, "Adaír");
     let file = dir.path().join("snapshots/02_second.csv");
     fs::write(&file, SECOND.replace("Adair", "Adai\u{301}r")).unwrap();
-    let snapshot = Snapshot::read(&file, &places, &rules()).unwrap();
+    let snapshot = Snapshot::read(&file, &roster_files, &rules()).unwrap();
     assert_eq!(snapshot.units.len(), 5);
 }
 
@@ -133,8 +133,8 @@ fn a_wrong_cell_is_named_at_the_line_that_an_editor_shows() {
             let dir = folder("counties.csv", "Adair", "Adair");
             let file = dir.path().join("snapshots/02_second.csv");
             fs::write(&file, &text).unwrap();
-            let places = Places::read(dir.path(), &rules()).unwrap();
-            let said = Snapshot::read(&file, &places, &rules())
+            let roster_files = RosterFiles::read(dir.path(), &rules()).unwrap();
+            let said = Snapshot::read(&file, &roster_files, &rules())
                 .unwrap_err()
                 .to_string();
             let line = 6 + before.matches('\n').count();
@@ -149,8 +149,8 @@ fn read_refuses_a_damaged_workbook() {
     let dir = folder("counties.csv", "Adair", "Adair");
     let file = dir.path().join("snapshots/02_second.csv");
     fs::write(&file, b"PK\x03\x04\x14\0\x06\0").unwrap();
-    let places = Places::read(dir.path(), &rules()).unwrap();
-    let error = Snapshot::read(&file, &places, &rules()).unwrap_err();
+    let roster_files = RosterFiles::read(dir.path(), &rules()).unwrap();
+    let error = Snapshot::read(&file, &roster_files, &rules()).unwrap_err();
     let why = std::error::Error::source(&error).unwrap().to_string();
     assert!(why.contains("CSV UTF-8"), "{why}");
 }

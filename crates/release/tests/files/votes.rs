@@ -21,8 +21,8 @@ fn read(files: &[(&str, &str)], office: Option<&str>) -> Result<(String, String)
         &folder.path().join(files.first().unwrap().0),
         office,
     )?;
-    let state = count.states.first().unwrap();
-    let sheets = state.sheets.iter().map(|(unit, sheet)| {
+    let snapshot = count.snapshots.first().unwrap();
+    let sheets = snapshot.sheets.iter().map(|(unit, sheet)| {
         let numbers = count
             .rules
             .cells()
@@ -31,7 +31,7 @@ fn read(files: &[(&str, &str)], office: Option<&str>) -> Result<(String, String)
     });
     Ok((
         sheets.collect::<Vec<_>>().join(" "),
-        state.warnings.join("\n"),
+        snapshot.warnings.join("\n"),
     ))
 }
 
@@ -66,7 +66,7 @@ fn of_file_takes_a_named_precinct_for_a_total_only_beyond_chance() {
 #[test]
 fn of_file_matches_turnout_or_warns() {
     let (matched, none) = ("1 [52, 30, 20] 2 [9, 10, 15]", "1 [30, 20] 2 [10, 15]");
-    for (state, turnout, expected, warning) in [
+    for (snapshot, turnout, expected, warning) in [
         (
             "final",
             "precinct_id,attended\nAlder,01,52\nAlder,02,9\nAlder,03,4",
@@ -105,7 +105,10 @@ fn of_file_matches_turnout_or_warns() {
             "no file of turnout",
         ),
     ] {
-        let (name, text) = (format!("turnout-{state}.csv"), format!("county,{turnout}"));
+        let (name, text) = (
+            format!("turnout-{snapshot}.csv"),
+            format!("county,{turnout}"),
+        );
         let (sheets, warnings) = read(&[("votes-final.csv", VOTES), (&name, &text)], None).unwrap();
         assert_eq!(sheets, expected, "{turnout}");
         assert!(warnings.contains(warning), "{warnings}");

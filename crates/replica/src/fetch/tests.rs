@@ -47,9 +47,9 @@ async fn purged_log(disk: &SimDisk) -> SimLog {
 
 /// Records all events.
 #[derive(Default)]
-struct Told(Mutex<Vec<Event>>);
+struct EventRecorder(Mutex<Vec<Event>>);
 
-impl Observer for Told {
+impl Observer for EventRecorder {
     fn on_applied(&self, _entries: usize, _took: Duration) {}
 
     fn on_event(&self, event: &Event) {
@@ -59,20 +59,20 @@ impl Observer for Told {
 
 /// The results: which node sent the snapshot, where the state and the log end now, and the reported
 /// events.
-struct Came {
+struct FetchOutcome {
     from: Result<Option<u64>, Error>,
     applied: Option<LogId>,
     last: Option<u64>,
-    told: Vec<Event>,
+    events: Vec<Event>,
 }
 
-async fn fetched(others: &[(u64, LogId)]) -> Came {
+async fn fetched(others: &[(u64, LogId)]) -> FetchOutcome {
     let disk = SimDisk::new(1, 0..1);
     let log = purged_log(&disk).await;
     let state: Arc<SimState> = Arc::new(disk.state());
     assert_eq!(missing_entry(&log, &*state), Ok(Some(at(1, PURGED))));
-    let told = Arc::new(Told::default());
-    let observer: Arc<dyn Observer> = Arc::<Told>::clone(&told);
+    let recorder = Arc::new(EventRecorder::default());
+    let observer: Arc<dyn Observer> = Arc::<EventRecorder>::clone(&recorder);
     let mut config = ReplicaConfig::new(1, 1);
     config.blocking = BlockingExecutor::InPlace;
     config.observer = observer;
@@ -80,42 +80,42 @@ async fn fetched(others: &[(u64, LogId)]) -> Came {
     let own = [(1, at(1, LAST))].into_iter();
     let others = OtherMembers::with_snapshots(own.chain(others.iter().copied()));
     let from = fetch_missing_state(&config, &log, &state, &others).await;
-    let told = told.0.lock().unwrap().clone();
-    Came {
+    let events = recorder.0.lock().unwrap().clone();
+    FetchOutcome {
         from,
         applied: state_machine::last_applied(&*state).unwrap().last_log_id,
         last: log.bounds().unwrap().last.map(|last| last.index),
-        told,
+        events,
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_snapshot_that_agrees_with_the_log_leaves_the_log_as_it_is() {
     for last in [at(1, PURGED), at(1, 15), at(1, LAST), at(2, LAST + 5)] {
-        let came = fetched(&[(2, last)]).await;
-        assert_eq!(came.from, Ok(Some(2)), "{last}");
-        assert_eq!((came.applied, came.last), (Some(last), Some(LAST)));
-        assert_eq!(came.told, []);
+        let outcome = fetched(&[(2, last)]).await;
+        assert_eq!(outcome.from, Ok(Some(2)), "{last}");
+        assert_eq!((outcome.applied, outcome.last), (Some(last), Some(LAST)));
+        assert_eq!(outcome.events, []);
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn fetch_removes_entries_that_contradict_the_snapshot() {
-    let came = fetched(&[(2, at(2, 15))]).await;
-    assert_eq!(came.from, Ok(Some(2)));
-    assert_eq!((came.applied, came.last), (Some(at(2, 15)), Some(14)));
-    assert_eq!(came.told, [Event::Truncated { index: Some(14) }]);
+    let outcome = fetched(&[(2, at(2, 15))]).await;
+    assert_eq!(outcome.from, Ok(Some(2)));
+    assert_eq!((outcome.applied, outcome.last), (Some(at(2, 15)), Some(14)));
+    assert_eq!(outcome.events, [Event::Truncated { index: Some(14) }]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_member_that_is_away_or_behind_is_passed_over() {
     for behind in [vec![], vec![(2, at(1, PURGED - 1))]] {
         let with = [behind.clone(), vec![(3, at(1, 15))]].concat();
-        let came = fetched(&with).await;
-        assert_eq!(came.from, Ok(Some(3)), "{behind:?}");
-        let came = fetched(&behind).await;
-        assert!(matches!(came.from, Err(Error::Unavailable { .. })));
-        assert_eq!((came.applied, came.last), (None, Some(LAST)));
+        let outcome = fetched(&with).await;
+        assert_eq!(outcome.from, Ok(Some(3)), "{behind:?}");
+        let outcome = fetched(&behind).await;
+        assert!(matches!(outcome.from, Err(Error::Unavailable { .. })));
+        assert_eq!((outcome.applied, outcome.last), (None, Some(LAST)));
     }
 }
 

@@ -93,7 +93,8 @@ impl<S: State> Inbound<S> {
         if from == self.ordinal {
             return Err(Invalid("this node called itself"));
         }
-        let build = self.snapshot_covering(request.reach);
+        let min_index = request.reach;
+        let build = self.snapshot_covering(min_index);
         let snapshot = timeout(self.snapshot_deadline, build)
             .await
             .unwrap_or(Err(RefusedMessage::Behind))?;

@@ -14,8 +14,7 @@ pub(super) struct Complaint {
     pub(super) waiting_since: Option<Instant>,
     pub(super) accused: Option<u64>,
     pub(super) last_deposed: Option<u64>,
-    /// The node that was deposed at the last count.
-    deposed: Option<u64>,
+    deposed_at_previous_step: Option<u64>,
     /// How many leaders were deposed during this wait.
     doublings: u32,
     /// The term in which `waited` is counted.
@@ -49,7 +48,9 @@ impl Complaint {
         if self.waiting_since.is_none() {
             return;
         }
-        if std::mem::replace(&mut self.deposed, deposed) != deposed && deposed.is_some() {
+        if std::mem::replace(&mut self.deposed_at_previous_step, deposed) != deposed
+            && deposed.is_some()
+        {
             self.doublings = MAX_DOUBLINGS.min(self.doublings + 1);
             self.restart();
         }

@@ -10,16 +10,16 @@ use crate::suite::sim::disk::SimState;
 
 /// What all nodes share.
 #[derive(Default)]
-struct Night {
+struct SharedState {
     /// The nodes that answer no report while they lead.
-    idle: Mutex<BTreeSet<u64>>,
+    stalled: Mutex<BTreeSet<u64>>,
     checkpoint: AtomicU64,
-    tests: AtomicU64,
+    leader_test_count: AtomicU64,
 }
 
-struct Node(Replica<SimState>, Arc<Night>);
+struct Node(Replica<SimState>, Arc<SharedState>);
 
-impl ReceiptSource for Node {
+impl LeaderHealthSource for Node {
     fn checkpoint_size(&self) -> Option<u64> {
         Some(self.1.checkpoint.load(Relaxed))
     }
@@ -29,25 +29,25 @@ impl ReceiptSource for Node {
     }
 
     async fn test_leader(&self) -> bool {
-        self.1.tests.fetch_add(1, Relaxed);
+        self.1.leader_test_count.fetch_add(1, Relaxed);
         let leader = self.0.status().leader;
-        leader.is_some_and(|leader| !self.1.idle.lock().unwrap().contains(&leader))
+        leader.is_some_and(|leader| !self.1.stalled.lock().unwrap().contains(&leader))
     }
 }
 
 /// Only the nodes in `judging` follow the rule. The others behave like an earlier release.
-async fn start(idle: &[u64], judging: &[u64]) -> ([Replica<SimState>; 3], Arc<Night>) {
-    let night = Arc::new(Night::default());
-    night.idle.lock().unwrap().extend(idle);
+async fn start(stalled: &[u64], judging: &[u64]) -> ([Replica<SimState>; 3], Arc<SharedState>) {
+    let shared = Arc::new(SharedState::default());
+    shared.stalled.lock().unwrap().extend(stalled);
     let nodes = InProcessCluster::default().start_all().await;
     for (ordinal, replica) in (1..).zip(&nodes) {
         if judging.contains(&ordinal) {
-            let node = Node(replica.clone(), Arc::clone(&night));
+            let node = Node(replica.clone(), Arc::clone(&shared));
             tokio::spawn(async move { node.0.judge_leader(&node).await });
         }
     }
     sleep(Duration::from_secs(1)).await;
-    (nodes, night)
+    (nodes, shared)
 }
 
 /// The seconds at which another node has begun to lead, within so many seconds from now.
@@ -65,9 +65,9 @@ async fn changes(node: &Replica<SimState>, seconds: u64) -> Vec<u64> {
 
 #[tokio::test(start_paused = true)]
 async fn judge_leader_replaces_an_idle_leader_after_one_report() {
-    let (nodes, night) = start(&[1], &[2, 3]).await;
+    let (nodes, shared) = start(&[1], &[2, 3]).await;
     assert_eq!(changes(&nodes[2], 30).await, [0; 0], "no report waits");
-    assert_eq!(night.tests.load(Relaxed), 0);
+    assert_eq!(shared.leader_test_count.load(Relaxed), 0);
     nodes[1].record_unanswered_report();
     let changes = changes(&nodes[2], 60).await;
     assert!(matches!(changes[..], [5..=6]), "{changes:?}");
@@ -79,22 +79,25 @@ async fn judge_leader_replaces_an_idle_leader_after_one_report() {
 
 #[tokio::test(start_paused = true)]
 async fn judge_leader_keeps_a_leader_that_passes_the_tests() {
-    let (nodes, night) = start(&[], &[1, 2, 3]).await;
+    let (nodes, shared) = start(&[], &[1, 2, 3]).await;
     for _ in 0..60 {
         nodes[1].record_unanswered_report();
         assert_eq!(changes(&nodes[2], 1).await, [0; 0]);
     }
-    let tests = night.tests.load(Relaxed);
-    assert!((1..=180).contains(&tests), "{tests}");
+    let leader_test_count = shared.leader_test_count.load(Relaxed);
+    assert!(
+        (1..=180).contains(&leader_test_count),
+        "{leader_test_count}"
+    );
 }
 
 #[tokio::test(start_paused = true)]
 async fn judge_leader_keeps_a_leader_while_checkpoints_come() {
-    let (nodes, night) = start(&[1], &[1, 2, 3]).await;
+    let (nodes, shared) = start(&[1], &[1, 2, 3]).await;
     for _ in 0..20 {
         nodes[1].record_unanswered_report();
         assert_eq!(changes(&nodes[2], 3).await, [0; 0]);
-        night.checkpoint.fetch_add(1, Relaxed);
+        shared.checkpoint.fetch_add(1, Relaxed);
     }
 }
 
@@ -108,7 +111,7 @@ async fn judge_leader_needs_a_majority_that_follows_the_rule() {
 
 #[tokio::test(start_paused = true)]
 async fn judge_leader_doubles_its_patience_until_a_checkpoint_comes() {
-    let (nodes, night) = start(&[1, 2, 3], &[1, 2, 3]).await;
+    let (nodes, shared) = start(&[1, 2, 3], &[1, 2, 3]).await;
     for _ in 0..2 {
         nodes[1].record_unanswered_report();
         let changes = changes(&nodes[2], 70).await;
@@ -118,7 +121,7 @@ async fn judge_leader_doubles_its_patience_until_a_checkpoint_comes() {
             matches!(pauses[..], [5..=6, 8..=10, 16..=18, 32..=34]),
             "{pauses:?}"
         );
-        night.checkpoint.fetch_add(1, Relaxed);
+        shared.checkpoint.fetch_add(1, Relaxed);
         sleep(Duration::from_secs(2)).await;
     }
 }
@@ -128,20 +131,20 @@ async fn judge_leader_lets_the_accused_lead_again_if_no_other_wins() {
     let (nodes, _night) = start(&[1], &[1, 2, 3]).await;
     // The others say that they are fit, but never stand.
     for node in &nodes[1..] {
-        node.inner.candidacy.mark_torn();
+        node.inner.candidacy.set_torn();
     }
     nodes[1].record_unanswered_report();
     sleep(Duration::from_secs(7)).await;
-    assert!(nodes[0].propose(test_entry()).await.is_err());
+    assert!(nodes[0].propose(leader_test_entry()).await.is_err());
     sleep(Duration::from_secs(8)).await;
-    nodes[0].propose(test_entry()).await.unwrap();
+    nodes[0].propose(leader_test_entry()).await.unwrap();
 }
 
 #[tokio::test(start_paused = true)]
 async fn judge_leader_lets_a_drained_node_stand_while_reports_wait() {
     let (nodes, _night) = start(&[1], &[2, 3]).await;
     nodes[1].set_electable(false);
-    nodes[2].inner.candidacy.mark_torn();
+    nodes[2].inner.candidacy.set_torn();
     nodes[0].shutdown().await;
     assert_eq!(changes(&nodes[2], 30).await, [0; 0]);
     nodes[2].record_unanswered_report();

@@ -58,12 +58,12 @@ impl LinkMap {
 
     /// Whether each of the two nodes reaches the other. A link about which neither end reports is not whole.
     pub fn is_linked(&self, one: u64, other: u64) -> bool {
-        let is_known = self.has_report(one) || self.has_report(other);
+        let is_known = self.has_link_report(one) || self.has_link_report(other);
         one == other || (is_known && !self.probes_fail(one, other) && !self.probes_fail(other, one))
     }
 
     /// Whether `node` has sent a report lately, so that it is known to run.
-    pub fn has_report(&self, node: u64) -> bool {
+    pub fn has_link_report(&self, node: u64) -> bool {
         self.reports.contains_key(&node)
     }
 
@@ -78,10 +78,10 @@ impl LinkMap {
     }
 
     /// Whether `node` could not record as the leader, while another node could.
-    pub fn is_ignored(&self, node: u64) -> bool {
+    pub fn should_not_lead(&self, node: u64) -> bool {
         let helps = |voter| self.can_vote(voter) && self.is_linked(node, voter);
-        let is_cut_off = !self.viable_voters.contains(&node) && !self.is_majority(helps);
-        self.deposed == Some(node) || (is_cut_off && !self.viable_voters.is_empty())
+        let lacks_majority = !self.viable_voters.contains(&node) && !self.is_majority(helps);
+        self.deposed == Some(node) || (lacks_majority && !self.viable_voters.is_empty())
     }
 
     /// Whether `node` could use the lead, as far as it has said.
@@ -90,7 +90,7 @@ impl LinkMap {
     }
 
     /// Whether a report waits at any node.
-    pub(crate) fn has_waiting_node(&self) -> bool {
+    pub(crate) fn has_waiting_submission(&self) -> bool {
         self.reports.values().any(|it| it.watchdog.is_waiting)
     }
 
@@ -115,8 +115,8 @@ impl LinkMap {
     }
 
     /// Whether `node` reports that it is recovering a torn log.
-    pub(crate) fn is_torn(&self, node: u64) -> bool {
-        self.report(node).is_some_and(|it| it.is_torn)
+    pub(crate) fn has_torn_log(&self, node: u64) -> bool {
+        self.report(node).is_some_and(|it| it.has_torn_log)
     }
 
     /// The votes of the other nodes.
@@ -156,7 +156,7 @@ mod tests {
                 .filter(|it| it.1 == node)
                 .map(|it| it.0)
                 .collect(),
-            is_torn: torn.contains(&node),
+            has_torn_log: torn.contains(&node),
             unable_to_vote: torn.iter().copied().collect(),
             ..LinkReport::default()
         };
@@ -164,40 +164,42 @@ mod tests {
         LinkMap::new(vec![(1..=voters).collect()], reports.collect())
     }
 
-    fn ignored(map: &LinkMap) -> Vec<u64> {
-        map.voters().filter(|node| map.is_ignored(*node)).collect()
+    fn barred_leaders(map: &LinkMap) -> Vec<u64> {
+        map.voters()
+            .filter(|node| map.should_not_lead(*node))
+            .collect()
     }
 
     #[test]
     fn is_ignored_names_the_node_that_all_broken_links_share() {
         for failing in [[(2, 1), (3, 1)], [(1, 2), (1, 3)], [(1, 2), (3, 1)]] {
-            assert_eq!(ignored(&map(3, &[1, 2, 3], &failing, &[])), [1]);
-            assert_eq!(ignored(&map(3, &[2, 3], &failing, &[])), [1]);
+            assert_eq!(barred_leaders(&map(3, &[1, 2, 3], &failing, &[])), [1]);
+            assert_eq!(barred_leaders(&map(3, &[2, 3], &failing, &[])), [1]);
         }
     }
 
     #[test]
     fn is_ignored_spares_both_ends_of_a_single_broken_link() {
-        assert!(ignored(&map(3, &[2, 3], &[(1, 2), (2, 1)], &[])).is_empty());
-        assert!(ignored(&map(5, &[2, 3, 4, 5], &[(2, 1), (3, 1)], &[])).is_empty());
+        assert!(barred_leaders(&map(3, &[2, 3], &[(1, 2), (2, 1)], &[])).is_empty());
+        assert!(barred_leaders(&map(5, &[2, 3, 4, 5], &[(2, 1), (3, 1)], &[])).is_empty());
     }
 
     #[test]
     fn is_ignored_spares_a_node_if_no_other_can_lead() {
         let third_is_down = [(2, 1), (1, 3), (2, 3)];
-        assert!(ignored(&map(3, &[1, 2], &third_is_down, &[])).is_empty());
-        assert!(ignored(&map(3, &[1, 2, 3], &[(2, 1), (3, 1)], &[3])).is_empty());
+        assert!(barred_leaders(&map(3, &[1, 2], &third_is_down, &[])).is_empty());
+        assert!(barred_leaders(&map(3, &[1, 2, 3], &[(2, 1), (3, 1)], &[3])).is_empty());
         // Only node 5 has a majority, and its log may be too short to win.
         let pairs = (1..5).flat_map(|from| (from + 1..5).map(move |to| (from, to)));
         let star: Vec<_> = pairs.collect();
-        assert!(ignored(&map(5, &[1, 2, 3, 4, 5], &star, &[])).is_empty());
+        assert!(barred_leaders(&map(5, &[1, 2, 3, 4, 5], &star, &[])).is_empty());
     }
 
     #[test]
     fn is_ignored_names_a_stalled_node_with_one_broken_link() {
-        assert!(ignored(&map(3, &[1, 2, 3], &[], &[1])).is_empty());
+        assert!(barred_leaders(&map(3, &[1, 2, 3], &[], &[1])).is_empty());
         for reporters in [&[1, 2, 3][..], &[2, 3]] {
-            assert_eq!(ignored(&map(3, reporters, &[(1, 2)], &[1])), [1]);
+            assert_eq!(barred_leaders(&map(3, reporters, &[(1, 2)], &[1])), [1]);
         }
     }
 
@@ -205,7 +207,7 @@ mod tests {
     fn is_ignored_counts_no_link_between_two_silent_nodes() {
         // Node 1 has a whole link only to node 2, and node 5 is down.
         let failing = [(3, 1), (4, 1), (2, 5), (3, 5), (4, 5)];
-        assert_eq!(ignored(&map(5, &[2, 3, 4], &failing, &[])), [1, 5]);
+        assert_eq!(barred_leaders(&map(5, &[2, 3, 4], &failing, &[])), [1, 5]);
     }
 
     #[test]
@@ -242,7 +244,7 @@ mod tests {
     #[test]
     fn is_ignored_believes_no_single_node_about_the_others() {
         let failing = [(3, 1), (3, 2)];
-        assert_eq!(ignored(&map(3, &[1, 2, 3], &failing, &[])), [3]);
-        assert!(ignored(&map(3, &[3], &failing, &[])).is_empty());
+        assert_eq!(barred_leaders(&map(3, &[1, 2, 3], &failing, &[])), [3]);
+        assert!(barred_leaders(&map(3, &[3], &failing, &[])).is_empty());
     }
 }

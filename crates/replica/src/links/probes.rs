@@ -26,12 +26,12 @@ static PADDING: [u8; 9_000] = [0; 9_000];
 const MAX_PROBES: u32 = 10;
 
 /// This node's report, as a probe or as the answer to one.
-pub(crate) fn own_probe<S: State>(links: &Links, raft: &Raft<S>) -> raft::LinkReport {
-    let map = links.map();
+pub(crate) fn own_link_report<S: State>(links: &Links, raft: &Raft<S>) -> raft::LinkReport {
+    let map = links.link_map();
     let mut report = map.report(links.ordinal).cloned().unwrap_or_default();
-    report.flush_time = links.flushes.delay();
+    report.flush_time = links.disk_flushes.delay();
     report.vote = Some(raft.metrics().borrow_watched().vote);
-    wire::encode_report(&report, Bytes::from_static(&PADDING))
+    wire::encode_link_report(&report, Bytes::from_static(&PADDING))
 }
 
 /// Probes all other members, for as long as consensus runs.
@@ -67,13 +67,13 @@ async fn probe<S: State, T: Transport>(
         let (start, was_unreached) = (Instant::now(), links.is_unreached(to));
         let end = start + links.period;
         wakeup.mark_unchanged();
-        let answer = match timeout_at(end, peer.probe(own_probe(links, raft))).await {
+        let answer = match timeout_at(end, peer.probe(own_link_report(links, raft))).await {
             Ok(answer) => answer.map_err(|failure| failure.why().to_owned()),
             Err(_) => Err("no answer in time".to_owned()),
         };
         match answer {
             Ok(report) => {
-                links.record_answer(to, wire::decode_report(report));
+                links.record_answer(to, wire::decode_link_report(report));
                 if was_unreached {
                     tracing::info!(peer = to, address, "a member answers again");
                 }

@@ -12,10 +12,10 @@ use crate::{Error, Replica, Role};
 type Node = Replica<SimState>;
 
 /// The time within which a majority must record again. The clock is simulated.
-const PROMISE: Duration = Duration::from_secs(10);
+const RECOVERY_DEADLINE: Duration = Duration::from_secs(10);
 
 /// Waits until one of these nodes has committed an entry, and returns its ordinal.
-async fn recorder(nodes: &[&Node]) -> u64 {
+async fn wait_for_commit(nodes: &[&Node]) -> u64 {
     let recording = async {
         loop {
             for node in nodes {
@@ -29,14 +29,14 @@ async fn recorder(nodes: &[&Node]) -> u64 {
         }
     };
     let statuses = || nodes.iter().map(|node| node.status()).collect::<Vec<_>>();
-    let recorded = timeout(PROMISE, recording).await;
+    let recorded = timeout(RECOVERY_DEADLINE, recording).await;
     recorded.unwrap_or_else(|_| panic!("nothing is recorded: {:#?}", statuses()))
 }
 
 /// The faults of one node that let its heartbeats through.
 const FAULTS: [fn(&InProcessCluster, u64); 2] = [
     |cluster, node| cluster.close(&[(1, node), (2, node), (3, node)]),
-    |cluster, node| cluster.lose_large(Some(node)),
+    |cluster, node| cluster.drop_large_messages_of(Some(node)),
 ];
 
 #[tokio::test(start_paused = true)]
@@ -45,15 +45,15 @@ async fn half_dead_leader_is_replaced_and_stays_replaced() {
         let cluster = InProcessCluster::default();
         let [first, second, third] = cluster.start_all().await;
         fault(&cluster, 1);
-        let leader = recorder(&[&second, &third]).await;
+        let leader = wait_for_commit(&[&second, &third]).await;
         let term = second.status().term;
-        sleep(PROMISE).await;
-        assert_eq!(recorder(&[&second, &third]).await, leader);
+        sleep(RECOVERY_DEADLINE).await;
+        assert_eq!(wait_for_commit(&[&second, &third]).await, leader);
         assert_eq!(second.status().term, term);
         assert_ne!(first.status().role, Role::Leader);
 
         cluster.close(&[]);
-        cluster.lose_large(None);
+        cluster.drop_large_messages_of(None);
         sleep(Duration::from_secs(2)).await;
         assert_eq!(first.status().applied, second.status().applied);
         assert!(!first.links().is_cut_off(1) && !second.links().is_cut_off(1));
@@ -72,8 +72,8 @@ async fn half_dead_follower_does_not_unseat_the_leader() {
         let [first, _second, _third] = cluster.start_all().await;
         let term = first.status().term;
         fault(&cluster, 3);
-        sleep(PROMISE).await;
-        assert_eq!(recorder(&[&first]).await, 1);
+        sleep(RECOVERY_DEADLINE).await;
+        assert_eq!(wait_for_commit(&[&first]).await, 1);
         assert_eq!(first.status().term, term);
     }
 }
@@ -85,8 +85,8 @@ async fn half_dead_node_leads_again_if_no_other_can() {
     // It can call the others, and has the whole log.
     cluster.close(&[(2, 1), (3, 1)]);
     cluster.slow_disk(3, 3_600_000);
-    sleep(PROMISE).await;
-    assert_eq!(recorder(&[&first, &second, &third]).await, 1);
+    sleep(RECOVERY_DEADLINE).await;
+    assert_eq!(wait_for_commit(&[&first, &second, &third]).await, 1);
 }
 
 #[tokio::test(start_paused = true)]
@@ -97,15 +97,15 @@ async fn stalled_leader_with_one_broken_link_is_replaced() {
     let junk = Command::note(UnixMillis::new(1), b"no note".as_slice());
     drop(timeout(Duration::from_millis(100), first.propose(junk)).await);
     cluster.close(&[(1, 2), (2, 1)]);
-    recorder(&[&second, &third]).await;
+    wait_for_commit(&[&second, &third]).await;
 }
 
 #[tokio::test(start_paused = true)]
 async fn hand_over_refuses_a_node_that_is_cut_off() {
     let cluster = InProcessCluster::default();
     let [first, second, _third] = cluster.start_all().await;
-    cluster.lose_large(Some(3));
-    sleep(PROMISE).await;
+    cluster.drop_large_messages_of(Some(3));
+    sleep(RECOVERY_DEADLINE).await;
     let refused = first.transfer_leadership_to(3).await;
     assert!(matches!(refused, Err(Error::Invalid { .. })), "{refused:?}");
     first.transfer_leadership().await.unwrap();
@@ -122,7 +122,7 @@ async fn hand_over_passes_over_a_drained_node() {
         let refused = nodes[0].transfer_leadership_to(ordinal).await;
         assert!(matches!(refused, Err(Error::Invalid { .. })), "{refused:?}");
         nodes[0].transfer_leadership().await.unwrap();
-        assert_eq!(recorder(&nodes.each_ref()).await, 5 - ordinal);
+        assert_eq!(wait_for_commit(&nodes.each_ref()).await, 5 - ordinal);
     }
 }
 
@@ -134,14 +134,14 @@ async fn dead_leader_is_replaced_on_slow_disks() {
         let [first, second, third] = cluster.start_all().await;
         cluster.slow_disk(2, two);
         cluster.slow_disk(3, three);
-        recorder(&[&first]).await;
+        wait_for_commit(&[&first]).await;
         sleep(Duration::from_secs(1)).await;
         cluster.cut(1);
         first.shutdown().await;
-        recorder(&[&second, &third]).await;
+        wait_for_commit(&[&second, &third]).await;
         let term = second.status().term;
         for _ in 0..3 {
-            recorder(&[&second, &third]).await;
+            wait_for_commit(&[&second, &third]).await;
         }
         assert_eq!(second.status().term, term, "{two} and {three} ms");
     }
@@ -154,15 +154,15 @@ async fn hand_over_on_slow_disks_is_refused_or_ends_with_a_leader() {
         let [first, second, third] = cluster.start_all().await;
         (1..=3).for_each(|node| cluster.slow_disk(node, flush));
         for _ in 0..2 {
-            recorder(&[&first]).await;
+            wait_for_commit(&[&first]).await;
         }
         sleep(Duration::from_secs(2)).await;
         let refused = first.transfer_leadership_to(2).await;
         assert!(matches!(refused, Err(Error::Invalid { .. })), "{refused:?}");
-        assert_eq!(recorder(&[&first]).await, 1);
+        assert_eq!(wait_for_commit(&[&first]).await, 1);
 
         first.transfer_leadership().await.unwrap();
-        recorder(&[&second, &third]).await;
+        wait_for_commit(&[&second, &third]).await;
     }
 }
 
@@ -172,5 +172,5 @@ async fn hand_over_from_a_stalled_disk_learns_the_new_leader() {
     let [first, second, third] = cluster.start_all().await;
     cluster.slow_disk(1, 3_600_000);
     first.transfer_leadership().await.unwrap();
-    recorder(&[&second, &third]).await;
+    wait_for_commit(&[&second, &third]).await;
 }

@@ -48,7 +48,12 @@ impl Follower {
         let leader = first_request.vote.leader_id;
         let input = stream::iter([first_request]).chain(input);
         // A request may wait for the flush before its own.
-        let disk_time = self.links.map().flush_time(self.ordinal).min(SLOWEST_FLUSH) * 2;
+        let disk_time = self
+            .links
+            .link_map()
+            .flush_time(self.ordinal)
+            .min(SLOWEST_FLUSH)
+            * 2;
         let progress = Arc::new(AppendProgress::new(self.max_wait + disk_time));
         let on_request = Arc::clone(&progress);
         let on_end = Arc::clone(&progress);
@@ -66,7 +71,9 @@ impl Follower {
         let links = Arc::clone(&self.links);
         let answers = watch_progress(answers, progress).map(move |answer| {
             let answer = answer?;
-            if matches!(answer, Err(AppendError::Conflict { .. })) && links.map().is_torn(to) {
+            if matches!(answer, Err(AppendError::Conflict { .. }))
+                && links.link_map().has_torn_log(to)
+            {
                 return Ok(answer);
             }
             acknowledged.check_regression(to, leader, answer)

@@ -11,7 +11,7 @@ use crate::suite::in_process::InProcessCluster;
 use crate::suite::sim::disk::SimState;
 
 /// Waits until node 1 leads, which creates the cluster, and writes so many entries that its log drops the beginning.
-async fn leads_without_its_beginning(leader: &Replica<SimState>) {
+async fn write_until_log_is_purged(leader: &Replica<SimState>) {
     let mut entries = 0;
     while leader.status().purged < Some(20) {
         entries += 1;
@@ -36,7 +36,7 @@ async fn applied(replica: &Replica<SimState>, index: u64) {
 async fn a_snapshot_that_is_refused_is_sent_again_at_growing_intervals() {
     let cluster = InProcessCluster::default();
     let (leader, _second) = (cluster.start(1).await, cluster.start(2).await);
-    leads_without_its_beginning(&leader).await;
+    write_until_log_is_purged(&leader).await;
     cluster.refuse_snapshots(true);
     let third = cluster.start(3).await;
     sleep(Duration::from_secs(1)).await;
@@ -118,8 +118,8 @@ async fn idle_nodes_wake_only_for_their_messages() {
     let parks = || Handle::current().metrics().worker_park_count(0);
     let before = parks();
     sleep(Duration::from_secs(10)).await;
-    let a_second = (parks() - before) / 10;
-    assert!((25..125).contains(&a_second), "{a_second}");
+    let parks_per_second = (parks() - before) / 10;
+    assert!((25..125).contains(&parks_per_second), "{parks_per_second}");
 }
 
 #[tokio::test(start_paused = true)]

@@ -59,7 +59,7 @@ impl Log for RocksLog {
         let purged_to = bounds.purged.as_ref().map(|purged| purged.position);
         Ok(Bounds {
             last: bounds.last.filter(|last| Some(*last) != purged_to),
-            purged: bounds.purged.map(|purged| purged.label),
+            purged: bounds.purged.map(|purged| purged.caller_data),
         })
     }
 
@@ -83,8 +83,9 @@ impl Log for RocksLog {
             .await
     }
 
-    async fn purge_to(&self, to: Position, label: Bytes) -> io::Result<()> {
-        self.submit(|log, done| log.purge_to(to, label, done)).await
+    async fn purge_to(&self, to: Position, encoded_log_id: Bytes) -> io::Result<()> {
+        self.submit(|log, done| log.purge_to(to, encoded_log_id, done))
+            .await
     }
 
     async fn read(&self, range: Range<u64>, max_bytes: usize) -> io::Result<Vec<Record>> {
@@ -116,7 +117,7 @@ impl Log for RocksLog {
         self.database.recovery() == Recovery::TornTail
     }
 
-    async fn mark_repaired(&self) -> io::Result<()> {
-        self.submit(LogDb::mark_repaired).await
+    async fn set_repaired(&self) -> io::Result<()> {
+        self.submit(LogDb::set_repaired).await
     }
 }

@@ -1,4 +1,4 @@
-//! The state in RocksDB, and its images: checkpoints that are sent to other nodes.
+//! The state in RocksDB, and its images: copies of the state that are sent to other nodes.
 //!
 //! The ledger's tables are column families with the same names. One more, `replica`, has a single
 //! row with the last applied position. It is written in the same batch as the rows that it
@@ -18,7 +18,7 @@ use headquarters::Headquarters;
 use ledger::{Changes, Fault, Overlay, Shared, Table, Tables, Value, Visit};
 use merkle::Hash;
 use note::{SignatureLine, VerifierKey};
-use store::{CheckpointFile, DataDir, StateDb, StateSnapshot, StateStore};
+use store::{CopiedFile, DataDir, StateDb, StateSnapshot, StateStore};
 
 use super::cache::{CommitCount, NotCached, TableCache};
 use super::roster::RosterCache;
@@ -56,7 +56,7 @@ pub struct RocksState {
     /// The folder for images.
     images_dir: PathBuf,
     next_image: AtomicU64,
-    current: Mutex<Option<RocksImage>>,
+    latest_image: Mutex<Option<RocksImage>>,
 }
 
 impl RocksState {
@@ -86,7 +86,7 @@ impl RocksState {
             decoded: RecentCache::new(DECODED_CAPACITY),
             images_dir,
             next_image: AtomicU64::new(0),
-            current: Mutex::new(None),
+            latest_image: Mutex::new(None),
         })
     }
 
@@ -107,7 +107,7 @@ impl RocksState {
 
     /// Whether commands of headquarters are missing, because a release that skips them ran on this
     /// state after headquarters had begun.
-    pub fn lacks_headquarters(&self) -> Result<bool, Fault> {
+    pub fn has_skipped_headquarters_commands(&self) -> Result<bool, Fault> {
         let applied = State::applied(self).map_err(|error| Fault::Storage {
             table: Table::Side,
             what: error.to_string(),
@@ -140,7 +140,7 @@ impl RocksState {
             let position = read_position(image.applied.clone());
             position.ok().and_then(|position| position.last_log_id)
         };
-        let mut current = lock(&self.current);
+        let mut current = lock(&self.latest_image);
         if current.as_ref().and_then(last_id) <= last_id(image) {
             *current = Some(image.clone());
         }
@@ -318,11 +318,11 @@ impl State for RocksState {
     fn make_image(&self) -> io::Result<RocksImage> {
         self.write()?;
         let path = self.new_path();
-        // RocksDB flushes all tables for a checkpoint. That makes the state durable, so the log
+        // RocksDB flushes all tables for a copy. That makes the state durable, so the log
         // may be purged afterwards.
-        let files = self.store.checkpoint(&path)?;
+        let files = self.store.write_copy(&path)?;
         let folder = Folder::temporary(path);
-        // Commits go on while a checkpoint is made, so its position must be read from the copy
+        // Commits go on while a copy is made, so its position must be read from the copy
         // itself.
         let applied = applied_in(&self.store, &folder.path)?;
         let image = RocksImage {
@@ -335,12 +335,12 @@ impl State for RocksState {
     }
 
     fn image(&self) -> io::Result<Option<RocksImage>> {
-        Ok(lock(&self.current).clone())
+        Ok(lock(&self.latest_image).clone())
     }
 
     fn receive(&self) -> io::Result<RocksIncomingImage> {
         Ok(RocksIncomingImage {
-            folder: Folder::temporary(self.store.receive()?),
+            folder: Folder::temporary(self.store.create_incoming_folder()?),
             store: Arc::clone(&self.store),
             files: Vec::new(),
             open: None,
@@ -362,7 +362,7 @@ impl State for RocksState {
     }
 }
 
-fn image_file(file: CheckpointFile) -> ImageFile {
+fn image_file(file: CopiedFile) -> ImageFile {
     ImageFile {
         name: file.name,
         bytes: file.bytes,
@@ -403,7 +403,7 @@ impl Drop for Folder {
     }
 }
 
-/// A checkpoint; its files stay until the last handle to it is dropped.
+/// A copy of the state; its files stay until the last handle to it is dropped.
 #[derive(Clone, Debug)]
 pub struct RocksImage {
     folder: Arc<Folder>,

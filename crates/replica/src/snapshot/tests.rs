@@ -215,13 +215,13 @@ async fn a_snapshot_that_no_leader_would_send_is_refused() {
 
 #[test]
 fn a_snapshot_that_was_fetched_has_to_go_on_from_what_was_purged() {
-    let fetched = |reach| check_fetched(header(None, &meta()), reach);
-    for reach in [at(3, 40), at(3, 39), at(2, 39)] {
-        let (last, found) = fetched(reach).unwrap();
-        assert_eq!((last, found), (at(3, 40), meta()), "{reach}");
+    let fetched = |last_purged| check_fetched(header(None, &meta()), last_purged);
+    for last_purged in [at(3, 40), at(3, 39), at(2, 39)] {
+        let (last, found) = fetched(last_purged).unwrap();
+        assert_eq!((last, found), (at(3, 40), meta()), "{last_purged}");
     }
     // It ends too early; another entry 40 is committed here; one of a later term before it.
-    for reach in [at(3, 41), at(2, 40), at(4, 40), at(4, 39)] {
-        assert!(fetched(reach).is_err(), "{reach}");
+    for last_purged in [at(3, 41), at(2, 40), at(4, 40), at(4, 39)] {
+        assert!(fetched(last_purged).is_err(), "{last_purged}");
     }
 }

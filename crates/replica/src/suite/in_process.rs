@@ -98,7 +98,7 @@ impl InProcessCluster {
     }
 
     /// Loses the large messages of this node, and of no other.
-    pub(crate) fn lose_large(&self, node: Option<u64>) {
+    pub(crate) fn drop_large_messages_of(&self, node: Option<u64>) {
         self.lock().losing_large = node;
     }
 

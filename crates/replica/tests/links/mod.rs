@@ -118,7 +118,7 @@ fn node_two(address: SocketAddr) -> PeerNode {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
     let authority = Authority::new();
-    let address = testkit::ports::free(1).unwrap()[0];
+    let address = testkit::ports::reserve(1).unwrap()[0];
     let frozen = TcpListener::bind(address).await.unwrap();
     let peer = transport(&authority).peer(2, &node_two(address), Lane::Control);
     let ask = || {

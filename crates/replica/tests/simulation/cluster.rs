@@ -54,7 +54,7 @@ pub(crate) fn plan(seed: u64) -> Plan {
     let mut generator = Random::new(seed ^ 0x0074_616c_6c79);
     let mut config = ReplicaConfig::new(0, seed);
     config.blocking = BlockingExecutor::InPlace;
-    config.apply_entries = [1, 4, 128][generator.below(3) as usize];
+    config.max_apply_entries = [1, 4, 128][generator.below(3) as usize];
     config.snapshot_every = [15, 60, 5_000][generator.below(3) as usize];
     config.keep_entries = config.snapshot_every;
     config.snapshot_behind = config.snapshot_every + 10;

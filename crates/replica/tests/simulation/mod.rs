@@ -116,7 +116,7 @@ fn simulate(seed: u64) -> History {
         {
             leaders.push(place.ordinal);
         }
-        if plan.config.apply_entries == 1 {
+        if plan.config.max_apply_entries == 1 {
             cluster.check_gate(&mut made_at);
         }
         if done && faults.peek().is_none() && agreed(&cluster) {

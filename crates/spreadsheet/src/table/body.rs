@@ -10,7 +10,7 @@ pub(super) struct Body {
     /// All its cells are empty if no header was found.
     pub(super) header: Record,
     /// How many of its names are known exactly.
-    pub(super) exact_names: usize,
+    pub(super) exact_name_count: usize,
     pub(super) rows: Vec<Record>,
 }
 
@@ -24,7 +24,7 @@ impl Body {
             let width = rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
             Record::new(1, vec![String::new(); width])
         });
-        rows.retain(|row| row.cells != header.cells && !row.is_placeholder());
+        rows.retain(|row| row.cells != header.cells && !row.has_only_default_names());
         for row in &mut rows {
             row.unmerge(&header);
         }
@@ -32,7 +32,7 @@ impl Body {
         Self {
             skipped: skipped.map(|(first, last)| (first.line, last.line)),
             header,
-            exact_names: found_header.map_or(0, |header| header.exact_names),
+            exact_name_count: found_header.map_or(0, |header| header.exact_name_count),
             rows,
         }
     }

@@ -27,7 +27,7 @@ pub(super) struct Header {
     /// Its index among the records.
     pub(super) index: usize,
     /// How many of its names are known exactly.
-    pub(super) exact_names: usize,
+    pub(super) exact_name_count: usize,
     /// How many names it has.
     name_count: usize,
 }
@@ -43,7 +43,7 @@ impl Header {
 
     /// The larger, the likelier.
     pub(super) const fn rank(self) -> (usize, usize) {
-        (self.exact_names, self.name_count)
+        (self.exact_name_count, self.name_count)
     }
 
     fn from_row(index: usize, records: &[Record], matcher: HeaderMatcher<'_>) -> Option<Self> {
@@ -72,7 +72,7 @@ impl Header {
         };
         is_header.then(|| Self {
             index,
-            exact_names: exact_names().count(),
+            exact_name_count: exact_names().count(),
             name_count,
         })
     }

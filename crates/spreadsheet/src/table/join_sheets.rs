@@ -112,7 +112,11 @@ fn usual_columns(tables: &[SheetTable]) -> Option<Vec<String>> {
     let named = tables.iter().filter(|sheet| !sheet.columns.is_empty());
     let best = named.min_by_key(|sheet| {
         let counts = counts.get(&sheet.columns.as_slice()).copied();
-        Reverse((sheet.body.exact_names > 0, counts, sheet.body.exact_names))
+        Reverse((
+            sheet.body.exact_name_count > 0,
+            counts,
+            sheet.body.exact_name_count,
+        ))
     });
     best.map(|sheet| sheet.columns.clone())
 }
@@ -132,11 +136,11 @@ fn line_stride(tables: &[SheetTable]) -> u64 {
 fn stack_sheets(tables: Vec<SheetTable>, stride: u64) -> Result<Body, Limit> {
     let widths = tables.iter().map(|sheet| sheet.body.header.cells.len());
     let width = widths.max().unwrap_or(0);
-    let (mut header, target_order, exact_names) = match tables.first() {
+    let (mut header, target_order, exact_name_count) = match tables.first() {
         Some(it @ SheetTable { body, .. }) => (
             body.header.cells.clone(),
             it.column_order(width),
-            body.exact_names,
+            body.exact_name_count,
         ),
         None => (Vec::new(), Vec::new(), 0),
     };
@@ -146,7 +150,7 @@ fn stack_sheets(tables: Vec<SheetTable>, stride: u64) -> Result<Body, Limit> {
     for mut sheet in tables {
         let count = sheet.body.rows.len().saturating_add(1);
         let bytes = count.saturating_mul(sheet.name.len());
-        budget.spend(count.saturating_mul(header.len()), bytes)?;
+        budget.spend_cells_and_bytes(count.saturating_mul(header.len()), bytes)?;
         let (order, name) = (sheet.column_order(width), clean_cell(&sheet.name));
         for mut row in std::mem::take(&mut sheet.body.rows) {
             let mut cells = Vec::with_capacity(header.len());
@@ -163,7 +167,7 @@ fn stack_sheets(tables: Vec<SheetTable>, stride: u64) -> Result<Body, Limit> {
     Ok(Body {
         skipped: None,
         header: Record::new(1, header),
-        exact_names,
+        exact_name_count,
         rows,
     })
 }

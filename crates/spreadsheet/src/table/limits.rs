@@ -33,11 +33,23 @@ pub(super) struct Budget {
 }
 
 impl Budget {
-    pub(super) fn spend(&mut self, cells: usize, bytes: usize) -> Result<(), Limit> {
+    pub(super) fn spend_cells_and_bytes(
+        &mut self,
+        cells: usize,
+        bytes: usize,
+    ) -> Result<(), Limit> {
         self.cells = self.cells.saturating_add(cells);
         self.bytes = self.bytes.saturating_add(bytes);
         check_limit(self.cells, MAX_CELLS, Limit::Cells)?;
         check_bytes(self.bytes)
+    }
+
+    pub(super) fn spend_cells(&mut self, cells: usize) -> Result<(), Limit> {
+        self.spend_cells_and_bytes(cells, 0)
+    }
+
+    pub(super) fn spend_bytes(&mut self, bytes: usize) -> Result<(), Limit> {
+        self.spend_cells_and_bytes(0, bytes)
     }
 
     pub(super) fn spend_rows(&mut self, rows: usize) -> Result<(), Limit> {
@@ -70,7 +82,7 @@ pub(super) fn check_archive(archive: &mut Archive<'_>) -> Result<(), WorkbookErr
         let entry = archive.by_index(index).map_err(WorkbookError::damaged)?;
         let size = io::copy(&mut entry.take(read_limit()), &mut io::sink())
             .map_err(WorkbookError::damaged)?;
-        budget.spend(0, usize::try_from(size).unwrap_or(usize::MAX))?;
+        budget.spend_bytes(usize::try_from(size).unwrap_or(usize::MAX))?;
     }
     Ok(())
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use text::{has_any, words};
+use text::{has_listed_word, words};
 
 use super::header::HeaderMatcher;
 use super::record::Record;
@@ -144,7 +144,7 @@ impl PendingWarning {
             WarningTopic::Sheet => true,
             WarningTopic::Numbers(column) => is_read(column),
             WarningTopic::Times(column) => {
-                is_read(column) && !has_any(&words(name(column)), TIME_WORDS)
+                is_read(column) && !has_listed_word(&words(name(column)), TIME_WORDS)
             }
         };
         is_relevant.then(|| format!("sheet `{sheet}`, {}", self.text))
@@ -152,13 +152,13 @@ impl PendingWarning {
 }
 
 /// Whether the code of a format has only zeros, dashes and a point, as `0000`, `00\-00` and `0.00` do.
-pub(super) fn is_padding_format(format: &str) -> bool {
+pub(super) fn is_zero_padding_format(format: &str) -> bool {
     (2..=MAX_FORMAT_CODE).contains(&format.len()) && format.chars().all(|it| "0.-\\\"".contains(it))
 }
 
 /// A number as its format shows it. `None` if it shows the same digits, or a count with decimals that are zero.
 fn apply_format(number: &str, format: &str) -> Option<String> {
-    if !is_padding_format(format) || number.starts_with('-') {
+    if !is_zero_padding_format(format) || number.starts_with('-') {
         return None;
     }
     let format = format.replace(['\\', '"'], "");
@@ -232,7 +232,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn shown_has_only_numbers_that_lost_signs() {
+    fn apply_format_restores_only_lost_zeros_and_dashes() {
         for (number, format, expected) in [
             ("1.1", "0.00", Some("1.10")),
             ("108", "0000", Some("0108")),

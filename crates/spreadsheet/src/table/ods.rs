@@ -4,7 +4,7 @@
 use quick_xml::events::{BytesStart, Event};
 
 use super::limits::{Archive, Budget, MAX_COLUMNS, MAX_ROWS, MAX_SHEETS, check_limit};
-use super::metadata::{Position, SheetMetadata, is_padding_format};
+use super::metadata::{Position, SheetMetadata, is_zero_padding_format};
 use super::xml::{attribute, each_event};
 use crate::error::{Limit, WorkbookError};
 
@@ -60,9 +60,9 @@ pub(super) fn scan(
                 check_limit(sheets.len(), MAX_SHEETS, Limit::Sheets)?;
             }
         } else if let Event::Text(text) = event {
-            sheet.record_format(text);
+            sheet.collect_format(text);
         }
-        Ok(budget.spend(0, event.len().saturating_mul(sheet.cell_copies))?)
+        Ok(budget.spend_bytes(event.len().saturating_mul(sheet.cell_copies))?)
     })?;
     Ok(sheets)
 }
@@ -102,7 +102,7 @@ impl SheetScan {
             "table:table-cell" | "table:covered-table-cell" => self.enter_cell(tag, budget)?,
             "text:s" => {
                 let spaces = repeat_count(tag, "text:c")?;
-                budget.spend(0, spaces.saturating_mul(self.cell_copies))?;
+                budget.spend_bytes(spaces.saturating_mul(self.cell_copies))?;
             }
             _ => {}
         }
@@ -130,7 +130,7 @@ impl SheetScan {
         self.cell_copies = repeat_count.saturating_mul(self.row_repeats);
         self.width = self.width.max(self.columns);
         let counted_cells = self.rows.saturating_mul(self.width);
-        budget.spend(counted_cells.saturating_sub(self.counted_cells), 0)?;
+        budget.spend_cells(counted_cells.saturating_sub(self.counted_cells))?;
         self.counted_cells = counted_cells;
         if !attribute(tag, "table:formula")?.is_empty() {
             self.metadata.formulas.push(position);
@@ -141,12 +141,12 @@ impl SheetScan {
     }
 
     /// A cell has the text that it shows. With a zero for each digit, that is the code of its format.
-    fn record_format(&mut self, text: &str) {
+    fn collect_format(&mut self, text: &str) {
         if let Some((position, value)) = &self.current_number
             && value != text
         {
             let code = text.replace(|character: char| character.is_ascii_digit(), "0");
-            if is_padding_format(&code) {
+            if is_zero_padding_format(&code) {
                 self.metadata.formats.insert(*position, code);
             }
         }

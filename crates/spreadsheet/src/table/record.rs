@@ -43,13 +43,13 @@ impl Record {
     }
 
     /// The number of cells up to the last value.
-    pub(super) fn width(&self) -> usize {
+    pub(super) fn filled_width(&self) -> usize {
         let last_value = self.values().last();
         last_value.map_or(0, |(column, _)| column.saturating_add(1))
     }
 
     /// Whether it has only the names that Excel gives to the columns of a new table: `Column1`, `Column2`.
-    pub(super) fn is_placeholder(&self) -> bool {
+    pub(super) fn has_only_default_names(&self) -> bool {
         self.values().all(|(_, cell)| {
             let cell = cell.to_lowercase();
             cell.strip_prefix("column")

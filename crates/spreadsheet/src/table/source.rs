@@ -142,14 +142,14 @@ fn choose_sheet(
     sheet_name: Option<&str>,
     matcher: HeaderMatcher<'_>,
 ) -> Result<(String, Body, Vec<String>), WorkbookError> {
-    let rank = |sheet: &WorkbookSheet| {
-        Header::find(&sheet.records, matcher).map(|header| header.exact_names)
+    let known_names = |sheet: &WorkbookSheet| {
+        Header::find(&sheet.records, matcher).map(|header| header.exact_name_count)
     };
-    let best_rank = sheets.iter().filter_map(rank).max();
+    let most_known_names = sheets.iter().filter_map(known_names).max();
     let (matches, other_sheets): (Vec<WorkbookSheet>, Vec<WorkbookSheet>) =
         sheets.into_iter().partition(|sheet| match sheet_name {
             Some(sheet_name) => is_same_name(&sheet.name, sheet_name),
-            None => rank(sheet) == best_rank,
+            None => known_names(sheet) == most_known_names,
         });
     let names = |sheets: &[WorkbookSheet]| sheet_list(sheets.iter().map(|sheet| &sheet.name));
     let sheet = match <[WorkbookSheet; 1]>::try_from(matches) {

@@ -127,7 +127,7 @@ fn read_records(
     let mut rows: BTreeMap<usize, Record> = BTreeMap::new();
     each_cell(reader, sheet, |(row, column), value, format_code| {
         let text = cell_text(value);
-        budget.spend(0, text.len())?;
+        budget.spend_bytes(text.len())?;
         let text = clean_cell(&text);
         if text.is_empty() {
             return Ok(());
@@ -163,13 +163,13 @@ fn fill_merged_cells(
     budget: &mut Budget,
 ) -> Result<(), Limit> {
     let text = records.get(&top).and_then(|row| row.cells.get(column));
-    budget.spend(0, text.map_or(0, String::len))?;
+    budget.spend_bytes(text.map_or(0, String::len))?;
     let name = text.filter(|text| text.contains(char::is_alphabetic));
     let Some(name) = name.cloned() else {
         return Ok(());
     };
     for (_, record) in records.range_mut(top..=bottom.max(top)).skip(1) {
-        budget.spend(1, name.len())?;
+        budget.spend_cells_and_bytes(1, name.len())?;
         record.merged.push((column, name.clone()));
     }
     Ok(())
@@ -177,7 +177,7 @@ fn fill_merged_cells(
 
 fn widen(cells: &mut Vec<String>, width: usize, budget: &mut Budget) -> Result<(), Limit> {
     check_limit(width, MAX_COLUMNS, Limit::Columns)?;
-    budget.spend(width.saturating_sub(cells.len()), 0)?;
+    budget.spend_cells(width.saturating_sub(cells.len()))?;
     cells.resize(width.max(cells.len()), String::new());
     Ok(())
 }

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::io::{Cursor, Read as _};
 
 use super::limits::{Budget, MAX_SHEETS, check_limit, read_limit};
-use super::metadata::{Position, SheetMetadata, is_padding_format};
+use super::metadata::{Position, SheetMetadata, is_zero_padding_format};
 use super::xls_strings::{read_u16, read_u32, string_lengths};
 use crate::error::{Limit, WorkbookError};
 
@@ -103,7 +103,7 @@ impl WorkbookGlobals {
                 }
                 STRINGS => strings = vec![bytes_from(body, 8)],
                 CONTINUE if continued_kind == STRINGS => {
-                    budget.spend(0, RECORD_BYTES)?;
+                    budget.spend_bytes(RECORD_BYTES)?;
                     strings.push(body);
                 }
                 _ => {}
@@ -114,7 +114,7 @@ impl WorkbookGlobals {
             check_limit(globals.sheets.len(), MAX_SHEETS, Limit::Sheets)?;
         }
         for length in string_lengths(strings) {
-            budget.spend(1, 0)?;
+            budget.spend_cells(1)?;
             globals.string_lengths.push(length);
         }
         Ok(globals)
@@ -124,7 +124,7 @@ impl WorkbookGlobals {
     fn add_format(&mut self, number: usize, code: &[u8]) {
         let bytes = code.iter().filter(|byte| **byte != 0);
         let code: String = bytes.map(|byte| char::from(*byte)).collect();
-        if is_padding_format(&code) {
+        if is_zero_padding_format(&code) {
             self.formats.insert(number, code);
         } else {
             self.formats.remove(&number);
@@ -137,7 +137,7 @@ impl WorkbookGlobals {
         let mut depth = 0_usize;
         let (mut longest_formula, mut sharing_cells) = (0_usize, 0_usize);
         for (kind, body) in records(sheet) {
-            budget.spend(0, body.len().saturating_add(4))?;
+            budget.spend_bytes(body.len().saturating_add(4))?;
             match kind {
                 BEGIN => depth = depth.saturating_add(1),
                 END if depth <= 1 => break,
@@ -149,30 +149,30 @@ impl WorkbookGlobals {
                     let is_sharing = kind == FORMULA && body.get(22) == Some(&1);
                     sharing_cells = sharing_cells.saturating_add(usize::from(is_sharing));
                     self.charge_budget(kind, body, budget)?;
-                    self.record_metadata(kind, body, &mut metadata);
+                    self.collect_metadata(kind, body, &mut metadata);
                 }
             }
         }
-        budget.spend(0, sharing_cells.saturating_mul(longest_formula))?;
+        budget.spend_bytes(sharing_cells.saturating_mul(longest_formula))?;
         Ok(metadata)
     }
 
     /// The library copies a shared string into each cell, and reserves the length that a text declares.
     fn charge_budget(&self, kind: usize, body: &[u8], budget: &mut Budget) -> Result<(), Limit> {
         match kind {
-            NUMBER | SHORT_NUMBER | BOOLEAN | FORMULA => budget.spend(1, 0),
-            NUMBERS => budget.spend(body.len().saturating_sub(6) / 6, 0),
-            TEXT | RICH_TEXT => budget.spend(1, read_u16(body, 6)),
-            FORMULA_TEXT => budget.spend(1, read_u16(body, 0)),
+            NUMBER | SHORT_NUMBER | BOOLEAN | FORMULA => budget.spend_cells(1),
+            NUMBERS => budget.spend_cells(body.len().saturating_sub(6) / 6),
+            TEXT | RICH_TEXT => budget.spend_cells_and_bytes(1, read_u16(body, 6)),
+            FORMULA_TEXT => budget.spend_cells_and_bytes(1, read_u16(body, 0)),
             SHARED_TEXT => {
                 let length = self.string_lengths.get(read_u32(body, 6));
-                budget.spend(1, length.copied().unwrap_or(0))
+                budget.spend_cells_and_bytes(1, length.copied().unwrap_or(0))
             }
             _ => Ok(()),
         }
     }
 
-    fn record_metadata(&self, kind: usize, body: &[u8], metadata: &mut SheetMetadata) {
+    fn collect_metadata(&self, kind: usize, body: &[u8], metadata: &mut SheetMetadata) {
         let (first, second) = (read_u16(body, 0), read_u16(body, 2));
         match kind {
             ROW if read_u16(body, 12) & 0x20 != 0 => metadata.hidden_rows.push((first, first)),
@@ -180,16 +180,16 @@ impl WorkbookGlobals {
                 metadata.hidden_columns.push((first, second));
             }
             NUMBER | SHORT_NUMBER => {
-                self.record_format((first, second), read_u16(body, 4), metadata);
+                self.collect_format((first, second), read_u16(body, 4), metadata);
             }
             FORMULA => {
                 metadata.formulas.push((first, second));
-                self.record_format((first, second), read_u16(body, 4), metadata);
+                self.collect_format((first, second), read_u16(body, 4), metadata);
             }
             NUMBERS => {
                 let numbers = bytes_from(body, 4).chunks(6).filter(|it| it.len() == 6);
                 for (column, number) in (second..).zip(numbers) {
-                    self.record_format((first, column), read_u16(number, 0), metadata);
+                    self.collect_format((first, column), read_u16(number, 0), metadata);
                 }
             }
             MERGED => {
@@ -202,7 +202,7 @@ impl WorkbookGlobals {
         }
     }
 
-    fn record_format(&self, position: Position, style: usize, metadata: &mut SheetMetadata) {
+    fn collect_format(&self, position: Position, style: usize, metadata: &mut SheetMetadata) {
         if let Some(code) = self.styles.get(style).and_then(|it| self.formats.get(it)) {
             metadata.formats.insert(position, code.clone());
         }

@@ -65,8 +65,8 @@ fn check_styles(archive: &mut Archive<'_>, entry: usize) -> Result<(), WorkbookE
     each_tag(archive, entry, |name, tag| {
         match name {
             "name" | "numFmt" => longest_tag = longest_tag.max(tag.len()),
-            "font" | "fill" | "border" => budget.spend(0, STYLE_BYTES)?,
-            "xf" => budget.spend(0, STYLE_BYTES.saturating_add(longest_tag))?,
+            "font" | "fill" | "border" => budget.spend_bytes(STYLE_BYTES)?,
+            "xf" => budget.spend_bytes(STYLE_BYTES.saturating_add(longest_tag))?,
             _ => {}
         }
         Ok(())

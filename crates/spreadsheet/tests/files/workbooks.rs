@@ -25,7 +25,7 @@ pub(super) fn refusal(bytes: &[u8], sheet: Option<&str>) -> WorkbookError {
 
 pub(super) fn rows(table: &Table) -> Vec<String> {
     let rows = table.rows().map(|row| {
-        let cells = (0..table.header().len()).map(|place| row.unwrapped(row.cell(place)));
+        let cells = (0..table.header().len()).map(|place| row.on_one_line(row.cell(place)));
         format!("{}: {}", row.line(), cells.collect::<Vec<_>>().join(","))
     });
     rows.collect()

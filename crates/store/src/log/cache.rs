@@ -10,15 +10,15 @@ use crate::error::Error;
 /// Most bytes of durable entries that stay in memory for followers and for `apply`.
 const CACHE_BYTES: usize = 8 << 20;
 
-/// The contents of the disk when the log was opened.
+/// The ends of the log on disk when the log was opened.
 #[derive(Debug, Default)]
-pub(super) struct Contents {
+pub(super) struct StoredBounds {
     pub(super) purged: Option<PurgePoint>,
     /// The last entry; `None` if there is none after the purged part.
     pub(super) last: Option<Entry>,
 }
 
-impl Contents {
+impl StoredBounds {
     /// The position of the last entry, or of the last purged one if there is no entry.
     pub(super) fn last_position(&self) -> Option<Position> {
         let purged = self.purged.as_ref().map(|purged| purged.position);
@@ -37,11 +37,11 @@ pub(super) struct LogCache {
     cached: VecDeque<Entry>,
     cached_bytes: usize,
     /// One past the last entry that the writer has made durable.
-    durable_end: u64,
+    written_end: u64,
     /// The new ends of the truncations that the writer has not carried out yet, in their order.
     truncations: VecDeque<u64>,
     /// Counts truncations and purges, so that a slow read can detect that it mixed two logs.
-    generation: u64,
+    removal_count: u64,
 }
 
 /// Where to read the entries of a range.
@@ -51,23 +51,23 @@ pub(super) struct ReadPlan {
     pub(super) from_disk: Range<u64>,
     /// The entries after those, as far as the limit of bytes allows.
     pub(super) cached: Vec<Entry>,
-    pub(super) generation: u64,
+    pub(super) removal_count: u64,
 }
 
 impl LogCache {
-    pub(super) fn new(contents: Contents) -> Self {
-        let last = contents.last_position();
+    pub(super) fn new(stored_bounds: StoredBounds) -> Self {
+        let last = stored_bounds.last_position();
         let end = last.map_or(0, |last| last.index.saturating_add(1));
         let mut cache = Self {
-            purged: contents.purged,
+            purged: stored_bounds.purged,
             end,
             cached: VecDeque::new(),
             cached_bytes: 0,
-            durable_end: end,
+            written_end: end,
             truncations: VecDeque::new(),
-            generation: 0,
+            removal_count: 0,
         };
-        if let Some(last) = contents.last {
+        if let Some(last) = stored_bounds.last {
             cache.push(last);
         }
         cache
@@ -80,12 +80,12 @@ impl LogCache {
             .map_or(0, |purged| purged.position.index.saturating_add(1))
     }
 
-    pub(super) fn durable_end(&self) -> u64 {
-        self.durable_end
+    pub(super) fn written_end(&self) -> u64 {
+        self.written_end
     }
 
-    pub(super) fn generation(&self) -> u64 {
-        self.generation
+    pub(super) fn removal_count(&self) -> u64 {
+        self.removal_count
     }
 
     /// Every index below this one is durable and will stay. Entries that a queued truncation will
@@ -93,7 +93,7 @@ impl LogCache {
     pub(super) fn flushed_end(&self) -> u64 {
         self.truncations
             .iter()
-            .fold(self.durable_end, |end, cut| end.min(*cut))
+            .fold(self.written_end, |end, cut| end.min(*cut))
     }
 
     /// The ends, and the index of the last entry if its term must be read from the disk.
@@ -167,7 +167,7 @@ impl LogCache {
             self.cached_bytes = self.cached_bytes.saturating_sub(entry.payload.len());
         }
         self.truncations.push_back(end);
-        self.generation = self.generation.wrapping_add(1);
+        self.removal_count = self.removal_count.wrapping_add(1);
         cut
     }
 
@@ -184,25 +184,25 @@ impl LogCache {
         while let Some(entry) = self.cached.pop_front_if(|oldest| oldest.index < new_first) {
             self.cached_bytes = self.cached_bytes.saturating_sub(entry.payload.len());
         }
-        self.generation = self.generation.wrapping_add(1);
+        self.removal_count = self.removal_count.wrapping_add(1);
         Some(first..new_first)
     }
 
     /// Records that the writer has made everything below `end` durable.
     pub(super) fn record_appended(&mut self, end: u64) {
-        self.durable_end = end;
+        self.written_end = end;
     }
 
     /// Records that the writer has carried out the oldest truncation.
     pub(super) fn record_truncated(&mut self) {
         if let Some(end) = self.truncations.pop_front() {
-            self.durable_end = self.durable_end.min(end);
+            self.written_end = self.written_end.min(end);
         }
     }
 
     /// Records that the writer has carried out a purge. A snapshot replaces the purged entries.
     pub(super) fn record_purged(&mut self, upto: Position) {
-        self.durable_end = self.durable_end.max(upto.index.saturating_add(1));
+        self.written_end = self.written_end.max(upto.index.saturating_add(1));
     }
 
     /// Drops durable entries beyond the cache's size. The newest stays, because its term is needed.
@@ -233,7 +233,7 @@ impl LogCache {
                 0..0
             },
             cached: if start < end { cached } else { Vec::new() },
-            generation: self.generation,
+            removal_count: self.removal_count,
         }
     }
 
@@ -280,7 +280,7 @@ mod tests {
     fn purged(index: u64, term: u64) -> PurgePoint {
         PurgePoint {
             position: Position { index, term },
-            label: Bytes::new(),
+            caller_data: Bytes::new(),
         }
     }
 
@@ -290,7 +290,7 @@ mod tests {
 
     #[test]
     fn a_truncation_lowers_what_counts_as_flushed_before_the_writer_has_come_to_it() {
-        let mut cache = LogCache::new(Contents::default());
+        let mut cache = LogCache::new(StoredBounds::default());
         cache.append(&entries(0..10, 1));
         cache.record_appended(5);
         assert_eq!(cache.flushed_end(), 5);
@@ -312,7 +312,7 @@ mod tests {
 
     #[test]
     fn a_purge_beyond_the_end_leaves_an_empty_log_that_goes_on_behind_it() {
-        let mut cache = LogCache::new(Contents::default());
+        let mut cache = LogCache::new(StoredBounds::default());
         cache.append(&entries(0..4, 1));
         assert_eq!(cache.purge(&purged(9, 3)), Some(0..10));
         assert_eq!(cache.bounds().0.last, Some(Position { index: 9, term: 3 }));
@@ -330,7 +330,7 @@ mod tests {
     #[test]
     fn a_range_is_split_between_disk_and_memory() {
         let last = Some(entry(4, 1));
-        let mut cache = LogCache::new(Contents {
+        let mut cache = LogCache::new(StoredBounds {
             purged: Some(purged(1, 1)),
             last,
         });
@@ -357,7 +357,7 @@ mod tests {
 
     #[test]
     fn entries_that_are_not_durable_are_never_evicted() {
-        let mut cache = LogCache::new(Contents::default());
+        let mut cache = LogCache::new(StoredBounds::default());
         let big = |index| Entry {
             index,
             term: 1,
@@ -380,7 +380,7 @@ mod tests {
     #[test]
     fn a_truncation_below_the_cache_leaves_the_last_term_to_be_read() {
         let last = Some(entry(4, 1));
-        let mut cache = LogCache::new(Contents { purged: None, last });
+        let mut cache = LogCache::new(StoredBounds { purged: None, last });
         assert_eq!(cache.truncate(3), 3..5);
         assert_eq!(
             cache.bounds(),

@@ -19,9 +19,9 @@ use std::path::Path;
 
 use bytes::Bytes;
 
-use super::cache::Contents;
+use super::cache::StoredBounds;
 use super::database::LogDatabase;
-use super::mark::{BootId, Mark};
+use super::mark::{BootId, LogMark};
 use super::wal::{self, WalCondition};
 use super::{Entry, Position, Recovery};
 use crate::directory::{DataDir, make_directory};
@@ -33,9 +33,9 @@ use crate::options::TornTailPolicy;
 /// A log that has passed all checks.
 pub(super) struct OpenedLog {
     pub(super) disk: LogDatabase,
-    pub(super) contents: Contents,
+    pub(super) stored_bounds: StoredBounds,
     pub(super) metas: BTreeMap<String, Bytes>,
-    pub(super) mark: Mark,
+    pub(super) mark: LogMark,
 }
 
 pub(super) fn open(
@@ -43,9 +43,9 @@ pub(super) fn open(
     identity: &Identity,
     boot: BootId,
 ) -> Result<OpenedLog, Error> {
-    let file = directory.mark_file();
+    let file = directory.log_mark_file();
     let path = directory.log_path();
-    let old_mark = Mark::load(&file)?;
+    let old_mark = LogMark::load(&file)?;
     if let Some(mark) = &old_mark {
         check_mark_is_ours(mark, identity, file.path())?;
         if files::list(&path)?.is_empty() {
@@ -57,11 +57,17 @@ pub(super) fn open(
     make_directory(&path)?;
     let (disk, recovery) = open_database(directory, old_mark.as_ref(), &boot)?;
     check_owner(&disk, identity, old_mark.is_some())?;
-    let (contents, metas) = read_all(&disk, old_mark.as_ref())?;
-    check_against_mark(&disk, &contents, &metas, old_mark.as_ref(), file.path())?;
+    let (stored_bounds, metas) = read_all(&disk, old_mark.as_ref())?;
+    check_against_mark(
+        &disk,
+        &stored_bounds,
+        &metas,
+        old_mark.as_ref(),
+        file.path(),
+    )?;
 
-    let mut mark = Mark::new(identity, boot);
-    mark.position = contents.last_position();
+    let mut mark = LogMark::new(identity, boot);
+    mark.position = stored_bounds.last_position();
     mark.sequence = disk.sequence();
     let was_torn = old_mark.is_some_and(|old| old.recovery == Recovery::TornTail);
     mark.recovery = if was_torn {
@@ -74,13 +80,13 @@ pub(super) fn open(
     mark.save(&file)?;
     Ok(OpenedLog {
         disk,
-        contents,
+        stored_bounds,
         metas,
         mark,
     })
 }
 
-fn check_mark_is_ours(mark: &Mark, identity: &Identity, path: &Path) -> Result<(), Error> {
+fn check_mark_is_ours(mark: &LogMark, identity: &Identity, path: &Path) -> Result<(), Error> {
     if mark.belongs_to(identity) {
         return Ok(());
     }
@@ -96,7 +102,7 @@ fn check_mark_is_ours(mark: &Mark, identity: &Identity, path: &Path) -> Result<(
 /// Does steps 1 to 4 from the beginning of this file.
 fn open_database(
     directory: &DataDir,
-    mark: Option<&Mark>,
+    mark: Option<&LogMark>,
     boot: &BootId,
 ) -> Result<(LogDatabase, Recovery), Error> {
     let path = directory.log_path();
@@ -130,11 +136,11 @@ fn open_database(
     // disk looks complete. The mark must be saved before that, or a start after a kill in between
     // would not know that the log was torn. The mark keeps the boot id of the torn writes, so that
     // such a start decides as this one does.
-    let torn = Mark {
+    let torn = LogMark {
         recovery: Recovery::TornTail,
         ..mark.clone()
     };
-    torn.save(&directory.mark_file())?;
+    torn.save(&directory.log_mark_file())?;
     let disk = open(false, TornTailPolicy::CutAtDamage).map_err(open_error)?;
     Ok((disk, Recovery::TornTail))
 }
@@ -160,8 +166,8 @@ fn check_owner(disk: &LogDatabase, identity: &Identity, has_mark: bool) -> Resul
 /// Reads every entry and every small value, and checks them against the rules of a log.
 fn read_all(
     disk: &LogDatabase,
-    mark: Option<&Mark>,
-) -> Result<(Contents, BTreeMap<String, Bytes>), Error> {
+    mark: Option<&LogMark>,
+) -> Result<(StoredBounds, BTreeMap<String, Bytes>), Error> {
     let purged = disk.purged()?;
     let mut problem = None;
     let mut previous = purged.as_ref().map(|purged| purged.position);
@@ -174,12 +180,16 @@ fn read_all(
     })?;
     match problem {
         Some(problem) => Err(disk.damaged(&problem)),
-        None => Ok((Contents { purged, last }, disk.metas()?)),
+        None => Ok((StoredBounds { purged, last }, disk.metas()?)),
     }
 }
 
 /// What is wrong with an entry that follows `previous`, if anything.
-fn entry_problem(entry: &Entry, previous: Option<Position>, mark: Option<&Mark>) -> Option<String> {
+fn entry_problem(
+    entry: &Entry,
+    previous: Option<Position>,
+    mark: Option<&LogMark>,
+) -> Option<String> {
     let Entry { index, term, .. } = *entry;
     let expected = previous.map_or(0, |previous| previous.index.saturating_add(1));
     if index != expected {
@@ -201,19 +211,19 @@ fn entry_problem(entry: &Entry, previous: Option<Position>, mark: Option<&Mark>)
 /// Checks that the log is at least as long as its mark says.
 fn check_against_mark(
     disk: &LogDatabase,
-    contents: &Contents,
+    stored_bounds: &StoredBounds,
     metas: &BTreeMap<String, Bytes>,
-    mark: Option<&Mark>,
+    mark: Option<&LogMark>,
     path: &Path,
 ) -> Result<(), Error> {
     let Some(mark) = mark else {
         // A crash after the database was created and before its first mark leaves it empty.
-        if contents.last_position().is_none() && metas.is_empty() {
+        if stored_bounds.last_position().is_none() && metas.is_empty() {
             return Ok(());
         }
         return Err(disk.damaged(&format!("its mark `{}` is missing", path.display())));
     };
-    let end = contents.last_position().map(|position| position.index);
+    let end = stored_bounds.last_position().map(|position| position.index);
     let marked = mark.position.map(|position| position.index);
     if end < marked {
         let end = end.map_or_else(

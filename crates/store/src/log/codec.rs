@@ -42,21 +42,21 @@ pub(super) fn decode(index: u64, value: &[u8]) -> Option<Entry> {
 pub(super) fn encode_purged(purged: &PurgePoint) -> Vec<u8> {
     let mut value = purged.position.index.to_be_bytes().to_vec();
     value.extend_from_slice(&purged.position.term.to_be_bytes());
-    value.extend_from_slice(&purged.label);
+    value.extend_from_slice(&purged.caller_data);
     value
 }
 
 /// The `purged` row read back.
 pub(super) fn decode_purged(value: &[u8]) -> Option<PurgePoint> {
     let (index, rest) = value.split_at_checked(8)?;
-    let (term, label) = rest.split_at_checked(8)?;
+    let (term, caller_data) = rest.split_at_checked(8)?;
     let position = Position {
         index: u64::from_be_bytes(index.try_into().ok()?),
         term: u64::from_be_bytes(term.try_into().ok()?),
     };
     Some(PurgePoint {
         position,
-        label: Bytes::copy_from_slice(label),
+        caller_data: Bytes::copy_from_slice(caller_data),
     })
 }
 
@@ -94,8 +94,8 @@ mod tests {
         }
 
         #[test]
-        fn a_purged_row_comes_back_as_it_was(index: u64, term: u64, label: Vec<u8>) {
-            let purged = PurgePoint { position: Position { index, term }, label: label.into() };
+        fn a_purged_row_comes_back_as_it_was(index: u64, term: u64, caller_data: Vec<u8>) {
+            let purged = PurgePoint { position: Position { index, term }, caller_data: caller_data.into() };
             prop_assert_eq!(decode_purged(&encode_purged(&purged)), Some(purged));
         }
     }

@@ -166,7 +166,7 @@ impl LogDatabase {
     }
 
     pub(super) fn purged(&self) -> Result<Option<PurgePoint>, Error> {
-        let Some(value) = self.meta_row(PURGED)? else {
+        let Some(value) = self.internal_value(PURGED)? else {
             return Ok(None);
         };
         let damaged = || self.damaged("an unreadable purged position");
@@ -175,7 +175,7 @@ impl LogDatabase {
 
     /// The text of the identity that the database was created for.
     pub(super) fn owner(&self) -> Result<Option<Vec<u8>>, Error> {
-        self.meta_row(OWNER)
+        self.internal_value(OWNER)
     }
 
     pub(super) fn put_owner(&self, text: &str) -> Result<(), Error> {
@@ -287,7 +287,7 @@ impl LogDatabase {
         self.damaged(&format!("entry {index} does not match its checksum"))
     }
 
-    fn meta_row(&self, key: &[u8]) -> Result<Option<Vec<u8>>, Error> {
+    fn internal_value(&self, key: &[u8]) -> Result<Option<Vec<u8>>, Error> {
         self.database
             .get_cf(self.family(META)?, key)
             .map_err(|error| self.read_error(error))

@@ -52,7 +52,7 @@ impl BootId {
 
 /// A lower bound of what the log has on disk, and the log's owner.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Mark {
+pub(crate) struct LogMark {
     pub(crate) genesis: String,
     pub(crate) ordinal: u64,
     pub(crate) incarnation: Incarnation,
@@ -62,7 +62,7 @@ pub(crate) struct Mark {
     pub(crate) recovery: Recovery,
 }
 
-impl Mark {
+impl LogMark {
     /// The mark of an empty log.
     pub(crate) fn new(identity: &Identity, boot: BootId) -> Self {
         Self {
@@ -148,17 +148,17 @@ impl Mark {
 mod tests {
     use super::*;
 
-    fn mark(position: Option<Position>) -> Mark {
+    fn mark(position: Option<Position>) -> LogMark {
         let identity = Identity {
             genesis: "47DEQ".to_owned(),
             origin: "tally.example".to_owned(),
             ordinal: 3,
             incarnation: Incarnation::from_bytes([7; 16]),
         };
-        Mark {
+        LogMark {
             position,
             sequence: 99,
-            ..Mark::new(&identity, BootId::parse("b-1").unwrap())
+            ..LogMark::new(&identity, BootId::parse("b-1").unwrap())
         }
     }
 
@@ -170,7 +170,7 @@ mod tests {
             Some(Position { index: 41, term: 7 }),
         ] {
             let mark = mark(position);
-            assert_eq!(Mark::parse(&mark.to_text()), Some(mark));
+            assert_eq!(LogMark::parse(&mark.to_text()), Some(mark));
         }
     }
 
@@ -187,7 +187,7 @@ mod tests {
             ("tail whole\n", "tail whole\nmore\n"),
         ] {
             assert_eq!(
-                Mark::parse(&text.replacen(from, to, 1)),
+                LogMark::parse(&text.replacen(from, to, 1)),
                 None,
                 "{from} -> {to}"
             );

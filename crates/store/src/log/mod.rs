@@ -15,7 +15,7 @@
 //! entries   index (8, big-endian)  →  check (4) · term (8, big-endian) · payload
 //!                                     check = CRC-32 (IEEE) of index · term · payload, big-endian
 //! meta      "m" key                →  the caller's bytes, such as the vote
-//!           "purged"               →  index (8) · term (8) · the caller's label
+//!           "purged"               →  index (8) · term (8) · the caller's data
 //!           "owner"                →  the identity's text
 //! ```
 
@@ -43,7 +43,7 @@ use crate::stats::DatabaseStats;
 use database::{LogDatabase, ReadEnd};
 pub use mark::BootId;
 use queue::{Operation, SharedQueue};
-use writer::{Commit, Writer};
+use writer::{WriteStep, Writer};
 
 /// A position in the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -81,7 +81,7 @@ pub struct PurgePoint {
     /// The last purged entry.
     pub position: Position,
     /// The bytes given to [`LogDb::purge_to`] with it.
-    pub label: Bytes,
+    pub caller_data: Bytes,
 }
 
 /// The ends of the log as accepted, which may be ahead of what is durable.
@@ -100,7 +100,7 @@ pub enum Recovery {
     Clean,
     /// A power cut tore the last write, and the log now ends before it. The lost part may have been
     /// acknowledged, so the node must neither vote nor stand for election until a leader has
-    /// brought it up to date. Reported at every start until [`LogDb::mark_repaired`] was called.
+    /// brought it up to date. Reported at every start until [`LogDb::set_repaired`] was called.
     TornTail,
 }
 
@@ -181,7 +181,7 @@ impl LogDb {
         identity: &Identity,
         options: LogOptions,
     ) -> Result<Self, Error> {
-        Self::open_with(directory, identity, options, Commit::to_disk())
+        Self::open_with(directory, identity, options, WriteStep::to_disk())
     }
 
     /// Like [`LogDb::open`], with the step that writes a group as an argument, so that tests can
@@ -190,18 +190,22 @@ impl LogDb {
         directory: &DataDir,
         identity: &Identity,
         options: LogOptions,
-        commit: Commit,
+        write_step: WriteStep,
     ) -> Result<Self, Error> {
         let log = check::open(directory, identity, options.boot)?;
         let recovery = log.mark.recovery;
-        let purged = log.contents.purged.as_ref().map(|purged| purged.position);
+        let purged = log
+            .stored_bounds
+            .purged
+            .as_ref()
+            .map(|purged| purged.position);
         let disk = Arc::new(log.disk);
-        let shared = Arc::new(SharedQueue::new(log.contents, log.metas));
+        let shared = Arc::new(SharedQueue::new(log.stored_bounds, log.metas));
         let writer = Writer::new(
             Arc::clone(&shared),
             Arc::clone(&disk),
-            commit,
-            directory.mark_file(),
+            write_step,
+            directory.log_mark_file(),
             log.mark,
             purged,
             options.observer,
@@ -248,13 +252,16 @@ impl LogDb {
         self.shared.submit(Operation::Truncate { end, done });
     }
 
-    /// Removes every entry up to and including `upto`, and keeps its term and `label` instead.
+    /// Removes every entry up to and including `upto`, and keeps its term and `caller_data` instead.
     ///
     /// `upto` may lie beyond the end. A snapshot then replaces the whole log, which continues at
     /// `upto.index + 1`. The caller must have that snapshot on disk before the call.
-    pub fn purge_to(&self, upto: Position, label: Bytes, done: Callback) {
+    pub fn purge_to(&self, upto: Position, caller_data: Bytes, done: Callback) {
         let position = upto;
-        let upto = PurgePoint { position, label };
+        let upto = PurgePoint {
+            position,
+            caller_data,
+        };
         self.shared.submit(Operation::Purge { upto, done });
     }
 
@@ -274,8 +281,8 @@ impl LogDb {
 
     /// Ends [`Recovery::TornTail`] for good. The log and its small values must again have
     /// everything that this node may have acknowledged.
-    pub fn mark_repaired(&self, done: Callback) {
-        self.shared.submit(Operation::MarkRepaired { done });
+    pub fn set_repaired(&self, done: Callback) {
+        self.shared.submit(Operation::SetRepaired { done });
     }
 
     /// The ends of the log, including entries that are not yet durable.
@@ -303,7 +310,7 @@ impl LogDb {
             let (mut entries, read_end) = self.disk.entries(plan.from_disk.clone(), max_bytes)?;
             // If there was a truncation or purge in between, the result mixes two logs, so it is
             // read again.
-            if self.shared.generation() != plan.generation {
+            if self.shared.removal_count() != plan.removal_count {
                 continue;
             }
             if let ReadEnd::Missing(missing) = read_end {
@@ -339,8 +346,10 @@ impl LogDb {
     }
 
     /// Saves the mark before the next entries, so that their flush shows that all files of the log can be written.
-    pub fn request_mark_write(&self) {
-        self.shared.is_mark_requested.store(true, Ordering::Relaxed);
+    pub fn request_log_mark_write(&self) {
+        self.shared
+            .is_log_mark_requested
+            .store(true, Ordering::Relaxed);
     }
 
     /// Why the writer stopped, if it has.

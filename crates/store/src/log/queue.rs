@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::cache::{Contents, LogCache, ReadPlan};
+use super::cache::{LogCache, ReadPlan, StoredBounds};
 use super::{Bounds, Callback, Entry, PurgePoint};
 use crate::error::Error;
 
@@ -48,7 +48,7 @@ pub(super) enum Operation {
         upto: PurgePoint,
         done: Callback,
     },
-    MarkRepaired {
+    SetRepaired {
         done: Callback,
     },
 }
@@ -61,7 +61,7 @@ impl Operation {
                     .saturating_add(OPERATION_BYTES)
             }),
             Self::SaveMeta { value, .. } | Self::LazyMeta { value, .. } => value.len(),
-            Self::Truncate { .. } | Self::Purge { .. } | Self::MarkRepaired { .. } => 0,
+            Self::Truncate { .. } | Self::Purge { .. } | Self::SetRepaired { .. } => 0,
         };
         payload.saturating_add(OPERATION_BYTES)
     }
@@ -73,7 +73,7 @@ impl Operation {
             | Self::SaveMeta { done, .. }
             | Self::Truncate { done, .. }
             | Self::Purge { done, .. }
-            | Self::MarkRepaired { done } => done(result),
+            | Self::SetRepaired { done } => done(result),
             Self::LazyMeta { .. } => {}
         }
     }
@@ -104,7 +104,7 @@ pub(super) struct SharedQueue {
     has_space: Condvar,
     flushed_end: AtomicU64,
     /// Whether a test of the disk waits for the next group.
-    pub(super) is_mark_requested: AtomicBool,
+    pub(super) is_log_mark_requested: AtomicBool,
 }
 
 struct State {
@@ -137,10 +137,10 @@ impl Phase {
 }
 
 impl SharedQueue {
-    pub(super) fn new(contents: Contents, metas: BTreeMap<String, Bytes>) -> Self {
-        let cache = LogCache::new(contents);
+    pub(super) fn new(stored_bounds: StoredBounds, metas: BTreeMap<String, Bytes>) -> Self {
+        let cache = LogCache::new(stored_bounds);
         Self {
-            is_mark_requested: AtomicBool::new(false),
+            is_log_mark_requested: AtomicBool::new(false),
             flushed_end: AtomicU64::new(cache.flushed_end()),
             state: Mutex::new(State {
                 queue: VecDeque::new(),
@@ -231,7 +231,7 @@ impl SharedQueue {
                 Operation::Purge { upto, .. } => state.cache.record_purged(upto.position),
                 Operation::SaveMeta { .. }
                 | Operation::LazyMeta { .. }
-                | Operation::MarkRepaired { .. } => {}
+                | Operation::SetRepaired { .. } => {}
             }
         }
         state.cache.evict();
@@ -241,8 +241,8 @@ impl SharedQueue {
     }
 
     /// One past the last entry that the writer has written, regardless of queued truncations.
-    pub(super) fn durable_end(&self) -> u64 {
-        self.lock().cache.durable_end()
+    pub(super) fn written_end(&self) -> u64 {
+        self.lock().cache.written_end()
     }
 
     /// Stops the log. Returns the queued operations, and refuses all later ones.
@@ -283,8 +283,8 @@ impl SharedQueue {
         Ok(self.lock_for_read()?.cache.plan_read(range, max_bytes))
     }
 
-    pub(super) fn generation(&self) -> u64 {
-        self.lock().cache.generation()
+    pub(super) fn removal_count(&self) -> u64 {
+        self.lock().cache.removal_count()
     }
 
     pub(super) fn meta(&self, key: &str) -> Result<Option<Bytes>, Error> {
@@ -337,7 +337,7 @@ impl State {
                 self.cache.check_purge(upto.position)?;
                 return Ok(self.cache.purge(upto).unwrap_or_default());
             }
-            Operation::MarkRepaired { .. } => {}
+            Operation::SetRepaired { .. } => {}
         }
         Ok(0..0)
     }

@@ -3,7 +3,7 @@
 //! After a power cut, any part of the writes that were never fsynced may remain, in any order. A
 //! bad disk also loses fsynced ones. RocksDB's recovery modes cannot tell the two apart: they skip
 //! the rest of a block after a bad record, and silently pass over a sector of zeros. So every write
-//! of the log records in its first bytes how much was on disk when it began ([`Watermark`]). This
+//! of the log records in its first bytes how much was on disk when it began ([`WalWatermark`]). This
 //! module reads the files in RocksDB's format:
 //! ```text
 //! file    blocks of 32 KiB; what does not fit into a block continues in the next
@@ -28,7 +28,7 @@ use crate::error::Error;
 use crate::files;
 
 const BLOCK_BYTES: usize = 32 << 10;
-const HEADER_BYTES: usize = 7;
+const RECORD_HEADER_BYTES: usize = 7;
 const CRC_MASK: u32 = 0xa282_ead8;
 const WHOLE: u8 = 1;
 const FIRST: u8 = 2;
@@ -38,7 +38,7 @@ const RECORD_TYPES: [u8; 6] = [WHOLE, FIRST, MIDDLE, LAST, 9, 130];
 
 /// What was certainly on disk when a write began, as numbers of changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Watermark {
+pub(super) struct WalWatermark {
     /// The last change that was found when the log was opened. Anything missing up to there was
     /// judged then.
     pub(super) opened: u64,
@@ -46,7 +46,7 @@ pub(super) struct Watermark {
     pub(super) flushed: u64,
 }
 
-impl Watermark {
+impl WalWatermark {
     const BYTES: usize = 17;
     const TAG: u8 = b's';
     /// RocksDB's prefix for what a write carries in addition to its changes: a tag and the length.
@@ -138,10 +138,10 @@ impl WalReader {
 
     fn read_block(&mut self, block: &[u8]) {
         let mut rest = block;
-        while rest.len() >= HEADER_BYTES {
+        while rest.len() >= RECORD_HEADER_BYTES {
             let step = if let Some((kind, payload)) = parse_record(rest) {
                 self.read_record(kind, payload);
-                HEADER_BYTES.saturating_add(payload.len())
+                RECORD_HEADER_BYTES.saturating_add(payload.len())
             } else {
                 // The length itself may be wrong, so the next record may begin anywhere.
                 self.unreadable = true;
@@ -178,7 +178,7 @@ impl WalReader {
             return;
         };
         let previous_change = header.first_change.saturating_sub(1);
-        let watermark = header.watermark.unwrap_or(Watermark {
+        let watermark = header.watermark.unwrap_or(WalWatermark {
             opened: 0,
             flushed: if header.change_count == 0 {
                 0
@@ -216,11 +216,11 @@ impl WalReader {
 struct WriteHeader {
     first_change: u64,
     change_count: u32,
-    watermark: Option<Watermark>,
+    watermark: Option<WalWatermark>,
 }
 
 impl WriteHeader {
-    const BYTES: usize = 12 + Watermark::PREFIX.len() + Watermark::BYTES;
+    const BYTES: usize = 12 + WalWatermark::PREFIX.len() + WalWatermark::BYTES;
 
     fn parse(bytes: &[u8]) -> Option<Self> {
         let (first, rest) = bytes.split_first_chunk::<8>()?;
@@ -228,7 +228,7 @@ impl WriteHeader {
         Some(Self {
             first_change: u64::from_le_bytes(*first),
             change_count: u32::from_le_bytes(*changes),
-            watermark: Watermark::parse(rest),
+            watermark: WalWatermark::parse(rest),
         })
     }
 }
@@ -267,8 +267,8 @@ mod tests {
     fn payload(first: u64, flushed: Option<u64>) -> Vec<u8> {
         let mut bytes = [&first.to_le_bytes()[..], &1_u32.to_le_bytes()].concat();
         if let Some(flushed) = flushed {
-            let watermark = Watermark { opened: 0, flushed };
-            bytes.extend(Watermark::PREFIX);
+            let watermark = WalWatermark { opened: 0, flushed };
+            bytes.extend(WalWatermark::PREFIX);
             bytes.extend(watermark.to_bytes());
         }
         bytes.extend([7; 40]);
@@ -297,14 +297,14 @@ mod tests {
 
     #[test]
     fn a_watermark_comes_back_as_it_was() {
-        let watermark = Watermark {
+        let watermark = WalWatermark {
             opened: 5,
             flushed: 1 << 40,
         };
-        let bytes = [&Watermark::PREFIX[..], &watermark.to_bytes()].concat();
-        assert_eq!(Watermark::parse(&bytes), Some(watermark));
-        assert_eq!(Watermark::parse(&bytes[..18]), None);
-        assert_eq!(Watermark::parse(&[5, 0, 1]), None);
+        let bytes = [&WalWatermark::PREFIX[..], &watermark.to_bytes()].concat();
+        assert_eq!(WalWatermark::parse(&bytes), Some(watermark));
+        assert_eq!(WalWatermark::parse(&bytes[..18]), None);
+        assert_eq!(WalWatermark::parse(&[5, 0, 1]), None);
     }
 
     /// Four writes, of which the first two were fsynced before the third began.
@@ -335,8 +335,8 @@ mod tests {
     fn a_sector_of_zeros_hides_nothing() {
         let lost = [write(1, 0), vec![0; 512], write(3, 2)].concat();
         assert_eq!(condition(&[lost]), WalCondition::Lost(2));
-        let notes = [write(1, 0), vec![0; 512], write(3, 1)].concat();
-        assert_eq!(condition(&[notes]), WalCondition::Torn);
+        let with_gap = [write(1, 0), vec![0; 512], write(3, 1)].concat();
+        assert_eq!(condition(&[with_gap]), WalCondition::Torn);
         let end = [write(1, 0), vec![0; 70_000]].concat();
         assert_eq!(condition(&[end]), WalCondition::Intact);
     }
@@ -382,7 +382,7 @@ mod tests {
     #[test]
     fn wal_check_skips_records_from_before_the_last_opening() {
         let mut after = payload(9, Some(8));
-        let watermark = Watermark {
+        let watermark = WalWatermark {
             opened: 8,
             flushed: 8,
         };

@@ -10,11 +10,11 @@ use rocksdb::WriteBatch;
 
 use super::database::LogDatabase;
 use super::queue::{AcceptedOperation, NextWrite, Operation, SharedQueue};
-use super::wal::Watermark;
+use super::wal::WalWatermark;
 use super::{GroupCommit, LogObserver, Position, Recovery};
 use crate::error::Error;
 use crate::files::DurableFile;
-use crate::log::mark::Mark;
+use crate::log::mark::LogMark;
 
 /// How far the mark may lag behind. Entries of this time could be deleted from the log unnoticed.
 const MARK_INTERVAL: Duration = Duration::from_secs(1);
@@ -28,13 +28,13 @@ fn mark_interval(saving: Duration) -> Duration {
     interval.clamp(MARK_INTERVAL, SLOWEST_MARK_INTERVAL)
 }
 
-type CommitFn =
+type WriteFn =
     dyn FnMut(&LogDatabase, WriteBatch, bool) -> Result<(), Box<dyn StdError + Send + Sync>> + Send;
 
 /// The step that writes a batch to the disk, with an fsync if the second argument is true.
-pub(super) struct Commit(Box<CommitFn>);
+pub(super) struct WriteStep(Box<WriteFn>);
 
-impl Commit {
+impl WriteStep {
     pub(super) fn to_disk() -> Self {
         Self(Box::new(|disk, batch, sync| Ok(disk.write(batch, sync)?)))
     }
@@ -52,15 +52,15 @@ impl Commit {
 pub(super) struct Writer {
     shared: Arc<SharedQueue>,
     disk: Arc<LogDatabase>,
-    commit: Commit,
-    mark_file: DurableFile,
-    mark: Mark,
+    write_step: WriteStep,
+    log_mark_file: DurableFile,
+    mark: LogMark,
     marked_at: Instant,
     mark_interval: Duration,
     /// Whether something is durable that the mark does not cover yet.
     is_mark_stale: bool,
     /// RocksDB's sequence number when the log was opened, and after the last fsync.
-    watermark: Watermark,
+    watermark: WalWatermark,
     purged: Option<Position>,
     observer: Arc<dyn LogObserver>,
     scratch: Vec<u8>,
@@ -70,21 +70,21 @@ impl Writer {
     pub(super) fn new(
         shared: Arc<SharedQueue>,
         disk: Arc<LogDatabase>,
-        commit: Commit,
-        mark_file: DurableFile,
-        mark: Mark,
+        write_step: WriteStep,
+        log_mark_file: DurableFile,
+        mark: LogMark,
         purged: Option<Position>,
         observer: Arc<dyn LogObserver>,
     ) -> Self {
         Self {
             shared,
             disk,
-            commit,
-            mark_file,
+            write_step,
+            log_mark_file,
             marked_at: Instant::now(),
             mark_interval: MARK_INTERVAL,
             is_mark_stale: false,
-            watermark: Watermark {
+            watermark: WalWatermark {
                 opened: mark.sequence,
                 flushed: mark.sequence,
             },
@@ -152,7 +152,10 @@ impl Writer {
 
     fn write(&mut self, group: &[AcceptedOperation]) -> Result<GroupCommit, Error> {
         // Tests must not take the time of a disk that is slow already.
-        if self.shared.is_mark_requested.swap(false, Ordering::Relaxed)
+        if self
+            .shared
+            .is_log_mark_requested
+            .swap(false, Ordering::Relaxed)
             && self.marked_at.elapsed() >= MARK_INTERVAL
             && self.mark_interval < SLOWEST_MARK_INTERVAL / 2
         {
@@ -185,12 +188,12 @@ impl Writer {
                     self.disk.add_purged(&mut batch, upto)?;
                 }
                 Operation::Purge { .. } => {}
-                Operation::MarkRepaired { .. } => is_repaired = true,
+                Operation::SetRepaired { .. } => is_repaired = true,
             }
         }
         let bytes = batch.size_in_bytes();
         let start = Instant::now();
-        (self.commit.0)(&self.disk, batch, synced).map_err(|error| {
+        (self.write_step.0)(&self.disk, batch, synced).map_err(|error| {
             Error::disk(format!("write `{}`", self.disk.path().display()), error)
         })?;
         let write_duration = start.elapsed();
@@ -224,7 +227,7 @@ impl Writer {
         }
         if is_repaired {
             self.mark.recovery = Recovery::Clean;
-            self.mark.save(&self.mark_file)?;
+            self.mark.save(&self.log_mark_file)?;
         }
         Ok(())
     }
@@ -240,14 +243,14 @@ impl Writer {
                 | Operation::SaveMeta { .. }
                 | Operation::LazyMeta { .. }
                 | Operation::Purge { .. }
-                | Operation::MarkRepaired { .. } => None,
+                | Operation::SetRepaired { .. } => None,
             });
         let Some(end) = lowest.min() else {
             return Ok(());
         };
         if self.mark.position.is_some_and(|marked| marked.index >= end) {
             self.mark.position = self.position_before(end)?;
-            self.mark.save(&self.mark_file)?;
+            self.mark.save(&self.log_mark_file)?;
         }
         Ok(())
     }
@@ -255,10 +258,10 @@ impl Writer {
     /// Raises the mark to what is durable.
     fn raise_mark(&mut self) -> Result<(), Error> {
         if self.is_mark_stale {
-            self.mark.position = self.position_before(self.shared.durable_end())?;
+            self.mark.position = self.position_before(self.shared.written_end())?;
             self.mark.sequence = self.watermark.flushed;
             let start = Instant::now();
-            self.mark.save(&self.mark_file)?;
+            self.mark.save(&self.log_mark_file)?;
             self.mark_interval = mark_interval(start.elapsed());
             self.is_mark_stale = false;
             self.marked_at = Instant::now();

@@ -20,7 +20,7 @@ const DEFAULT_TABLE: &str = "default";
 
 /// Marks a state that was checked and found consistent. A snapshot never brings this file, because
 /// it has only RocksDB's own files.
-const VETTED_FILE: &str = ".vetted";
+const CHECK_PASSED_FILE: &str = ".vetted";
 
 /// Records what was erased from every file of this state. A snapshot never brings this file either.
 const ERASED_FILE: &str = ".erased";
@@ -32,12 +32,12 @@ const BATCH_BYTES: usize = 64 << 10;
 pub type Change<'a> = (&'a str, &'a [u8], Option<&'a [u8]>);
 
 /// Gets the key and value of each row in a scan, and may stop the scan.
-pub type Visit<'a> = dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'a;
+pub type RowVisitor<'a> = dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'a;
 
-/// One file of a checkpoint.
+/// One file of a copy of the state.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct CheckpointFile {
-    /// Its name inside the checkpoint's folder.
+pub struct CopiedFile {
+    /// Its name inside the copy's folder.
     pub name: String,
     /// Its size in bytes.
     pub bytes: u64,
@@ -119,7 +119,12 @@ impl StateDb {
 
     /// Visits every row of `table` whose key begins with `prefix`, in the order of the keys, until
     /// `visit` stops.
-    pub fn scan(&self, table: &str, prefix: &[u8], visit: &mut Visit<'_>) -> Result<(), Error> {
+    pub fn scan(
+        &self,
+        table: &str,
+        prefix: &[u8],
+        visit: &mut RowVisitor<'_>,
+    ) -> Result<(), Error> {
         let (family, options) = (self.family(table)?, prefix_options(prefix));
         let iterator = self.database.raw_iterator_cf_opt(family, options);
         self.walk(iterator, prefix, visit)
@@ -168,13 +173,13 @@ impl StateDb {
     }
 
     /// Whether this state was marked as checked since it came into this directory.
-    pub fn is_vetted(&self) -> bool {
-        self.path().join(VETTED_FILE).exists()
+    pub fn has_passed_check(&self) -> bool {
+        self.path().join(CHECK_PASSED_FILE).exists()
     }
 
     /// Marks this state as checked and consistent, for every later start.
-    pub fn set_vetted(&self) -> Result<(), Error> {
-        files::write_durably(&self.path().join(VETTED_FILE), &[])
+    pub fn set_check_passed(&self) -> Result<(), Error> {
+        files::write_durably(&self.path().join(CHECK_PASSED_FILE), &[])
     }
 
     /// Rewrites all files of this state, so that they contain its current rows and nothing that was
@@ -224,7 +229,7 @@ impl StateDb {
         Ok(empty)
     }
 
-    pub(super) fn checkpoint(&self, path: &Path) -> Result<Vec<CheckpointFile>, Error> {
+    pub(super) fn write_copy(&self, path: &Path) -> Result<Vec<CopiedFile>, Error> {
         Checkpoint::new(&self.database)
             .and_then(|checkpoint| checkpoint.create_checkpoint(path))
             .map_err(|error| self.error_for("checkpoint", error))?;
@@ -234,7 +239,7 @@ impl StateDb {
                 .map_err(|error| Error::file("measure", &file, error))?
                 .len();
             if let Some(name) = file.file_name().and_then(|name| name.to_str()) {
-                listed.push(CheckpointFile {
+                listed.push(CopiedFile {
                     name: name.to_owned(),
                     bytes,
                 });
@@ -251,7 +256,7 @@ impl StateDb {
         &self,
         mut iterator: DBRawIterator<'_>,
         start: &[u8],
-        visit: &mut Visit<'_>,
+        visit: &mut RowVisitor<'_>,
     ) -> Result<(), Error> {
         iterator.seek(start);
         while let Some((key, value)) = iterator.item() {
@@ -315,7 +320,12 @@ impl StateSnapshot<'_> {
     }
 
     /// Like [`StateDb::scan`], at that moment.
-    pub fn scan(&self, table: &str, prefix: &[u8], visit: &mut Visit<'_>) -> Result<(), Error> {
+    pub fn scan(
+        &self,
+        table: &str,
+        prefix: &[u8],
+        visit: &mut RowVisitor<'_>,
+    ) -> Result<(), Error> {
         let (family, options) = (self.state.family(table)?, prefix_options(prefix));
         let iterator = self.snapshot.raw_iterator_cf_opt(family, options);
         self.state.walk(iterator, prefix, visit)

@@ -22,7 +22,7 @@ use crate::error::Error;
 use crate::files::{self, DurableFile};
 use crate::identity::parse_number;
 use crate::options::BlockCache;
-pub use database::{Change, CheckpointFile, StateDb, StateSnapshot, Visit};
+pub use database::{Change, CopiedFile, RowVisitor, StateDb, StateSnapshot};
 
 const HEADER: &str = "tally/current-state/v1";
 /// How the name of a folder for a snapshot that is being received begins and ends.
@@ -85,13 +85,13 @@ impl StateStore {
         Arc::clone(&self.current.read().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Writes a checkpoint of the current state into `path`, which must not exist, and lists its files.
+    /// Writes a copy of the current state into `path`, which must not exist, and lists its files.
     /// They are hard links where the file system allows, so this takes milliseconds and little room.
-    pub fn checkpoint(&self, path: &Path) -> Result<Vec<CheckpointFile>, Error> {
-        self.current().checkpoint(path)
+    pub fn write_copy(&self, path: &Path) -> Result<Vec<CopiedFile>, Error> {
+        self.current().write_copy(path)
     }
 
-    /// Opens the checkpoint in `path` for reading. Neither the checkpoint nor the current state is changed.
+    /// Opens the copy in `path` for reading. Neither the copy nor the current state is changed.
     pub fn inspect(&self, path: &Path) -> Result<StateDb, Error> {
         StateDb::open_for_reading(path, &self.tables, &self.cache)
     }
@@ -99,7 +99,7 @@ impl StateStore {
     /// Creates an empty folder for the files of a snapshot. It is a new one each time, because the files of an earlier
     /// transfer may still be on their way into the state. The caller removes the folder in the end; after a crash, the
     /// next start does.
-    pub fn receive(&self) -> Result<PathBuf, Error> {
+    pub fn create_incoming_folder(&self) -> Result<PathBuf, Error> {
         let (prefix, suffix) = INCOMING_AFFIXES;
         let number = self.incoming_count.fetch_add(1, Ordering::Relaxed);
         let incoming = self.folder.join(format!("{prefix}{number}.{suffix}"));
@@ -108,7 +108,7 @@ impl StateStore {
         Ok(incoming)
     }
 
-    /// Makes the checkpoint in `incoming` the current state, durably, and returns it.
+    /// Makes the copy in `incoming` the current state, durably, and returns it.
     ///
     /// When this returns, the new state survives a power cut. If it fails, the old one is still current. The old one is
     /// deleted when its last user drops it.

@@ -33,7 +33,7 @@ fn get(state: &StateDb, key: &str) -> Option<String> {
         .map(|value| String::from_utf8(value).unwrap())
 }
 
-fn keys(scan: impl FnOnce(&mut Visit<'_>)) -> Vec<String> {
+fn keys(scan: impl FnOnce(&mut RowVisitor<'_>)) -> Vec<String> {
     let mut found = Vec::new();
     scan(&mut |key, _| {
         found.push(String::from_utf8(key.to_vec()).unwrap());
@@ -42,15 +42,15 @@ fn keys(scan: impl FnOnce(&mut Visit<'_>)) -> Vec<String> {
     found
 }
 
-/// A checkpoint of another node's state, in which `P-1` is `theirs`.
+/// A copy of another node's state, in which `P-1` is `theirs`.
 fn snapshot_from_elsewhere(into: &Path) {
     let folder = tempfile::tempdir().unwrap();
     let theirs = opened(&folder);
     put(&theirs.current(), "P-1", "theirs");
-    let checkpoint = folder.path().join("checkpoint");
-    for file in theirs.checkpoint(&checkpoint).unwrap() {
+    let copy_path = folder.path().join("checkpoint");
+    for file in theirs.write_copy(&copy_path).unwrap() {
         assert_eq!(
-            fs::copy(checkpoint.join(&file.name), into.join(&file.name)).unwrap(),
+            fs::copy(copy_path.join(&file.name), into.join(&file.name)).unwrap(),
             file.bytes
         );
     }
@@ -156,12 +156,12 @@ fn an_installed_snapshot_takes_the_place_of_the_state_and_old_readers_read_on() 
     let folder = tempfile::tempdir().unwrap();
     let store = opened(&folder);
     put(&store.current(), "P-1", "ours");
-    store.current().set_vetted().unwrap();
+    store.current().set_check_passed().unwrap();
     let reader = store.current();
-    let incoming = store.receive().unwrap();
+    let incoming = store.create_incoming_folder().unwrap();
     snapshot_from_elsewhere(&incoming);
     let installed = store.install(&incoming).unwrap();
-    assert!(reader.is_vetted() && !installed.is_vetted());
+    assert!(reader.has_passed_check() && !installed.has_passed_check());
     assert_eq!(get(&installed, "P-1").as_deref(), Some("theirs"));
     assert_eq!(get(&store.current(), "P-1").as_deref(), Some("theirs"));
     assert_eq!(get(&reader, "P-1").as_deref(), Some("ours"));
@@ -185,9 +185,9 @@ fn an_installed_snapshot_takes_the_place_of_the_state_and_old_readers_read_on() 
 fn a_snapshot_that_comes_in_leaves_the_one_before_it_alone() {
     let folder = tempfile::tempdir().unwrap();
     let store = opened(&folder);
-    let first = store.receive().unwrap();
+    let first = store.create_incoming_folder().unwrap();
     snapshot_from_elsewhere(&first);
-    let second = store.receive().unwrap();
+    let second = store.create_incoming_folder().unwrap();
     let installed = store.install(&first).unwrap();
     assert_eq!(get(&installed, "P-1").as_deref(), Some("theirs"));
     assert!(second.is_dir());
@@ -200,7 +200,7 @@ fn a_snapshot_that_comes_in_leaves_the_one_before_it_alone() {
 fn a_checkpoint_is_looked_into_without_a_change() {
     let folder = tempfile::tempdir().unwrap();
     let store = opened(&folder);
-    let incoming = store.receive().unwrap();
+    let incoming = store.create_incoming_folder().unwrap();
     snapshot_from_elsewhere(&incoming);
     let contents = |folder: &Path| -> Vec<(PathBuf, Vec<u8>)> {
         let read = |path: PathBuf| (path.clone(), fs::read(path).unwrap());
@@ -220,7 +220,7 @@ fn a_snapshot_that_does_not_open_costs_nothing() {
     let folder = tempfile::tempdir().unwrap();
     let store = opened(&folder);
     put(&store.current(), "P-1", "ours");
-    let incoming = store.receive().unwrap();
+    let incoming = store.create_incoming_folder().unwrap();
     snapshot_from_elsewhere(&incoming);
     fs::write(incoming.join("CURRENT"), "MANIFEST-999999\n").unwrap();
     assert!(store.install(&incoming).is_err());
@@ -277,7 +277,7 @@ fn a_crash_during_an_installation_leaves_the_old_state_or_the_new_one() {
         );
         assert_eq!(names(&folder), [left], "{point}");
         // And the next installation works.
-        let incoming = store.receive().unwrap();
+        let incoming = store.create_incoming_folder().unwrap();
         snapshot_from_elsewhere(&incoming);
         assert_eq!(
             get(&store.install(&incoming).unwrap(), "P-1").as_deref(),
@@ -354,7 +354,7 @@ fn spoil(folder: &TempDir, ending: &str) -> usize {
 }
 
 /// A state whose rows are in table files, as after a start on a write-ahead log.
-fn in_tables() -> TempDir {
+fn state_in_sst_files() -> TempDir {
     let folder = tempfile::tempdir().unwrap();
     let store = opened(&folder);
     for n in 0..2_000 {
@@ -371,7 +371,7 @@ fn in_tables() -> TempDir {
 
 #[test]
 fn a_flipped_bit_in_a_row_is_found_when_the_state_is_opened() {
-    let folder = in_tables();
+    let folder = state_in_sst_files();
     assert!(spoil(&folder, "sst") > 0);
     let error = open(&folder).unwrap_err();
     assert!(matches!(error, Error::Damaged { .. }), "{error}");
@@ -379,7 +379,7 @@ fn a_flipped_bit_in_a_row_is_found_when_the_state_is_opened() {
 
 #[test]
 fn a_state_set_aside_is_kept_as_it_was_and_an_empty_one_takes_its_place() {
-    let folder = in_tables();
+    let folder = state_in_sst_files();
     spoil(&folder, "sst");
     open(&folder).unwrap_err();
     let directory = DataDir::lock(folder.path()).unwrap();
@@ -395,7 +395,7 @@ fn a_state_set_aside_is_kept_as_it_was_and_an_empty_one_takes_its_place() {
 
 #[test]
 fn a_state_whose_pointer_alone_was_set_aside_before_a_crash_is_set_aside_whole() {
-    let folder = in_tables();
+    let folder = state_in_sst_files();
     fs::remove_file(folder.path().join("CURRENT_STATE")).unwrap();
     open(&folder).unwrap_err();
     let directory = DataDir::lock(folder.path()).unwrap();

@@ -41,7 +41,7 @@ pub enum Stand {
 pub struct Agreement {
     newest: BTreeMap<u64, (Comparison, Duration)>,
     distrusted: BTreeSet<u64>,
-    disputed: bool,
+    contradicted: bool,
 }
 
 impl Agreement {
@@ -58,12 +58,12 @@ impl Agreement {
     /// Records that a signed head contradicts this node's own tree. From now on a majority must
     /// actually agree.
     pub const fn dispute(&mut self) {
-        self.disputed = true;
+        self.contradicted = true;
     }
 
     /// Whether a signed head has contradicted this node's own tree.
     pub const fn is_disputed(&self) -> bool {
-        self.disputed
+        self.contradicted
     }
 
     /// Whether this node agrees with the majority of the manifest's `nodes` nodes, itself included.
@@ -78,7 +78,7 @@ impl Agreement {
                 .count()
         };
         let (agreeing, differing) = (count(Comparison::Agrees) + 1, count(Comparison::Differs));
-        let unopposed = differing == 0 && !self.disputed;
+        let unopposed = differing == 0 && !self.contradicted;
         if unopposed || agreeing >= majority {
             Stand::Sound
         } else if differing >= majority {

@@ -23,15 +23,15 @@ pub struct Heads {
     origin: Origin,
     // INVARIANT: at most `HEADS_A_SIGNER` heads a signer; each is of `origin` and every line of it
     // verified when it was heard.
-    by_signer: BTreeMap<VerifierKey, BTreeMap<TreeSize, Head>>,
+    by_signer: BTreeMap<VerifierKey, BTreeMap<TreeSize, RememberedHead>>,
     equivocators: BTreeSet<VerifierKey>,
 }
 
 #[derive(Clone, Debug)]
-struct Head {
+struct RememberedHead {
     signed: SignedCheckpoint,
     /// How the node's own tree compared; `None` while that is too small.
-    own: Option<Comparison>,
+    comparison: Option<Comparison>,
 }
 
 /// What a received head showed.
@@ -78,7 +78,7 @@ impl Heads {
         if let Some(evidence) = &contradiction {
             self.convict(evidence);
         }
-        let own = own.map(|own| {
+        let comparison = own.map(|own| {
             if own.checkpoint() == checkpoint {
                 Comparison::Agrees
             } else {
@@ -86,15 +86,15 @@ impl Heads {
             }
         });
         for signer in &signers {
-            let head = Head {
+            let head = RememberedHead {
                 signed: signed.clone(),
-                own,
+                comparison,
             };
             self.remember(signer, head);
         }
         Some(Heard {
             signers: signers.into_iter().cloned().collect(),
-            own,
+            own: comparison,
             contradiction,
         })
     }
@@ -105,7 +105,7 @@ impl Heads {
         let mut comparable: Vec<SignedCheckpoint> = Vec::new();
         for heads in self.by_signer.values() {
             for head in heads.range(..=size).map(|(_, head)| head) {
-                if head.own.is_none() && !comparable.contains(&head.signed) {
+                if head.comparison.is_none() && !comparable.contains(&head.signed) {
                     comparable.push(head.signed.clone());
                 }
             }
@@ -132,7 +132,7 @@ impl Heads {
     }
 
     /// Of two roots the first stays, because the second was reported as a contradiction.
-    fn remember(&mut self, signer: &VerifierKey, head: Head) {
+    fn remember(&mut self, signer: &VerifierKey, head: RememberedHead) {
         let heads = self.by_signer.entry(signer.clone()).or_default();
         let size = head.signed.checkpoint().size;
         match heads.get_mut(&size) {
@@ -140,7 +140,7 @@ impl Heads {
                 if head.signed.lines().len() > known.signed.lines().len() {
                     known.signed = head.signed;
                 }
-                known.own = head.own.or(known.own);
+                known.comparison = head.comparison.or(known.comparison);
             }
             Some(_) => {}
             None => {

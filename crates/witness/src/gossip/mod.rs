@@ -111,18 +111,20 @@ impl Gossip {
         &mut self,
         peer: u64,
         matches: &BTreeMap<Place, bool>,
-        head: Option<Comparison>,
+        head_comparison: Option<Comparison>,
         now: Duration,
     ) -> StateComparison {
         let states = self.states.compare(peer, matches, now);
-        let result = match (head, states) {
+        let result = match (head_comparison, states) {
             (Some(Comparison::Differs), _) | (_, StateComparison::Differs(_)) => {
                 Some(Comparison::Differs)
             }
             (_, StateComparison::Unconfirmed(_)) => None,
             (_, StateComparison::Agrees) => Some(Comparison::Agrees),
             // Equal trees do not resolve an open difference between the states.
-            (head, StateComparison::Nothing) => head.filter(|_| self.states.open(peer).is_empty()),
+            (head_comparison, StateComparison::Nothing) => {
+                head_comparison.filter(|_| self.states.open(peer).is_empty())
+            }
         };
         if let Some(result) = result {
             self.agreement.note(peer, result, now);

@@ -70,7 +70,7 @@ impl States {
         let mismatches = self.mismatches.entry(peer).or_default();
         for (position, _) in equal.iter().filter(|(_, equal)| **equal) {
             // Each digest covers the one before it, so equal digests here mean equal digests at every place before.
-            mismatches.retain(|other, _| is_after(*other, *position));
+            mismatches.retain(|other, _| is_not_covered_by(*other, *position));
         }
         let differing = || {
             let unequal = equal.iter().filter(|(_, equal)| !**equal);
@@ -110,7 +110,7 @@ impl States {
 }
 
 /// Whether equal digests at `equal` say nothing about `position`.
-fn is_after(position: Place, equal: Place) -> bool {
+fn is_not_covered_by(position: Place, equal: Place) -> bool {
     match (position, equal) {
         (Place::Leaves(position), Place::Leaves(equal)) => position.get() > equal.get(),
         (Place::Entry(position), Place::Entry(equal)) => position > equal,

@@ -25,13 +25,16 @@ fn signed(size: u64, nodes: &[u8]) -> SignedCheckpoint {
     )
 }
 
-/// Grades by the number of lines: two nodes are a majority and three the strong quorum. The fourth represents a
+/// Levels by the number of lines: two nodes are a majority and three the strong quorum. The fourth represents a
 /// witness.
-fn keep(checkpoints: &Checkpoints, signed: SignedCheckpoint) -> Result<InsertResult, InsertError> {
+fn insert(
+    checkpoints: &Checkpoints,
+    signed: SignedCheckpoint,
+) -> Result<InsertResult, InsertError> {
     checkpoints.insert(signed, |merged| match merged.lines().len() {
-        ..=3 => Grade::Receipt,
-        4 => Grade::Witnessable,
-        _ => Grade::Final,
+        ..=3 => CheckpointLevel::Majority,
+        4 => CheckpointLevel::Witnessable,
+        _ => CheckpointLevel::Final,
     })
 }
 
@@ -47,9 +50,9 @@ fn bytes_for_a_receipt_are_the_newest_of_their_size_and_never_damaged() {
     let checkpoints = Checkpoints::open(&path).unwrap();
     let found = || checkpoints.bytes_covering(LeafIndex::new(0), ReceiptLevel::Receipt);
     let expected = |nodes| Some((TreeSize::new(3), signed(3, nodes).to_bytes()));
-    keep(&checkpoints, signed(3, &[1, 2])).unwrap();
+    insert(&checkpoints, signed(3, &[1, 2])).unwrap();
     assert_eq!(found().unwrap(), expected(&[1, 2]));
-    keep(&checkpoints, signed(3, &[3])).unwrap();
+    insert(&checkpoints, signed(3, &[3])).unwrap();
     checkpoints.write().unwrap();
     assert_eq!(found().unwrap(), expected(&[1, 2, 3]));
 
@@ -66,7 +69,7 @@ fn a_leaf_is_covered_by_the_first_larger_size() {
     let checkpoints = Checkpoints::open(&folder.path().join("checkpoints.log")).unwrap();
     for size in [3, 9, 5] {
         assert_eq!(
-            keep(&checkpoints, signed(size, &[1, 2])).unwrap(),
+            insert(&checkpoints, signed(size, &[1, 2])).unwrap(),
             InsertResult::Added
         );
     }
@@ -83,7 +86,7 @@ fn the_newest_within_a_size_is_the_largest_that_fits() {
     let folder = tempfile::tempdir().unwrap();
     let checkpoints = Checkpoints::open(&folder.path().join("checkpoints.log")).unwrap();
     for size in [3, 9, 5] {
-        keep(&checkpoints, signed(size, &[1, 2])).unwrap();
+        insert(&checkpoints, signed(size, &[1, 2])).unwrap();
     }
     for (applied, expected) in [(2, 0), (3, 3), (4, 3), (8, 5), (9, 9), (90, 9)] {
         let applied = TreeSize::new(applied);
@@ -102,11 +105,11 @@ fn keep_leaves_the_file_alone_and_reads_written_and_unwritten_records() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("checkpoints.log");
     let checkpoints = Checkpoints::open(&path).unwrap();
-    keep(&checkpoints, signed(3, &[1, 2])).unwrap();
+    insert(&checkpoints, signed(3, &[1, 2])).unwrap();
     assert_eq!(path.metadata().unwrap().len(), 0);
     checkpoints.write().unwrap();
     for size in [5, 9] {
-        keep(&checkpoints, signed(size, &[1, 2])).unwrap();
+        insert(&checkpoints, signed(size, &[1, 2])).unwrap();
     }
     for size in [3, 5, 9] {
         let found = checkpoints.at_size(TreeSize::new(size)).unwrap();
@@ -119,13 +122,13 @@ fn a_checkpoint_only_gains_lines() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("checkpoints.log");
     let checkpoints = Checkpoints::open(&path).unwrap();
-    keep(&checkpoints, signed(3, &[1, 2])).unwrap();
+    insert(&checkpoints, signed(3, &[1, 2])).unwrap();
     assert_eq!(
-        keep(&checkpoints, signed(3, &[2])).unwrap(),
+        insert(&checkpoints, signed(3, &[2])).unwrap(),
         InsertResult::Known
     );
     assert_eq!(
-        keep(&checkpoints, signed(3, &[3])).unwrap(),
+        insert(&checkpoints, signed(3, &[3])).unwrap(),
         InsertResult::Added
     );
     drop(checkpoints);
@@ -141,7 +144,7 @@ fn a_final_checkpoint_is_found_whatever_was_published_since() {
     let path = folder.path().join("checkpoints.log");
     let checkpoints = Checkpoints::open(&path).unwrap();
     for size in [3, 5, 9] {
-        keep(&checkpoints, signed(size, &[1, 2])).unwrap();
+        insert(&checkpoints, signed(size, &[1, 2])).unwrap();
     }
     let first_final = |checkpoints: &Checkpoints, leaf| {
         let found = checkpoints.bytes_covering(LeafIndex::new(leaf), ReceiptLevel::Final);
@@ -149,14 +152,14 @@ fn a_final_checkpoint_is_found_whatever_was_published_since() {
     };
     assert_eq!(first_final(&checkpoints, 0), None);
     assert_eq!(checkpoints.witnessable_above(TreeSize::ZERO).unwrap(), None);
-    keep(&checkpoints, signed(5, &[3])).unwrap();
+    insert(&checkpoints, signed(5, &[3])).unwrap();
     let strong = checkpoints.witnessable_above(TreeSize::new(4)).unwrap();
     assert_eq!(strong, Some(signed(5, &[1, 2, 3])));
     assert_eq!(
         checkpoints.witnessable_above(TreeSize::new(5)).unwrap(),
         None
     );
-    keep(&checkpoints, signed(5, &[4])).unwrap();
+    insert(&checkpoints, signed(5, &[4])).unwrap();
     drop(checkpoints);
     let checkpoints = Checkpoints::open(&path).unwrap();
     assert_eq!(first_final(&checkpoints, 0), Some(5));
@@ -174,11 +177,11 @@ fn a_final_checkpoint_is_found_whatever_was_published_since() {
 fn another_root_for_a_published_size_is_a_contradiction() {
     let folder = tempfile::tempdir().unwrap();
     let checkpoints = Checkpoints::open(&folder.path().join("checkpoints.log")).unwrap();
-    keep(&checkpoints, signed(3, &[1, 2])).unwrap();
+    insert(&checkpoints, signed(3, &[1, 2])).unwrap();
     let mut other = signed(3, &[1]).checkpoint().clone();
     other.root = Hash::from_bytes([0; 32]);
     let line = SignerKey::from_seed(other.origin.key_name().clone(), [9; 32]).sign(&other.text());
-    let error = keep(&checkpoints, SignedCheckpoint::new(other, line)).unwrap_err();
+    let error = insert(&checkpoints, SignedCheckpoint::new(other, line)).unwrap_err();
     assert!(matches!(error, InsertError::Contradiction { .. }));
 }
 
@@ -188,17 +191,17 @@ fn an_unfinished_record_is_cut_off() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("checkpoints.log");
     let checkpoints = Checkpoints::open(&path).unwrap();
-    keep(&checkpoints, signed(3, &[1])).unwrap();
+    insert(&checkpoints, signed(3, &[1])).unwrap();
     checkpoints.write().unwrap();
     let kept = std::fs::read(&path).unwrap();
-    keep(&checkpoints, signed(4, &[1])).unwrap();
+    insert(&checkpoints, signed(4, &[1])).unwrap();
     drop(checkpoints);
     let whole = std::fs::read(&path).unwrap();
     for end in kept.len()..whole.len() {
         std::fs::write(&path, &whole[..end]).unwrap();
         let reopened = Checkpoints::open(&path).unwrap();
         assert_eq!(reopened.newest_size().get(), 3, "cut at {end}");
-        keep(&reopened, signed(4, &[1])).unwrap();
+        insert(&reopened, signed(4, &[1])).unwrap();
         drop(reopened);
         assert_eq!(std::fs::read(&path).unwrap(), whole);
     }
@@ -209,10 +212,10 @@ fn a_flipped_bit_ends_what_is_believed() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("checkpoints.log");
     let checkpoints = Checkpoints::open(&path).unwrap();
-    keep(&checkpoints, signed(3, &[1])).unwrap();
+    insert(&checkpoints, signed(3, &[1])).unwrap();
     checkpoints.write().unwrap();
     let end = std::fs::metadata(&path).unwrap().len();
-    keep(&checkpoints, signed(4, &[1])).unwrap();
+    insert(&checkpoints, signed(4, &[1])).unwrap();
     drop(checkpoints);
     let mut bytes = std::fs::read(&path).unwrap();
     let middle = usize::try_from(end).unwrap() + 40;

@@ -14,7 +14,7 @@ use note::SignedCheckpoint;
 use receipt::{Bundle, BundledManifest, Election, LeafKind, Manifest, Policy, UnverifiedReceipt};
 
 use crate::Core;
-use crate::cosigning::checkpoints::Grade;
+use crate::cosigning::checkpoints::CheckpointLevel;
 use crate::process::blocking;
 
 /// The number of checkpoints to search forwards from the version's leaf, and backwards from the newest one.
@@ -100,8 +100,11 @@ pub(crate) async fn import_checkpoints(core: &Arc<Core>, bundle: &Bundle, electi
             continue;
         }
         let core = Arc::clone(core);
-        let insertion =
-            blocking::run(move || core.disk.checkpoints.insert(signed, |_| Grade::Receipt));
+        let insertion = blocking::run(move || {
+            core.disk
+                .checkpoints
+                .insert(signed, |_| CheckpointLevel::Majority)
+        });
         if let Ok(Err(error)) = insertion.await {
             tracing::warn!(%error, "a checkpoint from the bundle could not be saved");
         }

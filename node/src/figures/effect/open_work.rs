@@ -51,7 +51,7 @@ impl<T: Tables> WarningList<'_, T> {
         let early = self.effect.early.iter();
         let names = early.map(|it| format!("{} ({})", it.name, it.unit));
         let text = "these reports came before the election opened, and they count";
-        self.add_list(Code::EarlyReports, names.collect(), text);
+        self.add_counted_list(Code::EarlyReports, names.collect(), text);
         Ok(())
     }
 
@@ -101,7 +101,7 @@ impl<T: Tables> WarningList<'_, T> {
             contest.map_or_else(|| rules.title().to_owned(), |it| it.name.clone())
         });
         let text = "precincts that are missing or open can still change the outcome of";
-        self.add_list(Code::OutcomesOpen, names.collect(), text);
+        self.add_counted_list(Code::OutcomesOpen, names.collect(), text);
         Ok(())
     }
 
@@ -111,7 +111,7 @@ impl<T: Tables> WarningList<'_, T> {
         let names =
             unsettled.map(|it| format!("{} ({}, entry {})", it.unit.name, it.kind, it.leaf));
         let text = "these signed records differ from the figures that count, and are not settled";
-        self.add_list(Code::ContraryRecords, names.collect(), text);
+        self.add_counted_list(Code::ContraryRecords, names.collect(), text);
         Ok(())
     }
 
@@ -124,7 +124,7 @@ impl<T: Tables> WarningList<'_, T> {
         let units = units.filter(|unit| !roster.is_test_line(unit));
         let names = units.map(|unit| unit.name.clone()).collect();
         let text = "the figures that count for these precincts came or were chosen after the night was closed, and may have changed the outcome";
-        self.add_list(Code::LateReports, names, text);
+        self.add_counted_list(Code::LateReports, names, text);
         Ok(())
     }
 
@@ -144,7 +144,7 @@ impl<T: Tables> WarningList<'_, T> {
         }
         self.add_reviews(reviews);
         let text = "a report waits for reviewers, and does not count";
-        self.add_list(Code::RivalsWaiting, self.units_with_rivals()?, text);
+        self.add_counted_list(Code::RivalsWaiting, self.units_with_rivals()?, text);
         let decisions = count_open(&|it| it.kind == ItemKind::Review && !it.read_by.is_empty());
         let disputes = self.view().counts()?.disputed;
         let [calls, photographs] =
@@ -187,7 +187,7 @@ impl<T: Tables> WarningList<'_, T> {
     }
 
     /// Adds a warning that counts these names and lists the first.
-    fn add_list(&mut self, code: Code, mut names: Vec<String>, text: &str) {
+    fn add_counted_list(&mut self, code: Code, mut names: Vec<String>, text: &str) {
         let number = names.len();
         names.truncate(MAX_NAMED);
         let more = number.saturating_sub(MAX_NAMED);

@@ -81,7 +81,7 @@ impl PreviewedNight {
     }
 
     /// An act as a client signs it: it names the leaf that the node asks for.
-    fn named(&self, leaf: Leaf) -> Leaf {
+    fn with_last_seen(&self, leaf: Leaf) -> Leaf {
         let seen = merkle::Hash::from_hex(&self.ask(&leaf, true, true).acts[0].leaf);
         leaf.naming(&merkle::LeafHash::from_hash(seen.unwrap()))
     }
@@ -173,7 +173,7 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
     let made = everywhere.header.time.get();
     let undoes = |night: &PreviewedNight, leaf: Leaf, recorded: u64| {
         let recorded_at = |_| Some(UnixSeconds::new(recorded));
-        let undone = undone_leaf(&View::new(&night.state), &leaf, &recorded_at);
+        let undone = leaf_at_risk(&View::new(&night.state), &leaf, &recorded_at);
         undone.unwrap().is_some()
     };
     night.hold(Scope::All);
@@ -216,7 +216,7 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
     });
     let recorded_at = |index| Some(if index == head.index { made } else { later });
     let undoes =
-        |night: &PreviewedNight| undone_leaf(&View::new(&night.state), &acceptance, &recorded_at);
+        |night: &PreviewedNight| leaf_at_risk(&View::new(&night.state), &acceptance, &recorded_at);
     assert_eq!(undoes(&night).unwrap(), None);
 
     report.worksheet = night.fixture.night.reports[1].worksheet.clone();
@@ -393,7 +393,7 @@ fn hold_with_named_lists_the_widest_act_first_and_covers_all() {
     let (unit, county) = night.precinct();
     night.publish(Scope::Unit(unit.clone()));
     let early = Leaf::Hold(night.gate(Scope::All));
-    let early = night.named(early);
+    let early = night.with_last_seen(early);
     night.publish(Scope::County(county.clone()));
 
     let hold = Leaf::Hold(night.gate(Scope::All));
@@ -415,14 +415,14 @@ fn hold_with_named_lists_the_widest_act_first_and_covers_all() {
 #[test]
 fn publish_that_names_a_leaf_is_overtaken_by_a_hold_without_safeguards_too() {
     let mut night = PreviewedNight::reported();
-    let random = Leaf::Publish(night.gate(Scope::All));
-    let named = night.named(random.clone());
-    assert_eq!(codes(&night.effect(&named)), [""; 0]);
+    let without_last_seen = Leaf::Publish(night.gate(Scope::All));
+    let with_last_seen = night.with_last_seen(without_last_seen.clone());
+    assert_eq!(codes(&night.effect(&with_last_seen)), [""; 0]);
     night.hold(Scope::All);
-    let effect = night.effect(&named);
+    let effect = night.effect(&with_last_seen);
     assert!(codes(&effect) == ["overtaken"] && effect.warnings[0].stops());
-    assert_eq!(codes(&night.effect(&random)), ["may_undo"]);
-    assert_eq!(codes(&night.ask(&random, false, true)), [""; 0]);
+    assert_eq!(codes(&night.effect(&without_last_seen)), ["may_undo"]);
+    assert_eq!(codes(&night.ask(&without_last_seen, false, true)), [""; 0]);
 }
 
 #[test]
@@ -432,7 +432,10 @@ fn publish_without_a_named_leaf_is_warned_of_a_clock_that_is_ahead() {
     gate.header.time = UnixSeconds::new(gate.header.time.get() + 3600);
     let publish = Leaf::Publish(gate);
     assert_eq!(codes(&night.effect(&publish)), ["signed_ahead"]);
-    assert_eq!(codes(&night.effect(&night.named(publish))), [""; 0]);
+    assert_eq!(
+        codes(&night.effect(&night.with_last_seen(publish))),
+        [""; 0]
+    );
 }
 
 #[test]

@@ -36,7 +36,7 @@ pub(super) struct WarningList<'w, T> {
     pub(super) before: &'w NightState,
     pub(super) after: &'w NightState,
     pub(super) details: &'w PreviewDetails,
-    pub(super) undone_leaf: Option<LeafIndex>,
+    pub(super) leaf_at_risk: Option<LeafIndex>,
     pub(super) warnings: Vec<Warning>,
 }
 
@@ -170,7 +170,7 @@ impl<T: Tables> WarningList<'_, T> {
 
     fn check_times(&mut self) -> Result<(), Fault> {
         let view = View::new(self.tables);
-        if let Some(later) = self.undone_leaf {
+        if let Some(later) = self.leaf_at_risk {
             self.warnings
                 .push(self.later_leaf_warning(Code::MayUndo, later)?);
         }

@@ -13,7 +13,7 @@ use crate::Core;
 use crate::headquarters::work;
 
 /// Logs a command if it signs in, admits, unlocks or dismisses. `caller` is the person whose session has sent it.
-pub(super) async fn record(
+pub(super) async fn log_command(
     core: &Arc<Core>,
     command: Command,
     answer: &Answer,
@@ -29,11 +29,11 @@ pub(super) async fn record(
     };
     let is_supervised = !matches!(event, DeskAccess::SignedIn | DeskAccess::Refused);
     let supervisor = caller.filter(|_| is_supervised);
-    write(core, event, card.ok().flatten(), reason, supervisor);
+    log_event(core, event, card.ok().flatten(), reason, supervisor);
 }
 
 /// Logs an event that no command follows.
-pub(super) fn write(
+pub(super) fn log_event(
     core: &Core,
     event: DeskAccess,
     card: Option<PersonNumber>,

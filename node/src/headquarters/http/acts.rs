@@ -54,7 +54,7 @@ pub(crate) async fn act(
     let request: DeskRequest = serde_json::from_slice(&body)
         .map_err(|error| Problem::invalid(format!("the request must be JSON: {error}")))?;
     if !is_signed(&request) {
-        networks::check(&core.desks, &extensions)?;
+        networks::check(&core.desk_networks, &extensions)?;
     }
     if let DeskRequest::Card { key, card } = &request {
         return Ok(response::json(
@@ -82,7 +82,7 @@ pub(crate) async fn act(
     let caller_kind = if matches!(request, DeskRequest::Staff { .. }) {
         CallerKind::Registrar
     } else {
-        CallerKind::Insider
+        CallerKind::Volunteer
     };
     let (mut command, session) = to_command(&core, &challenges, request, session(&headers)).await?;
     let caller = Caller::from_extensions(&extensions);
@@ -128,7 +128,7 @@ async fn execute(core: &Arc<Core>, command: Command) -> Result<Answer, Problem> 
         // shows it.
         let _ = barrier::wait(core).await;
     }
-    access_log::record(core, command, &answer, author).await;
+    access_log::log_command(core, command, &answer, author).await;
     Ok(answer)
 }
 
@@ -260,7 +260,7 @@ async fn check_security_key(
         return Ok(());
     }
     let reason = Some(Refusal::BadSignature.code());
-    access_log::write(core, DeskAccess::Refused, Some(number), reason, None);
+    access_log::log_event(core, DeskAccess::Refused, Some(number), reason, None);
     Err(security_key_error())
 }
 

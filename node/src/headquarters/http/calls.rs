@@ -15,7 +15,7 @@ use crate::front::claim::signed_request;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
 use crate::front::{Caller, response};
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 /// `GET /v1/units/{unit}/call`. A caller without a signed request, such as a page of an earlier release, gets an empty
 /// status.
@@ -31,7 +31,7 @@ pub(crate) async fn call_status(
         return Ok(response::json(&CallStatus::default()));
     };
     let path_unit = id.clone();
-    let read = core.read_tables(ReadFor::Chair, move |core, tables| {
+    let read = core.read_tables(ReadPriority::High, move |core, tables| {
         let hq = Headquarters::new(tables, core.now().get());
         let signer_unit = hq.verify_call_question(&signed_request)?;
         if !signer_unit.is_ok_and(|signer_unit| signer_unit == path_unit.as_str()) {

@@ -22,7 +22,7 @@ use crate::front::claim::session;
 use crate::front::problem::Problem;
 use crate::front::{networks, response};
 use crate::headquarters::erase;
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 /// `GET /v1/headquarters`. A node without a leader answers too, so a header gives the age of its state.
 pub(crate) async fn desk(
@@ -32,8 +32,8 @@ pub(crate) async fn desk(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let session = session(&headers);
-    let caller_kind = match networks::check(&core.desks, &extensions) {
-        Ok(()) => CallerKind::Insider,
+    let caller_kind = match networks::check(&core.desk_networks, &extensions) {
+        Ok(()) => CallerKind::Volunteer,
         // Registrars sign lists from any network, and need the nodes' time for it.
         Err(_outside) if session.is_none() => CallerKind::Outsider,
         Err(outside) => return Err(outside.into()),
@@ -48,7 +48,7 @@ pub(crate) async fn desk(
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum CallerKind {
     Registrar,
-    Insider,
+    Volunteer,
     /// A caller outside the networks of headquarters. It does not see the waiting work.
     Outsider,
 }
@@ -61,7 +61,7 @@ pub(super) async fn desk_response(
     new_item: Option<ItemId>,
 ) -> Result<Response, Problem> {
     let waiting_work = cache.waiting_work(core).await?;
-    let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
+    let reading = core.read_tables(ReadPriority::High, move |core, tables| {
         let hq = Headquarters::new(tables, core.now().get());
         let view = View::new(tables);
         let signed_in = match session {
@@ -89,7 +89,7 @@ pub(super) async fn desk_response(
                 desk.cards = Some(hq.card_holders()?);
             }
             CallerKind::Outsider => desk.queues.clear(),
-            CallerKind::Insider => {}
+            CallerKind::Volunteer => {}
         }
         if let Some((person, session)) = signed_in {
             if hq.key_status(&desk.election, person.number)? != KeyStatus::Revoked {
@@ -97,7 +97,7 @@ pub(super) async fn desk_response(
                 desk.given = hq.reserved_item(person.number)?;
             }
             if person.role == Role::Supervisor {
-                desk.stations = hq.stations()?;
+                desk.stations = hq.staff()?;
                 desk.doors = hq.admission_requests()?;
             }
             if person.role.works_on(Queue::Review) {

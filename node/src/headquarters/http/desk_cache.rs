@@ -15,7 +15,7 @@ use headquarters::{CallProgress, ChairsOverview, Messages};
 
 use crate::figures::response_cache::ResponseCache;
 use crate::headquarters::work::{self, WaitingWork};
-use crate::{Core, ReadError, ReadFor};
+use crate::{Core, ReadError, ReadPriority};
 
 /// The largest age of the queues on a desk. A desk requests them every two seconds, and after each saved keystroke.
 const QUEUES_MAX_AGE: Duration = Duration::from_millis(500);
@@ -39,7 +39,7 @@ impl DeskCache {
         &self,
         core: &Arc<Core>,
     ) -> Result<Arc<WaitingWork>, ReadError> {
-        let read = core.read_tables(ReadFor::Chair, |core, tables| {
+        let read = core.read_tables(ReadPriority::High, |core, tables| {
             work::waiting_work(core, tables)
         });
         self.waiting_work.get_fresh(QUEUES_MAX_AGE, read).await

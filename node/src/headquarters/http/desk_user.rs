@@ -24,7 +24,7 @@ where
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let core = Arc::<Core>::from_ref(state);
-        networks::check(&core.desks, &parts.extensions)?;
+        networks::check(&core.desk_networks, &parts.extensions)?;
         person(&core, &parts.headers).await.map(Self)
     }
 }

@@ -13,7 +13,7 @@ use crate::figures::progress::Progress;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::front::problem::Problem;
 use crate::front::response;
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 /// `GET /v1/headquarters/room`
 pub(crate) async fn overview(
@@ -31,7 +31,7 @@ pub(crate) async fn overview(
             timeline.seconds_since_last_report(now),
         )
     };
-    let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
+    let reading = core.read_tables(ReadPriority::High, move |core, tables| {
         let hq = Headquarters::new(tables, core.now().get());
         let progress = Progress::read(&View::new(tables))?;
         let pace = Pace {

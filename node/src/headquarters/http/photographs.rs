@@ -40,7 +40,7 @@ pub(super) async fn is_registrar(core: &Arc<Core>, headers: &HeaderMap) -> Resul
     let Some(request) = request else {
         return Ok(false);
     };
-    let checking = core.read_public(move |core, view| {
+    let checking = core.read_low_priority(move |core, view| {
         let [line] = request.signatures() else {
             return Ok(false);
         };

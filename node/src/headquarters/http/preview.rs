@@ -16,22 +16,22 @@ use receipt::leaf::Scope;
 use serde::Serialize;
 
 use crate::consensus::barrier;
-use crate::figures::contest_query::ChosenContest;
+use crate::figures::contest_query::ContestOrFirst;
 use crate::figures::paper_cache::PaperCache;
 use crate::figures::snapshot::cacheable_json;
 use crate::figures::{Detail, effect, snapshot};
 use crate::front::problem::Problem;
 use crate::front::response;
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 /// `GET /v1/headquarters/preview?act=&county=&unit=&named=&contest=`
 pub(crate) async fn preview(
     State(core): State<Arc<Core>>,
-    ChosenContest(contest): ChosenContest,
+    ContestOrFirst(contest): ContestOrFirst,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
     let proposal = ProposedRelease::from_query(&query)?;
-    let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
+    let reading = core.read_tables(ReadPriority::High, move |core, tables| {
         let overlay = proposal.apply(tables)?;
         let view = View::new(&overlay).of_contest(contest);
         snapshot::read(core, &view, Detail::Areas, Shown::Released)
@@ -46,7 +46,7 @@ pub(crate) async fn page(
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
     let proposal = ProposedRelease::from_query(&query)?;
-    let reading = core.read_tables(ReadFor::Chair, move |_, tables| {
+    let reading = core.read_tables(ReadPriority::High, move |_, tables| {
         let overlay = proposal.apply(tables)?;
         let mut totals = export::page::Totals::for_publishers(&View::new(&overlay))?;
         if let Some(totals) = &mut totals {
@@ -59,7 +59,7 @@ pub(crate) async fn page(
 
 /// `GET /v1/headquarters/published`: the totals of the results page, with the reasons that an embargo hides there.
 pub(crate) async fn published_totals(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
-    let reading = core.read_as(ReadFor::Chair, |_, view| {
+    let reading = core.read_with(ReadPriority::High, |_, view| {
         let mut totals = export::page::Totals::for_publishers(view)?;
         if let Some(totals) = &mut totals {
             totals.add_reasons(view)?;
@@ -126,7 +126,7 @@ pub(crate) async fn effect(
     let effect_query = effect::EffectQuery::parse(&request).map_err(Problem::invalid)?;
     // Another node may have recorded an act a moment ago. Without a leader, this node's state is the best there is.
     let _ = barrier::wait(&core).await;
-    let effect = effect::read(&core, ReadFor::Chair, effect_query).await?;
+    let effect = effect::read(&core, ReadPriority::High, effect_query).await?;
     Ok(response::json(&effect))
 }
 
@@ -140,7 +140,7 @@ pub(crate) struct Totals {
 
 /// `GET /v1/headquarters/totals`: the newest totals in the log, if no figure has changed since.
 pub(crate) async fn totals(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
-    let newest = core.read_public(|_, view| {
+    let newest = core.read_low_priority(|_, view| {
         Ok(match view.newest_totals()? {
             Some(totals) if view.are_current(&totals)? => Some(Totals {
                 index: totals.index.get(),

@@ -15,13 +15,13 @@ use serde::Serialize;
 
 use super::desk_user::DeskUser;
 use super::images::check_viewer;
-use crate::cache_headers::PublishedHeaders;
+use crate::cache_headers::ResultsCacheHeaders;
 use crate::figures::unit::county_name;
 use crate::front::path::image_hash;
 use crate::front::problem::Problem;
 use crate::front::response::{self, TaggedContent};
 use crate::headquarters::images::find;
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 /// A copy that was withheld or taken back must vanish from caches, also while no node answers. The answer that it is
 /// missing is cached too, because only a new answer replaces the copy. Some CDNs heed only `stale-if-error=0`.
@@ -65,13 +65,13 @@ pub(crate) fn released_scans<T: Tables>(
 pub(crate) async fn scan(
     State(core): State<Arc<Core>>,
     Path(image): Path<String>,
-    published: PublishedHeaders,
+    cache_headers: ResultsCacheHeaders,
     headers: HeaderMap,
 ) -> Response {
     let answer = released_copy(core, &image, &headers).await.into_response();
     let is_cacheable = answer.status() == StatusCode::NOT_FOUND || answer.status().as_u16() < 400;
     let cache_control = is_cacheable.then_some(SHORT_CACHE);
-    (published.with_cache_control(cache_control), answer).into_response()
+    (cache_headers.with_cache_control(cache_control), answer).into_response()
 }
 
 async fn released_copy(
@@ -81,7 +81,7 @@ async fn released_copy(
 ) -> Result<Response, Problem> {
     let not_found = || Problem::not_found("no released scan has this hash");
     let hash = image_hash(image)?;
-    let content_type = core.read_tables(ReadFor::Public, move |_, tables| {
+    let content_type = core.read_tables(ReadPriority::Low, move |_, tables| {
         released_media_type(tables, &hash)
     });
     let content_type = content_type.await?.ok_or_else(not_found)?;
@@ -116,7 +116,7 @@ pub(crate) async fn list(
     caller: DeskUser,
 ) -> Result<Response, Problem> {
     check_viewer(&caller)?;
-    let reading = core.read_tables(ReadFor::Chair, |core, tables| {
+    let reading = core.read_tables(ReadPriority::High, |core, tables| {
         let scans = Headquarters::new(tables, core.now().get()).scans()?;
         let roster = View::new(tables).shared_roster()?;
         let listed = scans.into_iter().map(|scan| {

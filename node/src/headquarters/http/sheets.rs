@@ -18,7 +18,7 @@ use crate::figures::unit::UnitRow;
 use crate::front::problem::Problem;
 use crate::front::response;
 use crate::headquarters::work;
-use crate::{Core, ReadFor};
+use crate::{Core, ReadPriority};
 
 /// One sheet in the list.
 #[derive(Serialize)]
@@ -48,7 +48,7 @@ pub(crate) async fn list(
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::NotYours)?;
     let history = timeline.read(&core).await?;
-    let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
+    let reading = core.read_tables(ReadPriority::High, move |core, tables| {
         let hq = Headquarters::new(tables, core.now().get());
         let Some(roster) = View::new(tables).shared_roster()? else {
             return Ok(Vec::new());

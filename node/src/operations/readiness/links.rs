@@ -15,7 +15,7 @@ pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Verdict {
         // A leader that takes no calls leads on if no other node can, and it still records its own callers' reports.
         let is_recording = status.role == Role::Leader
             && links.reaches_majority(own_id)
-            && !links.is_ignored(own_id);
+            && !links.should_not_lead(own_id);
         return if is_recording {
             let why = format!("it records only the reports that reach it directly: {why}");
             Verdict::Warning(Cause::LinkBroken, why)

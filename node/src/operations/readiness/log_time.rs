@@ -13,7 +13,7 @@ use crate::Core;
 /// Only warns, because reports and receipts do not depend on the log's time.
 pub(super) fn check(core: &Core) -> Verdict {
     // If the state cannot be read, the read itself ends the node.
-    let logged = core.read_inline(|_, tables| View::new(tables).last_time());
+    let logged = core.read_on_this_thread(|_, tables| View::new(tables).last_time());
     let (Ok(logged), Some(now)) = (logged, core.cluster_time()) else {
         return Verdict::Passed;
     };

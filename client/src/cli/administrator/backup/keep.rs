@@ -18,7 +18,7 @@ use super::inventory_json;
 use super::save::save;
 use crate::cli::administrator::log_monitor::LogMonitor;
 use crate::cli::administrator::repeat::{RunStats, SharedStats, gauge, repeat};
-use crate::cli::shared::args::Remote;
+use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, listener, trust, warn};
 
 /// The beginning and end of a backup's name. The time of the backup is between them.
@@ -49,7 +49,7 @@ pub(crate) struct KeepBackups {
     #[arg(long, value_name = "IP:PORT")]
     metrics: Option<SocketAddr>,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -284,10 +284,7 @@ mod tests {
             "tally_backup_last_success_timestamp_seconds 20",
             "tally_backup_leaves 7",
         ] {
-            assert!(
-                text.lines().any(|comparison| comparison == line),
-                "{line}: {text}"
-            );
+            assert!(text.lines().any(|it| it == line), "{line}: {text}");
         }
     }
 }

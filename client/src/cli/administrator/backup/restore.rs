@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::{describe, inventory_json, read_backup, verify_unpacked};
 use crate::cli::administrator::recover::{CopySummary, EvidenceFlags, open_copy};
-use crate::cli::shared::args::Trust;
+use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{Outcome, Output, files};
 
 /// Verify a backup, unpack it, and list the leaves that it lacks.
@@ -33,7 +33,7 @@ pub(crate) struct RestoreBackup {
     #[command(flatten)]
     evidence: EvidenceFlags,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 #[derive(Serialize)]
@@ -46,7 +46,7 @@ struct RestoredBackup {
 
 impl RestoreBackup {
     pub(super) fn run(self, output: Output) -> Outcome {
-        self.trust.warn_if_short(output);
+        self.trust.warn_if_short_fingerprint(output);
         let target = files::EmptyFolder::require(&self.out)?;
         let restored = self.restore(output);
         if restored.is_err() {

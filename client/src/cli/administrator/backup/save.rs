@@ -17,7 +17,7 @@ use receipt::Election;
 use super::{describe, inventory_json};
 use crate::cli::auditor::log::source::ActivationProof;
 use crate::cli::auditor::log::{archive, source};
-use crate::cli::shared::args::Remote;
+use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, warn};
 
 /// A node completes a checkpoint that it has cosigned within a second.
@@ -42,7 +42,7 @@ pub(crate) struct SaveBackup {
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -81,7 +81,7 @@ impl SaveBackup {
 }
 
 /// The most leaves that a node has recorded. Waits briefly until a checkpoint has them.
-async fn recorded_leaves(remote: &Remote) -> Outcome<u64> {
+async fn recorded_leaves(remote: &NetworkAndBundleFlags) -> Outcome<u64> {
     let connections = remote.network.connect()?;
     let max_size = async |size: fn(&NodeStatus) -> u64| {
         let view = View::fetch(&connections).await;
@@ -101,7 +101,7 @@ async fn recorded_leaves(remote: &Remote) -> Outcome<u64> {
 pub(super) async fn save(
     output: Output,
     out: &Path,
-    remote: &Remote,
+    remote: &NetworkAndBundleFlags,
     reader: &ReadKeyFlag,
 ) -> Outcome<(Inventory, Hashes)> {
     if out.exists() {
@@ -167,6 +167,6 @@ fn save_failure(error: &WriteError) -> Failure {
         ),
     };
     Failure::new(exit, "the backup was not saved")
-        .because(error)
+        .caused_by(error)
         .advise(advice)
 }

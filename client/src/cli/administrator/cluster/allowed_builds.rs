@@ -48,9 +48,9 @@ impl FreezeBuild {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let session = self.options.open(output)?;
         let controls = session.controls()?;
-        let silent_voters = controls.silent_voters().await?;
-        if !silent_voters.is_empty() {
-            let names = silent_voters.join(" and ");
+        let unresponsive_nodes = controls.silent_voters().await?;
+        if !unresponsive_nodes.is_empty() {
+            let names = unresponsive_nodes.join(" and ");
             warn(&format!(
                 "{names} does not respond: if it runs another build, it cannot start again until you allow that build"
             ));

@@ -7,7 +7,7 @@ use proto::v1;
 use serde::Serialize;
 
 use crate::cli::administrator::status::health_exit;
-use crate::cli::shared::args::Network;
+use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{Outcome, Output};
 
 /// Show which nodes sign the log, why a node does not, and what to do.
@@ -24,7 +24,7 @@ Example:
   tally cluster cosigning")]
 pub(crate) struct ShowCosigning {
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
 }
 
 #[derive(Serialize)]

@@ -32,7 +32,7 @@ impl MajorityGuard {
         ids: &[String],
     ) -> Outcome<()> {
         let poll = async || {
-            let Some(voters) = Voters::of(&View::fetch_tested(connections).await) else {
+            let Some(voters) = Voters::of(&View::fetch_with_self_test(connections).await) else {
                 return Err(None);
             };
             let mut targets = if ids.is_empty() { &voters.healthy } else { ids }.iter();
@@ -68,8 +68,8 @@ pub(super) async fn undo_drain_if_unsafe(
     controls: &Controls<'_>,
     id: &str,
 ) -> Outcome<()> {
-    let poll = async || match Voters::of(&View::fetch_tested(controls.connections).await) {
-        Some(voters) if voters.are_majority() => Ok(()),
+    let poll = async || match Voters::of(&View::fetch_with_self_test(controls.connections).await) {
+        Some(voters) if voters.has_healthy_majority() => Ok(()),
         voters => Err(voters),
     };
     let Err(voters) = poll_until(&controls.clock, SETTLE_TIMEOUT, poll).await else {

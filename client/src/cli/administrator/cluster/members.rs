@@ -16,7 +16,7 @@ use receipt::Election;
 use serde_json::json;
 
 use super::majority_guard::{MajorityGuard, undo_drain_if_unsafe, voters_noun};
-use crate::cli::shared::args::Remote;
+use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::signing_session::ReasonFlag;
 use crate::cli::shared::{
@@ -42,7 +42,7 @@ pub(crate) struct OrderOptions {
     #[arg(id = "at", long = "at", value_name = "HOST:PORT")]
     extra_nodes: Vec<NodeAddress>,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     passphrases: Passphrases,
 }
@@ -65,7 +65,7 @@ impl OrderOptions {
         }
         Ok(OrderSession {
             connections: network.connect()?,
-            election: trust::open_folder(&self.remote.trust)?.election,
+            election: trust::open_bundle(&self.remote.trust)?.election,
             keys,
         })
     }
@@ -314,7 +314,7 @@ fn unfinished_failure(error: Error, replacement: &Replacement, version: u64) -> 
     let what =
         format!("{spare} has taken the place of {old_node} in the manifest, but is not ready");
     Failure::new(exit_and_advice(&error).0, what)
-        .because(&error)
+        .caused_by(&error)
         .advise(format!(
             "check that the other nodes' firewalls let {spare} in; put its address into TALLY_NODES, \
          read `tally doctor`, and run this command again"
@@ -350,7 +350,7 @@ pub(crate) struct RecordVersion {
     /// The version's folder.
     folder: PathBuf,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
 }
 
 impl RecordVersion {
@@ -360,13 +360,14 @@ impl RecordVersion {
             .or_fail(Exit::Usage, what)
             .advise("give the folder that `tally election next` and `tally election sign` wrote")?;
         let connections = self.remote.network.connect()?;
-        let election = trust::open_folder(&self.remote.trust)?.election;
+        let election = trust::open_bundle(&self.remote.trust)?.election;
         if !receipt::Leaf::Manifest(Box::new(version.manifest.clone()))
             .is_of(election.id(), election.genesis())
         {
             return Err(Failure::usage("the version belongs to another election"));
         }
         let clock = SystemClock::start();
+        // Submits the version to the log.
         admin::members::replace::succeed(&connections, &version, &clock).await?;
         let version = version.manifest.version;
         let json = json!({ "manifest_version": version });
@@ -410,7 +411,7 @@ async fn describe_voters(output: Output, session: &OrderSession) -> String {
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
         let (exit, remedy) = exit_and_advice(&error);
-        let failure = Failure::new(exit, "the cluster did not do this").because(&error);
+        let failure = Failure::new(exit, "the cluster did not do this").caused_by(&error);
         if remedy.is_empty() {
             return failure;
         }

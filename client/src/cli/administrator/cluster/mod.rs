@@ -19,7 +19,7 @@ use serde_json::json;
 
 use self::members::{NodeOrder, Order, OrderOptions};
 use super::admin_key::AdminKeyFlag;
-use crate::cli::shared::args::Remote;
+use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::trust::FingerprintSource;
 use crate::cli::shared::{Failure, Outcome, Output, Progress, trust};
 
@@ -94,7 +94,7 @@ pub(crate) struct InitCluster {
     #[command(flatten)]
     admin_key: AdminKeyFlag,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
 }
 
 impl ClusterCommand {
@@ -122,8 +122,8 @@ impl ClusterCommand {
 
 impl InitCluster {
     async fn run(self, output: Output) -> Outcome {
-        self.remote.trust.warn_if_short(output);
-        let opened = trust::open_folder(&self.remote.trust)?;
+        self.remote.trust.warn_if_short_fingerprint(output);
+        let opened = trust::open_bundle(&self.remote.trust)?;
         if opened.fingerprint_source == FingerprintSource::FromBundle {
             return Err(Failure::usage("a fingerprint is needed to start a cluster")
                 .why("without it nothing proves that this is the right bundle")

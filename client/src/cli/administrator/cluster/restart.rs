@@ -60,7 +60,7 @@ impl RestartNodes {
         } else {
             OtherNodes::Healthy
         };
-        let view = View::fetch_tested(&session.connections).await;
+        let view = View::fetch_with_self_test(&session.connections).await;
         let problems = Voters::of(&view).map_or_else(Vec::new, |it| it.problems());
         let plan = restart::Restart {
             command: self.command,

@@ -9,7 +9,7 @@ use proto::v1::{self, NodeStatus};
 use serde::Serialize;
 
 use crate::cli::administrator::status::health_exit;
-use crate::cli::shared::args::Network;
+use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{Outcome, Output, table};
 
 /// Show the members and spares: votes, the leader, their progress, and problems.
@@ -25,7 +25,7 @@ Example:
   tally cluster status --json | jq '.members[] | {node, role, behind, ready}'")]
 pub(crate) struct ClusterStatus {
     #[command(flatten)]
-    network: Network,
+    network: NetworkFlags,
 }
 
 #[derive(Serialize)]
@@ -49,6 +49,7 @@ struct ClusterSummary {
 #[derive(Serialize)]
 struct RuleLevel {
     level: u32,
+    /// The highest level that the leader's release supports.
     known: u32,
     /// For how long the previous release can still be installed again, if a higher level will start.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -76,7 +77,7 @@ struct MemberRow {
 impl ClusterStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let view = View::fetch_tested(&connections).await;
+        let view = View::fetch_with_self_test(&connections).await;
         let summary = ClusterSummary::new(&view);
         output.result("tally.cluster-status/v1", &summary, || summary.text())?;
         Ok(health_exit(summary.is_healthy, &view))
@@ -253,7 +254,7 @@ impl RuleLevel {
 
 fn problems(view: &View, members: &[MemberRow]) -> Vec<String> {
     let leaderless = health::leaderless(view);
-    let mut problems = health::headlines(view);
+    let mut problems = health::cluster_problems(view);
     problems.extend(health::silent(view));
     let level = view.statuses().map(|it| it.rule_level).max();
     for status in view.statuses() {
@@ -376,7 +377,7 @@ mod tests {
         let unreachable = summary
             .members
             .iter()
-            .find(|fault| fault.status.node == "n3")
+            .find(|member| member.status.node == "n3")
             .unwrap();
         assert_eq!(
             (unreachable.status.role.as_str(), unreachable.is_voter),

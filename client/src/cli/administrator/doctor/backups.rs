@@ -17,7 +17,7 @@ use super::monitoring::{ApiClient, watched_nodes};
 use crate::cli::administrator::backup::verify_file;
 use crate::cli::administrator::log_monitor::NodeLog;
 use crate::cli::shared::Exit;
-use crate::cli::shared::args::Trust;
+use crate::cli::shared::args::BundleFlags;
 
 /// The oldest backup that counts as recent. `TallyBackupStale` has the same limit.
 const RECENT_SECONDS: u64 = 3_600;
@@ -58,7 +58,7 @@ pub(super) async fn check_folder(
         Err(message) => return missing(message),
     };
     // The inventory names the cluster's genesis, and the verification compares the log with the inventory.
-    let trust = Trust {
+    let trust = BundleFlags {
         bundle: None,
         fingerprint: None,
     };

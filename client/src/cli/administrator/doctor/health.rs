@@ -40,23 +40,23 @@ pub(super) fn check_nodes(checks: &[checkup::Check], view: &View) -> Check {
 
 /// Whether phones accept the certificates, and get the release's scripts. The nodes' own names can show a fault, but
 /// cards may have another name.
-pub(super) fn check_phones(checks: &[checkup::Check], pages: &[NodeAddress]) -> Option<Check> {
+pub(super) fn check_phones(checks: &[checkup::Check], page_hosts: &[NodeAddress]) -> Option<Check> {
     let mut checks = checks.iter().filter(|it| is_page_check(it));
     if let Some(check) = checks.find(|it| it.verdict != Verdict::Passed) {
         let remedy = check.remedy().unwrap_or_default();
         return Some(Check::missing(Topic::Phones, check.message(), remedy));
     }
-    let names: Vec<&str> = pages.iter().map(NodeAddress::as_str).collect();
+    let names: Vec<&str> = page_hosts.iter().map(NodeAddress::as_str).collect();
     let message = format!(
         "{} has a valid certificate of an authority that this machine trusts, and serves this version's scripts",
         names.join(", ")
     );
-    let caveat = if pages.len() > 1 {
+    let caveat = if page_hosts.len() > 1 {
         "that the cards have these addresses, or that mobile networks reach them"
     } else {
         "that the cards have this address and a second one (give --page twice), or that mobile networks reach it"
     };
-    (!pages.is_empty()).then(|| Check::proven(Topic::Phones, message, caveat))
+    (!page_hosts.is_empty()).then(|| Check::proven(Topic::Phones, message, caveat))
 }
 
 #[cfg(test)]
@@ -67,14 +67,14 @@ mod tests {
 
     #[test]
     fn phones_are_proven_only_for_a_named_page() {
-        let state = |verdict, pages: &[NodeAddress]| {
+        let state = |verdict, page_hosts: &[NodeAddress]| {
             let check = checkup::Check {
                 check: PHONES_CHECK,
                 verdict,
                 says: String::new(),
                 mend: None,
             };
-            check_phones(&[check], pages).map(|check| check.state)
+            check_phones(&[check], page_hosts).map(|check| check.state)
         };
         let page = [NodeAddress::parse("report.example:443").unwrap()];
         assert_eq!(state(Verdict::Passed, &page), Some(State::Proven));

@@ -16,7 +16,7 @@ use super::alerts::AlertFlags;
 use super::{backups, checklist, health, with_doc_paths};
 use crate::cli::administrator::status::health_exit;
 use crate::cli::headquarters::desk_failure;
-use crate::cli::shared::args::Network;
+use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, Passphrases, warn};
 
 /// The most characters of evidence in one shared finding, so that four of them fit into a note.
@@ -45,15 +45,15 @@ impl ReadinessFlags {
     pub(super) async fn checklist(
         &self,
         output: Output,
-        network: &Network,
-        pages: &[NodeAddress],
+        network: &NetworkFlags,
+        page_hosts: &[NodeAddress],
         (view, checks): (&View, &[checkup::Check]),
     ) -> Outcome<Readiness> {
         let connections = network.connect()?;
         let open = |file: &PathBuf| self.passphrases.signer(output, file);
         let key = self.key.as_ref().map(open).transpose()?;
         let mut own_checks = vec![health::check_nodes(checks, view)];
-        own_checks.extend(health::check_phones(checks, pages));
+        own_checks.extend(health::check_phones(checks, page_hosts));
 
         let node_with_log = view.responding().find(|node| node.status().tree_size > 0);
         let Some(node) = view.leader().ok().or(node_with_log) else {
@@ -75,7 +75,7 @@ impl ReadinessFlags {
         let other_nodes = view.responding().filter(|it| it.status().tree_size > 0);
         let nodes = [node].into_iter().chain(other_nodes);
         responding.nodes = nodes.map(|it| it.address.clone()).collect();
-        let desks = responding.desks()?;
+        let desks = responding.desk_client()?;
         match key {
             Some(key) => share_findings(output, &desks, node.status(), own_checks, &key).await,
             None => Ok(fetch_checklist(&desks).await.with(own_checks)),

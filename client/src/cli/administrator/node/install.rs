@@ -12,7 +12,7 @@ use super::credentials::Credentials;
 use super::parse_node_id;
 use super::settings::{SLOWEST_ROUND_TRIP_MS, Settings, WitnessAddress};
 use crate::cli::administrator::etc_folder::EtcFolder;
-use crate::cli::shared::args::Trust;
+use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::zone_flag::ZoneFlag;
@@ -72,7 +72,7 @@ pub(crate) struct InstallNode {
     #[arg(long, value_name = "DIR", default_value = "/")]
     root: PathBuf,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
     #[command(flatten)]
     passphrases: Passphrases,
 }
@@ -81,7 +81,7 @@ impl InstallNode {
     pub(super) fn run(self, output: Output) -> Outcome {
         let etc = EtcFolder::open(&self.root)?;
         etc.require_absent(self.id.as_str())?;
-        let opened = trust::open_folder(&self.trust)?;
+        let opened = trust::open_bundle(&self.trust)?;
         let election = &opened.election;
         let manifest = election.latest().manifest();
         let now = SystemClock::start().unix();
@@ -105,7 +105,7 @@ impl InstallNode {
             listen: self.listen,
             port: self.port,
             public_port: self.public_port.unwrap_or(self.port),
-            pages: &self.pages,
+            page_urls: &self.pages,
             round_trip_ms: self.round_trip,
             desk_networks: &self.desk_networks,
             has_passphrase: passphrase.is_some(),

@@ -103,7 +103,7 @@ impl RenewCertificates {
                 };
                 let what = format!("`{}` cannot be used", certificate.display());
                 Failure::usage(what)
-                    .because(&error)
+                    .caused_by(&error)
                     .advise(format!("{remedy}; nothing was changed"))
             })?;
             for (field, text) in ["certificate", "key"].into_iter().zip(texts) {

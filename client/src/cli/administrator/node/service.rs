@@ -7,7 +7,7 @@ use serde_json::json;
 
 use crate::cli::administrator::etc_folder::EtcFolder;
 use crate::cli::administrator::watch_flags::WatchFlags;
-use crate::cli::shared::args::Remote;
+use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::{Failure, Outcome, Output, files, secrets, trust};
 
 /// Set up the canary or the backups on this machine, with their settings below /etc/tally.
@@ -36,7 +36,7 @@ pub(crate) struct InstallService {
     #[command(flatten)]
     watch_flags: WatchFlags,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -89,7 +89,7 @@ impl InstallService {
     /// Fails if backups could not read the log, as far as the key and a saved bundle show it.
     fn check_read_key(&self) -> Outcome<()> {
         let has_embargo = || {
-            trust::open_folder(&self.remote.trust)
+            trust::open_bundle(&self.remote.trust)
                 .is_ok_and(|it| it.election.latest().rules().embargo().is_some())
         };
         let problem = match &self.read_key {

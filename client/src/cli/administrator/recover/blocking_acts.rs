@@ -3,10 +3,10 @@
 use receipt::leaf::{KeyReference, Scope};
 use receipt::{Election, Leaf};
 
-use super::lost_notes::{LostNote, is_canary};
+use super::lost_notes::{ParsedNote, is_canary};
 
 /// Whether the lost note `lost_act` would have stopped `new_note`, which was recorded while it was missing.
-pub(super) fn would_block(lost_act: &Leaf, new_note: &LostNote, election: &Election) -> bool {
+pub(super) fn would_block(lost_act: &Leaf, new_note: &ParsedNote, election: &Election) -> bool {
     if let Leaf::Revoke(revoke) = lost_act {
         let mut signers = new_note.note.signatures().iter();
         return signers.any(|line| KeyReference::of_line(line) == revoke.key);

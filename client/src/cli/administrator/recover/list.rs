@@ -15,7 +15,7 @@ use serde::Serialize;
 use walkdir::WalkDir;
 
 use crate::cli::auditor::log;
-use crate::cli::shared::args::Trust;
+use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{Failure, OrFail, Outcome, Output, files, warn};
 
 /// Show the size of a copy of the log, and its known missing leaves.
@@ -36,7 +36,7 @@ pub(crate) struct ListMissing {
     #[command(flatten)]
     evidence: EvidenceFlags,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 /// Data from people and machines that were not affected by the loss.
@@ -154,7 +154,7 @@ impl EvidenceFlags {
             root: note::b64::encode_hash(&log::root_of(leaves)),
             receipts: receipts.len(),
             unaccounted: lost.saturating_sub(identified),
-            waiting: unsent_notes(&self.receipts, leaves)?,
+            waiting: waiting_notes_not_in_copy(&self.receipts, leaves)?,
             missing: missing.into_values().collect(),
             observed,
             longer: longest_copy.map(|(_, folder)| folder),
@@ -281,7 +281,7 @@ fn witnessed_tree(
 }
 
 /// Notes in outboxes that have no receipt and are not in the copy.
-fn unsent_notes(paths: &[PathBuf], leaves: &[Vec<u8>]) -> Outcome<Vec<MissingNote>> {
+fn waiting_notes_not_in_copy(paths: &[PathBuf], leaves: &[Vec<u8>]) -> Outcome<Vec<MissingNote>> {
     let mut notes = Vec::new();
     for (file, note) in waiting_notes(paths)? {
         if leaves.iter().any(|leaf| leaf == note.bytes()) {

@@ -30,8 +30,8 @@ pub(super) struct NoteSources {
     logs: Vec<PathBuf>,
 }
 
-/// A note that the log may lack.
-pub(super) struct LostNote {
+/// A note of the old or the new log, or from an outbox.
+pub(super) struct ParsedNote {
     /// Where it comes from, in words.
     pub(super) name: String,
     pub(super) note: SignedNote,
@@ -39,7 +39,7 @@ pub(super) struct LostNote {
     /// Its number in the old log; `None` if it never got a receipt.
     pub(super) index: Option<u64>,
     /// Whether it came after the copy from which a recovery continued its log.
-    pub(super) follows_copy: bool,
+    pub(super) follows_recovered: bool,
     /// Whether a lost leaf that nobody has handed in may have come before it.
     pub(super) follows_gap: bool,
 }
@@ -52,13 +52,14 @@ struct OtherLog<'p> {
 }
 
 impl NoteSources {
-    /// The notes in order, each once. `current` are the leaves of the log, of which `copy_size` come from the old one.
+    /// The notes in order, each once. `current` are the leaves of the log, of which `recovered_len` come from the
+    /// old one.
     pub(super) fn notes(
         &self,
         opened: &VerifiedElection,
-        (current, copy_size): (&[Vec<u8>], usize),
+        (current, recovered_len): (&[Vec<u8>], usize),
         output: Output,
-    ) -> Outcome<Vec<LostNote>> {
+    ) -> Outcome<Vec<ParsedNote>> {
         let election = &*opened.election;
         let logs = self.logs.iter().map(|it| OtherLog::read(it, election));
         let mut logs = logs.collect::<Outcome<Vec<_>>>()?;
@@ -67,14 +68,17 @@ impl NoteSources {
         // `start` cannot restore an amendment that depends on another lost act, such as a void.
         receipts.extend(opened.bundle.lost_amendments(election));
         let in_log = hashes(current);
-        let in_copies = hashes(logs.iter().flat_map(|it| &it.leaves));
+        let in_other_logs = hashes(logs.iter().flat_map(|it| &it.leaves));
         let is_wanted = |it: &Receipt| it.lost().is_some() || !in_log.contains(&it.leaf_hash());
-        receipts.retain(|it| is_wanted(it) && !in_copies.contains(&it.leaf_hash()));
+        receipts.retain(|it| is_wanted(it) && !in_other_logs.contains(&it.leaf_hash()));
 
         // Copy `n` has the rank `2n + 1`. A receipt has the even rank after the copies that end before it.
         let mut ranked = Vec::new();
         let indexes: BTreeSet<u64> = receipts.iter().map(|it| it.index().get()).collect();
-        let log_sizes = logs.iter().map(|log| log.leaves.len()).chain([copy_size]);
+        let log_sizes = logs
+            .iter()
+            .map(|log| log.leaves.len())
+            .chain([recovered_len]);
         let log_sizes: Vec<u64> = log_sizes
             .filter_map(|end| u64::try_from(end).ok())
             .collect();
@@ -87,8 +91,8 @@ impl NoteSources {
                 .max()
                 .unwrap_or(&0);
             let name = format!("leaf {index} of the old log");
-            let lost = LostNote::new(name, receipt.entry(), Some(index)).map(|note| LostNote {
-                follows_copy: receipt.lost().is_some(),
+            let lost = ParsedNote::new(name, receipt.entry(), Some(index)).map(|note| ParsedNote {
+                follows_recovered: receipt.lost().is_some(),
                 follows_gap: (*gap_start..index).rev().any(|it| !indexes.contains(&it)),
                 ..note
             });
@@ -97,17 +101,17 @@ impl NoteSources {
         let first_receipt = indexes.first().copied().unwrap_or(u64::MAX);
         for (rank, log) in (1..).step_by(2).zip(&logs) {
             // If it continues the recovered copy, its beginning is common to both histories.
-            let extends_copy =
-                copy_size > 0 && log.leaves.get(..copy_size) == current.get(..copy_size);
+            let extends_recovered = recovered_len > 0
+                && log.leaves.get(..recovered_len) == current.get(..recovered_len);
             let leaves = (0..).zip(&log.leaves);
             for (index, entry) in leaves.filter(|(_, it)| !in_log.contains(&leaf_hash(it))) {
                 let name = format!("leaf {index} of `{}`", log.folder.display());
-                let rank = if extends_copy && rank == 1 && index < first_receipt {
+                let rank = if extends_recovered && rank == 1 && index < first_receipt {
                     0
                 } else {
                     rank
                 };
-                let lost = LostNote::new(name, entry, Some(index));
+                let lost = ParsedNote::new(name, entry, Some(index));
                 let lost = lost.filter(|it| !is_canary(&it.leaf, election));
                 ranked.extend(lost.map(|note| (rank, note)));
             }
@@ -115,7 +119,7 @@ impl NoteSources {
         ranked.sort_by_key(|(rank, note)| (*rank, note.index));
         let waiting = list::waiting_notes(&self.receipts)?.into_iter();
         let waiting = waiting.filter_map(|(file, note)| {
-            LostNote::new(format!("`{}`", file.display()), note.bytes(), None)
+            ParsedNote::new(format!("`{}`", file.display()), note.bytes(), None)
         });
         let mut seen = HashSet::new();
         let all = ranked.into_iter().map(|(_, note)| note).chain(waiting);
@@ -123,7 +127,7 @@ impl NoteSources {
     }
 }
 
-impl LostNote {
+impl ParsedNote {
     /// `None` for totals, which the nodes calculate again.
     pub(super) fn new(name: String, entry: &[u8], index: Option<u64>) -> Option<Self> {
         let note = SignedNote::parse(entry).ok()?;
@@ -132,7 +136,7 @@ impl LostNote {
             leaf: Leaf::parse(&note).ok()?,
             note,
             index,
-            follows_copy: false,
+            follows_recovered: false,
             follows_gap: index.is_none(),
         })
     }

@@ -18,7 +18,7 @@ use receipt::{Election, Leaf, NodeLine, ShortCode};
 use serde_json::json;
 
 use crate::cli::authority::{parse_addresses, parse_origin, plan};
-use crate::cli::shared::args::Trust;
+use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
@@ -65,7 +65,7 @@ pub(crate) struct WriteManifest {
     #[command(flatten)]
     passphrases: Passphrases,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 impl WriteManifest {
@@ -85,14 +85,14 @@ impl WriteManifest {
             self.origin.clone(),
             "cannot write a version that continues this log",
         );
-        let recovering = recovering(election, &leaves, origin, nodes, &mut random, now)
+        let draft = recovering(election, &leaves, origin, nodes, &mut random, now)
             .or_fail(Exit::Usage, what)?;
-        plan::warn_of_log_keys(&recovering.manifest);
+        plan::warn_of_log_keys(&draft.manifest);
         files::EmptyFolder::require(&self.out)?;
         files::make_folder(&self.out)?;
-        let text = recovering.manifest.text();
+        let text = draft.manifest.text();
         files::write_new(&self.out.join("manifest.txt"), text.as_bytes())?;
-        let [receipt_policy, final_policy] = &recovering.policies;
+        let [receipt_policy, final_policy] = &draft.policies;
         files::write_new(
             &self.out.join("policy.receipt.txt"),
             receipt_policy.as_bytes(),
@@ -100,11 +100,11 @@ impl WriteManifest {
         files::write_new(&self.out.join("policy.final.txt"), final_policy.as_bytes())?;
         let node_configs = match &self.development {
             Some(development) => {
-                self.write_dev_files(output, development, &opened, &recovering, &new_nodes)?
+                self.write_dev_files(output, development, &opened, &draft, &new_nodes)?
             }
             None => Vec::new(),
         };
-        self.print_result(output, &recovering, &node_configs)
+        self.print_result(output, &draft, &node_configs)
     }
 
     /// Makes the keys of the new nodes, for development. Otherwise each node makes its own.
@@ -134,10 +134,10 @@ impl WriteManifest {
         output: Output,
         development: &Path,
         opened: &VerifiedElection,
-        recovering: &Recovering,
+        draft: &Recovering,
         new_nodes: &[(NodePlan, NodeKeys)],
     ) -> Outcome<Vec<String>> {
-        let note = sign(output, &self.passphrases, development, recovering)?;
+        let note = sign(output, &self.passphrases, development, draft)?;
         files::write_new(&self.out.join("manifest.note"), note.bytes())?;
         let mut full_bundle = opened.bundle.clone();
         full_bundle.manifests.push(receipt::BundledManifest {
@@ -145,7 +145,7 @@ impl WriteManifest {
             leaf: None,
             receipt: None,
         });
-        for file in &recovering.policies {
+        for file in &draft.policies {
             let bytes = file.clone().into_bytes();
             full_bundle.files.insert(sha256(&bytes), bytes);
         }
@@ -167,13 +167,8 @@ impl WriteManifest {
         new_nodes.iter().map(write).collect()
     }
 
-    fn print_result(
-        &self,
-        output: Output,
-        recovering: &Recovering,
-        node_configs: &[String],
-    ) -> Outcome {
-        let manifest = &recovering.manifest;
+    fn print_result(&self, output: Output, draft: &Recovering, node_configs: &[String]) -> Outcome {
+        let manifest = &draft.manifest;
         let Some(recovered) = &manifest.recovered else {
             return Err(Failure::new(Exit::Failed, "the version recovers nothing"));
         };
@@ -206,11 +201,11 @@ fn sign(
     output: Output,
     passphrases: &Passphrases,
     development: &Path,
-    recovering: &Recovering,
+    draft: &Recovering,
 ) -> Outcome<SignedNote> {
     let folder = development.join("keys").join(Role::Authority.to_string());
-    let text = recovering.manifest.text();
-    let threshold = usize::try_from(recovering.manifest.authority.threshold).unwrap_or(usize::MAX);
+    let text = draft.manifest.text();
+    let threshold = usize::try_from(draft.manifest.authority.threshold).unwrap_or(usize::MAX);
     let lines = (1..=threshold)
         .map(|number| {
             let file = folder.join(format!("A{number}.key"));

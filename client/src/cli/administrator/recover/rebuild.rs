@@ -15,7 +15,7 @@ use receipt::Receipt;
 use serde_json::json;
 
 use super::list::read_receipts;
-use crate::cli::shared::args::Trust;
+use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, trust};
 
 /// Rebuild a copy of the log from receipts, if no other copy is left.
@@ -35,7 +35,7 @@ pub(crate) struct RebuildLog {
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 /// The largest number of gaps that are listed.
@@ -44,14 +44,14 @@ const MAX_GAPS: usize = 1_000;
 impl RebuildLog {
     pub(super) fn run(self, output: Output) -> Outcome {
         files::EmptyFolder::require(&self.out)?;
-        let opened = trust::open_folder(&self.trust)?;
-        let first_leaf = super::read_copy(None, &opened)?;
+        let opened = trust::open_bundle(&self.trust)?;
+        let manifest_leaves = super::read_copy(None, &opened)?;
         let receipts = read_receipts(&self.receipts, &opened.election, output)?;
         let receipts = receipts.into_iter().map(|it| (it.index().get(), it));
         let receipts = keep_newest_log(receipts.collect())?;
         let entries = receipts.iter().map(|(index, it)| (*index, it.entry()));
         let mut entries: BTreeMap<u64, &[u8]> = entries.collect();
-        for entry in &first_leaf {
+        for entry in &manifest_leaves {
             entries.entry(0).or_insert(entry);
         }
         let prefix: Vec<&[u8]> = (0..)
@@ -70,8 +70,8 @@ impl RebuildLog {
         };
         write_log(&self.out, &prefix, &tree, &signed).or_unwritable(&self.out)?;
         let archive = Archive::open(Folder::at(&self.out)).or_unwritable(&self.out)?;
-        let bundle = archive.write_bundle(&opened.bundle, &opened.election);
-        bundle.or_unwritable(&self.out)?;
+        let written = archive.write_bundle(&opened.bundle, &opened.election);
+        written.or_unwritable(&self.out)?;
         let (folder, size) = (self.out.display().to_string(), tree.size().get());
         let checkpoint = signed.checkpoint();
         let (origin, root) = (&checkpoint.origin, checkpoint.root.to_hex());
@@ -154,15 +154,15 @@ fn write_log(
 ) -> std::io::Result<()> {
     let folder = Folder::at(path);
     let size: TreeSize = tree.size();
-    for bundle in EntryBundle::all_of(size) {
-        let range = bundle.leaves();
+    for batch in EntryBundle::all_of(size) {
+        let range = batch.leaves();
         let position = |leaf: u64| usize::try_from(leaf).unwrap_or(usize::MAX);
         let entries = leaves
             .get(position(range.start)..position(range.end))
             .unwrap_or_default();
         let bytes = EntryBundle::encode(entries.iter().copied())
             .ok_or_else(|| std::io::Error::other("a leaf that is too long"))?;
-        folder.write(&bundle.path(), &bytes)?;
+        folder.write(&batch.path(), &bytes)?;
     }
     for tile in Tile::all_of(size) {
         let hashes = tree.tile(&tile).unwrap_or_default();

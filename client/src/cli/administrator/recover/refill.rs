@@ -17,8 +17,8 @@ use receipt::{Election, Leaf};
 use serde::Serialize;
 
 use super::blocking_acts;
-use super::lost_notes::{LostNote, NoteSources, is_canary};
-use crate::cli::shared::args::{Remote, RetryFlag};
+use super::lost_notes::{NoteSources, ParsedNote, is_canary};
+use crate::cli::shared::args::{NetworkAndBundleFlags, RetryFlag};
 use crate::cli::shared::{
     Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, effect, files, trust,
 };
@@ -49,7 +49,7 @@ pub(crate) struct ResendLost {
     #[command(flatten)]
     retry: RetryFlag,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -63,8 +63,8 @@ impl ResendLost {
             .ok_or_else(|| Failure::usage("no nodes were given").advise("give --nodes and --ca"))?;
         let connections = self.reader.add_to(output, connections)?;
         let log = longest_log(&connections).await;
-        let copy_size = recovered_size(&opened.election);
-        let current_log = (log.as_deref().unwrap_or_default(), copy_size);
+        let recovered_len = recovered_size(&opened.election);
+        let current_log = (log.as_deref().unwrap_or_default(), recovered_len);
         let notes = self.sources.notes(&opened, current_log, output)?;
         let client = Client::new(connections, Arc::clone(&opened.election))
             .with_schedule(self.retry.schedule());
@@ -93,7 +93,7 @@ fn recovered_size(election: &Election) -> usize {
 /// Sends the notes in their order, and saves the new receipts in `folder`. `log` has the leaves before the first of them.
 pub(super) async fn send(
     client: &Client,
-    notes: &[LostNote],
+    notes: &[ParsedNote],
     log: Option<&[Vec<u8>]>,
     folder: &Path,
 ) -> Outcome<RefillSummary> {
@@ -123,7 +123,7 @@ pub(super) async fn send(
             }
         };
         // The note may be in the log all the same.
-        let effect = effect::fetch(connections, lost.note.text()).await;
+        let effect = effect::fetch_for_text(connections, lost.note.text()).await;
         list.extend((!effect.is_some_and(|it| it.recorded)).then(|| name_of(lost)));
     }
     refill_summary.changes_certified = was_certified && triage.certification().await != "certified";
@@ -131,17 +131,17 @@ pub(super) async fn send(
 }
 
 /// The notes that the log has taken since the loss, without those that were sent again.
-fn newer_notes(log: &[Vec<u8>], lost: &[LostNote], election: &Election) -> Vec<LostNote> {
+fn newer_notes(log: &[Vec<u8>], lost: &[ParsedNote], election: &Election) -> Vec<ParsedNote> {
     let start = match recovered_size(election) {
         0 => lost.iter().filter_map(|it| it.index).min(),
-        copy_size => u64::try_from(copy_size).ok(),
+        recovered_len => u64::try_from(recovered_len).ok(),
     };
     let lost: HashSet<&[u8]> = lost.iter().map(|it| it.note.bytes()).collect();
     let newer = (0..).zip(log).filter(|(index, entry)| {
         start.is_some_and(|start| *index >= start) && !lost.contains(entry.as_slice())
     });
     let note = |(index, entry): (u64, &Vec<u8>)| {
-        LostNote::new(format!("leaf {index}"), entry, Some(index))
+        ParsedNote::new(format!("leaf {index}"), entry, Some(index))
     };
     newer.filter_map(note).collect()
 }
@@ -167,7 +167,7 @@ struct Triage<'c> {
 }
 
 impl Triage<'_> {
-    async fn decide(&mut self, lost: &LostNote) -> Decision {
+    async fn decide(&mut self, lost: &ParsedNote) -> Decision {
         let leaf = &lost.leaf;
         if lost.index.is_none() && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
             Decision::SignAgain
@@ -241,13 +241,13 @@ impl RefillSummary {
     /// `newer` is `None` if the log cannot be read.
     fn add(
         &mut self,
-        lost: &LostNote,
+        lost: &ParsedNote,
         effect: Effect,
-        newer: Option<&[LostNote]>,
+        newer: Option<&[ParsedNote]>,
         election: &Election,
     ) {
         let (name, is_new) = (name_of(lost), effect != Effect::AlreadyRecorded);
-        let is_counted = is_new || lost.follows_copy || lost.index.is_none();
+        let is_counted = is_new || lost.follows_recovered || lost.index.is_none();
         self.sent = self.sent.saturating_add(is_counted.into());
         if is_new {
             self.recorded = self.recorded.saturating_add(1);
@@ -262,7 +262,7 @@ impl RefillSummary {
         }
         let mut new_notes = newer.into_iter().flatten();
         let is_contested =
-            !lost.follows_copy || new_notes.any(|it| it.leaf.unit() == lost.leaf.unit());
+            !lost.follows_recovered || new_notes.any(|it| it.leaf.unit() == lost.leaf.unit());
         if matches!(effect, Effect::Rival | Effect::Stray) && is_contested {
             self.rivals.push(name.clone());
         }
@@ -308,7 +308,7 @@ impl RefillSummary {
 
     pub(super) fn exit(&self) -> Exit {
         let is_complete = self.sections().iter().all(|(_, list)| list.is_empty());
-        Exit::Refused.unless(is_complete && !self.changes_certified)
+        Exit::Refused.or_done_if(is_complete && !self.changes_certified)
     }
 
     pub(super) fn text(&self) -> String {
@@ -330,7 +330,7 @@ impl RefillSummary {
     }
 }
 
-fn name_of(note: &LostNote) -> String {
+fn name_of(note: &ParsedNote) -> String {
     format!("{}: {}", note.name, describe_leaf(&note.leaf))
 }
 
@@ -342,7 +342,7 @@ fn describe_leaf(leaf: &Leaf) -> String {
     if certifies(leaf) {
         return "the certification; publishers compare today's totals with those that they certified, then close and certify again".to_owned();
     }
-    let scope = effect::gate(leaf).map(|gate| gate.scope.to_string());
+    let scope = effect::as_publish_or_hold(leaf).map(|gate| gate.scope.to_string());
     let subject = scope.or_else(|| leaf.unit().map(ToString::to_string));
     let subject = subject.map(|it| format!(" of {it}")).unwrap_or_default();
     format!("{}{subject}", leaf.kind())

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use caucus::{Basis, Finding, Results, Severity, Standing, UnitId, findings};
 use client_core::disk::folder_of;
-use release::{CountState, Equivalents, NightCount, has_vote_files, is_vote_file};
+use release::{CountSnapshot, Equivalents, NightCount, has_vote_files, is_vote_file};
 use serde_json::{Value, json};
 
 use super::super::results::contest_totals;
@@ -12,31 +12,34 @@ use crate::cli::shared::{
     Exit, Failure, OrFail as _, Outcome, Output, describe, table, warn, without_nulls,
 };
 
-/// Whether a file is one state of a simple count.
-pub(super) fn is_state_file(file: &Path) -> bool {
+/// Whether a file is one snapshot of a simple count.
+pub(super) fn is_snapshot_file(file: &Path) -> bool {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     name.starts_with("votes-") && has_vote_files(folder_of(file)) || is_vote_file(file)
 }
 
-/// Checks every sheet of a state against the sums of its form.
+/// Checks every sheet of a snapshot against the sums of its form.
 pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Output) -> Outcome {
-    let night = NightCount::of_file(folder_of(file), file, office)
+    let count = NightCount::of_file(folder_of(file), file, office)
         .or_fail(Exit::Usage, "the count cannot be read")?;
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
-    let state = night.states.iter().find(|state| state.name == name);
-    let state = state.ok_or_else(|| {
+    let snapshot = count
+        .snapshots
+        .iter()
+        .find(|snapshot| snapshot.name == name);
+    let snapshot = snapshot.ok_or_else(|| {
         Failure::usage(format!("`{name}` belongs to another vote"))
             .advise("put the files of each vote into a separate folder")
     })?;
-    for other_file in &night.others {
+    for skipped_file in &count.skipped_files {
         warn(&format!(
-            "{other_file} belongs to another vote and was skipped"
+            "{skipped_file} belongs to another vote and was skipped"
         ));
     }
-    for warning in &state.warnings {
+    for warning in &snapshot.warnings {
         warn(warning);
     }
-    let audit = CountAudit::new(&night, state)?;
+    let audit = CountAudit::new(&count, snapshot)?;
     output.result("tally.audit-count/v1", &audit.report(show_all), || {
         audit.to_text(show_all)
     })
@@ -44,16 +47,16 @@ pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Out
 
 struct CountAudit<'c> {
     count: &'c NightCount,
-    state: &'c CountState,
+    snapshot: &'c CountSnapshot,
     results: Results,
     /// The findings, errors first.
     findings: Vec<(&'c UnitId, Finding)>,
 }
 
 impl<'c> CountAudit<'c> {
-    fn new(count: &'c NightCount, state: &'c CountState) -> Outcome<Self> {
+    fn new(count: &'c NightCount, snapshot: &'c CountSnapshot) -> Outcome<Self> {
         let NightCount { rules, roster, .. } = count;
-        let sheets = state.sheets.iter();
+        let sheets = snapshot.sheets.iter();
         let sheets = sheets.filter_map(|(unit, sheet)| Some((roster.unit(unit)?, sheet)));
         let reports = sheets.clone();
         let reports = reports.map(|(unit, sheet)| (unit, sheet, Standing::Received));
@@ -67,7 +70,7 @@ impl<'c> CountAudit<'c> {
         findings.sort_by_key(|(_, finding)| (finding.severity(), finding.code));
         Ok(Self {
             count,
-            state,
+            snapshot,
             results,
             findings,
         })
@@ -93,33 +96,33 @@ impl<'c> CountAudit<'c> {
     }
 
     fn report(&self, show_all: bool) -> Value {
-        let result = self.count.rules.form().result();
+        let result_columns = self.count.rules.form().result();
         let rows = self.results.statewide.iter().filter_map(|row| {
-            let votes = row.of(&self.count.rules, result);
+            let votes = row.of(&self.count.rules, result_columns);
             Some((row.group.as_ref()?.to_string(), votes))
         });
         let rows_by_unit = self.findings.iter().map(|(unit, finding)| {
             json!({ "unit": unit.to_string(), "code": finding.code.as_str(), "figures": finding.figures })
         });
         without_nulls(json!({
-            "release": self.state.name,
-            "units": self.state.sheets.len(),
+            "release": self.snapshot.name,
+            "units": self.snapshot.sheets.len(),
             "units_of": self.count.roster.unit_count(),
             "any_error": self.units_with_errors(),
             "findings": self.finding_counts().into_iter().collect::<Value>(),
             "votes": rows.collect::<Value>(),
-            "warnings": Some(&self.state.warnings).filter(|warnings| !warnings.is_empty()),
+            "warnings": Some(&self.snapshot.warnings).filter(|warnings| !warnings.is_empty()),
             "units_by_finding": show_all.then(|| rows_by_unit.collect::<Value>()),
         }))
     }
 
     fn to_text(&self, show_all: bool) -> String {
         let NightCount { rules, roster, .. } = self.count;
-        let units = u64::try_from(self.state.sheets.len()).unwrap_or(u64::MAX);
+        let units = u64::try_from(self.snapshot.sheets.len()).unwrap_or(u64::MAX);
         let errors = self.units_with_errors();
         let heading = format!(
             "{}: {units} of {} precincts\n  with an error  {errors} of {units} ({} %)",
-            self.state.name,
+            self.snapshot.name,
             roster.unit_count(),
             export::percent_rounded_down(errors, units)
         );
@@ -128,7 +131,7 @@ impl<'c> CountAudit<'c> {
         let name = |group: &caucus::GroupId| describe::group(rules, group);
         let mut sections = vec![
             heading,
-            contest_totals(rules, rows, Equivalents::Published, name),
+            contest_totals(rules, rows, Equivalents::Present, name),
         ];
         if !self.findings.is_empty() {
             let counts = self.finding_counts().into_iter();

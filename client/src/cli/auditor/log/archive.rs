@@ -10,7 +10,7 @@ use serde_json::json;
 
 use super::source::{self, ActivationProof};
 use super::{results_page, time_zone};
-use crate::cli::shared::args::Remote;
+use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::output::warn;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files};
 
@@ -37,7 +37,7 @@ pub(crate) struct Archive {
     #[arg(long, value_name = "URL")]
     from: Option<String>,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }

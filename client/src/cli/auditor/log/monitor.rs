@@ -13,7 +13,7 @@ use client_core::clock::{Clock as _, SystemClock};
 use serde_json::{Value, json};
 
 use super::source;
-use crate::cli::shared::args::Remote;
+use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, files, without_nulls};
 
 /// Monitor nodes and witnesses: they must all show the same log, and it must only grow.
@@ -56,7 +56,7 @@ pub(crate) struct Monitor {
     #[arg(long, value_name = "SECONDS", default_value_t = 5)]
     every: u64,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -196,13 +196,13 @@ fn event_json(event: &Event) -> Value {
 
 fn damaged_archive(error: &auditor::log::folder::FileError) -> Failure {
     Failure::invalid("the archive is damaged")
-        .because(error)
+        .caused_by(error)
         .advise("keep it, and continue with an empty folder")
 }
 
 fn monitor_failure(error: MonitorError) -> Failure {
     match error {
         MonitorError::File(error) => damaged_archive(&error),
-        MonitorError::Disk(_) => Failure::new(Exit::Failed, "cannot continue").because(&error),
+        MonitorError::Disk(_) => Failure::new(Exit::Failed, "cannot continue").caused_by(&error),
     }
 }

@@ -205,13 +205,13 @@ fn write_tables<T: Tables>(
 ) -> Result<(), PageError> {
     let publication = Moment::from_unix(as_of).map(|at| Publication::of(view, edition(at)));
     if let Some(publication) = publication.transpose()?.flatten() {
-        let supplement = export::Supplement::read(view)?;
+        let supplement = export::OutcomesAndFips::read(view)?;
         for table in [Download::Press, Download::Data(Format::CsvWide)] {
             let name = format!("{prefix}{}.csv", table.as_str());
-            documents.write(&name, &table.checked_with(&publication, &supplement)?)?;
+            documents.write(&name, &table.write_checked(&publication, &supplement)?)?;
         }
         if view.contest().is_none() || !prefix.is_empty() {
-            let results = Download::Data(Format::Json).checked_with(&publication, &supplement)?;
+            let results = Download::Data(Format::Json).write_checked(&publication, &supplement)?;
             documents.write(&format!("{prefix}results.json"), &results)?;
         }
     }

@@ -9,7 +9,7 @@ use client_core::answer::Trouble;
 use receipt::{Bundle, Election, Fingerprint};
 use tempfile::TempDir;
 
-use crate::cli::shared::args::{Network, Trust};
+use crate::cli::shared::args::{BundleFlags, NetworkFlags};
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files, trust};
 
 /// Whether `--from` names a web server.
@@ -22,7 +22,7 @@ pub(super) fn is_web(from: &str) -> bool {
 pub(in crate::cli) fn sources(
     output: Output,
     addresses: &[String],
-    network: &Network,
+    network: &NetworkFlags,
     reader: &ReadKeyFlag,
 ) -> Outcome<Vec<Source>> {
     if addresses.is_empty() {
@@ -39,7 +39,7 @@ pub(in crate::cli) fn sources(
 }
 
 /// Connects to the web servers at these addresses. If `--ca` is given, it verifies their certificates.
-pub(super) fn web_servers(addresses: &[String], network: &Network) -> Outcome<Vec<Web>> {
+pub(super) fn web_servers(addresses: &[String], network: &NetworkFlags) -> Outcome<Vec<Web>> {
     let ca_pem = network.ca.as_deref().map(files::read).transpose()?;
     let open = |address: &String| {
         Web::open(address, ca_pem.as_deref()).or_fail(Exit::Usage, "cannot set up the connection")
@@ -49,7 +49,10 @@ pub(super) fn web_servers(addresses: &[String], network: &Network) -> Outcome<Ve
 
 /// The fingerprint to check a bundle against: the given one, else that of the bundle in `--bundle`, else that of the
 /// archive's bundle.
-pub(in crate::cli) fn expected_fingerprint(trust: &Trust, archive: &Path) -> Outcome<Fingerprint> {
+pub(in crate::cli) fn expected_fingerprint(
+    trust: &BundleFlags,
+    archive: &Path,
+) -> Outcome<Fingerprint> {
     if let Some(fingerprint) = trust::expected_fingerprint(trust)? {
         return Ok(fingerprint);
     }
@@ -127,28 +130,28 @@ pub(super) fn archive_failure(folder: &Folder, source: &str, error: &ArchiveErro
     let what = format!("the log of `{source}` was not archived");
     match error {
         ArchiveError::Source(Trouble::Misbehaved(_)) | ArchiveError::Checkpoint(_) => {
-            Failure::invalid(what).because(error)
+            Failure::invalid(what).caused_by(error)
         }
         ArchiveError::Source(trouble) => match trouble.embargo() {
             Some(notice) => trust::embargo_failure("fetch the log", notice),
-            None => Failure::new(Exit::NoAnswer, what).because(error),
+            None => Failure::new(Exit::NoAnswer, what).caused_by(error),
         },
         ArchiveError::File(_) => Failure::invalid(what)
-            .because(error)
+            .caused_by(error)
             .advise("archive into an empty folder, and keep this one if you need its checkpoint"),
         ArchiveError::Forked(fork) => {
-            let failure = Failure::invalid(what).because(error);
+            let failure = Failure::invalid(what).caused_by(error);
             match write_evidence_of(folder, fork) {
                 Ok(file) => failure.advise(format!(
                     "both are signed: show `{}` to the party, the campaigns and the press",
                     file.display()
                 )),
-                Err(error) => failure.because(&error),
+                Err(error) => failure.caused_by(&error),
             }
         }
-        ArchiveError::Recovered { .. } => Failure::usage(what).because(error),
+        ArchiveError::Recovered { .. } => Failure::usage(what).caused_by(error),
         ArchiveError::Disk(_) | ArchiveError::Bundle(_) => {
-            Failure::new(Exit::Failed, what).because(error)
+            Failure::new(Exit::Failed, what).caused_by(error)
         }
     }
 }

@@ -9,7 +9,7 @@ use jiff::tz::{TimeZone, TimeZoneDatabase};
 use serde_json::Value;
 
 use super::source;
-use crate::cli::shared::args::Network;
+use crate::cli::shared::args::NetworkFlags;
 
 /// The file of an archive with the zone's name. It is not signed.
 pub(in crate::cli) const FILE: &str = "time-zone";
@@ -22,9 +22,9 @@ pub(in crate::cli) fn parse(name: &str) -> Result<TimeZone, String> {
 }
 
 /// The zone of the folder or web server `from`, or else of the nodes. `None` if they name no known zone.
-pub(in crate::cli) async fn read(from: Option<&str>, network: &Network) -> Option<TimeZone> {
+pub(in crate::cli) async fn read(from: Option<&str>, network: &NetworkFlags) -> Option<TimeZone> {
     let name = match from {
-        None => network.desks().ok()?.time_zone().await?,
+        None => network.desk_client().ok()?.time_zone().await?,
         Some(address) if source::is_web(address) => {
             let servers = source::web_servers(&[address.to_owned()], network).ok()?;
             from_web(servers.first()?).await?

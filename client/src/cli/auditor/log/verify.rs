@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use super::archive;
 use super::source::{self, ActivationProof};
 use crate::cli::auditor::results::{contest_totals, row_json};
-use crate::cli::shared::args::{Remote, Trust};
+use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, trust};
 
 /// Verify the whole log from its leaves: every signature, every rule, every total.
@@ -45,7 +45,7 @@ pub(in crate::cli) struct LogSource {
     #[arg(long, value_name = "DIR|URL")]
     pub(in crate::cli) from: Option<String>,
     #[command(flatten)]
-    pub(in crate::cli) remote: Remote,
+    pub(in crate::cli) remote: NetworkAndBundleFlags,
     #[command(flatten)]
     pub(in crate::cli) reader: ReadKeyFlag,
 }
@@ -65,10 +65,10 @@ impl LogSource {
     pub(in crate::cli) async fn read<R>(
         &self,
         output: Output,
-        read: impl FnOnce(&Path, &Trust) -> Outcome<R>,
+        read: impl FnOnce(&Path, &BundleFlags) -> Outcome<R>,
     ) -> Outcome<R> {
         let trust = &self.remote.trust;
-        trust.warn_if_short(output);
+        trust.warn_if_short_fingerprint(output);
         if let Some(folder) = self.from.as_deref().filter(|from| !source::is_web(from)) {
             return read(Path::new(folder), trust);
         }
@@ -95,7 +95,7 @@ pub(in crate::cli) struct VerifiedLog {
 
 impl VerifiedLog {
     /// The result as JSON.
-    pub(in crate::cli) fn verdict(&self, trust: &Trust) -> Value {
+    pub(in crate::cli) fn verdict(&self, trust: &BundleFlags) -> Value {
         let Verified {
             size, root, level, ..
         } = &self.verified;
@@ -127,7 +127,7 @@ impl VerifiedLog {
     }
 
     /// The result for people.
-    pub(in crate::cli) fn describe(&self, trust: &Trust) -> String {
+    pub(in crate::cli) fn describe(&self, trust: &BundleFlags) -> String {
         let verified = &self.verified;
         let mut units = self.election.latest().roster().units();
         let canary = if units.any(|unit| unit.id.is_canary()) {
@@ -153,7 +153,7 @@ impl VerifiedLog {
             let table = contest_totals(
                 contest_rules,
                 &rows,
-                Equivalents::Published,
+                Equivalents::Present,
                 ToString::to_string,
             );
             match contest_rules.contest() {
@@ -180,7 +180,7 @@ impl VerifiedLog {
         signers.map(|(name, _)| name.as_str()).collect()
     }
 
-    fn verdict_lines(&self, trust: &Trust) -> Vec<String> {
+    fn verdict_lines(&self, trust: &BundleFlags) -> Vec<String> {
         let (leaves, manifest) = (self.verified.size, self.verified.manifest);
         let cosigners = match self.verified.level {
             Level::Receipt => "a majority of the nodes",
@@ -204,7 +204,7 @@ impl VerifiedLog {
 }
 
 /// Verifies an archived log with the bundle in its folder.
-pub(in crate::cli) fn verify_folder(path: &Path, trust: &Trust) -> Outcome<VerifiedLog> {
+pub(in crate::cli) fn verify_folder(path: &Path, trust: &BundleFlags) -> Outcome<VerifiedLog> {
     let folder = Folder::at(path);
     let (bundle, election) = election_of(&folder, trust)?;
     let verified =
@@ -214,11 +214,14 @@ pub(in crate::cli) fn verify_folder(path: &Path, trust: &Trust) -> Outcome<Verif
 
 /// The election of a log. The log's own bundle is used if it has one, because it has all manifest versions. Another
 /// given bundle then only says which election is expected.
-pub(in crate::cli) fn election_of(folder: &Folder, trust: &Trust) -> Outcome<(Bundle, Election)> {
+pub(in crate::cli) fn election_of(
+    folder: &Folder,
+    trust: &BundleFlags,
+) -> Outcome<(Bundle, Election)> {
     let opened = if folder.bundle().is_dir() || trust.bundle.is_none() {
         packed::open(folder, trust::expected_fingerprint(trust)?)
     } else {
-        let saved = trust::open_folder(trust)?;
+        let saved = trust::open_bundle(trust)?;
         let fingerprint = Fingerprint::of(*saved.election.genesis());
         packed::open_with(folder, &saved.bundle, fingerprint)
             .map(|election| (saved.bundle, election))
@@ -229,7 +232,7 @@ pub(in crate::cli) fn election_of(folder: &Folder, trust: &Trust) -> Outcome<(Bu
 /// The failure for a log that is not valid or cannot be verified.
 pub(in crate::cli) fn verify_failure(path: &Path, error: &VerifyError) -> Failure {
     let failure = |exit: Exit, verdict: &str| {
-        Failure::new(exit, format!("the log in `{}` {verdict}", path.display())).because(error)
+        Failure::new(exit, format!("the log in `{}` {verdict}", path.display())).caused_by(error)
     };
     let unverifiable = failure(Exit::CannotVerify, "cannot be verified");
     match error {

@@ -24,7 +24,7 @@ impl TracedUnit {
             Some(self.figures(wording)),
             section("What happened", &story.unwrap_or_default(), String::clone),
             section("The award, step by step", &wire.worked, |it| {
-                wording.with_names(it)
+                wording.replace_ids(it)
             }),
             section("Findings", &wire.findings, |it| finding_text(it, wording)),
             self.other_records(),
@@ -84,7 +84,8 @@ impl TracedUnit {
                 format!("{} of county {name}", wire.kind)
             }
         };
-        let roster_note = if wire.open {
+        let is_on_roster = wire.open;
+        let roster_suffix = if is_on_roster {
             ""
         } else {
             "; no longer on the roster"
@@ -101,7 +102,7 @@ impl TracedUnit {
             format!(", {marks}")
         };
         format!(
-            "{rehearsal}{}  {} ({area}){roster_note}\n{}{marks}; {publication}; log of {} leaves",
+            "{rehearsal}{}  {} ({area}){roster_suffix}\n{}{marks}; {publication}; log of {} leaves",
             self.unit.unit,
             self.unit.name,
             describe::state_text(&self.unit.standing),
@@ -162,7 +163,7 @@ impl TracedUnit {
         let row = |row: &v1::GroupResult| {
             let delegates = recomputed_delegates(unit, row);
             [
-                wording.row(&row.group).to_owned(),
+                wording.row_name(&row.group).to_owned(),
                 row.first_alignment.to_string(),
                 row.final_alignment.to_string(),
                 row.delegates.to_string(),
@@ -344,14 +345,14 @@ fn numbers_text(row: &v1::GroupResult, wording: &Wording) -> String {
         .collect();
     let name = match row.group.as_str() {
         "" => String::new(),
-        group => format!("{}: ", wording.row(group)),
+        group => format!("{}: ", wording.row_name(group)),
     };
     format!("{name}{}", numbers.join(", "))
 }
 
 /// `Biden 12/15/2` for first alignment, final alignment and delegates, or `Biden 12` for votes.
 fn row_summary(row: &v1::GroupResult, wording: &Wording) -> String {
-    let name = wording.row(&row.group);
+    let name = wording.row_name(&row.group);
     if row.sde.is_empty() {
         return format!("{name} {}", row.result);
     }

@@ -1,10 +1,11 @@
 //! The instructions for chairs. The messages quoted here must match the chairs' page; a test compares them.
 
 use super::{
-    GuideFacts, Section, Sheet, answers_section, facts, steps_section, with_contests, with_embargo,
+    GuideInputs, GuidePage, Section, answers_section, labelled_rows, steps_section,
+    with_contests_advice, with_embargo_advice,
 };
 
-pub(super) fn pages(guide: &GuideFacts) -> [Sheet; 2] {
+pub(super) fn pages(guide: &GuideInputs) -> [GuidePage; 2] {
     const EMBARGO_ADVICE: [&str; 2] = [
         "Share no numbers and no receipt until the results page shows figures.",
         "No comparta números ni recibos hasta que se publiquen los resultados.",
@@ -13,14 +14,14 @@ pub(super) fn pages(guide: &GuideFacts) -> [Sheet; 2] {
         "Copy every contest on your paper sheet. Sign and send them together.",
         "Copie todas las contiendas de su hoja. Fírmelas y envíelas juntas.",
     ];
-    let pages = with_contests([english(guide), spanish(guide)], guide, CONTESTS_ADVICE);
-    with_embargo(pages, guide, EMBARGO_ADVICE)
+    let pages = with_contests_advice([english(guide), spanish(guide)], guide, CONTESTS_ADVICE);
+    with_embargo_advice(pages, guide, EMBARGO_ADVICE)
 }
 
-fn english(guide: &GuideFacts) -> Sheet {
-    Sheet {
+fn english(guide: &GuideInputs) -> GuidePage {
+    GuidePage {
         title: "How to report the results of your precinct".to_owned(),
-        details: facts([
+        details: labelled_rows([
             ("Election", &guide.election),
             ("Page", &guide.report_url),
             ("Headquarters", &guide.telephone),
@@ -67,14 +68,14 @@ fn english(guide: &GuideFacts) -> Sheet {
                 ],
             ),
         ],
-        ..Sheet::default()
+        ..GuidePage::default()
     }
 }
 
-fn spanish(guide: &GuideFacts) -> Sheet {
-    Sheet {
+fn spanish(guide: &GuideInputs) -> GuidePage {
+    GuidePage {
         title: "Cómo reportar los resultados de su precinto".to_owned(),
-        details: facts([
+        details: labelled_rows([
             ("Elección", &guide.election),
             ("Página", &guide.report_url),
             ("Sede", &guide.telephone),
@@ -121,7 +122,7 @@ fn spanish(guide: &GuideFacts) -> Sheet {
                 ],
             ),
         ],
-        ..Sheet::default()
+        ..GuidePage::default()
     }
 }
 
@@ -216,7 +217,7 @@ mod tests {
     /// Chairs look for the page's exact words on the sheet.
     #[test]
     fn the_answers_are_those_of_the_page() {
-        let guide = GuideFacts {
+        let guide = GuideInputs {
             embargo: None,
             election: String::new(),
             results_url: String::new(),
@@ -229,9 +230,9 @@ mod tests {
             include_str!("../../../../web/src/shared/words/report/en.ts"),
             include_str!("../../../../web/src/shared/words/report/es.ts"),
         ];
-        let later = include_str!("../../../../web/src/report/headquarters-words.ts");
+        let headquarters_words = include_str!("../../../../web/src/report/headquarters-words.ts");
         for (sheet, page) in pages(&guide).iter().zip(sources) {
-            let page = [page, later].concat();
+            let page = [page, headquarters_words].concat();
             let said = &sheet.sections[2].items;
             assert_eq!(said.len(), 6);
             for (answer, _) in said {

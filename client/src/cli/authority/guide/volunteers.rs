@@ -1,8 +1,10 @@
 //! The instructions for volunteers at headquarters.
 
-use super::{GuideFacts, Sheet, facts, steps_section, with_contests, with_embargo};
+use super::{
+    GuideInputs, GuidePage, labelled_rows, steps_section, with_contests_advice, with_embargo_advice,
+};
 
-pub(super) fn pages(guide: &GuideFacts) -> [Sheet; 2] {
+pub(super) fn pages(guide: &GuideInputs) -> [GuidePage; 2] {
     const EMBARGO_ADVICE: [&str; 2] = [
         "No figure leaves headquarters until the results page shows figures.",
         "Ninguna cifra sale de la sede hasta que se publiquen los resultados.",
@@ -11,17 +13,17 @@ pub(super) fn pages(guide: &GuideFacts) -> [Sheet; 2] {
         "Name each contest before its figures. One call reports all of them.",
         "Nombre cada contienda antes de sus cifras. Una llamada reporta todas.",
     ];
-    let pages = with_contests([english(guide), spanish(guide)], guide, CONTESTS_ADVICE);
-    with_embargo(pages, guide, EMBARGO_ADVICE)
+    let pages = with_contests_advice([english(guide), spanish(guide)], guide, CONTESTS_ADVICE);
+    with_embargo_advice(pages, guide, EMBARGO_ADVICE)
 }
 
-fn english(guide: &GuideFacts) -> Sheet {
+fn english(guide: &GuideInputs) -> GuidePage {
     let results = &guide.results_url;
     let press_advice =
         format!("Give no figures to reporters. Tell them: “The results are at {results}.”");
-    Sheet {
+    GuidePage {
         title: "How to take reports at headquarters".to_owned(),
-        details: facts([
+        details: labelled_rows([
             ("Election", &guide.election),
             ("Page", &guide.desk_url),
             ("Chairs call", &guide.telephone),
@@ -70,17 +72,17 @@ fn english(guide: &GuideFacts) -> Sheet {
                 ],
             ),
         ],
-        ..Sheet::default()
+        ..GuidePage::default()
     }
 }
 
-fn spanish(guide: &GuideFacts) -> Sheet {
+fn spanish(guide: &GuideInputs) -> GuidePage {
     let results = &guide.results_url;
     let press_advice =
         format!("No dé cifras a periodistas. Dígales: «Los resultados están en {results}.»");
-    Sheet {
+    GuidePage {
         title: "Cómo recibir reportes en la sede".to_owned(),
-        details: facts([
+        details: labelled_rows([
             ("Elección", &guide.election),
             ("Página", &guide.desk_url),
             ("Los presidentes llaman al", &guide.telephone),
@@ -131,6 +133,6 @@ fn spanish(guide: &GuideFacts) -> Sheet {
                 ],
             ),
         ],
-        ..Sheet::default()
+        ..GuidePage::default()
     }
 }

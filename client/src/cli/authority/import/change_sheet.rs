@@ -39,7 +39,7 @@ impl ImportOptions {
         if old_rules.sheets().next().is_some() && !rules.has_contests() {
             return Err(list_required("the precincts have different sheets"));
         }
-        let rules = self.partial.apply_to(rules, old_rules)?;
+        let rules = self.partial.apply_or_inherit(rules, old_rules)?;
         let rules = delegates::apply(rules, roster, &settings, Some(old_rules))?;
         let mut rules = safeguards::set_enabled(rules, old_rules.has_safeguards());
         if let Some(telephone) = self.telephone.as_ref().or_else(|| old_rules.telephone()) {
@@ -133,9 +133,9 @@ impl ImportOptions {
     /// Asks for the thresholds that the table lacks.
     pub(super) fn ask_thresholds(&self, contests: &mut [Contest], output: Output) -> Outcome<()> {
         let remedy = "add a column `needs` with `majority` or `two thirds`, or with `none` if it is only a poll";
-        let mut questions = contests.iter_mut().filter(|it| it.is_question());
+        let mut ballot_questions = contests.iter_mut().filter(|it| it.is_question());
         let dialogue = (!self.yes).then_some(output);
-        questions.try_for_each(|it| {
+        ballot_questions.try_for_each(|it| {
             winning_rule::ask_threshold(&mut it.winning, &it.name, dialogue, remedy)
         })
     }

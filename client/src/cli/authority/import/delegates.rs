@@ -1,6 +1,6 @@
 //! The options and the questions about the national delegates of a plain vote.
 
-use caucus::{DelegateRounding, Delegation, Method, Roster, Rules, counted};
+use caucus::{DelegateRounding, DelegateRule, Method, Roster, Rules, counted};
 use clap::Args;
 use dialoguer::{Confirm, Input};
 use lists::import::{DelegateSettings, Threshold};
@@ -45,7 +45,7 @@ pub(super) fn apply(
 ) -> Outcome<Rules> {
     let rules = with_settings(rules, roster, settings, old_rules)
         .map_err(|why| Failure::usage("cannot divide the delegates by this rule").why(why))?;
-    let has_delegates = |rules: &Rules| rules.parts().any(|it| it.delegation().is_some());
+    let has_delegates = |rules: &Rules| rules.parts().any(|it| it.delegate_rule().is_some());
     if old_rules.is_some_and(has_delegates) && !has_delegates(&rules) {
         warn(
             "this election awards NO national delegates, unlike the earlier one; to keep them, give the table of contests a column `delegates`, and columns for the rest of the rule",
@@ -61,13 +61,13 @@ pub(super) fn apply(
         ));
     }
     for contest_rules in rules.parts() {
-        let delegation = contest_rules.delegation();
+        let delegation = contest_rules.delegate_rule();
         let mut districts = delegation.into_iter().flat_map(|it| &it.districts);
         if districts.any(|(id, _)| !id.is_state()) {
-            let part_roster = roster.part(&rules, contest_rules);
-            let no_district: Vec<_> = part_roster
+            let contest_roster = roster.part(&rules, contest_rules);
+            let no_district: Vec<_> = contest_roster
                 .precincts()
-                .filter(|it| part_roster.district_of(contest_rules, it).is_none())
+                .filter(|it| contest_roster.district_of(contest_rules, it).is_none())
                 .collect();
             if let Some(example) = no_district.first() {
                 let count = counted(no_district.len(), "precinct");
@@ -87,20 +87,20 @@ fn with_settings(
     settings: &[DelegateSettings],
     old_rules: Option<&Rules>,
 ) -> Result<Rules, String> {
-    let mut delegations: Vec<(Rules, Delegation)> = Vec::new();
+    let mut delegations: Vec<(Rules, DelegateRule)> = Vec::new();
     for (contest_rules, settings) in rules.parts().zip(settings) {
         let id = |contest_rules: &Rules| contest_rules.contest().map(|it| it.id);
         let is_same = |other: &&Rules| id(other) == id(contest_rules);
-        let old_rule = old_rules.and_then(|it| it.parts().find(is_same)?.delegation());
+        let old_delegation = old_rules.and_then(|it| it.parts().find(is_same)?.delegate_rule());
         let districts = Vec::from_iter(roster.districts_of(&rules, contest_rules));
         let in_contest = |why: String| match contest_rules.contest() {
             Some(contest) => format!("in `{}`, {why}", contest.name),
             None => why,
         };
-        let rule = settings
-            .delegation(old_rule, &districts)
+        let delegation = settings
+            .delegation(old_delegation, &districts)
             .map_err(in_contest)?;
-        delegations.extend(rule.map(|it| (contest_rules.clone(), it)));
+        delegations.extend(delegation.map(|it| (contest_rules.clone(), it)));
     }
     if delegations.is_empty() {
         return Ok(rules);
@@ -109,10 +109,10 @@ fn with_settings(
         let found = delegations.iter().find(|(owner, _)| owner == contest_rules);
         found.map(|(_, it)| it.clone())
     };
-    let rules = rules.with_delegations(delegation_of)?;
+    let rules = rules.with_delegate_rules(delegation_of)?;
     rules
         .parts()
-        .try_for_each(|contest_rules| roster.check_delegation(&rules, contest_rules))?;
+        .try_for_each(|contest_rules| roster.check_delegate_districts(&rules, contest_rules))?;
     Ok(rules)
 }
 
@@ -152,10 +152,10 @@ pub(super) fn ask(rules: &Rules, roster: &Roster, output: Output) -> Outcome<Del
             }
         }
         let new_rules = build_rules(&settings).ok();
-        let Some(rule) = new_rules.as_ref().and_then(Rules::delegation) else {
+        let Some(delegation) = new_rules.as_ref().and_then(Rules::delegate_rule) else {
             return Ok(settings);
         };
-        output.say(&rule.in_words());
+        output.say(&delegation.in_words());
         let question = Confirm::new()
             .with_prompt("Is this your party's rule?")
             .wait_for_newline(true);

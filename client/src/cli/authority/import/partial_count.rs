@@ -24,7 +24,7 @@ pub(super) struct PartialOptions {
 impl PartialOptions {
     /// The rules with the partial counts of the options, or else of the answers in the `dialogue`. `settings` has one
     /// entry for each count. A count with delegates is whole, unless an option says otherwise.
-    pub(super) fn apply(
+    pub(super) fn apply_or_ask(
         &self,
         rules: Rules,
         night: Night,
@@ -45,34 +45,42 @@ impl PartialOptions {
         } else {
             rules
         };
-        Ok(rules.with_partial(|contest| {
-            contest.method().is_partial() && !with_delegates.contains(&contest.contest().cloned())
+        Ok(rules.with_partial(|contest_rules| {
+            contest_rules.method().is_partial()
+                && !with_delegates.contains(&contest_rules.contest().cloned())
         }))
     }
 
     /// The rules with the partial counts of the options, or else of `old_rules`.
-    pub(super) fn apply_to(&self, rules: Rules, old_rules: &Rules) -> Outcome<Rules> {
+    pub(super) fn apply_or_inherit(&self, rules: Rules, old_rules: &Rules) -> Outcome<Rules> {
         if *self != Self::default() {
             return self.apply_flags(rules);
         }
-        let id = |contest: &Rules| contest.contest().map(|it| it.id);
+        let id = |contest_rules: &Rules| contest_rules.contest().map(|it| it.id);
         let partial = || old_rules.parts().filter(|it| it.method().is_partial());
         let all_partial = partial().count() == old_rules.parts().count();
-        Ok(rules.with_partial(|contest| all_partial || partial().any(|it| id(it) == id(contest))))
+        Ok(rules.with_partial(|contest_rules| {
+            all_partial || partial().any(|it| id(it) == id(contest_rules))
+        }))
     }
 
     fn apply_flags(&self, rules: Rules) -> Outcome<Rules> {
         let all_rules = rules.clone();
-        let is_named = |contest: &Rules, name: &String| all_rules.part_named(name) == Some(contest);
+        let is_named = |contest_rules: &Rules, name: &String| {
+            all_rules.part_named(name) == Some(contest_rules)
+        };
         let mut names = self.partial_contest.iter();
-        if let Some(name) = names.find(|name| !rules.parts().any(|contest| is_named(contest, name)))
-        {
+        if let Some(name) = names.find(|name| !rules.parts().any(|it| is_named(it, name))) {
             let what = format!("the election has no contest `{name}`");
             let advice = "give a name from the table of contests, or --partial for all";
             return Err(Failure::usage(what).advise(advice));
         }
-        Ok(rules.with_partial(|contest| {
-            self.partial || self.partial_contest.iter().any(|it| is_named(contest, it))
+        Ok(rules.with_partial(|contest_rules| {
+            self.partial
+                || self
+                    .partial_contest
+                    .iter()
+                    .any(|it| is_named(contest_rules, it))
         }))
     }
 }
@@ -96,5 +104,5 @@ fn ask(rules: Rules) -> Outcome<Rules> {
         .interact()
         .or_fail(Exit::Interrupted, NO_ANSWER)?;
     let marked: Vec<_> = indices.iter().map(|index| contests.get(*index)).collect();
-    Ok(rules.with_partial(|contest| marked.contains(&contest.contest())))
+    Ok(rules.with_partial(|contest_rules| marked.contains(&contest_rules.contest())))
 }

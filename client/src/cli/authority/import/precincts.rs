@@ -35,7 +35,7 @@ impl PrecinctOptions {
         file: &Path,
         night: Night,
         contests: Option<&ContestFile<'_>>,
-        yes: bool,
+        skip_questions: bool,
         output: Output,
     ) -> Outcome<(Reading, Roster, ContestsAndSheets)> {
         // Without this check a roster would pass for a list with one column.
@@ -44,12 +44,12 @@ impl PrecinctOptions {
         let selection = (self.sheet.as_deref(), self.columns.as_slice());
         let list = PrecinctFile::open(file, selection, night, contests, warn)?;
         let guess = list.guessed_columns();
-        if yes || output.can_ask() {
+        if skip_questions || output.can_ask() {
             guessed_columns::show(&guess, output);
         }
         let (reading, roster, sheets) = list.read(self.join_rows, old_roster.as_ref())?;
         questions::show_summary(output, &reading, &roster, night);
-        names::warn_of_unprintable(&roster);
+        names::warn_of_unprintable_roster(&roster);
         if list.has_telephones() {
             output.say(&format!(
                 "telephone numbers are not imported; once the nodes run, load the chairs' numbers with `tally headquarters \
@@ -58,7 +58,7 @@ impl PrecinctOptions {
             ));
         }
         warn_of_id_changes(old_roster.as_ref(), &roster, &reading.list.precincts, warn);
-        if !yes {
+        if !skip_questions {
             guessed_columns::confirm(&guess, output)?;
         }
         Ok((reading, roster, sheets))

@@ -47,20 +47,20 @@ pub(super) fn ask_night(output: Output, nights: &[Night]) -> Outcome<Night> {
 }
 
 /// Offers a workbook's sheet of contests. Without a dialogue it only says how to use it.
-pub(super) fn offer_sheet(
+pub(super) fn offer_contests_tab(
     output: Output,
     workbook: &Path,
-    sheet: &str,
-    yes: bool,
+    tab: &str,
+    skip_questions: bool,
 ) -> Outcome<bool> {
-    if yes || !output.can_ask() {
+    if skip_questions || !output.can_ask() {
         let file = client_core::shell::path(workbook);
         warn(&format!(
-            "the sheet `{sheet}` looks like a table of contests; to use it, give --contests {file}"
+            "the sheet `{tab}` looks like a table of contests; to use it, give --contests {file}"
         ));
         return Ok(false);
     }
-    let prompt = format!("The sheet `{sheet}` looks like a table of contests. Use it?");
+    let prompt = format!("The sheet `{tab}` looks like a table of contests. Use it?");
     Confirm::new()
         .with_prompt(prompt)
         .default(true)
@@ -125,7 +125,7 @@ pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster, is_ver
     if rules.form().room().is_empty() && is_verbose {
         output.say("the sheet has no number of ballots, so no check can find a mistyped number");
     }
-    names::warn_of_missing_letters(rules);
+    names::warn_of_unprintable_rules(rules);
 }
 
 /// Shows the title and the lines that chairs will fill in.
@@ -144,7 +144,7 @@ fn show_contests(output: Output, rules: &Rules) {
     lines.extend((!precinct_lines.is_empty()).then(|| precinct_lines.join("; ")));
     lines.extend(rules.parts().filter_map(|contest_rules| {
         let groups = contest_rules.groups().iter().map(|it| it.name.as_str());
-        let contest_columns = contest_rules.each_columns().iter();
+        let contest_columns = contest_rules.per_contest_columns().iter();
         let names = groups.chain(contest_columns.map(|it| it.name.as_str()));
         let names = names.collect::<Vec<_>>().join("; ");
         Some(format!("{}: {names}", contest_rules.contest()?.name))

@@ -55,7 +55,7 @@ pub(super) fn screen_lines(
     section(HEADING, &with_terms(facts, rules, roster).lines())
 }
 
-/// The first version, as `says` has it in JSON.
+/// The first version, for the field `says` of the JSON output.
 pub(super) fn json_lines(rules: &Rules, roster: &Roster) -> Vec<String> {
     let facts = Facts::default()
         .with("title", rules.title())

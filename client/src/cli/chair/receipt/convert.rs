@@ -7,7 +7,7 @@ use client_core::form::{self, Handed};
 use client_core::verify_receipt;
 use receipt::UnverifiedReceipt;
 
-use crate::cli::shared::args::Trust;
+use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, print, trust};
 
 /// Write a receipt in another form, with the same content.
@@ -30,7 +30,7 @@ pub(crate) struct Convert {
     #[arg(long, value_name = "FILE")]
     note: Option<PathBuf>,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 /// A form of a receipt.
@@ -50,8 +50,8 @@ impl Convert {
         let text = match self.to {
             TargetForm::File => String::from_utf8_lossy(&receipt.to_bytes()).into_owned(),
             TargetForm::Json => {
-                let opened = trust::open_folder(&self.trust)?;
-                trust::require_known_kind(&receipt, &opened.election)?;
+                let opened = trust::open_bundle(&self.trust)?;
+                trust::require_known_leaf_kind(&receipt, &opened.election)?;
                 let valid = verify_receipt(&receipt, &opened.election).map_err(|why| {
                     let what = "the receipt is not valid, so it has no level";
                     Failure::invalid(what).why(why)
@@ -59,7 +59,7 @@ impl Convert {
                 form::to_json(&receipt, valid.level())
             }
             TargetForm::Qr => {
-                let opened = trust::open_folder(&self.trust)?;
+                let opened = trust::open_bundle(&self.trust)?;
                 super::qr::encode(&receipt, &opened.election)?.0
             }
         };
@@ -72,7 +72,7 @@ impl Convert {
             (Handed::Compact(_), None) => Err(Failure::usage("a QR code has only the hash of its report")
                 .advise("give the signed report with --note FILE; the outbox has every report that was sent")),
             (Handed::Compact(compact), Some(note)) => {
-                let opened = trust::open_folder(&self.trust)?;
+                let opened = trust::open_bundle(&self.trust)?;
                 compact
                     .expand(&opened.election, super::read_note(note)?)
                     .or_fail(Exit::Invalid, "cannot make a receipt from the QR code")

@@ -11,7 +11,9 @@ use receipt::{Election, LeafKind};
 use serde::Serialize;
 
 use crate::cli::shared::current_report::{self, CurrentReport};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, Remote, describe, trust};
+use crate::cli::shared::{
+    Exit, Failure, NetworkAndBundleFlags, Outcome, Output, ReadKeyFlag, describe, trust,
+};
 
 /// Ask the cluster whether a receipt's report still counts for its unit.
 #[derive(Debug, Args)]
@@ -29,7 +31,7 @@ pub(crate) struct Current {
     /// A receipt file.
     file: PathBuf,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -47,6 +49,7 @@ struct CurrentReportAnswer {
     is_current: bool,
     #[serde(rename = "standing", skip_serializing_if = "Option::is_none")]
     unit_state: Option<String>,
+    /// The leaf of the unit's current report.
     #[serde(skip_serializing_if = "Option::is_none")]
     head_leaf_index: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -60,8 +63,8 @@ struct CurrentReportAnswer {
 
 impl Current {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.remote.trust)?;
-        let unverified = super::read_full(&self.file)?;
+        let opened = trust::open_bundle(&self.remote.trust)?;
+        let unverified = super::read_whole_receipt(&self.file)?;
         let (_, receipt) = super::require_valid(&self.file, &unverified, &opened.election)?;
         let unit = receipt.leaf().unit().ok_or_else(|| {
             let kind = receipt.leaf().kind();
@@ -104,7 +107,7 @@ impl Current {
             is_report: receipt.leaf().kind() == LeafKind::Submission,
         };
         output.result("tally.receipt-current/v1", &answer, || answer.to_text())?;
-        Ok(Exit::Conflict.unless(is_current))
+        Ok(Exit::Conflict.or_done_if(is_current))
     }
 }
 

@@ -137,11 +137,11 @@ fn add_signers(
     let policy = version
         .final_policy()
         .unwrap_or_else(|| version.receipt_policy());
-    let names = policy.evaluate(signed).witnesses.into_keys();
+    let cosigners = policy.evaluate(signed).witnesses.into_keys();
     signers
         .entry(checkpoint.size.get())
         .or_default()
-        .extend(names);
+        .extend(cosigners);
 }
 
 #[cfg(test)]
@@ -166,7 +166,7 @@ mod tests {
         }
     }
 
-    fn made(nodes: u16, witnesses: &[&str]) -> (Made, Election) {
+    fn make_election(nodes: u16, witnesses: &[&str]) -> (Made, Election) {
         let rules = Rules::iowa_2020();
         let plan = Plan {
             election: ElectionId::parse("desk").unwrap(),
@@ -189,7 +189,7 @@ mod tests {
     }
 
     fn said(nodes: u16, witnesses: &[&str], level: ReceiptLevel, signers: &[&str]) -> String {
-        let (_, election) = made(nodes, witnesses);
+        let (_, election) = make_election(nodes, witnesses);
         let signers = signers.iter().map(|id| (*id).to_owned()).collect();
         MissingSignatures::new(election.latest().manifest(), level, &signers, Vec::new()).to_text()
     }
@@ -235,8 +235,8 @@ mod tests {
 
     /// A checkpoint of five leaves includes the fifth leaf but not the sixth. An invalid signature does not count.
     #[test]
-    fn only_hands_that_hold_on_a_tree_with_the_leaf_count() {
-        let (made, election) = made(3, &["w1"]);
+    fn only_valid_signatures_on_a_tree_with_the_leaf_count() {
+        let (made, election) = make_election(3, &["w1"]);
         let checkpoint = Checkpoint {
             origin: made.plan.origin.clone(),
             size: TreeSize::new(5),

@@ -11,7 +11,7 @@ use receipt::{ElectionKind, Receipt, ReceiptLevel, Verification};
 use serde_json::json;
 
 use super::{figures_text, qr};
-use crate::cli::shared::args::Trust;
+use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{Outcome, Output, files, trust};
 
 /// Verify a receipt and write it as a page to print.
@@ -29,14 +29,14 @@ pub(crate) struct Page {
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 impl Page {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.trust)?;
-        let unverified = super::read_full(&self.file)?;
-        trust::require_known_kind(&unverified, &opened.election)?;
+        let opened = trust::open_bundle(&self.trust)?;
+        let unverified = super::read_whole_receipt(&self.file)?;
+        trust::require_known_leaf_kind(&unverified, &opened.election)?;
         let result = super::require_valid(&self.file, &unverified, &opened.election);
         let (verification, receipt) = result.map_err(|failure| {
             failure.advise("`tally receipt verify FILE` shows every check; no page was written")

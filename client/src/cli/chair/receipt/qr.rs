@@ -8,7 +8,7 @@ use qrcode::{EcLevel, QrCode, Version};
 use receipt::{CompactReceipt, Election, UnverifiedReceipt};
 use serde_json::json;
 
-use crate::cli::shared::args::Trust;
+use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, files, trust, without_nulls,
 };
@@ -37,7 +37,7 @@ pub(crate) struct Qr {
     #[arg(long)]
     text: bool,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 /// The largest QR code version that people can scan from paper.
@@ -48,8 +48,8 @@ const CORRECTION_LEVELS: [EcLevel; 3] = [EcLevel::Q, EcLevel::M, EcLevel::L];
 
 impl Qr {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.trust)?;
-        let receipt = super::read_full(&self.file)?;
+        let opened = trust::open_bundle(&self.trust)?;
+        let receipt = super::read_whole_receipt(&self.file)?;
         let (text, qr) = encode(&receipt, &opened.election)?;
         if let Some(file) = &self.svg {
             files::write_new(file, to_svg(&qr).as_bytes())?;

@@ -14,8 +14,8 @@ use receipt::{Election, Receipt, ReceiptLevel, ShortCode};
 use serde::Serialize;
 use serde_json::json;
 
-use crate::cli::shared::args::Remote;
-use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, hash_request, parse_hash};
+use crate::cli::shared::args::NetworkAndBundleFlags;
+use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, parse_hash, selector_for_hash};
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files, trust,
 };
@@ -40,7 +40,7 @@ pub(crate) struct UpgradeReceipt {
     #[arg(required = true)]
     files: Vec<PathBuf>,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -61,7 +61,7 @@ pub(crate) struct Fetch {
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -86,12 +86,12 @@ struct PendingReceipt {
 
 impl UpgradeReceipt {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.remote.trust)?;
+        let opened = trust::open_bundle(&self.remote.trust)?;
         let connections = self.reader.connect(output, &self.remote.network)?;
         let (mut upgraded, mut waiting) = (Vec::new(), Vec::new());
         for file in &self.files {
-            let unverified = super::read_full(file)?;
-            trust::require_known_kind(&unverified, &opened.election)?;
+            let unverified = super::read_whole_receipt(file)?;
+            trust::require_known_leaf_kind(&unverified, &opened.election)?;
             let old_receipt = super::require_valid(file, &unverified, &opened.election);
             let (_, old_receipt) = old_receipt.map_err(|failure| {
                 failure
@@ -115,15 +115,15 @@ impl UpgradeReceipt {
                 .map(|item| format!("not yet: {}: {}", item.file, item.sentence));
             final_lines.chain(waiting).collect::<Vec<_>>().join("\n")
         })?;
-        Ok(Exit::CannotVerify.unless(waiting.is_empty()))
+        Ok(Exit::CannotVerify.or_done_if(waiting.is_empty()))
     }
 }
 
 impl Fetch {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.remote.trust)?;
+        let opened = trust::open_bundle(&self.remote.trust)?;
         let connections = self.reader.connect(output, &self.remote.network)?;
-        let leaf = parse_leaf_name(&self.name)?;
+        let selector = parse_leaf_name(&self.name)?;
         let level = match self.level {
             Level::Receipt => v1::Level::Receipt,
             Level::Final => v1::Level::Final,
@@ -134,13 +134,13 @@ impl Fetch {
                 Failure::new(Exit::CannotVerify, NO_WITNESS).advise("ask for --level receipt")
             );
         }
-        let unverified = match fetch_receipt(&connections, leaf.clone(), level).await? {
+        let unverified = match fetch_receipt(&connections, selector.clone(), level).await? {
             FoundReceipt::Receipt(unverified) => unverified,
-            FoundReceipt::Pending(leaf) => {
-                let leaf = LeafIndex::new(leaf);
+            FoundReceipt::Pending(index) => {
+                let index = LeafIndex::new(index);
                 let level = self.level.into();
                 let missing =
-                    MissingSignatures::fetch(&connections, election, leaf, level, None).await;
+                    MissingSignatures::fetch(&connections, election, index, level, None).await;
                 return Err(pending_failure(level, &missing));
             }
             FoundReceipt::Unknown => {
@@ -150,10 +150,10 @@ impl Fetch {
                 );
             }
         };
-        trust::require_known_kind(&unverified, &opened.election)?;
+        trust::require_known_leaf_kind(&unverified, &opened.election)?;
         let receipt = verify_receipt(&unverified, &opened.election)
             .map_err(|why| Failure::invalid("a node sent a receipt that is not valid").why(why))?;
-        if !is_receipt_of(&leaf, &receipt) {
+        if !is_receipt_of(&selector, &receipt) {
             return Err(Failure::invalid("a node sent the receipt of another leaf"));
         }
         if self.level == Level::Final && receipt.level() != ReceiptLevel::Final {
@@ -230,14 +230,14 @@ async fn fetch_final(
     if election.latest().final_policy().is_none() {
         return pending(NO_WITNESS.to_owned(), None);
     }
-    let leaf = hash_request(&old_receipt.leaf_hash());
+    let selector = selector_for_hash(&old_receipt.leaf_hash());
     let FoundReceipt::Receipt(unverified) =
-        fetch_receipt(connections, leaf, v1::Level::Final).await?
+        fetch_receipt(connections, selector, v1::Level::Final).await?
     else {
         // The node may be behind the cluster. The given receipt proves that the leaf exists.
-        let (leaf, level) = (old_receipt.index(), ReceiptLevel::Final);
+        let (index, level) = (old_receipt.index(), ReceiptLevel::Final);
         let missing =
-            MissingSignatures::fetch(connections, election, leaf, level, Some(old_receipt)).await;
+            MissingSignatures::fetch(connections, election, index, level, Some(old_receipt)).await;
         return pending(missing.to_text(), Some(missing));
     };
     let why = match verify_receipt(&unverified, election) {
@@ -270,9 +270,9 @@ fn parse_leaf_name(text: &str) -> Outcome<v1::get_receipt_request::Leaf> {
         .or_fail(Exit::Usage, "give the leaf's code, hash or number")
 }
 
-fn is_receipt_of(leaf: &v1::get_receipt_request::Leaf, receipt: &Receipt) -> bool {
+fn is_receipt_of(selector: &v1::get_receipt_request::Leaf, receipt: &Receipt) -> bool {
     use v1::get_receipt_request::Leaf;
-    match leaf {
+    match selector {
         Leaf::LeafIndex(index) => *index == receipt.index().get(),
         Leaf::LeafHash(hash) => **hash == *receipt.leaf_hash().as_bytes(),
         Leaf::Code(code) => *code == receipt.code().to_string(),

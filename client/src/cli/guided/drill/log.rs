@@ -9,12 +9,12 @@ use receipt::{Bundle, Election, ElectionKind, Fingerprint};
 
 use crate::cli::auditor::log::verify::{LogSource, election_of, verify_failure};
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Remote, Trust, trust,
+    BundleFlags, Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, ReadKeyFlag, trust,
 };
 
 /// The fingerprint of the saved bundle, which must be that of a rehearsal. This connects to no node.
-pub(super) fn expect_rehearsal(trust: &Trust) -> Outcome<Fingerprint> {
-    let election = trust::open_folder(trust)?.election;
+pub(super) fn expect_rehearsal(trust: &BundleFlags) -> Outcome<Fingerprint> {
+    let election = trust::open_bundle(trust)?.election;
     if election.kind() == ElectionKind::Live {
         return Err(Failure::usage(format!(
             "`{}` is a live election; no node was contacted",
@@ -35,7 +35,7 @@ pub(super) struct VerifiedLog<'l> {
 }
 
 /// The nodes as the source of the log.
-pub(super) fn node_source(remote: &Remote, reader: &ReadKeyFlag) -> LogSource {
+pub(super) fn node_source(remote: &NetworkAndBundleFlags, reader: &ReadKeyFlag) -> LogSource {
     LogSource {
         from: None,
         remote: remote.clone(),
@@ -49,7 +49,7 @@ pub(super) async fn read<R>(
     source: &LogSource,
     inspect: impl FnOnce(&VerifiedLog<'_>) -> Outcome<R>,
 ) -> Outcome<R> {
-    let verify = |path: &Path, trust: &Trust| {
+    let verify = |path: &Path, trust: &BundleFlags| {
         let folder = Folder::at(path);
         let (bundle, election) = &election_of(&folder, trust)?;
         verify_and_read(&folder, bundle, election, |_, state| {

@@ -70,7 +70,7 @@ impl DrillMonitor<'_> {
         let saved = &self.drill.saved;
         let (off_time, on_time) = saved.outage.then(|| saved.plan.outage())?;
         if time.contains(&off_time) {
-            let view = &View::fetch_tested(self.chairs.client.connections()).await;
+            let view = &View::fetch_with_self_test(self.chairs.client.connections()).await;
             return Some(match (view.leader(), restartable(view)) {
                 (Ok(leader), stoppable) if stoppable.contains(&leader.status().node) => format!(
                     "Switch off the leading node now: {} at {}",

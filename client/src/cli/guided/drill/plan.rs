@@ -7,7 +7,7 @@ use clap::Args;
 use client_core::random::{Random as _, SystemRandom};
 use drill::{Channel, Plan, Planner, Player, UnitPlan, Workload};
 use drill_client::{
-    CALLERS_PDF, Drill, Handouts, LEADER_PDF, PlanFormat, SavedPlan, can_photograph,
+    CALLERS_PDF, DRILL_LEADER_PDF, Drill, Handouts, PlanFormat, SavedPlan, can_photograph,
 };
 use receipt::{Election, Fingerprint};
 use serde_json::json;
@@ -15,12 +15,13 @@ use serde_json::json;
 use super::lists;
 use super::log::{self, READ_ERROR, VerifiedLog, require_some};
 use super::units::{self, UnitOptions};
+use crate::cli::block_on;
 use crate::cli::guided::folder::Folder;
-use crate::cli::on_network;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, Progress, ReadKeyFlag, Remote, files, warn,
+    Advise, Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Progress, ReadKeyFlag,
+    files, warn,
 };
 
 /// Invent a night with mistakes, and write what the drill's leader and the players need.
@@ -67,7 +68,7 @@ pub(crate) struct PlanDrill {
     #[command(flatten)]
     units: UnitOptions,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -88,7 +89,7 @@ impl PlanDrill {
             }],
         };
         let log_source = log::node_source(&self.remote, &self.reader);
-        let drill = on_network(log::read(output, &log_source, |log| {
+        let drill = block_on(log::read(output, &log_source, |log| {
             self.write(output, log, &players)
         }));
         show(output, &drill.inspect_err(|_| target.clear())?)
@@ -178,25 +179,25 @@ fn show(output: Output, drill: &Drill) -> Outcome {
         units,
     } = &drill.saved.plan;
     let count = |matches: fn(&UnitPlan) -> bool| units.iter().filter(|it| matches(it)).count();
-    let faults = count(|it| it.mistake.is_some());
+    let mistakes = count(|it| it.mistake.is_some());
     let calls = count(|it| it.channel == Channel::Call);
     let photographs = count(|it| it.photograph.is_some());
-    let players = count(|it| it.player.is_some());
+    let played_units = count(|it| it.player.is_some());
     let value = json!({
         "folder": drill.folder.display().to_string(),
         "seed": seed,
         "minutes": minutes,
         "units": units.len(),
-        "faults": faults,
+        "faults": mistakes,
         "calls": calls,
         "photographs": photographs,
     });
     output.result("tally.drill-plan/v1", &value, || {
-        let callers = if players > 0 {
+        let callers = if played_units > 0 {
             format!(
                 "Players  print {}: the figures of {}\n",
                 drill.quoted_path(CALLERS_PDF),
-                counted(players, "chair")
+                counted(played_units, "chair")
             )
         } else {
             String::new()
@@ -207,10 +208,10 @@ fn show(output: Output, drill: &Drill) -> Outcome {
              You      print {}: the timetable and the answers\n{callers}Start    {}",
             counted(units.len(), "precinct"),
             counted(minutes, "minute"),
-            counted(faults, "mistake"),
+            counted(mistakes, "mistake"),
             counted(calls, "call"),
             counted(photographs, "photograph"),
-            drill.quoted_path(LEADER_PDF),
+            drill.quoted_path(DRILL_LEADER_PDF),
             drill.command("run"),
         )
     })

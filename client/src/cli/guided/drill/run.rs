@@ -13,7 +13,7 @@ use client_core::clock::SystemClock;
 use drill::{Event, Journal, Step};
 use drill_client::words::{first_few, format_clock};
 use drill_client::{
-    Answer, CHAIRS_LIST, Chairs, Drill, Error, JournalWriter, Pace, RunUnits, check_receipts,
+    Answer, CHAIRS_LIST, Chairs, Drill, Error, JournalWriter, Pace, UnitsOfRun, check_receipts,
     mark_played,
 };
 use futures::TryStreamExt as _;
@@ -25,11 +25,12 @@ use serde_json::json;
 use super::folder::open_drill;
 use super::log::{self, READ_ERROR, VerifiedLog, require_some};
 use super::monitor::DrillMonitor;
+use crate::cli::block_on;
 use crate::cli::guided::folder::Folder;
-use crate::cli::on_network;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Remote, RetryFlag, warn,
+    Advise, Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, ReadKeyFlag, RetryFlag,
+    warn,
 };
 use crate::replay::unit_keys;
 
@@ -55,7 +56,7 @@ pub(crate) struct RunDrill {
     #[arg(long, value_name = "DIR")]
     chairs: Option<PathBuf>,
     #[command(flatten)]
-    remote: Remote,
+    remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
 }
@@ -72,7 +73,7 @@ impl RunDrill {
         let _lock = Folder::at(&self.folder).lock()?;
         let _chairs_lock = self.reserve_chairs(&drill)?;
         let journal = drill.journal()?;
-        on_network(async {
+        block_on(async {
             let log_source = log::node_source(&self.remote, &self.reader);
             let read = log::read(output, &log_source, |log| {
                 check_log(log, &drill)?;
@@ -90,25 +91,30 @@ impl RunDrill {
 
     /// Keeps a second drill from playing the same chairs at the same time.
     fn reserve_chairs(&self, drill: &Drill) -> Outcome<File> {
-        let chairs = self.keys_folder(drill);
-        std::fs::read_dir(chairs)
-            .or_unreadable(chairs)
+        let keys_folder = self.keys_folder(drill);
+        std::fs::read_dir(keys_folder)
+            .or_unreadable(keys_folder)
             .advise("give the folder of the chairs' keys with --chairs DIR")?;
-        Folder::at(chairs).lock().map_err(|_| {
+        Folder::at(keys_folder).lock().map_err(|_| {
             Failure::usage("another drill is playing these chairs; nothing was sent")
                 .advise("wait for its end, then plan again with the precincts that it has left")
         })
     }
 
-    fn units(&self, log: &VerifiedLog<'_>, drill: &Drill, journal: &Journal) -> Outcome<RunUnits> {
-        let chairs = self.keys_folder(drill);
+    fn units(
+        &self,
+        log: &VerifiedLog<'_>,
+        drill: &Drill,
+        journal: &Journal,
+    ) -> Outcome<UnitsOfRun> {
+        let keys_folder = self.keys_folder(drill);
         let ids = drill.saved.plan.units.iter().map(|it| &it.unit.id);
-        let planned = ids.map(|id| unit_keys(chairs, id).map(|keys| (id.clone(), keys)));
+        let planned = ids.map(|id| unit_keys(keys_folder, id).map(|keys| (id.clone(), keys)));
         let planned = planned
             .collect::<Result<_, _>>()
             .or_fail(Exit::Usage, "cannot read the chairs' keys")
             .advise("give their folder with --chairs DIR")?;
-        let units = RunUnits::choose(&log.view, chairs, journal, planned)
+        let units = UnitsOfRun::choose(&log.view, keys_folder, journal, planned)
             .or_fail(Exit::Failed, READ_ERROR)?;
         if units.keys.is_empty() {
             let why = "all its precincts have reports, other cards or another drill";
@@ -129,7 +135,7 @@ impl RunDrill {
         drill: &Drill,
         journal: &Journal,
         election: Election,
-        units: &RunUnits,
+        units: &UnitsOfRun,
     ) -> Outcome<()> {
         let plan = &drill.saved.plan;
         let mut steps = plan.steps();
@@ -188,13 +194,13 @@ impl RunDrill {
         &self,
         drill: &Drill,
         election: Election,
-        units: &'c RunUnits,
+        units: &'c UnitsOfRun,
     ) -> Outcome<Chairs<'c>> {
         let (network, schedule) = (&self.remote.network, RETRY_WINDOW.schedule());
         Ok(Chairs {
             retry_timeout: schedule.budget,
             client: Client::new(network.connect()?, Arc::new(election)).with_schedule(schedule),
-            desks: network.desks()?,
+            desks: network.desk_client()?,
             outbox: drill.outbox()?,
             keys: &units.keys,
             album: drill.album()?,
@@ -211,7 +217,7 @@ fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
     if !units.all(|it| it.paper.lists_cells_of(rules.of_unit(&it.unit))) {
         return Err(outdated_plan("a candidate was added since it was made"));
     }
-    let receipts = check_receipts(&log.view, log.election, &drill.notes()?)
+    let receipts = check_receipts(&log.view, log.election, &drill.outbox_entries()?)
         .or_fail(Exit::Failed, READ_ERROR)?;
     if receipts.verified == 0 && !receipts.problems.is_empty() {
         return Err(outdated_plan(
@@ -243,7 +249,7 @@ fn outdated_plan(why: &str) -> Failure {
 
 fn announce(output: Output, drill: &Drill, now: Duration) -> Outcome<()> {
     // `tally rehearse` has loaded the list itself, and has other ways to stop.
-    if output.is_step {
+    if output.is_nested_command {
         return Ok(());
     }
     output.say(&format!(
@@ -276,7 +282,7 @@ async fn send_all(
         } else {
             Exit::Failed
         };
-        Failure::new(exit, "the drill has stopped").because(&error)
+        Failure::new(exit, "the drill has stopped").caused_by(&error)
     };
     let mut playing = pin!(chairs.play(steps, pace));
     while let Some(played) = playing.try_next().await.map_err(to_failure)? {
@@ -313,5 +319,5 @@ fn show(output: Output, drill: &Drill, old_journal: &Journal) -> Outcome {
             drill.command("score")
         )
     })?;
-    Ok(Exit::Refused.unless(refused == 0))
+    Ok(Exit::Refused.or_done_if(refused == 0))
 }

@@ -15,7 +15,7 @@ use super::log::{self, READ_ERROR, VerifiedLog, require_some};
 use crate::cli::auditor::export::download_all;
 use crate::cli::auditor::log::read_leaves;
 use crate::cli::auditor::log::verify::LogSource;
-use crate::cli::on_network;
+use crate::cli::block_on;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, table};
 
 /// Say what the system and headquarters have caught, and write it on one page.
@@ -54,10 +54,10 @@ impl ScoreDrill {
             return Err(Failure::new(Exit::Failed, "the drill has not begun")
                 .advise(format!("run `{}`", drill.command("run"))));
         }
-        on_network(async {
+        block_on(async {
             let inputs = ScoreInputs {
                 journal,
-                outbox: drill.notes()?,
+                outbox: drill.outbox_entries()?,
                 exports: self.fetch_exports(output).await?,
             };
             let (score, records) = &self.score(output, drill, &inputs).await?;
@@ -72,7 +72,7 @@ impl ScoreDrill {
             Ok(match score.system {
                 Verdict::Failed => Exit::Invalid,
                 Verdict::Passed | Verdict::Unfinished => {
-                    Exit::Failed.unless(score.headquarters == Verdict::Passed)
+                    Exit::Failed.or_done_if(score.headquarters == Verdict::Passed)
                 }
             })
         })

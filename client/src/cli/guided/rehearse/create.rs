@@ -31,7 +31,7 @@ impl Rehearse {
         ports.expect_free()?;
         let opens = self.opening_option()?;
         let opens = opens.unwrap_or_else(|| SystemClock::start().unix());
-        let imported = self.read_list(output, opens, None)?;
+        let imported = self.import_precinct_list(output, opens, None)?;
         imported.say_sheets(output);
         output.say("making the keys");
         self.write_files(output, folder, &imported, ports)
@@ -76,16 +76,20 @@ impl Rehearse {
         output: Output,
         rehearsal: &Rehearsal,
     ) -> Outcome<()> {
-        let first = rehearsal.election.first();
+        let first_version = rehearsal.election.first();
         let list_hash = self.list_file().map(files::hash).transpose()?;
         let is_same_list = list_hash.is_none() || list_hash == rehearsal.settings.list_hash;
         let is_same = (is_same_list && self.import.is_empty()) || {
-            let imported = self.read_list(output, first.manifest().opens, Some(first.rules()))?;
+            let imported = self.import_precinct_list(
+                output,
+                first_version.manifest().opens,
+                Some(first_version.rules()),
+            )?;
             imported.roster.to_string() == rehearsal.folder.read("roster.txt")?
                 && imported.rules.to_string() == rehearsal.folder.read("rules.txt")?
         };
         let opens = self.opening_option()?;
-        if is_same && opens.is_none_or(|opens| opens == first.manifest().opens) {
+        if is_same && opens.is_none_or(|opens| opens == first_version.manifest().opens) {
             return Ok(());
         }
         let folder = shell::path(rehearsal.folder.root());
@@ -94,7 +98,7 @@ impl Rehearse {
         Err(Failure::usage(what).advise(format!(
             "for a new rehearsal with new cards, give the list and --out NEW-FOLDER\n\
              to continue `{}`, run `{}`; `tally election amend` and `tally roster` change it",
-            first.rules().title(),
+            first_version.rules().title(),
             rehearsal.command()
         )))
     }
@@ -112,7 +116,7 @@ impl Rehearse {
 
     /// `old_rules` has the time of the embargo and the safeguards of a rehearsal that continues. Otherwise an embargo
     /// without a time is planned to end with the drill.
-    fn read_list(
+    fn import_precinct_list(
         &self,
         output: Output,
         opens: UnixSeconds,
@@ -132,11 +136,17 @@ impl Rehearse {
         if let Some(old_rules) = old_rules {
             imported.rules = safeguards::set_enabled(imported.rules, old_rules.has_safeguards());
         }
-        let release = old_rules.and_then(Rules::embargo).cloned();
-        options.embargo.default_time = release.or_else(|| time::to_local_time(drill_ends, &zone));
+        let embargo_end = old_rules.and_then(Rules::embargo).cloned();
+        options.embargo.default_time =
+            embargo_end.or_else(|| time::to_local_time(drill_ends, &zone));
         let opening = OpeningTime::new(Some(opens), zone);
-        let offer = options.embargo.offer_for(imported.night);
-        imported.rules = options.with_embargo(imported.rules, offer, &opening, output)?;
+        let embargo_offer = options.embargo.offer_for(imported.night);
+        imported.rules = options.apply_embargo_and_safeguards(
+            imported.rules,
+            embargo_offer,
+            &opening,
+            output,
+        )?;
         Ok(imported)
     }
 }

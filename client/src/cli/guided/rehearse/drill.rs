@@ -8,10 +8,10 @@ use drill_client::{CHAIRS_LIST, PLAN_FILE};
 use super::rehearsal::Rehearsal;
 use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::auditor::results;
+use crate::cli::block_on;
 use crate::cli::guided::drill::{ScoreDrill, open_drill};
 use crate::cli::guided::folder::Folder;
-use crate::cli::on_network;
-use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Remote, Trust};
+use crate::cli::shared::{BundleFlags, NetworkAndBundleFlags, Outcome, Output, ReadKeyFlag};
 
 /// The drill's folder inside the rehearsal's.
 pub(super) const DRILL_FOLDER: &str = "drill";
@@ -35,8 +35,8 @@ impl Rehearsal {
             output.say("planning the drill");
             self.plan_drill(output, minutes, user_unit)?;
         }
-        if self.read_key().is_none() {
-            folder.run_once("publish", "", || {
+        if self.reader_key_file().is_none() {
+            folder.run_if_changed("publish", "", || {
                 cluster
                     .step("publish --all --yes --reason drill")
                     .options("--key", [1, 2].map(|it| self.key_file("publisher", it)))
@@ -64,11 +64,11 @@ impl Rehearsal {
             ..Default::default()
         };
         let results =
-            on_network(async { results::fetch(&cluster.network()?.connect()?, request).await })?;
+            block_on(async { results::fetch(&cluster.network()?.connect()?, request).await })?;
         let unreported =
             usize::try_from(results::progress(&results).not_reported).unwrap_or(usize::MAX);
         let default_workload = Workload::usual(unreported);
-        let faults = (unreported / 2).min(Mistake::ALL.len());
+        let mistake_count = (unreported / 2).min(Mistake::ALL.len());
         let photographs = default_workload
             .photographs
             .min(drill_client::can_photograph().into());
@@ -76,12 +76,12 @@ impl Rehearsal {
         self.folder.write(EXCLUDED_FILE, user_unit.as_str())?;
         cluster
             .step("drill plan --no-outage")
-            .options("--read-key", self.read_key())
+            .options("--read-key", self.reader_key_file())
             .option("--chairs", self.folder.path("chairs"))
             .option("--out", self.folder.path(DRILL_FOLDER))
             .option("--except", self.folder.path(EXCLUDED_FILE))
             .option("--minutes", minutes.to_string())
-            .option("--faults", faults.to_string())
+            .option("--faults", mistake_count.to_string())
             .option("--calls", default_workload.calls.min(1).to_string())
             .option("--photographs", photographs.to_string())
             .option("--paper", pdf::Paper::from(self.settings.paper).name())
@@ -93,19 +93,19 @@ impl Rehearsal {
         let (cluster, folder) = (self.cluster(), self.folder.path(DRILL_FOLDER));
         cluster
             .step("drill run")
-            .options("--read-key", self.read_key())
+            .options("--read-key", self.reader_key_file())
             .operand(&folder)
             .option("--chairs", self.folder.path("chairs"))
             .run_verbose(output)?;
         output.say("\nThe chairs have finished. This is the score so far.\n");
-        let trust = Trust {
+        let trust = BundleFlags {
             bundle: Some(self.folder.path("bundle")),
             fingerprint: Some(cluster.fingerprint),
         };
         let source = LogSource {
             from: None,
-            reader: ReadKeyFlag::new(self.read_key()),
-            remote: Remote {
+            reader: ReadKeyFlag::new(self.reader_key_file()),
+            remote: NetworkAndBundleFlags {
                 network: cluster.network()?,
                 trust,
             },
@@ -117,7 +117,7 @@ impl Rehearsal {
 
     pub(super) fn score_command(&self) -> String {
         let key = self
-            .read_key()
+            .reader_key_file()
             .map(|key| format!(" --read-key {}", shell::path(key)));
         format!(
             ". {}; tally drill score {}{}",

@@ -16,13 +16,13 @@ pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy) -> Outcome<()> {
     let monitor = Monitor::new(Targets {
         ca_pem: files::read(network.ca_file()?)?,
         nodes: network.nodes.clone(),
-        addresses: [first.parse().ok(), second.and_then(|it| it.parse().ok())],
+        card_sites: [first.parse().ok(), second.and_then(|it| it.parse().ok())],
         results_site: first.parse().ok(),
         backups: None,
     });
     let monitor = monitor.or_fail(Exit::Failed, "cannot start the health page")?;
     let address = proxy.public_address(rehearsal.settings.ports.health_address());
-    listener::serve(address, monitor.latest().routes()).await?;
+    listener::serve(address, monitor.latest_health().routes()).await?;
     let fingerprint = Fingerprint::of(*rehearsal.election.genesis());
     LogMonitor::new(
         rehearsal.folder.path("health"),

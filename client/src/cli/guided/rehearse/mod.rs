@@ -25,7 +25,7 @@ use self::rehearsal::Rehearsal;
 use self::welcome::Mode;
 use super::folder::Folder;
 use crate::cli::authority::import::ImportOptions;
-use crate::cli::on_network;
+use crate::cli::block_on;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::WrittenTime;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, page_files, warn};
@@ -107,10 +107,10 @@ impl Rehearse {
         let (mode, option) = if self.drill {
             (Mode::Drill { minutes }, " --drill")
         } else {
-            (Mode::Manual, "")
+            (Mode::ByHand, "")
         };
         let command = rehearsal.command() + option;
-        on_network(async {
+        block_on(async {
             let stopped = stop_signal()?;
             let proxy = Proxy::open(rehearsal.settings.ports, lan).await?;
             let mut nodes = Nodes::start(&program, &rehearsal, command.clone())?;
@@ -151,8 +151,8 @@ impl Rehearse {
 
 /// Opens the rehearsal, and then forwards connections to its pages. Returns only on failure.
 async fn serve(output: Output, rehearsal: &Rehearsal, proxy: Proxy, mode: Mode) -> Outcome {
-    let pages = proxy.addresses_on_cards();
-    for problem in on_thread(rehearsal, move |it| it.finish_startup(output, &pages)).await? {
+    let urls = proxy.addresses_on_cards();
+    for problem in on_thread(rehearsal, move |it| it.finish_startup(output, &urls)).await? {
         warn(&problem);
     }
     if let Mode::Drill { minutes } = mode {
@@ -166,7 +166,7 @@ async fn serve(output: Output, rehearsal: &Rehearsal, proxy: Proxy, mode: Mode) 
     welcome::show(output, rehearsal, &proxy, mode)?;
     let drill = async {
         // People may be working at the desks, so a drill that fails does not stop the nodes.
-        if mode != Mode::Manual
+        if mode != Mode::ByHand
             && let Err(failure) = on_thread(rehearsal, move |it| it.play_drill(output)).await
         {
             output.failure(&failure);

@@ -123,7 +123,7 @@ impl Node {
     fn start(program: &Path, rehearsal: &Rehearsal, plan: &NodePlan) -> Outcome<Self> {
         let folder = Folder::at(rehearsal.folder.path(&format!("nodes/{}", plan.id)));
         // A user's changes to the file last until the ports change.
-        folder.run_once("settings", &plan.api.to_string(), || {
+        folder.run_if_changed("settings", &plan.api.to_string(), || {
             folder.write("node.toml", node_toml(rehearsal, plan))
         })?;
         let path = folder.path("log");

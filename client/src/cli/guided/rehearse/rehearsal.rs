@@ -90,7 +90,7 @@ impl Rehearsal {
     }
 
     /// The reader's key, if the election has an embargo.
-    pub(super) fn read_key(&self) -> Option<PathBuf> {
+    pub(super) fn reader_key_file(&self) -> Option<PathBuf> {
         let embargo = self.election.latest().rules().embargo();
         embargo.map(|_| self.key_file("reader", 1))
     }

@@ -12,7 +12,7 @@ use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
 /// Deletes the nodes' data. Of the outbox only the acts on which printed cards depend remain, without their receipts.
 pub(super) fn clear_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()> {
     if rehearsal.has_started() {
-        let acts = changes::read_changes(&rehearsal.folder)?.into_iter();
+        let acts = changes::read_lasting_acts(&rehearsal.folder)?.into_iter();
         rehearsal.settings.kept_acts = acts.map(|(name, _)| name).collect();
         rehearsal.save()?;
         output.say("deleting all reports and decisions; people at headquarters choose a new PIN");
@@ -39,7 +39,7 @@ pub(super) fn clear_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()
 }
 
 /// Sends the acts that [`clear_log`] has kept to the new log.
-pub(super) fn send_kept_acts(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
+pub(super) fn resend_acts_after_reset(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
     if rehearsal.settings.kept_acts.is_empty() {
         return Ok(());
     }

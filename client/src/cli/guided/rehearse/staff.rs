@@ -6,9 +6,9 @@ use desk_client::{Card, notes_with_keys};
 use receipt::VoucherCode;
 
 use super::rehearsal::{Rehearsal, SavedCard};
-use crate::cli::headquarters::cards::{cards_for_list, time_for_proofs};
+use crate::cli::block_on;
+use crate::cli::headquarters::cards::{cards_for_list, fetch_time_for_card_proofs};
 use crate::cli::headquarters::desk_failure;
-use crate::cli::on_network;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Passphrases};
 
 /// The acts that admit the cards stay out of the user's outbox.
@@ -42,10 +42,10 @@ pub(super) fn activate_cards(output: Output, rehearsal: &Rehearsal) -> Outcome<(
     let cluster = rehearsal.cluster();
     let key = |number| rehearsal.key_file("registrar", number);
     let registrar = Passphrases::default().signer(output, &key(1))?;
-    on_network(async {
+    block_on(async {
         let message = "headquarters' cards do not work";
-        let desks = cluster.network()?.desks()?;
-        let time = time_for_proofs(&desks).await.ok_or_else(|| {
+        let desks = cluster.network()?.desk_client()?;
+        let time = fetch_time_for_card_proofs(&desks).await.ok_or_else(|| {
             Failure::new(Exit::NoAnswer, message)
                 .advise("check that `tally` and `tally-node` have the same --version, and run the command again")
         })?;

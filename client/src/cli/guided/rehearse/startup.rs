@@ -12,12 +12,12 @@ impl Rehearsal {
     pub(super) fn finish_startup(
         &self,
         output: Output,
-        pages: &CardAddresses,
+        card_addresses: &CardAddresses,
     ) -> Outcome<Vec<String>> {
         let cluster = self.cluster();
-        cluster.write_environment(pages)?;
+        cluster.write_environment(card_addresses)?;
         output.say("waiting for the nodes");
-        self.folder.run_once(START_STEP, "", || {
+        self.folder.run_if_changed(START_STEP, "", || {
             cluster.wait_for_view(|view| view.responding().count() == view.nodes.len())?;
             cluster
                 .step("cluster init")
@@ -25,26 +25,38 @@ impl Rehearsal {
                 .run(output)?;
             cluster.wait_until_healthy()?;
             staff::activate_cards(output, self)?;
-            reset::send_kept_acts(output, self)
+            reset::resend_acts_after_reset(output, self)
         })?;
-        self.print(output, pages)?;
+        self.print(output, card_addresses)?;
         let problems = cluster.wait_until_healthy()?;
         // Only the log knows whether the roster has changed, so every start draws the sheets.
-        let (folder, key, paper) = (&self.folder, self.read_key(), self.settings.paper);
-        print::sheets(output, folder, Some(&cluster), key.as_deref(), pages, paper)?;
+        let (folder, key, paper) = (&self.folder, self.reader_key_file(), self.settings.paper);
+        print::sheets(
+            output,
+            folder,
+            Some(&cluster),
+            key.as_deref(),
+            card_addresses,
+            paper,
+        )?;
         Ok(problems)
     }
 
-    fn print(&self, output: Output, pages: &CardAddresses) -> Outcome<()> {
+    fn print(&self, output: Output, card_addresses: &CardAddresses) -> Outcome<()> {
         let (folder, paper) = (&self.folder, self.settings.paper);
         if !folder.has(print::CHAIRS_CARDS) || !folder.has(print::HEADQUARTERS_CARDS) {
             folder.mark_undone("print")?;
         }
         // Each amendment adds a file to the bundle.
-        let inputs = format!("{pages:?} {paper:?} {:?}", folder.list("bundle"));
-        folder.run_once("print", &inputs, || {
-            print::cards_and_guides(output, folder, "chairs", pages, paper)?;
-            let pdf = cards::draw(&self.election, &staff::cards(self)?, Some(pages), paper)?;
+        let inputs = format!("{card_addresses:?} {paper:?} {:?}", folder.list("bundle"));
+        folder.run_if_changed("print", &inputs, || {
+            print::cards_and_guides(output, folder, "chairs", card_addresses, paper)?;
+            let pdf = cards::draw(
+                &self.election,
+                &staff::cards(self)?,
+                Some(card_addresses),
+                paper,
+            )?;
             folder.write(print::HEADQUARTERS_CARDS, pdf)
         })
     }

@@ -42,7 +42,7 @@ struct DeskLink {
 /// Who reports in a rehearsal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Mode {
-    Manual,
+    ByHand,
     Drill { minutes: u16 },
 }
 
@@ -84,7 +84,7 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: M
     };
     output.result("tally.rehearsal/v1", &welcome, || {
         let text = match mode {
-            Mode::Manual => welcome.text(rehearsal, proxy),
+            Mode::ByHand => welcome.text(rehearsal, proxy),
             Mode::Drill { .. } => welcome.drill_text(rehearsal),
         };
         text + &embargo_text(rehearsal).unwrap_or_default()
@@ -96,7 +96,7 @@ fn embargo_text(rehearsal: &Rehearsal) -> Option<String> {
         include_str!("welcome-embargo.txt"),
         time = local_in_words(rehearsal.election.latest().rules().embargo()?),
         environment = rehearsal.folder.quoted("tally.env"),
-        key = shell::path(rehearsal.read_key()?),
+        key = shell::path(rehearsal.reader_key_file()?),
     ))
 }
 

@@ -25,7 +25,7 @@ const ROLES: [Role; 6] = [
 /// So many people sign the manifest, and most other acts.
 pub(super) const MIN_SIGNERS: usize = 2;
 
-/// The owner of the passphrase of all nodes' keys and certificates.
+/// Names the machines' folder, the step that makes it, and the owner of their passphrase.
 pub(super) const MACHINES: &str = "machines";
 
 /// The decisions.
@@ -33,11 +33,13 @@ pub(super) const MACHINES: &str = "machines";
 #[serde(deny_unknown_fields)]
 pub(super) struct Answers {
     pub(super) election: String,
+    /// The log's name.
     pub(super) origin: String,
     pub(super) time_zone: String,
     /// With its distance from UTC, like `closes`.
     pub(super) opens: String,
     pub(super) closes: String,
+    /// The first URL on the cards.
     pub(super) pages: String,
     pub(super) second_pages: Option<String>,
     pub(super) paper: PaperSize,
@@ -102,7 +104,7 @@ impl FromStr for Holder {
             Some((name, roles)) => (name, roles.split(',').map(role).collect::<Result<_, _>>()?),
             None => (text, BTreeSet::from(ROLES)),
         };
-        if let Some(fault) = names::fault(name.trim()) {
+        if let Some(fault) = names::find_fault(name.trim()) {
             return Err(fault);
         }
         let id = text::words(name).join("-");

@@ -192,7 +192,7 @@ impl SetupRun<'_> {
         let mut files = folders.map(|folder| folder.path(&key_file(role)));
         match files.find(|file| keyfile::read(file).is_ok_and(|key| *key.verifier() == public)) {
             Some(file) if self.confirm_presence(holder, purpose)? => {
-                let passphrase_files = self.options.passphrase_of(&holder.id).files;
+                let passphrase_files = self.options.passphrase_source(&holder.id).files;
                 Ok(Some(LocalKey {
                     file,
                     passphrase_files,
@@ -203,7 +203,7 @@ impl SetupRun<'_> {
     }
 
     fn confirm_presence(&self, holder: &Holder, purpose: &str) -> Outcome<bool> {
-        let has_file = !self.options.passphrase_of(&holder.id).files.is_empty();
+        let has_file = !self.options.passphrase_source(&holder.id).files.is_empty();
         let question = format!("Is {} here {purpose}?", holder.name);
         Ok(has_file || self.output.ask(&question)?)
     }

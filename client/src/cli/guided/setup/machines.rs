@@ -125,7 +125,7 @@ impl SetupRun<'_> {
         } = &self.answers;
         let second_page = second_pages.as_deref().unwrap_or_default();
         let inputs = format!("{origin} {pages}{second_page} {machines:?} {spare:?}");
-        self.folder.run_once(MACHINES, &inputs, || {
+        self.folder.run_if_changed(MACHINES, &inputs, || {
                 Stage::MachineKeys.announce(self.output);
                 self.output.say(
                     "The administrator chooses a passphrase. It is needed again to install each machine.",
@@ -185,9 +185,11 @@ impl SetupRun<'_> {
     }
 
     /// Gets the machines' passphrase, and proves it by opening the private authority.
-    pub(super) fn machines_passphrase(&self) -> Outcome<(String, Authority)> {
+    pub(super) fn unlock_machines_ca(&self) -> Outcome<(String, Authority)> {
         const MAX_TRIES: usize = 3;
-        let passphrases = self.options.expect_passphrase(self.output, MACHINES)?;
+        let passphrases = self
+            .options
+            .require_passphrase_source(self.output, MACHINES)?;
         let (file, mut tries) = (self.folder.path("ca/ca.key"), 1);
         loop {
             let passphrase_text = passphrases.text(self.output, std::iter::empty())?;
@@ -206,12 +208,12 @@ impl SetupRun<'_> {
     }
 
     /// Adds the signed election to each machine's folder.
-    pub(super) fn bundle_machines(&self, fingerprint: Fingerprint) -> Outcome<()> {
+    pub(super) fn pack_machines(&self, fingerprint: Fingerprint) -> Outcome<()> {
         self.machines()
-            .try_for_each(|it| self.bundle_machine(&it, fingerprint))
+            .try_for_each(|it| self.pack_machine(&it, fingerprint))
     }
 
-    pub(super) fn bundle_machine(
+    pub(super) fn pack_machine(
         &self,
         machine: &Machine<'_>,
         fingerprint: Fingerprint,
@@ -265,7 +267,7 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
     page_files::warn_if_missing();
     let installed = Folder::at(EtcFolder::open(Path::new("/"))?.path(&id));
     if installed.read("cosigner.key") != Ok(dir.read("cosigner.key")?) {
-        let passphrase_files = options.expect_passphrase(output, MACHINES)?.files;
+        let passphrase_files = options.require_passphrase_source(output, MACHINES)?.files;
         Step::new("node install")
             .operand(&id)
             .option("--host", &host)

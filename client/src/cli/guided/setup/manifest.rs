@@ -29,7 +29,7 @@ impl SetupRun<'_> {
         let folder = &self.folder;
         let plan = plan_text(&self.answers, &self.answers.origin);
         folder.write("election.toml", plan)?;
-        folder.run_once("chairs", &folder.read("roster.txt")?, || {
+        folder.run_if_changed("chairs", &folder.read("roster.txt")?, || {
             self.output.say("making the chairs' keys");
             folder.remove("sealed")?;
             Step::new("election chairs")
@@ -47,7 +47,7 @@ impl SetupRun<'_> {
             "machines.txt",
         ];
         let inputs: Outcome<String> = inputs.iter().map(|name| folder.read(name)).collect();
-        folder.run_once("draft", &inputs?, || {
+        folder.run_if_changed("draft", &inputs?, || {
             if folder.has(CEREMONY_DIR) {
                 warn("the election has changed; signatures of the earlier text do not count");
             }

@@ -106,7 +106,7 @@ impl Setup {
             folder,
             answers,
         };
-        let is_after_opening = run.folder.is_done("headquarters") && run.has_opened();
+        let is_after_opening = run.folder.is_done(CLUSTER_START_STEP) && run.has_opened();
         let next = run.advance().map_err(|it| run.with_resume_hint(it))?;
         if is_after_opening {
             next.show_after_opening(output)
@@ -116,7 +116,7 @@ impl Setup {
     }
 
     /// The passphrase of a holder or of the machines: its file if there is one, else it is typed.
-    fn passphrase_of(&self, owner: &str) -> Passphrases {
+    fn passphrase_source(&self, owner: &str) -> Passphrases {
         let files = self.passphrases.iter().map(|folder| folder.join(owner));
         Passphrases {
             files: files.filter(|file| file.exists()).collect(),
@@ -124,13 +124,13 @@ impl Setup {
     }
 
     fn new_passphrase(&self, output: Output, owner: &str) -> Outcome<Passphrase> {
-        self.expect_passphrase(output, owner)?
+        self.require_passphrase_source(output, owner)?
             .new_passphrase(output)
     }
 
-    /// As [`Setup::passphrase_of`], but fails if there is no file and no terminal.
-    fn expect_passphrase(&self, output: Output, owner: &str) -> Outcome<Passphrases> {
-        let source = self.passphrase_of(owner);
+    /// As [`Setup::passphrase_source`], but fails if there is no file and no terminal.
+    fn require_passphrase_source(&self, output: Output, owner: &str) -> Outcome<Passphrases> {
+        let source = self.passphrase_source(owner);
         if source.files.is_empty() && !output.can_ask() {
             let what = format!("the passphrase of `{owner}` is needed");
             return Err(Failure::usage(what).advise(format!(
@@ -161,10 +161,16 @@ impl SetupRun<'_> {
                 return Ok(next);
             }
         }
-        self.folder.run_once("print", "", || {
+        self.folder.run_if_changed("print", "", || {
             Stage::Cards.announce(self.output);
-            let (pages, paper) = (self.answers.addresses(), self.answers.paper);
-            print::cards_and_guides(self.output, &self.folder, CHAIRS_KEYS, &pages, paper)?;
+            let (card_addresses, paper) = (self.answers.addresses(), self.answers.paper);
+            print::cards_and_guides(
+                self.output,
+                &self.folder,
+                CHAIRS_KEYS,
+                &card_addresses,
+                paper,
+            )?;
             self.keep_canary_key()
         })?;
         self.folder.remove(CHAIRS_KEYS)?;
@@ -183,9 +189,9 @@ impl SetupRun<'_> {
         if !folder.has(print::SHEETS_PDF) {
             folder.mark_undone("sheets")?;
         }
-        folder.run_once("sheets", &folder.list("bundle").join(" "), || {
-            let (pages, paper) = (self.answers.addresses(), self.answers.paper);
-            print::sheets(self.output, folder, None, None, &pages, paper)
+        folder.run_if_changed("sheets", &folder.list("bundle").join(" "), || {
+            let (card_addresses, paper) = (self.answers.addresses(), self.answers.paper);
+            print::sheets(self.output, folder, None, None, &card_addresses, paper)
         })
     }
 
@@ -213,6 +219,9 @@ impl SetupRun<'_> {
         failure.advise(advice)
     }
 }
+
+/// The step that ends the start of the cluster, by making headquarters' cards.
+const CLUSTER_START_STEP: &str = "headquarters";
 
 /// The chairs' keys are on the disk only until their cards are drawn.
 const CHAIRS_KEYS: &str = "sealed/chairs";

@@ -16,7 +16,7 @@ pub(super) fn run_holder_step(options: &Setup, output: Output, dir: &Folder) -> 
     let (stage, file, text, state) = if dir.has(manifest::CEREMONY_DIR) {
         let key = LocalKey {
             file: dir.path(&key_file(Role::Authority)),
-            passphrase_files: options.expect_passphrase(output, id)?.files,
+            passphrase_files: options.require_passphrase_source(output, id)?.files,
         };
         manifest::sign(options, output, dir, &marker.holder, key)?;
         let signatures = manifest::signatures(dir, &marker.holder)?;

@@ -42,7 +42,7 @@ impl Setup {
             let signed_files = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
             // The source still has the time that `ask_embargo_end` replaced.
             let imported = imported.map(|(roster, rules)| match signed_files.1.embargo() {
-                Some(time) if embargo::check_time(&rules, opens).is_err() => {
+                Some(time) if embargo::check_ends_after_opening(&rules, opens).is_err() => {
                     (roster, rules.with_first_results(time.clone()))
                 }
                 Some(_) | None => (roster, rules),
@@ -98,7 +98,9 @@ impl Setup {
             }
             Err(_) => (rules, offer.max(EmbargoOffer::Optional)),
         };
-        let rules = self.import.with_embargo(rules, offer, opening, output)?;
+        let rules = self
+            .import
+            .apply_embargo_and_safeguards(rules, offer, opening, output)?;
         Ok((roster, rules))
     }
 
@@ -107,7 +109,7 @@ impl Setup {
         let (opens, zone) = opening_time(answers)?;
         let opening = OpeningTime::new(Some(opens), zone);
         let mut rules = input_files::read_rules(&folder.path("rules.txt"))?;
-        while let Err(failure) = embargo::check_time(&rules, opens) {
+        while let Err(failure) = embargo::check_ends_after_opening(&rules, opens) {
             if self.import.yes || !output.can_ask() {
                 return Err(failure);
             }
@@ -160,7 +162,7 @@ impl Setup {
         };
         let (roster, mut rules) =
             loaded.advise("give a list of precincts, or the folder of a rehearsal")?;
-        if self.import.needs_list() {
+        if self.import.changes_sheet_or_precincts() {
             rules = self.import.change_sheet(&rules, &roster, output)?;
         }
         Ok(Some((roster, rules, EmbargoOffer::None)))
@@ -173,7 +175,7 @@ impl Setup {
             ("roster.txt", roster.to_string()),
             ("rules.txt", rules.to_string()),
         ] {
-            folder.run_once(name, &text, || folder.write(name, &text))?;
+            folder.run_if_changed(name, &text, || folder.write(name, &text))?;
         }
         warn_of_lost_lines(&old_rules, &folder.read("rules.txt")?);
         if !folder.has("staff.csv") {

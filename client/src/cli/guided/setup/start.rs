@@ -4,11 +4,11 @@ use admin::members::View;
 use receipt::Fingerprint;
 use receipt::leaf::Role;
 
-use super::SetupRun;
 use super::answers::MIN_SIGNERS;
 use super::holders::{READ_KEY, join_names};
 use super::machines::api_address;
 use super::next_step::{NextStep, Stage, THIS_COMPUTER};
+use super::{CLUSTER_START_STEP, SetupRun};
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::guided::print::{CHAIRS_CARDS, HEADQUARTERS_CARDS};
 use crate::cli::guided::step::Step;
@@ -31,14 +31,14 @@ impl SetupRun<'_> {
             return self.install_by_ssh(hosting, cluster, election.genesis());
         }
         // From then on nodes and certificates may be replaced, and `tally.env` belongs to the administrator.
-        if self.folder.is_done("headquarters") {
+        if self.folder.is_done(CLUSTER_START_STEP) {
             let state = "Setup is finished. `tally status` shows the cluster.";
             return Ok(self.manual_next_step(&cluster, state));
         }
         cluster.write_environment(&self.answers.addresses())?;
         if !self.folder.is_done("pack") {
             self.folder
-                .run_once("pack", "", || self.bundle_machines(cluster.fingerprint))?;
+                .run_if_changed("pack", "", || self.pack_machines(cluster.fingerprint))?;
             return Ok(self.missing_machines_step(&cluster, None));
         }
         let view = cluster.wait_for_view(|_| true)?;
@@ -74,7 +74,7 @@ impl SetupRun<'_> {
         let step = cluster
             .step("headquarters cards --yes")
             .operand(self.folder.path("staff.csv"))
-            .pages(&self.answers.addresses())
+            .card_addresses(&self.answers.addresses())
             .option("--paper", pdf::Paper::from(self.answers.paper).name())
             .option("--outbox", self.folder.path("outbox"))
             .option("--out", self.folder.path(HEADQUARTERS_CARDS));
@@ -84,7 +84,7 @@ impl SetupRun<'_> {
                 self.missing_holders_step(&healthy_message(cluster), Role::Registrar, MIN_SIGNERS);
             return Ok(Some(next));
         };
-        self.folder.run_once("headquarters", "", || {
+        self.folder.run_if_changed(CLUSTER_START_STEP, "", || {
             self.folder.remove(HEADQUARTERS_CARDS)?;
             step.run_verbose(self.output)
         })?;

@@ -145,7 +145,7 @@ async fn addition_act(
 ) -> Outcome<Option<Leaf>> {
     let amendment = Amendment::Add(unit.clone());
     if let Some(listed_unit) = session.unit(&unit.id).await {
-        let log = lookup::fetch_leaves(session.output, session.live_connections()).await;
+        let log = lookup::fetch_leaves(session.output, session.reachable_connections()).await;
         let is_added = |leaf: &Leaf| matches!(leaf, Leaf::Roster(it) if it.amendment == amendment);
         let has_key = |slot| {
             !lookup::current_keys(&session.election, &log, &key_owner(unit, slot)).is_empty()

@@ -34,7 +34,7 @@ pub(super) fn unit_card(
     label: &str,
     slot: Slot,
     key: &SignerKey,
-    pages: Option<&CardAddresses>,
+    addresses: Option<&CardAddresses>,
 ) -> Card {
     let (title, advice) = match slot {
         Slot::A => (
@@ -71,12 +71,15 @@ pub(super) fn unit_card(
     };
     let mut card = key_card(election, title, ("unit / precinto", label), key, advice);
     let mut contacts = Vec::new();
-    if let Some(pages) = pages {
+    if let Some(addresses) = addresses {
         let fingerprint = Fingerprint::of(*election.genesis());
-        let link = |pages: &str| chair::page_of(pages, key, fingerprint);
-        card.qr_text = Some(link(&pages.first));
-        card.second_qr = pages.second_qr("/report", link);
-        contacts.push(("page / página".to_owned(), chair::address_of(&pages.first)));
+        let link = |base_url: &str| chair::page_of(base_url, key, fingerprint);
+        card.qr_text = Some(link(&addresses.first));
+        card.second_qr = addresses.second_qr("/report", link);
+        contacts.push((
+            "page / página".to_owned(),
+            chair::address_of(&addresses.first),
+        ));
     }
     contacts.push(telephone_fact(election));
     // The facts that a chair needs on the night come before those that a program asks for.
@@ -142,7 +145,7 @@ fn key_card(
         ],
         qr_text: Some(key.to_secret_text()),
         second_qr: None,
-        code_chunks: keyfile::card_chunks(&key.seed(), election.genesis().as_bytes()),
+        secret_chunks: keyfile::card_chunks(&key.seed(), election.genesis().as_bytes()),
         advice: advice.map(str::to_owned).to_vec(),
     }
 }
@@ -155,7 +158,7 @@ pub(super) fn voucher_card(
     codes: impl Iterator<Item = impl ToString>,
 ) -> Card {
     let notice = Notice {
-        kind: NoticeKind::Spoken,
+        kind: NoticeKind::ReadAloud,
         lines: vec![
             "READ ONE OF THESE ALOUD WHEN HEADQUARTERS ASKS FOR A CODE.".to_owned(),
             "LEA UNO EN VOZ ALTA CUANDO LA SEDE LE PIDA UN CÓDIGO.".to_owned(),
@@ -172,7 +175,7 @@ pub(super) fn voucher_card(
         ],
         qr_text: None,
         second_qr: None,
-        code_chunks: codes.map(|code| split_in_threes(&code.to_string())).collect(),
+        secret_chunks: codes.map(|code| split_in_threes(&code.to_string())).collect(),
         advice: vec![
             "You need a code only to report by telephone. Each code works once: strike it out when you have read it. Read \
              none to a caller, unless you asked to be called and the caller says the word that your phone shows."

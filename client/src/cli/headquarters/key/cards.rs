@@ -11,11 +11,11 @@ use pdf::Card;
 use receipt::Election;
 
 use super::card_text;
-use crate::cli::shared::card_addresses::{CardAddresses, SecondPages, web_address};
+use crate::cli::shared::card_addresses::{CardAddresses, SecondPagesFlag, web_address};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Trust, files, key_card,
-    trust, warn,
+    BundleFlags, Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, files,
+    key_card, trust, warn,
 };
 
 /// Print the cards of chairs, spares and secretaries, and the vouchers, for the envelopes.
@@ -41,7 +41,7 @@ pub(crate) struct KeyCards {
     #[arg(long, value_name = "UNIT")]
     unit: Vec<UnitId>,
     #[command(flatten)]
-    trust: Trust,
+    trust: BundleFlags,
 }
 
 /// The flags of every command that prints a unit's cards.
@@ -55,7 +55,7 @@ pub(super) struct CardLayout {
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
     pub(super) pages: Option<String>,
     #[command(flatten)]
-    second_pages: SecondPages,
+    second_pages: SecondPagesFlag,
 }
 
 impl CardLayout {
@@ -108,7 +108,7 @@ pub(crate) struct FromCard {
 
 impl KeyCards {
     pub(super) fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.trust)?;
+        let opened = trust::open_bundle(&self.trust)?;
         let election = &opened.election;
         let units = self.units(election)?;
         let pages = self.layout.addresses(election)?;

@@ -65,7 +65,7 @@ pub(in crate::cli::headquarters) fn known_keys(
 }
 
 /// The key that `key` has replaced, unless its signatures are in doubt already.
-pub(in crate::cli::headquarters) fn trusted_predecessor(
+pub(in crate::cli::headquarters) fn undoubted_predecessor(
     leaves: &[Leaf],
     key: &KeyReference,
 ) -> Option<KeyReference> {

@@ -17,10 +17,10 @@ use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Revoke, Role, StatedRea
 
 use super::cards::CardLayout;
 use super::{card_text, lookup};
-use crate::cli::on_network;
+use crate::cli::block_on;
 use crate::cli::shared::{
-    Exit, Facts, Failure, Outcome, Output, Passphrases, ReasonFlag, Signers, SigningSession, files,
-    key_flags, send, warn,
+    Exit, Facts, Failure, Outcome, Output, Passphrases, ReasonFlag, SignerFlags, SigningSession,
+    files, key_flags, send, warn,
 };
 
 const SCHEMA: &str = "tally.key-replaced/v1";
@@ -73,7 +73,7 @@ pub(crate) struct ReplaceKey {
     #[command(flatten)]
     why: ReasonFlag,
     #[command(flatten)]
-    signers: Signers,
+    signers: SignerFlags,
 }
 
 /// The files for a key that is made here.
@@ -102,7 +102,7 @@ impl ReplaceKey {
         let stem = self.new_files.out.as_ref().or(self.verifier.as_ref());
         if let Some(stem) = stem.or(self.new_files.print_card.as_ref()) {
             self.signers
-                .sign_only_if_alone(&stem.with_extension("note"));
+                .write_to_file_if_one_signer(&stem.with_extension("note"));
         }
         let paths = [
             &self.new_files.out,
@@ -113,7 +113,7 @@ impl ReplaceKey {
             let advice = "choose another file; keys and notes are never overwritten";
             files::expect_absent(file, advice)?;
         }
-        on_network(self.replace(output, owner))
+        block_on(self.replace(output, owner))
     }
 
     /// The place that gets a new key.
@@ -276,7 +276,7 @@ async fn send(session: &SigningSession, notes: &[SignedNote], facts: Facts) -> O
     let mut lines = vec![headline.to_owned()];
     lines.extend(facts.lines());
     for result in &results {
-        lines.push(format!("{}: {}", result.entry, result.message));
+        lines.push(format!("{}: {}", result.outbox_name, result.message));
     }
     let mut exits = results.iter().map(|result| result.exit);
     let exit = exits.find(|exit| *exit != Exit::Done);
@@ -349,7 +349,7 @@ async fn current_key(
     match (matching_keys.as_slice(), owner) {
         ([key], _) => {
             if let Some(predecessor) =
-                lookup::trusted_predecessor(&leaves, key).filter(|_| is_stolen)
+                lookup::undoubted_predecessor(&leaves, key).filter(|_| is_stolen)
             {
                 let (new_id, old_id) = (key.id, predecessor.id);
                 warn(&format!(

@@ -36,8 +36,8 @@ type MessageKey = (u32, u32);
 #[derive(Debug, Default)]
 pub(super) struct Poller {
     pub(super) counts: MailCounts,
-    /// Messages that headquarters has but the server could not mark.
-    unmarked: BTreeSet<MessageKey>,
+    /// Messages that are not fetched again, although the server has not marked them as taken.
+    skipped: BTreeSet<MessageKey>,
     /// Failed attempts for each message that the server did not deliver.
     failure_counts: BTreeMap<MessageKey, u32>,
     /// The bytes that may still be downloaded before a warning, if the server has a daily limit.
@@ -82,7 +82,7 @@ impl Poller {
     ) -> Result<(), PollError> {
         let uid_validity = mailbox.validity();
         let mut pending_uids = mailbox.untaken().await?;
-        pending_uids.retain(|uid| !self.unmarked.contains(&(uid_validity, *uid)));
+        pending_uids.retain(|uid| !self.skipped.contains(&(uid_validity, *uid)));
         pending_uids.sort_by_key(|uid| self.failure_counts.get(&(uid_validity, *uid)).copied());
         for uid in pending_uids {
             let key = (uid_validity, uid);
@@ -119,8 +119,8 @@ impl Poller {
         if error.pause().is_some() {
             return Err(error);
         }
-        let is_first = self.unmarked.is_empty();
-        self.unmarked.insert(key);
+        let is_first = self.skipped.is_empty();
+        self.skipped.insert(key);
         let MailboxError::Refused { .. } = error else {
             return Err(error);
         };
@@ -150,7 +150,7 @@ impl Poller {
         uploader
             .send_act(Act::Mail(undelivered_item(&name, error)))
             .await?;
-        self.unmarked.insert(key);
+        self.skipped.insert(key);
         Ok(())
     }
 }

@@ -167,7 +167,7 @@ fn a_second_record_is_asked_for_without_any_comparison() {
         numbers: vec![("people present", -1), ("delegates, Joe Biden", 3)],
         ..Script::default()
     };
-    let sheet = ask_attested(&mut script, &unit(5), &Rules::iowa_2020()).unwrap();
+    let sheet = ask_second_entry(&mut script, &unit(5), &Rules::iowa_2020()).unwrap();
     assert_eq!(sheet.room["attendees"], Cell::Unreadable(Dash::Dash));
     assert_eq!(sheet.groups["biden"]["delegates"], Cell::Number(3));
     assert_eq!(script.said.len(), 1);
@@ -196,7 +196,7 @@ fn sheet_and_attested_ask_for_the_contests_of_the_unit_in_the_order_of_the_paper
         Ok(())
     });
     let report = raw.unwrap().check(&unit, &rules).unwrap();
-    let entry = ask_attested(&mut second, &unit, &rules).unwrap();
+    let entry = ask_second_entry(&mut second, &unit, &rules).unwrap();
     let entry = entry.check(&unit, &rules, Vec::new()).unwrap();
     let questions = [
         "Ballots",

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Group, delegation, form, method, optional, read_group_lines};
+use super::{Group, delegate_rule, form, method, optional, read_group_lines};
 use crate::column::ColumnId;
 use crate::form::{Form, MAX_CELLS};
 use crate::id::{ContestId, SheetId, TOKEN_MAX};
@@ -29,7 +29,7 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<ContestOutline,
         let settings = ContestSettings {
             omitted,
             method,
-            delegation: delegation::read(lines)?,
+            delegate_rule: delegate_rule::read(lines)?,
         };
         outline.settings.insert(heading.id, settings);
         let groups = read_groups(lines, form, heading.id, &outline)?;
@@ -148,7 +148,7 @@ fn parse_sheet(
             format!("`{word}` is not a contest, or not in the order of the `contest` lines")
         })?;
         let contest = entry.0.id;
-        if let Some(opener) = bracket.or_else(|| after_open.map(|_| contest)) {
+        if let Some(first_in_bracket) = bracket.or_else(|| after_open.map(|_| contest)) {
             let threshold = outline
                 .settings
                 .get(&contest)
@@ -159,8 +159,8 @@ fn parse_sheet(
                 ));
             }
             let splits = outline.splits.entry(contest).or_default();
-            splits.insert(id.clone(), opener);
-            bracket = before_close.is_none().then_some(opener);
+            splits.insert(id.clone(), first_in_bracket);
+            bracket = before_close.is_none().then_some(first_in_bracket);
         }
         listed.push(entry);
     }

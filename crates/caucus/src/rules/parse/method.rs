@@ -35,7 +35,7 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Method, LineErr
         number(text).filter(|marks| *marks < seats)
     })?;
     let what = "`more-than` or `at-least`, a share, `of`, and `votes` or a number of the room";
-    let threshold = optional(lines, "needs", what, |text| parse_needs(text, form))?;
+    let threshold = optional(lines, "needs", what, |text| parse_threshold(text, form))?;
     let method = Method::new(seats, marks.unwrap_or(seats), threshold);
     let method = method.map_err(|what| LineError::new(first_line, what))?;
     Ok(method.with_partial(take_partial(lines)))
@@ -49,7 +49,7 @@ fn take_partial(lines: &mut Lines<'_>) -> bool {
     is_next
 }
 
-fn parse_needs(text: &str, form: &Form) -> Option<Needs> {
+fn parse_threshold(text: &str, form: &Form) -> Option<Needs> {
     let (share, base) = text.split_once(" of ")?;
     let column = |text| {
         let mut columns = form.precinct_columns.iter().chain(&form.contest_columns);
@@ -61,11 +61,11 @@ fn parse_needs(text: &str, form: &Form) -> Option<Needs> {
         Some((gross, minus)) if gross != minus => Base::Room(column(gross)?, Some(column(minus)?)),
         Some(_) => return None,
     };
-    parse_threshold(share, base)
+    parse_bound(share, base)
 }
 
 /// Reads `at-least 2/3` or `more-than 1/2`.
-pub(super) fn parse_threshold(text: &str, base: Base) -> Option<Needs> {
+pub(super) fn parse_bound(text: &str, base: Base) -> Option<Needs> {
     let (bound, share) = text.split_once(' ')?;
     let is_inclusive = match bound {
         "at-least" => true,

@@ -45,7 +45,8 @@ async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
     let address = frozen.local_addr().unwrap();
     let nodes = [NodeAddress::parse(&address.to_string()).unwrap()];
     let ca = authority.pair().certificate.as_bytes();
-    let connections = Connections::open_within(&nodes, ca, Duration::from_millis(500)).unwrap();
+    let connections =
+        Connections::with_connect_timeout(&nodes, ca, Duration::from_millis(500)).unwrap();
     let ask = || {
         connections.one(0, Duration::ZERO, |channel| async move {
             let request = v1::SubmitRequest::default();

@@ -22,7 +22,7 @@ struct CrashingDisk {
 }
 
 impl CrashingDisk {
-    fn step(&self) -> io::Result<()> {
+    fn count_call(&self) -> io::Result<()> {
         match self.calls_left.get() {
             Some(0) => Err(io::Error::other("power is off")),
             Some(left) => {
@@ -76,18 +76,18 @@ fn missing() -> io::Error {
 
 impl Disk for CrashingDisk {
     fn list(&self) -> io::Result<Vec<String>> {
-        self.step()?;
+        self.count_call()?;
         Ok(self.names.borrow().keys().cloned().collect())
     }
 
     fn read(&self, name: &str) -> io::Result<Vec<u8>> {
-        self.step()?;
+        self.count_call()?;
         let inode = *self.names.borrow().get(name).ok_or_else(missing)?;
         Ok(self.inodes.borrow()[inode].0.clone())
     }
 
     fn create(&self, name: &str, bytes: &[u8]) -> io::Result<()> {
-        self.step()?;
+        self.count_call()?;
         let mut inodes = self.inodes.borrow_mut();
         if self.names.borrow().contains_key(name) {
             return Err(io::Error::from(io::ErrorKind::AlreadyExists));
@@ -100,14 +100,14 @@ impl Disk for CrashingDisk {
     }
 
     fn sync(&self, name: &str) -> io::Result<()> {
-        self.step()?;
+        self.count_call()?;
         let inode = *self.names.borrow().get(name).ok_or_else(missing)?;
         self.inodes.borrow_mut()[inode].1 = true;
         Ok(())
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
-        self.step()?;
+        self.count_call()?;
         let mut names = self.names.borrow_mut();
         let inode = names.remove(from).ok_or_else(missing)?;
         names.insert(to.to_owned(), inode);
@@ -115,7 +115,7 @@ impl Disk for CrashingDisk {
     }
 
     fn remove(&self, name: &str) -> io::Result<()> {
-        self.step()?;
+        self.count_call()?;
         self.names
             .borrow_mut()
             .remove(name)
@@ -124,7 +124,7 @@ impl Disk for CrashingDisk {
     }
 
     fn sync_directory(&self) -> io::Result<()> {
-        self.step()?;
+        self.count_call()?;
         *self.durable.borrow_mut() = self.names.borrow().clone();
         Ok(())
     }
@@ -234,7 +234,7 @@ fn number_of(entry: &Entry) -> u8 {
 
 #[test]
 fn a_power_cut_before_any_call_of_one_visit_loses_nothing_that_was_answered() {
-    let visit = [
+    let scenario = [
         Step::Keep(1),
         Step::Record(1),
         Step::Keep(2),
@@ -243,7 +243,7 @@ fn a_power_cut_before_any_call_of_one_visit_loses_nothing_that_was_answered() {
     ];
     for crash_at in 0..40 {
         for seed in 0..40 {
-            check(&visit, crash_at, seed);
+            check(&scenario, crash_at, seed);
         }
     }
 }

@@ -129,7 +129,7 @@ fn verify(receipt: &[u8]) -> Result<(), String> {
 }
 
 /// Sends [`NOTE`] over `network` in simulated time. Also returns how long it took.
-fn carry(network: &Network) -> (Delivery<()>, Duration) {
+fn run_delivery(network: &Network) -> (Delivery<()>, Duration) {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_time()
         .start_paused(true)
@@ -156,7 +156,7 @@ fn every(turns: Vec<Turn>) -> Network {
 #[test]
 fn a_receipt_that_verifies_ends_it_at_the_first_node() {
     let network = every(vec![Turn::Receipt]);
-    let (end, elapsed) = carry(&network);
+    let (end, elapsed) = run_delivery(&network);
     assert!(
         matches!(end, Delivery::Receipted(Receipted { attempts: 1, .. })),
         "{end:?}"
@@ -167,7 +167,7 @@ fn a_receipt_that_verifies_ends_it_at_the_first_node() {
 #[test]
 fn the_same_bytes_go_to_every_node() {
     let network = every(vec![Turn::Down, Turn::Receipt]);
-    let (end, _) = carry(&network);
+    let (end, _) = run_delivery(&network);
     assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
     let calls = network.calls();
     assert_eq!(
@@ -188,7 +188,7 @@ fn a_forged_receipt_is_not_believed_and_the_next_node_is_asked() {
         vec![Turn::ForgedReceipt],
         vec![Turn::ForgedReceipt, Turn::ForgedReceipt, Turn::Receipt],
     ]);
-    let (end, _) = carry(&network);
+    let (end, _) = run_delivery(&network);
     let Delivery::Receipted(receipted) = end else {
         panic!("{end:?}")
     };
@@ -203,7 +203,7 @@ fn a_hanging_node_costs_one_hedge_and_no_more() {
     for hanging in 0..3 {
         let mut scripts = vec![vec![Turn::Receipt]; 3];
         scripts[hanging] = vec![Turn::Hang];
-        let (end, elapsed) = carry(&Network::new(scripts));
+        let (end, elapsed) = run_delivery(&Network::new(scripts));
         assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
         assert!(elapsed <= Schedule::default().hedge, "{elapsed:?}");
     }
@@ -232,7 +232,7 @@ fn a_hanging_node_is_asked_last_by_later_notes() {
 
 #[test]
 fn a_slow_answer_is_still_taken_while_the_next_node_is_asked() {
-    let (end, elapsed) = carry(&every(vec![Turn::Slow(1_000)]));
+    let (end, elapsed) = run_delivery(&every(vec![Turn::Slow(1_000)]));
     assert!(
         matches!(end, Delivery::Receipted(Receipted { attempts: 2, .. })),
         "{end:?}"
@@ -248,7 +248,7 @@ fn a_second_without_a_leader_is_over_soon_after_it_ends() {
         Turn::Leaderless,
         Turn::Receipt,
     ]);
-    let (end, elapsed) = carry(&network);
+    let (end, elapsed) = run_delivery(&network);
     assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
     assert!(elapsed < Duration::from_millis(200), "{elapsed:?}");
 }
@@ -262,7 +262,7 @@ fn a_refusal_by_a_majority_ends_it_at_once_with_its_reason() {
         Turn::Leaderless,
     ] {
         let network = Network::new(vec![vec![Turn::Refuse], vec![other], vec![Turn::Refuse]]);
-        let (end, elapsed) = carry(&network);
+        let (end, elapsed) = run_delivery(&network);
         let Delivery::Refused { refusal, .. } = end else {
             panic!("{end:?}")
         };
@@ -278,7 +278,7 @@ fn one_node_alone_refuses_nothing() {
     for liar in 0..3 {
         let mut scripts = vec![vec![Turn::Receipt]; 3];
         scripts[liar] = vec![Turn::Refuse];
-        let (end, elapsed) = carry(&Network::new(scripts));
+        let (end, elapsed) = run_delivery(&Network::new(scripts));
         assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
         assert_eq!(elapsed, Duration::ZERO);
     }
@@ -288,7 +288,7 @@ fn one_node_alone_refuses_nothing() {
 #[test]
 fn a_refusal_by_the_one_node_that_is_left_is_not_final() {
     let scripts = vec![vec![Turn::Refuse], vec![Turn::Down], vec![Turn::Hang]];
-    let (end, elapsed) = carry(&Network::new(scripts));
+    let (end, elapsed) = run_delivery(&Network::new(scripts));
     let Delivery::NotYet(known) = end else {
         panic!("{end:?}")
     };
@@ -304,13 +304,13 @@ fn a_refusal_by_the_one_node_that_is_left_is_not_final() {
 #[test]
 fn one_node_that_claims_to_have_recorded_it_outweighs_no_majority() {
     let scripts = vec![vec![Turn::Record], vec![Turn::Refuse], vec![Turn::Refuse]];
-    let (end, _) = carry(&Network::new(scripts));
+    let (end, _) = run_delivery(&Network::new(scripts));
     assert!(matches!(end, Delivery::Refused { .. }), "{end:?}");
 }
 
 #[test]
 fn the_one_node_that_a_client_knows_of_may_refuse() {
-    let (end, _) = carry(&Network::new(vec![vec![Turn::Refuse]]));
+    let (end, _) = run_delivery(&Network::new(vec![vec![Turn::Refuse]]));
     assert!(matches!(end, Delivery::Refused { node: 0, .. }), "{end:?}");
 }
 
@@ -318,13 +318,13 @@ fn the_one_node_that_a_client_knows_of_may_refuse() {
 #[test]
 fn a_refusal_after_a_recording_does_not_end_it() {
     let network = every(vec![Turn::Record, Turn::Refuse, Turn::Receipt]);
-    let (end, _) = carry(&network);
+    let (end, _) = run_delivery(&network);
     assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
 }
 
 #[test]
 fn when_nobody_answers_the_budget_is_kept_and_every_node_is_named() {
-    let (end, elapsed) = carry(&every(vec![Turn::Down]));
+    let (end, elapsed) = run_delivery(&every(vec![Turn::Down]));
     let Delivery::NotYet(known) = end else {
         panic!("{end:?}")
     };
@@ -340,7 +340,7 @@ fn when_nobody_answers_the_budget_is_kept_and_every_node_is_named() {
 
 #[test]
 fn recorded_without_a_receipt_says_which_leaf() {
-    let (end, _) = carry(&every(vec![Turn::Record]));
+    let (end, _) = run_delivery(&every(vec![Turn::Record]));
     let Delivery::NotYet(known) = end else {
         panic!("{end:?}")
     };
@@ -351,7 +351,7 @@ fn recorded_without_a_receipt_says_which_leaf() {
 /// reported.
 #[test]
 fn a_rival_stays_one_when_its_receipt_comes_later() {
-    let (end, _) = carry(&every(vec![Turn::RecordRival, Turn::ReceiptAgain]));
+    let (end, _) = run_delivery(&every(vec![Turn::RecordRival, Turn::ReceiptAgain]));
     let Delivery::Receipted(receipted) = end else {
         panic!("{end:?}")
     };
@@ -360,14 +360,14 @@ fn a_rival_stays_one_when_its_receipt_comes_later() {
 
 #[test]
 fn a_busy_cluster_is_left_alone_as_long_as_it_asks() {
-    let (end, elapsed) = carry(&every(vec![Turn::Busy(5_000), Turn::Receipt]));
+    let (end, elapsed) = run_delivery(&every(vec![Turn::Busy(5_000), Turn::Receipt]));
     assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
     assert!(elapsed >= Duration::from_secs(5), "{elapsed:?}");
 }
 
 #[test]
 fn no_nodes_at_all_ends_at_once() {
-    let (end, elapsed) = carry(&Network::new(Vec::new()));
+    let (end, elapsed) = run_delivery(&Network::new(Vec::new()));
     assert!(matches!(end, Delivery::NotYet(_)), "{end:?}");
     assert_eq!(elapsed, Duration::ZERO);
 }
@@ -398,7 +398,7 @@ proptest! {
         }
         scripts[honest] = vec![Turn::Receipt];
         let network = Network::new(scripts);
-        let (end, _) = carry(&network);
+        let (end, _) = run_delivery(&network);
         prop_assert!(network.calls().iter().all(|(_, bytes)| bytes == NOTE));
         let Delivery::Receipted(receipted) = end else {
             return Err(TestCaseError::fail(format!("{end:?}")));
@@ -419,7 +419,7 @@ proptest! {
             1..5,
         ),
     ) {
-        let (end, elapsed) = carry(&Network::new(scripts));
+        let (end, elapsed) = run_delivery(&Network::new(scripts));
         prop_assert!(matches!(end, Delivery::NotYet(_)));
         prop_assert_eq!(elapsed, Schedule::default().budget);
     }

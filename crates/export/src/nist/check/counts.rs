@@ -49,7 +49,9 @@ impl<'a> Cells<'a> {
         let mut range = self.0.range((unit, count_type, Breakdown::default())..);
         range
             .next()
-            .is_some_and(|((other, other_type, _), _)| (*other, *other_type) == (unit, count_type))
+            .is_some_and(|((found_unit, found_type, _), _)| {
+                (*found_unit, *found_type) == (unit, count_type)
+            })
     }
 
     fn count_types(&self) -> BTreeSet<CountType<'a>> {
@@ -180,13 +182,13 @@ fn check_sums(
         .map(|count_type| (count_type, cells.breakdowns(count_type)))
         .collect();
     for parent in tree.units() {
-        let is_optional = tree.is_only_district(&parent.id) && district != Some(&parent.id);
+        let is_optional = tree.exists_only_as_district(&parent.id) && district != Some(&parent.id);
         for (count_type, breakdowns) in &breakdowns_by_type {
             if is_optional && !cells.has(&parent.id, *count_type) {
                 continue;
             }
             let children: Vec<&str> = tree
-                .parts(parent)
+                .children(parent)
                 .filter(|child| cells.has(child, *count_type))
                 .collect();
             if children.is_empty() {
@@ -221,13 +223,13 @@ fn check_sums(
 fn sum_mismatch(
     count_type: CountType<'_>,
     total: TenThousandths,
-    parts: &[TenThousandths],
+    children: &[TenThousandths],
 ) -> Option<String> {
-    let sum: TenThousandths = parts.iter().sum();
+    let sum: TenThousandths = children.iter().sum();
     // The limit is half a ten-thousandth for each. To avoid fractions, twice the difference is compared.
     let tolerance = match number_kind(count_type) {
         NumberKind::Whole => 0,
-        NumberKind::Decimal => TenThousandths::try_from(parts.len()).unwrap_or(0) + 1,
+        NumberKind::Decimal => TenThousandths::try_from(children.len()).unwrap_or(0) + 1,
     };
     ((total - sum).abs() * 2 > tolerance).then(|| {
         let (name, total, sum) = (type_name(count_type), decimal(total), decimal(sum));

@@ -1,4 +1,4 @@
-//! The reporting units and their parts.
+//! The reporting units and their parts. Here a unit is any area: the standard's `GpUnit`, a geopolitical unit.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,8 +20,8 @@ impl<'a> Tree<'a> {
             .map(|contest| contest.election_district_id.as_str())
             .collect();
         let scopes = file.election.iter().map(|it| &it.election_scope_id);
-        let parts = file.gp_unit.iter().flat_map(|it| &it.composing_gp_unit_ids);
-        for id in scopes.chain(parts) {
+        let children = file.gp_unit.iter().flat_map(|it| &it.composing_gp_unit_ids);
+        for id in scopes.chain(children) {
             districts.remove(id.as_str());
         }
         let units = file
@@ -35,7 +35,7 @@ impl<'a> Tree<'a> {
     }
 
     /// Whether a unit exists only as the district of a contest. It then needs no counts of other contests.
-    pub(super) fn is_only_district(&self, id: &str) -> bool {
+    pub(super) fn exists_only_as_district(&self, id: &str) -> bool {
         self.districts.contains(id)
     }
 
@@ -48,15 +48,15 @@ impl<'a> Tree<'a> {
         self.units.get(id).copied()
     }
 
-    /// The parts of a unit.
-    pub(super) fn parts<'u>(&self, unit: &'u GpUnit) -> impl Iterator<Item = &'u str> {
-        let parts = unit.composing_gp_unit_ids.iter().map(String::as_str);
-        parts.filter(|id| self.units.contains_key(*id))
+    /// The units that a unit is composed of.
+    pub(super) fn children<'u>(&self, unit: &'u GpUnit) -> impl Iterator<Item = &'u str> {
+        let children = unit.composing_gp_unit_ids.iter().map(String::as_str);
+        children.filter(|id| self.units.contains_key(*id))
     }
 
     /// Whether a unit has no parts. An area without any unit has a total of 0 and is not a leaf.
     pub(super) fn is_leaf(&self, unit: &GpUnit) -> bool {
-        self.parts(unit).next().is_none() && unit.total_sub_units.is_none()
+        self.children(unit).next().is_none() && unit.total_sub_units.is_none()
     }
 
     /// The units without parts that belong to a unit. Returns an error if a unit occurs twice.
@@ -72,7 +72,7 @@ impl<'a> Tree<'a> {
             if self.is_leaf(unit) {
                 leaves.insert(unit.id.as_str());
             }
-            pending.extend(self.parts(unit));
+            pending.extend(self.children(unit));
         }
         Ok(leaves)
     }

@@ -13,7 +13,7 @@ use super::{
     PersonKey, Recovered, WitnessLine,
 };
 use crate::leaf::header::{Header, Role};
-use crate::leaf::keys::parse_person_key;
+use crate::leaf::keys::parse_ed25519_key;
 use crate::lines::{self, Lines, Malformed};
 
 /// The lists of a manifest have no limit of their own, because the number of lines of the whole text is
@@ -97,7 +97,7 @@ impl Manifest {
             writeln!(f, "key {role} {key}")?;
         }
         self.write_machines(f)?;
-        self.write_files(f)
+        self.write_hours_and_hashes(f)
     }
 
     fn write_machines(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -113,7 +113,7 @@ impl Manifest {
         Ok(())
     }
 
-    fn write_files(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn write_hours_and_hashes(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "opens {}", self.opens)?;
         writeln!(f, "closes {}", self.closes)?;
         for (level, hash) in [
@@ -195,7 +195,7 @@ fn parse_authority(text: &str) -> Option<Authority> {
 
 fn parse_person(text: &str) -> Option<(&str, PersonKey)> {
     let [role, key] = lines::split_fields(text)?;
-    let (role, key) = (Role::parse(role)?, parse_person_key(key)?);
+    let (role, key) = (Role::parse(role)?, parse_ed25519_key(key)?);
     Some((text, PersonKey { role, key }))
 }
 
@@ -204,7 +204,7 @@ fn parse_node(text: &str) -> Option<(u64, NodeLine)> {
     let node = NodeLine {
         ordinal: lines::parse_positive(ordinal).filter(|ordinal| *ordinal <= MAX_ORDINAL)?,
         id: NodeId::parse(id)?,
-        log: parse_person_key(log)?,
+        log: parse_ed25519_key(log)?,
         cosigner: parse_cosigner_key(cosigner)?,
     };
     Some((node.ordinal, node))

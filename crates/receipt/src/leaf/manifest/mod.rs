@@ -232,7 +232,7 @@ impl Manifest {
     /// checkpoint, whichever node leads. It does not show which node signed; the cosigner keys do. `None` if
     /// each machine has its own log key, as in elections of earlier releases.
     pub fn log_key(&self) -> Option<&VerifierKey> {
-        let mut machines = self.machines().map(|node| &node.log);
+        let mut machines = self.nodes_and_spares().map(|node| &node.log);
         let first = machines.next()?;
         machines.all(|log| log == first).then_some(first)
     }
@@ -248,7 +248,7 @@ impl Manifest {
     }
 
     /// The nodes, then the spares.
-    pub(crate) fn machines(&self) -> impl Iterator<Item = &NodeLine> {
+    pub(crate) fn nodes_and_spares(&self) -> impl Iterator<Item = &NodeLine> {
         self.nodes.iter().chain(&self.spares)
     }
 

@@ -165,7 +165,7 @@ impl Log for SimLog {
         self.shared.disk.is_torn()
     }
 
-    async fn mark_repaired(&self) -> io::Result<()> {
+    async fn set_repaired(&self) -> io::Result<()> {
         self.shared.disk.lock().torn = false;
         Ok(())
     }

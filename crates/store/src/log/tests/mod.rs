@@ -13,14 +13,14 @@ mod start;
 use super::*;
 use crate::files;
 use crate::identity::Incarnation;
-use crate::log::mark::Mark;
+use crate::log::mark::LogMark;
 
 /// A data directory that outlives the logs opened on it.
-struct Desk {
+struct TestDir {
     folder: TempDir,
 }
 
-impl Desk {
+impl TestDir {
     fn new() -> Self {
         Self {
             folder: tempfile::tempdir().unwrap(),
@@ -29,7 +29,7 @@ impl Desk {
 
     /// A copy of the directory as `kill -9` leaves it, with everything that was handed to the kernel. RocksDB may
     /// delete an old file during the copy, which is then made again.
-    fn after_a_kill(&self) -> Self {
+    fn copy_as_if_killed(&self) -> Self {
         loop {
             let copy = Self::new();
             match copy_folder(self.folder.path(), copy.folder.path()) {
@@ -60,10 +60,10 @@ impl Desk {
         })
     }
 
-    fn open_with(&self, commit: Commit, observer: Arc<impl LogObserver + 'static>) -> Log {
+    fn open_with(&self, write_step: WriteStep, observer: Arc<impl LogObserver + 'static>) -> Log {
         let directory = DataDir::lock(self.folder.path()).unwrap();
         let options = options("boot-1", observer);
-        let log = LogDb::open_with(&directory, &identity(1), options, commit).unwrap();
+        let log = LogDb::open_with(&directory, &identity(1), options, write_step).unwrap();
         Log {
             log,
             _directory: directory,
@@ -74,8 +74,8 @@ impl Desk {
         self.folder.path().join(name)
     }
 
-    fn mark(&self) -> Mark {
-        Mark::load(&crate::DurableFile::new(self.path("log.mark")))
+    fn mark(&self) -> LogMark {
+        LogMark::load(&crate::DurableFile::new(self.path("log.mark")))
             .unwrap()
             .unwrap()
     }
@@ -189,16 +189,16 @@ fn refusal(opened: Result<Log, Error>) -> String {
 }
 
 /// A log, with the copy of the directory that it is in.
-struct Kept {
+struct LogWithDir {
     log: Log,
-    _desk: Desk,
+    _test_dir: TestDir,
 }
 
-impl Desk {
-    fn open_and_keep(self) -> Kept {
-        Kept {
+impl TestDir {
+    fn open_owning_directory(self) -> LogWithDir {
+        LogWithDir {
             log: self.open().unwrap(),
-            _desk: self,
+            _test_dir: self,
         }
     }
 }

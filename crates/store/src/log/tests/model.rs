@@ -27,8 +27,8 @@ proptest! {
     /// The log has the entries that a list would have after the same steps, closed or killed in between.
     #[test]
     fn the_log_holds_what_a_list_would(steps in prop::collection::vec(step(), 1..14)) {
-        let mut desk = Desk::new();
-        let mut log = Some(desk.open().unwrap());
+        let mut test_dir = TestDir::new();
+        let mut log = Some(test_dir.open().unwrap());
         let (mut first, mut list): (u64, Vec<Entry>) = (0, Vec::new());
         let mut term = 1;
         for step in steps {
@@ -54,10 +54,10 @@ proptest! {
                 }
                 Step::Reopen => {
                     wait(|done| open.save_meta("vote", Bytes::new(), done)).unwrap();
-                    let copy = desk.after_a_kill();
+                    let copy = test_dir.copy_as_if_killed();
                     drop(log.take());
-                    desk = copy;
-                    log = Some(desk.open().unwrap());
+                    test_dir = copy;
+                    log = Some(test_dir.open().unwrap());
                 }
             }
             let open = log.as_ref().unwrap();
@@ -68,7 +68,7 @@ proptest! {
             }
         }
         drop(log.take());
-        let log = desk.open().unwrap();
+        let log = test_dir.open().unwrap();
         prop_assert_eq!(log.read(0..u64::MAX, usize::MAX).unwrap(), list);
     }
 }

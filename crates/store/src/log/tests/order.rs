@@ -28,23 +28,23 @@ impl LogObserver for Listener {
 }
 
 /// A disk that writes a group only when it is permitted to, and reports when it has one to write.
-fn gated() -> (Commit, Receiver<()>, Sender<()>) {
+fn gated() -> (WriteStep, Receiver<()>, Sender<()>) {
     let (arrived, arrivals) = mpsc::channel();
     let (gate, permits) = mpsc::channel();
-    let commit = Commit::with(move |disk, batch, sync| {
+    let write_step = WriteStep::with(move |disk, batch, sync| {
         arrived.send(())?;
         permits.recv()?;
         Ok(disk.write(batch, sync)?)
     });
-    (commit, arrivals, gate)
+    (write_step, arrivals, gate)
 }
 
 #[test]
 fn writes_queued_during_an_fsync_share_the_next_in_order() {
-    let desk = Desk::new();
-    let (commit, arrivals, gate) = gated();
+    let test_dir = TestDir::new();
+    let (write_step, arrivals, gate) = gated();
     let listener = Arc::new(Listener::default());
-    let log = desk.open_with(commit, Arc::clone(&listener));
+    let log = test_dir.open_with(write_step, Arc::clone(&listener));
     let (sender, completed) = mpsc::channel();
     let done = |name: &'static str| -> Callback {
         let sender = sender.clone();
@@ -90,9 +90,9 @@ fn writes_queued_during_an_fsync_share_the_next_in_order() {
 
 #[test]
 fn recent_entries_are_read_without_the_disk_and_older_ones_are_not() {
-    let desk = Desk::new();
-    desk.open().unwrap().append_and_wait(entries(0..5, 1));
-    let log = desk.open().unwrap();
+    let test_dir = TestDir::new();
+    test_dir.open().unwrap().append_and_wait(entries(0..5, 1));
+    let log = test_dir.open().unwrap();
     log.append_and_wait(entries(5..7, 1));
     assert_eq!(
         log.read_recent(4..7, usize::MAX).unwrap(),
@@ -103,10 +103,10 @@ fn recent_entries_are_read_without_the_disk_and_older_ones_are_not() {
 }
 
 #[test]
-fn a_note_is_written_without_an_fsync_of_its_own() {
-    let desk = Desk::new();
+fn a_lazy_value_is_written_without_an_fsync_of_its_own() {
+    let test_dir = TestDir::new();
     let listener = Arc::new(Listener::default());
-    let log = desk.open_with(Commit::to_disk(), Arc::clone(&listener));
+    let log = test_dir.open_with(WriteStep::to_disk(), Arc::clone(&listener));
     log.save_meta_lazily("committed", Bytes::from_static(b"7"));
     log.close().unwrap();
     drop(log);
@@ -118,18 +118,18 @@ fn a_note_is_written_without_an_fsync_of_its_own() {
         .map(|group| group.synced)
         .collect();
     assert_eq!(synced, [false]);
-    let log = desk.open().unwrap();
+    let log = test_dir.open().unwrap();
     assert_eq!(log.meta("committed").unwrap().as_deref(), Some(&b"7"[..]));
 }
 
 #[test]
 fn after_one_failed_write_everything_fails_and_nothing_is_written_again() {
-    let desk = Desk::new();
+    let test_dir = TestDir::new();
     let (arrived, arrivals) = mpsc::channel();
     let (gate, permits) = mpsc::channel::<()>();
     let attempts = Arc::new(AtomicUsize::new(0));
     let counted = Arc::clone(&attempts);
-    let commit = Commit::with(move |disk, batch, sync| {
+    let write_step = WriteStep::with(move |disk, batch, sync| {
         if counted.fetch_add(1, Ordering::SeqCst) == 0 {
             return Ok(disk.write(batch, sync)?);
         }
@@ -138,7 +138,7 @@ fn after_one_failed_write_everything_fails_and_nothing_is_written_again() {
         Err("no space left on device".into())
     });
     let listener = Arc::new(Listener::default());
-    let log = desk.open_with(commit, Arc::clone(&listener));
+    let log = test_dir.open_with(write_step, Arc::clone(&listener));
     log.append_and_wait(entries(0..3, 1));
 
     let (sender, completed) = mpsc::channel();
@@ -178,10 +178,10 @@ fn after_one_failed_write_everything_fails_and_nothing_is_written_again() {
 
 #[test]
 fn a_completion_that_panics_ends_the_log_rather_than_leaving_callers_waiting() {
-    let desk = Desk::new();
-    let (commit, arrivals, gate) = gated();
+    let test_dir = TestDir::new();
+    let (write_step, arrivals, gate) = gated();
     let listener = Arc::new(Listener::default());
-    let log = desk.open_with(commit, Arc::clone(&listener));
+    let log = test_dir.open_with(write_step, Arc::clone(&listener));
     log.append(
         entries(0..1, 1),
         Box::new(|_| panic!("a defect of the caller")),
@@ -200,8 +200,8 @@ fn a_completion_that_panics_ends_the_log_rather_than_leaving_callers_waiting() {
 
 #[test]
 fn a_log_may_be_dropped_by_its_own_last_completion() {
-    let desk = Desk::new();
-    let directory = DataDir::lock(desk.folder.path()).unwrap();
+    let test_dir = TestDir::new();
+    let directory = DataDir::lock(test_dir.folder.path()).unwrap();
     let open = || LogDb::open(&directory, &identity(1), options("boot-1", Arc::new(())));
     let log = Arc::new(open().unwrap());
     let last = Arc::clone(&log);
@@ -227,8 +227,8 @@ fn a_log_may_be_dropped_by_its_own_last_completion() {
 
 #[test]
 fn a_closed_log_takes_nothing_more() {
-    let desk = Desk::new();
-    let log = desk.open().unwrap();
+    let test_dir = TestDir::new();
+    let log = test_dir.open().unwrap();
     log.close().unwrap();
     let error = wait(|done| log.append(entries(0..1, 1), done)).unwrap_err();
     assert_eq!(
@@ -239,8 +239,8 @@ fn a_closed_log_takes_nothing_more() {
 
 #[test]
 fn a_gap_or_a_falling_term_is_refused_and_the_log_goes_on() {
-    let desk = Desk::new();
-    let log = desk.open().unwrap();
+    let test_dir = TestDir::new();
+    let log = test_dir.open().unwrap();
     log.append_and_wait(entries(0..3, 2));
     for wrong in [entries(4..5, 2), entries(2..3, 2), entries(3..4, 1)] {
         let error = wait(|done| log.append(wrong, done)).unwrap_err();
@@ -252,8 +252,8 @@ fn a_gap_or_a_falling_term_is_refused_and_the_log_goes_on() {
 
 #[test]
 fn everything_acknowledged_is_there_after_a_kill() {
-    let desk = Desk::new();
-    let log = desk.open().unwrap();
+    let test_dir = TestDir::new();
+    let log = test_dir.open().unwrap();
     log.append_and_wait(entries(0..20, 1));
     wait(|done| log.save_meta("vote", Bytes::from_static(b"three"), done)).unwrap();
     wait(|done| log.truncate_after(Some(14), done)).unwrap();
@@ -262,15 +262,15 @@ fn everything_acknowledged_is_there_after_a_kill() {
     wait(|done| log.purge_to(upto, Bytes::from_static(b"label"), done)).unwrap();
     log.append_and_wait(entries(18..19, 4));
 
-    let again = desk.after_a_kill().open_and_keep();
+    let again = test_dir.copy_as_if_killed().open_owning_directory();
     assert_eq!(again.log.recovery(), Recovery::Clean);
-    let label = Bytes::from_static(b"label");
+    let caller_data = Bytes::from_static(b"label");
     let bounds = again.log.bounds().unwrap();
     assert_eq!(
         bounds.purged,
         Some(PurgePoint {
             position: upto,
-            label
+            caller_data
         })
     );
     assert_eq!(bounds.last, Some(Position { index: 18, term: 4 }));
@@ -293,32 +293,32 @@ fn everything_acknowledged_is_there_after_a_kill() {
 
 #[test]
 fn a_purge_beyond_the_end_stands_for_the_whole_log() {
-    let desk = Desk::new();
-    let log = desk.open().unwrap();
+    let test_dir = TestDir::new();
+    let log = test_dir.open().unwrap();
     log.append_and_wait(entries(0..5, 1));
     let upto = Position { index: 99, term: 7 };
     wait(|done| log.purge_to(upto, Bytes::new(), done)).unwrap();
     assert_eq!(log.flushed_end(), 100);
     drop(log);
-    let log = desk.open().unwrap();
+    let log = test_dir.open().unwrap();
     assert_eq!(log.bounds().unwrap().last, Some(upto));
     assert_eq!(log.indexes(), [0_u64; 0]);
     log.append_and_wait(entries(100..102, 7));
     drop(log);
-    assert_eq!(desk.open().unwrap().indexes(), [100, 101]);
+    assert_eq!(test_dir.open().unwrap().indexes(), [100, 101]);
 }
 
 #[test]
 fn a_purge_gives_files_back_but_never_the_one_with_the_next_entry() {
-    let desk = Desk::new();
-    let log = desk.open().unwrap();
+    let test_dir = TestDir::new();
+    let log = test_dir.open().unwrap();
     log.append_and_wait(entries(0..100, 1));
     log.disk.compact();
     let upto = Position { index: 98, term: 1 };
     wait(|done| log.purge_to(upto, Bytes::new(), done)).unwrap();
     drop(log);
-    assert_eq!(desk.open().unwrap().indexes(), [99]);
-    let log = desk.open().unwrap();
+    assert_eq!(test_dir.open().unwrap().indexes(), [99]);
+    let log = test_dir.open().unwrap();
     log.disk.compact();
     wait(|done| log.purge_to(Position { index: 99, term: 1 }, Bytes::new(), done)).unwrap();
     assert_eq!(log.indexes(), [0_u64; 0]);

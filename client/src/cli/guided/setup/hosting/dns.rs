@@ -77,34 +77,42 @@ impl DnsName {
 }
 
 /// The faults of the names on the cards, each with its cure.
-pub(super) fn page_faults(pages: &[DnsName], servers: &[PageServer<'_>]) -> Vec<String> {
+pub(super) fn card_name_faults(card_names: &[DnsName], servers: &[PageServer<'_>]) -> Vec<String> {
     let is_unused = |it: &&PageServer<'_>| {
-        it.ipv6_addresses.is_some() && !pages.iter().any(|page| page.same_machine(it.name))
+        it.ipv6_addresses.is_some()
+            && !card_names
+                .iter()
+                .any(|card_name| card_name.same_machine(it.name))
     };
     let mut unused = servers.iter().filter(is_unused);
     let mut faults = Vec::new();
-    for (index, page) in pages.iter().enumerate() {
-        let server = servers.iter().find(|it| page.same_machine(it.name));
+    for (index, card_name) in card_names.iter().enumerate() {
+        let server = servers.iter().find(|it| card_name.same_machine(it.name));
         let fault = match server.map(|it| (it.name, it.ipv6_addresses)) {
-            None if page.ipv4.is_empty() => "leads nowhere".to_owned(),
-            None if page.ipv4.len() > 1 => "leads to several machines".to_owned(),
+            None if card_name.ipv4.is_empty() => "leads nowhere".to_owned(),
+            None if card_name.ipv4.len() > 1 => "leads to several machines".to_owned(),
             None => "leads to a machine that runs no node".to_owned(),
             Some((host, None)) => format!("leads to {}, which does not answer", host.text),
-            Some((host, Some(_))) if pages.iter().take(index).any(|it| it.same_machine(page)) => {
+            Some((host, Some(_)))
+                if card_names
+                    .iter()
+                    .take(index)
+                    .any(|it| it.same_machine(card_name)) =>
+            {
                 format!(
                     "leads to {} like the cards' first name, so one failure would block both",
                     host.text
                 )
             }
             Some((_, Some(own_ipv6))) => {
-                faults.extend(page.ipv6_fault(own_ipv6));
+                faults.extend(card_name.ipv6_fault(own_ipv6));
                 continue;
             }
         };
         let target = unused.next().map_or("ANOTHER-NODE", |it| &it.name.text);
         faults.push(format!(
             "{name} {fault}; set this record in the DNS: {name} CNAME {target}",
-            name = page.text
+            name = card_name.text
         ));
     }
     faults
@@ -149,7 +157,7 @@ mod tests {
             ("192.0.2.3 2001:db8::9", "b has the AAAA record 2001:db8::9"),
         ] {
             let faults =
-                page_faults(&[name("a", "192.0.2.1"), name("b", second)], &servers).concat();
+                card_name_faults(&[name("a", "192.0.2.1"), name("b", second)], &servers).concat();
             assert!(
                 faults.starts_with(expected) && faults.is_empty() == expected.is_empty(),
                 "{faults}"

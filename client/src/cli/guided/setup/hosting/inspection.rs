@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use client_core::clock::{Clock as _, SystemClock};
 
-use super::dns::{DnsName, PageServer, page_faults};
+use super::dns::{DnsName, PageServer, card_name_faults};
 use super::machine_facts::{MachineFacts, Requirements};
 use super::settings::{HostingSettings, Package};
 use super::ssh::{Prober, Ssh, SshError};
@@ -71,7 +71,7 @@ impl Server {
 /// All machines and the names on the cards.
 pub(super) struct Inspection {
     pub(super) servers: Vec<Server>,
-    pub(super) pages: Vec<DnsName>,
+    pub(super) card_names: Vec<DnsName>,
     /// The slowest between two machines, as far as one of them is bare.
     pub(super) round_trip_ms: u64,
 }
@@ -85,7 +85,11 @@ pub(super) struct Inspector<'s> {
 }
 
 impl Inspector<'_> {
-    pub(super) fn inspect_all(&self, mut servers: Vec<Server>, pages: Vec<DnsName>) -> Inspection {
+    pub(super) fn inspect_all(
+        &self,
+        mut servers: Vec<Server>,
+        card_names: Vec<DnsName>,
+    ) -> Inspection {
         let mut probers: Vec<Option<Prober>> = Vec::new();
         let mut names: Vec<DnsName> = Vec::new();
         for server in &mut servers {
@@ -116,7 +120,7 @@ impl Inspector<'_> {
         }
         Inspection {
             servers,
-            pages,
+            card_names,
             round_trip_ms,
         }
     }
@@ -165,7 +169,10 @@ impl Inspection {
             ipv6_addresses: it.facts().map(|facts| facts.ipv6_addresses.as_slice()),
         });
         server_faults
-            .chain(page_faults(&self.pages, &nodes.collect::<Vec<_>>()))
+            .chain(card_name_faults(
+                &self.card_names,
+                &nodes.collect::<Vec<_>>(),
+            ))
             .collect()
     }
 }

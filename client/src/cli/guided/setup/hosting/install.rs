@@ -15,7 +15,7 @@ const TERMS_URL: &str = "https://letsencrypt.org/repository/";
 
 /// The part of a machine in the monitoring.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum MonitorRole {
+enum WatcherRole {
     /// Backups and alerts.
     Backups,
     /// Backups, alerts and the canary.
@@ -42,7 +42,7 @@ impl Installer<'_> {
             };
             if server.is_new() {
                 let message = format!("installing {}, which takes a few minutes", server.label());
-                self.run.output.say(&message);
+                self.setup.output.say(&message);
             }
             let mut files = self.common_files(server, inspection)?;
             let is_other_version = server
@@ -64,7 +64,7 @@ impl Installer<'_> {
 
     /// Starts the alerts, which would have fired while the cluster had not begun.
     pub(super) fn start_monitoring(&mut self, inspection: &mut Inspection) -> Outcome<()> {
-        self.run.output.say("adding backups and alerts");
+        self.setup.output.say("adding backups and alerts");
         for index in 0..inspection.servers.len() {
             if let Some(server) = inspection.servers.get(index)
                 && self.role_of(server).is_some()
@@ -78,11 +78,11 @@ impl Installer<'_> {
 
     /// Asks before the first change. Returns the machines' passphrase.
     fn confirm_install(&mut self, hosts: &[&str]) -> Outcome<String> {
-        let (run, output) = (self.run, self.run.output);
-        if !self.has_started() {
+        let (setup, output) = (self.setup, self.setup.output);
+        if !self.has_cluster_started() {
             output.say(&format!(
                 "Afterwards each row of {} becomes a card for headquarters. Write your volunteers' names there first.",
-                run.folder.quoted("staff.csv")
+                setup.folder.quoted("staff.csv")
             ));
         }
         let terms = if self.hosting.accepts_terms {
@@ -91,13 +91,14 @@ impl Installer<'_> {
             format!(", and accept the terms of Let's Encrypt ({TERMS_URL})")
         };
         let question = format!("Install Tally on {}{terms}?", hosts.join(", "));
-        if !run.options.import.yes && !output.ask(&question)? {
+        if !setup.options.import.yes && !output.ask(&question)? {
             let advice = "without a terminal, installing needs --yes";
             return Err(output.declined_failure("no machine was changed", advice));
         }
         self.hosting.accepts_terms = true;
         self.save()?;
-        run.machines_passphrase()
+        setup
+            .unlock_machines_ca()
             .map(|(passphrase_text, _)| passphrase_text)
     }
 
@@ -120,21 +121,21 @@ impl Installer<'_> {
                     "certificate",
                 ),
                 (self.role_of(server).is_some(), "backups, alerts"),
-                (self.role_of(server) == Some(MonitorRole::Canary), "canary"),
+                (self.role_of(server) == Some(WatcherRole::Canary), "canary"),
             ];
             let parts: Vec<&str> = parts
                 .into_iter()
                 .filter_map(|(is_installed, part)| is_installed.then_some(part))
                 .collect();
             let message = format!("✓ {}: {}", server.label(), parts.join(", "));
-            self.run.output.say(&message);
+            self.setup.output.say(&message);
             self.hosting.installed.extend(server.id.clone());
             self.hosting.installed.sort();
             self.hosting.installed.dedup();
             return self.save();
         };
         let log = "/var/log/tally-prepare.log on that machine has the whole output";
-        if server.is_required && !self.has_started() {
+        if server.is_required && !self.has_cluster_started() {
             let what = format!("{} could not be installed", server.label());
             return Err(Failure::new(Exit::Failed, what)
                 .why_each(error.to_string().lines())
@@ -147,26 +148,26 @@ impl Installer<'_> {
         Ok(())
     }
 
-    fn role_of(&self, server: &Server) -> Option<MonitorRole> {
+    fn role_of(&self, server: &Server) -> Option<WatcherRole> {
         let mut watchers = self.hosting.watchers.iter();
         let index = watchers.position(|it| *it == server.name.text)?;
         let role = if index == 0 {
-            MonitorRole::Canary
+            WatcherRole::Canary
         } else {
-            MonitorRole::Backups
+            WatcherRole::Backups
         };
-        self.has_started().then_some(role)
+        self.has_cluster_started().then_some(role)
     }
 
     fn read_file(&self, name: &str, path: &str) -> Outcome<SentFile> {
-        Ok((name.to_owned(), files::read(&self.run.folder.path(path))?))
+        Ok((name.to_owned(), files::read(&self.setup.folder.path(path))?))
     }
 
     fn common_files(&self, server: &Server, inspection: &Inspection) -> Outcome<Vec<SentFile>> {
-        let (folder, role) = (&self.run.folder, self.role_of(server));
+        let (folder, role) = (&self.setup.folder, self.role_of(server));
         let bundle = folder.list("bundle");
         let mut names: Vec<String> = bundle.iter().map(|it| format!("bundle/{it}")).collect();
-        names.extend((role == Some(MonitorRole::Canary)).then(|| "canary.key".to_owned()));
+        names.extend((role == Some(WatcherRole::Canary)).then(|| "canary.key".to_owned()));
         names.extend((role.is_some() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
         let settings = self.settings(server, inspection).into_bytes();
         let settings = ("settings".to_owned(), settings);
@@ -178,12 +179,12 @@ impl Installer<'_> {
 
     /// The variables that `prepare-machine` lists.
     fn settings(&self, server: &Server, inspection: &Inspection) -> String {
-        let answers = &self.run.answers;
+        let answers = &self.setup.answers;
         let servers = inspection.servers.iter();
         let hosts: Vec<&str> = servers.map(|it| it.name.text.as_str()).collect();
         let role = self.role_of(server).map_or("", |role| match role {
-            MonitorRole::Backups => "backups",
-            MonitorRole::Canary => "canary",
+            WatcherRole::Backups => "backups",
+            WatcherRole::Canary => "canary",
         });
         let second_pages = answers.second_pages.clone().unwrap_or_default();
         let names = certificate_names(server, inspection).join(" ");
@@ -212,7 +213,7 @@ impl Installer<'_> {
             let addresses = inspection.servers.iter().filter_map(|it| it.name.address());
             networks.extend(addresses.map(|it| it.to_string()));
         }
-        let zone = format!("--time-zone {}", self.run.answers.time_zone);
+        let zone = format!("--time-zone {}", self.setup.answers.time_zone);
         let round_trip = format!("--round-trip {}", self.hosting.round_trip_ms);
         let networks = networks.iter().map(|it| format!("--desk-network {it}"));
         let options = [zone, round_trip].into_iter().chain(networks);
@@ -223,12 +224,13 @@ impl Installer<'_> {
 /// The names for a machine's certificate. There are none if the certificate is left unchanged.
 fn certificate_names<'s>(server: &'s Server, inspection: &'s Inspection) -> Vec<&'s str> {
     // A name that has no answer now may still be this machine's, so its certificate stays.
-    let can_decide_names = server.is_new() || inspection.pages.iter().all(|it| !it.ipv4.is_empty());
+    let can_decide_names =
+        server.is_new() || inspection.card_names.iter().all(|it| !it.ipv4.is_empty());
     if !can_decide_names || server.id.is_none() {
         return Vec::new();
     }
-    let pages = inspection.pages.iter();
-    let own_pages = pages.filter(|it| it.same_machine(&server.name));
-    let names = own_pages.chain([&server.name]);
+    let card_names = inspection.card_names.iter();
+    let own_names = card_names.filter(|it| it.same_machine(&server.name));
+    let names = own_names.chain([&server.name]);
     names.map(|it| it.text.as_str()).collect()
 }

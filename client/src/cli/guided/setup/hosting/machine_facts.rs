@@ -27,6 +27,7 @@ pub(super) struct MachineFacts {
     free_mib: u64,
     /// The version of the installed package; empty without one.
     pub(super) version: String,
+    /// Whether setup has prepared this machine before, and so installed its firewall.
     pub(super) has_firewall: bool,
     pub(super) busy_ports: Vec<u16>,
     time: u64,

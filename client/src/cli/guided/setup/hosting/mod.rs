@@ -22,14 +22,14 @@ use self::dns::DnsName;
 use self::inspection::{Inspection, Inspector, Server};
 pub(super) use self::settings::HostingOptions;
 use self::settings::{HOSTING_FILE, HostingSettings, Package};
-use super::SetupRun;
 use super::answers::MACHINES;
 use super::machines::read_host;
 use super::next_step::{NextStep, Stage};
 use super::questions::ask_or_parse;
+use super::{CLUSTER_START_STEP, SetupRun};
 use crate::cli::administrator::log_monitor::LogMonitor;
+use crate::cli::block_on;
 use crate::cli::guided::cluster::Cluster;
-use crate::cli::on_network;
 use crate::cli::shared::args::system_ca_file;
 use crate::cli::shared::{Exit, Failure, Outcome, files, warn};
 
@@ -38,7 +38,7 @@ const TRUSTED_CA_FILE: &str = "ca/trusted.crt";
 
 /// A run that installs the machines itself.
 struct Installer<'r> {
-    run: &'r SetupRun<'r>,
+    setup: &'r SetupRun<'r>,
     hosting: HostingSettings,
     cluster: Cluster,
 }
@@ -70,7 +70,7 @@ impl SetupRun<'_> {
             return options.ssh_user.clone().map(Some).ok_or_else(missing);
         }
         // The cluster remembers its nodes' addresses, which have another port.
-        if self.folder.is_done("headquarters") {
+        if self.folder.is_done(CLUSTER_START_STEP) {
             if options.ssh_user.is_some() || options.package.is_some() || options.new_node.is_some()
             {
                 warn(
@@ -98,9 +98,8 @@ impl SetupRun<'_> {
         cluster: Cluster,
         genesis: &merkle::Hash,
     ) -> Outcome<NextStep> {
-        self.folder.run_once("pack", "", || {
-            self.bundle_machines(Fingerprint::of(*genesis))
-        })?;
+        self.folder
+            .run_if_changed("pack", "", || self.pack_machines(Fingerprint::of(*genesis)))?;
         let system_cas = system_ca_file().ok_or_else(|| {
             Failure::new(Exit::Failed, "this computer knows no public authorities")
                 .advise("install the package `ca-certificates`")
@@ -112,13 +111,13 @@ impl SetupRun<'_> {
             ..cluster
         };
         let mut installer = Installer {
-            run: self,
+            setup: self,
             hosting,
             cluster,
         };
         installer.refresh_nodes()?;
         match (&installer.options().recover, &installer.options().new_node) {
-            (Some(copy), _) => installer.recover(copy),
+            (Some(log_copy), _) => installer.recover(log_copy),
             (None, Some(host)) => installer.add_node(host),
             (None, None) => installer.set_up_machines(&b64::encode_hash(genesis)),
         }
@@ -127,38 +126,38 @@ impl SetupRun<'_> {
 
 impl<'r> Installer<'r> {
     const fn options(&self) -> &'r HostingOptions {
-        &self.run.options.hosting
+        &self.setup.options.hosting
     }
 
     fn save(&self) -> Outcome<()> {
-        self.run.folder.write_toml(HOSTING_FILE, &self.hosting)
+        self.setup.folder.write_toml(HOSTING_FILE, &self.hosting)
     }
 
     /// From then on one machine's fault does not keep setup from serving the others.
-    fn has_started(&self) -> bool {
-        self.run.folder.is_done("headquarters")
+    fn has_cluster_started(&self) -> bool {
+        self.setup.folder.is_done(CLUSTER_START_STEP)
     }
 
     fn set_up_machines(&mut self, full_fingerprint: &str) -> Outcome<NextStep> {
-        let (run, output) = (self.run, self.run.output);
-        if self.has_started() {
+        let (setup, output) = (self.setup, self.setup.output);
+        if self.has_cluster_started() {
             self.sync_members()?;
             self.compare_log()?;
         } else {
             Stage::Machines.announce(output);
         }
         self.save()?;
-        let exports = self.cluster.environment(&run.answers.addresses())?;
+        let exports = self.cluster.environment(&setup.answers.addresses())?;
         let text = format!("{exports}ssh_user={}\n", self.hosting.ssh_user);
-        run.folder.write("tally.env", text)?;
-        let package = Package::copy_into(self.options().package.as_deref(), &run.folder)?;
+        setup.folder.write("tally.env", text)?;
+        let package = Package::copy_into(self.options().package.as_deref(), &setup.folder)?;
         let mut inspection = self.inspect_machines(&package, full_fingerprint)?;
         self.install(&mut inspection, &package)?;
-        if !self.has_started() {
+        if !self.has_cluster_started() {
             let view = self
                 .cluster
                 .wait_for_view(|view| view.responding().count() == view.nodes.len())?;
-            if let Some(next) = run.start_nodes(&self.cluster, &view)? {
+            if let Some(next) = setup.start_nodes(&self.cluster, &view)? {
                 return Ok(next);
             }
             self.start_monitoring(&mut inspection)?;
@@ -168,8 +167,8 @@ impl<'r> Installer<'r> {
         let faults = inspection.faults(|_| true);
         let mut state: Vec<String> = faults.iter().map(|it| format!("✗ {it}")).collect();
         state.push(self.compare_log()?);
-        state.extend(run.secret_reminders());
-        state.extend(readiness::verdict_lines(&checklist, &run.command()));
+        state.extend(setup.secret_reminders());
+        state.extend(readiness::verdict_lines(&checklist, &setup.command()));
         let desks = match self.hosting.desk_networks.as_slice() {
             [] => {
                 "Setup has left /desk open to every network, so only cards protect it.".to_owned()
@@ -179,28 +178,31 @@ impl<'r> Installer<'r> {
                 networks.join(", ")
             ),
         };
-        let advice = format!("{}.\n{desks}\n", self.alerts_target());
-        Ok(run.final_step(&self.cluster, state, &advice))
+        let advice = format!("{}.\n{desks}\n", self.alerts_destination_text());
+        Ok(setup.final_step(&self.cluster, state, &advice))
     }
 
     /// Checks all machines. Before the start, any fault ends the run.
     fn inspect_machines(&mut self, package: &Package, fingerprint: &str) -> Outcome<Inspection> {
-        let output = self.run.output;
+        let output = self.setup.output;
         output.say("checking the machines");
-        let pages = self.run.answers.page_hosts();
-        let pages = pages.iter().map(|host| DnsName::resolve(host)).collect();
+        let card_names = self.setup.answers.page_hosts();
+        let card_names = card_names
+            .iter()
+            .map(|host| DnsName::resolve(host))
+            .collect();
         let inspector = Inspector {
             hosting: &self.hosting,
             package,
             fingerprint,
             output,
         };
-        let mut inspection = inspector.inspect_all(self.servers()?, pages);
-        if self.has_started() {
+        let mut inspection = inspector.inspect_all(self.servers()?, card_names);
+        if self.has_cluster_started() {
             self.mark_lost_nodes(&mut inspection);
         } else {
             let mut faults = inspection.faults(|it| it.is_required);
-            faults.extend(self.run.answers.page_with_port().map(|page| {
+            faults.extend(self.setup.answers.page_with_port().map(|page| {
                 format!("{page} has a port, and setup opens only 443; install by hand")
             }));
             if !faults.is_empty() {
@@ -241,8 +243,8 @@ impl<'r> Installer<'r> {
     /// The nodes, then the others. A spare whose name leads nowhere does not exist yet.
     fn servers(&self) -> Outcome<Vec<Server>> {
         let mut servers = Vec::new();
-        for id in self.run.folder.list(MACHINES) {
-            if let Some(host) = read_host(&self.run.folder, &id)? {
+        for id in self.setup.folder.list(MACHINES) {
+            if let Some(host) = read_host(&self.setup.folder, &id)? {
                 let is_required = self.hosting.nodes.contains(&id);
                 servers.push(Server::new(Some(id), &host, is_required));
             }
@@ -256,7 +258,7 @@ impl<'r> Installer<'r> {
 
     fn node_hosts(&self) -> Outcome<Vec<String>> {
         let host = |id: &String| {
-            read_host(&self.run.folder, id)?.ok_or_else(|| {
+            read_host(&self.setup.folder, id)?.ok_or_else(|| {
                 let what = format!("`{MACHINES}/{id}` is missing in the election's folder");
                 Failure::usage(what).advise("put it back; setup reads the node's host name there")
             })
@@ -282,7 +284,7 @@ impl<'r> Installer<'r> {
         let view = self
             .cluster
             .wait_for_view(|view| !view.leader().is_ok_and(is_changing))?;
-        let folder = &self.run.folder;
+        let folder = &self.setup.folder;
         let Some(leader) = view.leader().ok().filter(|it| !it.status().joint) else {
             return Ok(());
         };
@@ -294,12 +296,12 @@ impl<'r> Installer<'r> {
         if voters == self.hosting.nodes || !voters.iter().all(|id| known_ids.contains(id)) {
             return Ok(());
         }
-        self.cluster.fetch_bundle(self.run.output)?;
+        self.cluster.fetch_bundle(self.setup.output)?;
         let old_nodes = std::mem::replace(&mut self.hosting.nodes, voters);
         self.refresh_nodes()?;
         self.save()?;
         let nodes = self.hosting.nodes.join(", ");
-        self.run.output.say(&format!("the nodes are now {nodes}"));
+        self.setup.output.say(&format!("the nodes are now {nodes}"));
         old_nodes
             .iter()
             .filter(|id| !self.hosting.nodes.contains(id))
@@ -308,9 +310,9 @@ impl<'r> Installer<'r> {
 
     /// Compares the log with the checkpoint on this computer, which no restore of the machines brings back.
     fn compare_log(&self) -> Outcome<String> {
-        let comparison = on_network(async {
+        let comparison = block_on(async {
             let connections = self.cluster.network()?.connect()?;
-            let folder = self.run.folder.path("checkpoints");
+            let folder = self.setup.folder.path("checkpoints");
             let mut log_monitor = LogMonitor::new(folder, connections, self.cluster.fingerprint);
             Ok(Box::pin(log_monitor.check()).await)
         })?;

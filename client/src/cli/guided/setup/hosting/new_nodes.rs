@@ -21,22 +21,22 @@ const RECOVERY_FOLDER: &str = "recovery";
 
 impl Installer<'_> {
     pub(super) fn add_node(&mut self, host: &str) -> Outcome<NextStep> {
-        let folder = &self.run.folder;
+        let folder = &self.setup.folder;
         self.sync_members()?;
-        self.cluster.fetch_bundle(self.run.output)?;
+        self.cluster.fetch_bundle(self.setup.output)?;
         let first_id = self.hosting.nodes.first().map_or("", String::as_str);
         let log_key = LogKey::read(&folder.path(&format!("{MACHINES}/{first_id}/log.key")))?;
-        let (passphrase_text, ca) = self.run.machines_passphrase()?;
+        let (passphrase_text, ca) = self.setup.unlock_machines_ca()?;
         let machine = Machine::new_node(self.next_ordinal(), host);
-        let line = self.run.write_machine(
+        let line = self.setup.write_machine(
             &machine,
             &log_key,
             &ca,
             &parse_passphrase(&passphrase_text)?,
         )?;
         folder.write("machines.txt", self.current_lines()? + &line)?;
-        self.run
-            .bundle_machine(&machine, self.cluster.fingerprint)?;
+        self.setup
+            .pack_machine(&machine, self.cluster.fingerprint)?;
         let state = format!(
             "The node {} on {host} has its keys, and its line in machines.txt.",
             machine.id
@@ -44,8 +44,8 @@ impl Installer<'_> {
         Ok(next_step(state, "Replace a lost node"))
     }
 
-    pub(super) fn recover(&mut self, copy: &Path) -> Outcome<NextStep> {
-        let (run, folder) = (self.run, &self.run.folder);
+    pub(super) fn recover(&mut self, log_copy: &Path) -> Outcome<NextStep> {
+        let (setup, folder) = (self.setup, &self.setup.folder);
         if let Ok(leader) = self.cluster.wait_for_view(|_| true)?.leader() {
             let what = format!(
                 "the cluster still has a leader, {}; nothing was changed",
@@ -56,10 +56,10 @@ impl Installer<'_> {
             ));
         }
         let (hosts, first_ordinal) = (self.node_hosts()?, self.next_ordinal());
-        let origin = format!("{}/r{first_ordinal}", run.answers.origin);
+        let origin = format!("{}/r{first_ordinal}", setup.answers.origin);
         let parsed =
             Origin::parse_election(&origin).or_fail(Exit::Usage, "the new log cannot be named")?;
-        let (passphrase_text, ca) = run.machines_passphrase()?;
+        let (passphrase_text, ca) = setup.unlock_machines_ca()?;
         let passphrase = parse_passphrase(&passphrase_text)?;
         let log_key = LogKey::new(&parsed, &passphrase)?;
         let machines: Vec<Machine<'_>> = (first_ordinal..)
@@ -68,27 +68,27 @@ impl Installer<'_> {
             .collect();
         folder.remove(RECOVERY_FOLDER)?;
         let mut step = Step::new("recover manifest")
-            .option("--from", copy)
+            .option("--from", log_copy)
             .option("--origin", &origin)
             .option("--fingerprint", self.cluster.fingerprint.to_string())
             .option("--out", folder.path(RECOVERY_FOLDER));
         let mut lines = String::new();
         for machine in &machines {
             let file = format!("{MACHINES}/{}/line", machine.id);
-            let line = run.write_machine(machine, &log_key, &ca, &passphrase)?;
+            let line = setup.write_machine(machine, &log_key, &ca, &passphrase)?;
             folder.write(&file, &line)?;
             step = step.option("--line", folder.path(&file));
             lines += &line;
         }
-        step.run(run.output)?;
+        step.run(setup.output)?;
         // Until here the old nodes' folders are untouched.
         machines
             .iter()
-            .try_for_each(|it| run.bundle_machine(it, self.cluster.fingerprint))?;
+            .try_for_each(|it| setup.pack_machine(it, self.cluster.fingerprint))?;
         self.hosting.nodes = machines.iter().map(|it| it.id.clone()).collect();
         self.save()?;
         folder.write("machines.txt", lines)?;
-        folder.write("election.toml", plan_text(&run.answers, &origin))?;
+        folder.write("election.toml", plan_text(&setup.answers, &origin))?;
         let old = folder.list(MACHINES).into_iter();
         old.filter(|id| !self.hosting.nodes.contains(id))
             .try_for_each(|id| self.retire(&id))?;
@@ -102,7 +102,7 @@ impl Installer<'_> {
 
     /// The lines of `machines.txt` for the version in force. A replacement leaves the file as it was.
     fn current_lines(&self) -> Outcome<String> {
-        let folder = &self.run.folder;
+        let folder = &self.setup.folder;
         let election = trust::open_at(&folder.path("bundle"), None)?.election;
         let manifest = election.latest().manifest();
         let nodes = manifest.nodes.iter().map(|it| ("node", it));
@@ -123,7 +123,7 @@ impl Installer<'_> {
 
     /// Moves a node's folder aside, so that it is not installed again.
     pub(super) fn retire(&self, id: &str) -> Outcome<()> {
-        let folder = &self.run.folder;
+        let folder = &self.setup.folder;
         Folder::at(folder.path(RETIRED_FOLDER)).create()?;
         let [from, to] = [MACHINES, RETIRED_FOLDER].map(|name| folder.path(name).join(id));
         std::fs::rename(from, to).or_unwritable(folder.root())
@@ -131,7 +131,7 @@ impl Installer<'_> {
 
     /// An ordinal is never used twice.
     fn next_ordinal(&self) -> u64 {
-        let ids = [MACHINES, RETIRED_FOLDER].map(|name| self.run.folder.list(name));
+        let ids = [MACHINES, RETIRED_FOLDER].map(|name| self.setup.folder.list(name));
         let ordinals = ids
             .iter()
             .flatten()

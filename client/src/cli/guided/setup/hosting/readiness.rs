@@ -11,9 +11,9 @@ use super::inspection::Inspection;
 use super::settings::NTFY_URL;
 use super::ssh::Ssh;
 use crate::cli::administrator::doctor::{checklist, with_doc_paths};
+use crate::cli::block_on;
 use crate::cli::guided::setup::questions::{ask_or_parse, opening_time};
 use crate::cli::guided::step::Step;
-use crate::cli::on_network;
 use crate::cli::shared::{Outcome, warn};
 
 /// The canary needs two reports, a minute apart.
@@ -28,12 +28,12 @@ const BACKUP_SCRIPT: &str = r#"cd /var/lib/tally-backups && name=$(ls tally-*.ta
 if [ -n "$name" ]; then echo "$name" && cat "$name"; fi"#;
 
 /// A machine that sends alerts.
-struct MonitorHost<'w> {
+struct Watcher<'w> {
     label: &'w str,
     ssh: &'w Ssh,
 }
 
-impl MonitorHost<'_> {
+impl Watcher<'_> {
     /// Lets a doctor ask this machine. Without a tunnel, its items stay unchecked.
     fn add_tunnels(&self, doctor: Step) -> Step {
         match (self.ssh.tunnel(9090), self.ssh.tunnel(9093)) {
@@ -52,10 +52,10 @@ impl MonitorHost<'_> {
 impl Installer<'_> {
     pub(super) fn check_readiness(&mut self, inspection: &Inspection) -> Outcome<Readiness> {
         let server_of = |host: &String| inspection.servers.iter().find(|it| it.name.text == *host);
-        let monitor_hosts = self.hosting.watchers.iter().filter_map(server_of);
-        let monitor_hosts: Vec<MonitorHost<'_>> = monitor_hosts
+        let watchers = self.hosting.watchers.iter().filter_map(server_of);
+        let watchers: Vec<Watcher<'_>> = watchers
             .filter_map(|it| {
-                Some(MonitorHost {
+                Some(Watcher {
                     label: it.label(),
                     ssh: it.ssh()?,
                 })
@@ -64,20 +64,18 @@ impl Installer<'_> {
         let view = self.cluster.wait_for_view(|_| true)?;
         let leader = view.leader().ok();
         let is_frozen = leader.map(|it| !it.status().allowed_builds.is_empty());
-        let mut readiness = self.checklist(&monitor_hosts, self.doctor_step())?;
+        let mut readiness = self.checklist(&watchers, self.doctor_step())?;
         if is_frozen.is_some() && inspection.faults(|it| it.is_required).is_empty() {
-            readiness = self.wait_for_services(&monitor_hosts, readiness)?;
+            readiness = self.wait_for_services(&watchers, readiness)?;
             if state_of(&readiness, Topic::Alerts) == Some(State::NotChecked) {
-                self.test_alerts(&monitor_hosts)?;
+                self.test_alerts(&watchers)?;
             }
             if is_frozen == Some(false) {
                 self.offer_freeze()?;
             }
-            readiness = self.checklist(&monitor_hosts, self.signed_doctor_step()?)?;
+            readiness = self.checklist(&watchers, self.signed_doctor_step()?)?;
         }
-        monitor_hosts
-            .iter()
-            .try_for_each(|it| self.fetch_backup(it))?;
+        watchers.iter().try_for_each(|it| self.fetch_backup(it))?;
         Ok(readiness)
     }
 
@@ -85,7 +83,7 @@ impl Installer<'_> {
         Step::new("doctor --readiness")
             .option("--nodes", self.cluster.nodes.join(","))
             .option("--ca", &self.cluster.ca)
-            .options("--page", self.run.answers.page_addresses())
+            .options("--page", self.setup.answers.page_addresses())
     }
 
     /// Outside headquarters' networks the nodes show their own items only to an administrator.
@@ -94,13 +92,13 @@ impl Installer<'_> {
             return Ok(self.doctor_step());
         }
         let (doctor, purpose) = (self.doctor_step(), "to read the nodes' checks");
-        let signed_step = self.run.with_signers(doctor, Role::Admin, 1, purpose)?;
+        let signed_step = self.setup.with_signers(doctor, Role::Admin, 1, purpose)?;
         Ok(signed_step.unwrap_or_else(|| self.doctor_step()))
     }
 
     /// The checklist, in which every watcher must pass. `doctor` asks the first.
-    fn checklist(&self, monitor_hosts: &[MonitorHost<'_>], doctor: Step) -> Outcome<Readiness> {
-        let Some((first_host, other_hosts)) = monitor_hosts.split_first() else {
+    fn checklist(&self, watchers: &[Watcher<'_>], doctor: Step) -> Outcome<Readiness> {
+        let Some((first_host, other_hosts)) = watchers.split_first() else {
             return self.run_doctor(doctor);
         };
         let with_code = |step: Step| {
@@ -109,8 +107,8 @@ impl Installer<'_> {
             step.options("--alert-code", codes.map(u32::to_string))
         };
         let mut readiness = self.run_doctor(with_code(first_host.add_tunnels(doctor)))?;
-        for monitor_host in other_hosts {
-            let doctor = with_code(monitor_host.add_tunnels(self.doctor_step()));
+        for watcher in other_hosts {
+            let doctor = with_code(watcher.add_tunnels(self.doctor_step()));
             let checks = self.run_doctor(doctor)?.checks.into_iter();
             let is_worse = |it: &Check| {
                 [Topic::Alerts, Topic::Backup].contains(&it.topic)
@@ -125,12 +123,12 @@ impl Installer<'_> {
 
     fn run_doctor(&self, doctor: Step) -> Outcome<Readiness> {
         let doctor = doctor.into_doctor()?;
-        on_network(Box::pin(doctor.readiness(self.run.output)))
+        block_on(Box::pin(doctor.readiness(self.setup.output)))
     }
 
     fn wait_for_services(
         &self,
-        monitor_hosts: &[MonitorHost<'_>],
+        watchers: &[Watcher<'_>],
         mut readiness: Readiness,
     ) -> Outcome<Readiness> {
         let is_starting = |readiness: &Readiness| {
@@ -142,16 +140,16 @@ impl Installer<'_> {
         };
         let started_at = Instant::now();
         if is_starting(&readiness) {
-            self.run.output.say("waiting for the first test reports, backups and alerts; this takes up to 3 minutes");
+            self.setup.output.say("waiting for the first test reports, backups and alerts; this takes up to 3 minutes");
         }
         while is_starting(&readiness) && started_at.elapsed() < STARTUP_TIMEOUT {
             std::thread::sleep(POLL_INTERVAL);
-            readiness = self.checklist(monitor_hosts, self.doctor_step())?;
+            readiness = self.checklist(watchers, self.doctor_step())?;
         }
         Ok(readiness)
     }
 
-    pub(super) fn alerts_target(&self) -> String {
+    pub(super) fn alerts_destination_text(&self) -> String {
         match self.hosting.alerts.strip_prefix(NTFY_URL) {
             Some(topic) => {
                 format!("Alerts go to the secret topic {topic}; subscribe to it in the app ntfy")
@@ -160,40 +158,35 @@ impl Installer<'_> {
         }
     }
 
-    fn test_alerts(&mut self, monitor_hosts: &[MonitorHost<'_>]) -> Outcome<()> {
-        let output = self.run.output;
-        let target = self.alerts_target();
-        output.say(&format!("{target}. Warn the person on call."));
+    fn test_alerts(&mut self, watchers: &[Watcher<'_>]) -> Outcome<()> {
+        let output = self.setup.output;
+        let destination = self.alerts_destination_text();
+        output.say(&format!("{destination}. Warn the person on call."));
         let is_wanted = self.options().alert_codes.is_empty()
-            && (self.run.options.import.yes
+            && (self.setup.options.import.yes
                 || output.ask_with_default("Send a test alert now?", true)?);
         if !is_wanted {
             return Ok(());
         }
-        for monitor_host in monitor_hosts {
-            let readiness = self.run_doctor(
-                monitor_host
-                    .add_tunnels(self.doctor_step())
-                    .flag("--test-alert"),
-            )?;
+        for watcher in watchers {
+            let readiness =
+                self.run_doctor(watcher.add_tunnels(self.doctor_step()).flag("--test-alert"))?;
             let alerts = readiness
                 .checks
                 .iter()
                 .filter(|it| it.topic == Topic::Alerts);
-            alerts.for_each(|it| output.say(&format!("{}: {}", monitor_host.label, it.says)));
+            alerts.for_each(|it| output.say(&format!("{}: {}", watcher.label, it.says)));
         }
         if output.can_ask() {
-            monitor_hosts
-                .iter()
-                .try_for_each(|it| self.ask_for_code(it))?;
+            watchers.iter().try_for_each(|it| self.ask_for_code(it))?;
         }
         Ok(())
     }
 
-    fn ask_for_code(&mut self, monitor_host: &MonitorHost<'_>) -> Outcome<()> {
+    fn ask_for_code(&mut self, watcher: &Watcher<'_>) -> Outcome<()> {
         let question = format!(
             "The code in the test alert from {}, six digits (leave empty if none came)",
-            monitor_host.label
+            watcher.label
         );
         let parse = |input: &str| {
             let digits = input.replace([' ', '.'], "");
@@ -203,8 +196,7 @@ impl Installer<'_> {
         while let Some(code) = ask_or_parse(None, &question, parse)? {
             self.hosting.alert_codes.insert(code);
             self.save()?;
-            let readiness =
-                self.checklist(std::slice::from_ref(monitor_host), self.doctor_step())?;
+            let readiness = self.checklist(std::slice::from_ref(watcher), self.doctor_step())?;
             let mut alerts = readiness
                 .checks
                 .iter()
@@ -218,21 +210,24 @@ impl Installer<'_> {
     }
 
     fn offer_freeze(&self) -> Outcome<()> {
-        let (run, now) = (self.run, SystemClock::start().unix().get());
+        let (setup, now) = (self.setup, SystemClock::start().unix().get());
         let question = "Freeze the build, so that no update changes the nodes before the night?";
-        let is_due = opening_time(&run.answers)?.0.get().saturating_sub(now) <= FREEZE_LEAD_SECONDS;
-        if !is_due || !(run.options.import.yes || run.output.ask_with_default(question, true)?) {
+        let is_due =
+            opening_time(&setup.answers)?.0.get().saturating_sub(now) <= FREEZE_LEAD_SECONDS;
+        if !is_due
+            || !(setup.options.import.yes || setup.output.ask_with_default(question, true)?)
+        {
             return Ok(());
         }
         let freeze = self.cluster.step("cluster freeze");
-        let step = run.with_signers(freeze, Role::Admin, 1, "to freeze the build")?;
-        step.map_or(Ok(()), |step| step.run(run.output))
+        let step = setup.with_signers(freeze, Role::Admin, 1, "to freeze the build")?;
+        step.map_or(Ok(()), |step| step.run(setup.output))
     }
 
     /// The checklist names a machine that has no backup yet.
-    fn fetch_backup(&self, monitor_host: &MonitorHost<'_>) -> Outcome<()> {
-        let answer = monitor_host.ssh.run(BACKUP_SCRIPT).unwrap_or_else(|error| {
-            let label = monitor_host.label;
+    fn fetch_backup(&self, watcher: &Watcher<'_>) -> Outcome<()> {
+        let answer = watcher.ssh.run(BACKUP_SCRIPT).unwrap_or_else(|error| {
+            let label = watcher.label;
             warn(&format!(
                 "the backup of {label} was not copied to this computer: {error}"
             ));
@@ -242,7 +237,7 @@ impl Installer<'_> {
         let is_plain = |name: &&str| name.starts_with("tally-") && !name.contains('/');
         let name = parts.next().and_then(|it| std::str::from_utf8(it).ok());
         match (name.filter(is_plain), parts.next()) {
-            (Some(name), Some(bytes)) => self.run.folder.write(&format!("backups/{name}"), bytes),
+            (Some(name), Some(bytes)) => self.setup.folder.write(&format!("backups/{name}"), bytes),
             (None, _) | (_, None) => Ok(()),
         }
     }

@@ -58,8 +58,10 @@ pub(in crate::cli::guided::setup) struct HostingSettings {
     pub(super) alerts: String,
     /// All codes that were typed, so that a mistyped one does not replace a good one.
     pub(super) alert_codes: BTreeSet<u32>,
+    /// The terms are those of Let's Encrypt.
     pub(super) accepts_terms: bool,
     pub(super) desk_networks: Vec<String>,
+    /// The host of a watcher that runs no node.
     pub(super) monitor: Option<String>,
     /// The slowest round trip before the first node was installed. It decides the timeouts of all nodes.
     pub(super) round_trip_ms: u64,

@@ -18,7 +18,7 @@ pub(super) type SentFile = (String, Vec<u8>);
 pub(super) struct Ssh {
     destination: String,
     is_root: bool,
-    can_ask: bool,
+    is_interactive: bool,
     sockets: TempDir,
 }
 
@@ -36,11 +36,11 @@ impl From<io::Error> for SshError {
 }
 
 impl Ssh {
-    pub(super) fn new(user: &str, host: &str, can_ask: bool) -> Result<Self, SshError> {
+    pub(super) fn new(user: &str, host: &str, is_interactive: bool) -> Result<Self, SshError> {
         Ok(Self {
             destination: format!("{user}@{host}"),
             is_root: user == "root",
-            can_ask,
+            is_interactive,
             // The path of a socket must be short.
             sockets: tempfile::Builder::new()
                 .prefix("tally-")
@@ -105,7 +105,7 @@ impl Ssh {
     fn command(&self, options: &[&str]) -> Command {
         let socket_path = shell::path(self.sockets.path().join("ssh"));
         let socket = format!("ControlPath={socket_path}");
-        let batch = if self.can_ask {
+        let batch = if self.is_interactive {
             "BatchMode=no"
         } else {
             "BatchMode=yes"

@@ -9,27 +9,27 @@ use crate::process::blocking;
 
 /// The mark of a log that a recovery has replaced.
 #[derive(Debug)]
-pub(crate) struct RetirementMark {
+pub(crate) struct LogReplacedMark {
     file: DurableFile,
-    is_retired: AtomicBool,
+    is_set: AtomicBool,
 }
 
-impl RetirementMark {
+impl LogReplacedMark {
     /// Reads the mark of this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, store::Error> {
-        let is_retired = AtomicBool::new(file.read_checksummed()?.is_some());
-        Ok(Self { file, is_retired })
+        let is_set = AtomicBool::new(file.read_checksummed()?.is_some());
+        Ok(Self { file, is_set })
     }
 
     /// Whether the log was replaced by a recovery.
-    pub(crate) fn is_retired(&self) -> bool {
-        self.is_retired.load(Ordering::Acquire)
+    pub(crate) fn is_set(&self) -> bool {
+        self.is_set.load(Ordering::Acquire)
     }
 
     /// Marks the log as replaced; `message` names the log that continues it. This takes effect immediately, even if it
     /// cannot be saved to disk.
-    pub(crate) fn retire(&self, message: &str) -> Result<(), store::Error> {
-        self.is_retired.store(true, Ordering::Release);
+    pub(crate) fn set(&self, message: &str) -> Result<(), store::Error> {
+        self.is_set.store(true, Ordering::Release);
         blocking::in_place(|| self.file.replace_checksummed(&format!("{message}\n")))
     }
 }
@@ -42,9 +42,9 @@ mod tests {
     fn a_retired_log_stays_retired_after_a_restart() {
         let folder = tempfile::tempdir().unwrap();
         let open =
-            || RetirementMark::open(DurableFile::new(folder.path().join("retired"))).unwrap();
-        assert!(!open().is_retired());
-        open().retire("it goes on as tally.example/r2").unwrap();
-        assert!(open().is_retired());
+            || LogReplacedMark::open(DurableFile::new(folder.path().join("retired"))).unwrap();
+        assert!(!open().is_set());
+        open().set("it goes on as tally.example/r2").unwrap();
+        assert!(open().is_set());
     }
 }

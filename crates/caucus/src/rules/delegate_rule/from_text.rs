@@ -1,11 +1,11 @@
-//! Reads the parts of a delegation as people write them.
+//! Reads the seats of a delegate rule as people write them.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Delegation;
+use super::DelegateRule;
 use crate::count::Delegates;
 use crate::id::DistrictId;
 
@@ -20,11 +20,11 @@ const FILLER_WORDS: [&str; 7] = [
     "party",
 ];
 
-impl Delegation {
+impl DelegateRule {
     /// The same rule for other delegates: `40`, or parts such as `25 at large, 3 in each district`. `districts` are
     /// those of the precincts. The error has the cause and the remedy.
-    pub fn with_parts(self, text: &str, districts: &[&DistrictId]) -> Result<Self, String> {
-        let (mut at_large, mut leaders, mut by_district) = (None, None, BTreeMap::new());
+    pub fn with_parsed_seats(self, text: &str, districts: &[&DistrictId]) -> Result<Self, String> {
+        let (mut at_large, mut party_leaders, mut by_district) = (None, None, BTreeMap::new());
         for part in text.split([',', ';', '+']).map(str::trim) {
             let unknown = || {
                 format!(
@@ -40,7 +40,7 @@ impl Delegation {
             let mut assign = |id: &DistrictId| by_district.insert(id.clone(), seats).is_some();
             let is_repeated = match words.collect::<Vec<_>>()[..] {
                 [] | ["at", "large"] | ["statewide"] => at_large.replace(seats).is_some(),
-                ["leader" | "leaders" | "pleo" | "pleos"] => leaders.replace(seats).is_some(),
+                ["leader" | "leaders" | "pleo" | "pleos"] => party_leaders.replace(seats).is_some(),
                 ["district"] => assign(&DistrictId::parse("state").map_err(|_| unknown())?),
                 ["each" | "per", "district"] | ["district", _] if districts.is_empty() => {
                     return Err(format!(
@@ -67,7 +67,7 @@ impl Delegation {
         Ok(Self {
             districts: by_district.into_iter().collect(),
             at_large: at_large.unwrap_or_default(),
-            leaders: leaders.unwrap_or_default(),
+            party_leaders: party_leaders.unwrap_or_default(),
             ..self
         })
     }

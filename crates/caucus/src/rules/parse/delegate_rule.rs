@@ -3,23 +3,24 @@
 use super::{method, optional, parse_delegate_count, read_districts, required};
 use crate::count::{Delegates, MAX_DELEGATES};
 use crate::line_reader::{LineError, Lines};
-use crate::rules::{Base, DelegateRounding, Delegation, Method, Rules};
+use crate::rules::{Base, DelegateRounding, DelegateRule, Method, Rules};
 use crate::sde::Sde;
 
 /// Reads the `delegates` lines, if they come next.
-pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<Delegation>, LineError> {
+pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineError> {
     if lines.peek_after("delegates").is_none() {
         return Ok(None);
     }
     let count = "a number of delegates";
     let share = "`more-than` or `at-least`, and a share";
-    let parse_leaders = |text: &str| parse_delegate_count(Some(text)).ok();
-    let parse_share = |text: &str| method::parse_threshold(text, Base::Votes);
+    let parse_seats = |text: &str| parse_delegate_count(Some(text)).ok();
+    let parse_share = |text: &str| method::parse_bound(text, Base::Votes);
     let what = "`largest-fraction` or `up-from-top`";
-    Ok(Some(Delegation {
+    Ok(Some(DelegateRule {
         districts: read_districts(lines, "delegates district")?,
         at_large: required(lines, "delegates at-large", count, Delegates::parse)?,
-        leaders: optional(lines, "delegates leaders", count, parse_leaders)?.unwrap_or_default(),
+        party_leaders: optional(lines, "delegates leaders", count, parse_seats)?
+            .unwrap_or_default(),
         threshold: optional(lines, "delegates qualify", share, parse_share)?,
         takes_all: optional(lines, "delegates all", share, parse_share)?,
         rounding: required(lines, "delegates rounding", what, DelegateRounding::parse)?,
@@ -28,8 +29,8 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<Delegation>, LineErro
 
 /// Why a count cannot have its delegates.
 pub(super) fn why_invalid(part: &Rules) -> Option<&'static str> {
-    let delegation = part.delegation()?;
-    let has_state = delegation.districts.iter().any(|(id, _)| id.is_state());
+    let delegate_rule = part.delegate_rule()?;
+    let has_state = delegate_rule.districts.iter().any(|(id, _)| id.is_state());
     Some(if part.award().is_some() {
         "a caucus with alignments divides its national delegates by its own rules"
     } else if part.method().is_partial() {
@@ -37,11 +38,11 @@ pub(super) fn why_invalid(part: &Rules) -> Option<&'static str> {
     } else if part.method() != Method::default() || part.is_question() {
         "a vote that divides delegates has no `seats` and no `needs`, and is no question; for the share that a \
          candidate needs, give a `delegate threshold`"
-    } else if !(1..=MAX_DELEGATES).contains(&delegation.total().get()) {
+    } else if !(1..=MAX_DELEGATES).contains(&delegate_rule.total().get()) {
         "a vote divides 1 to 10000 delegates"
-    } else if has_state && delegation.districts.len() > 1 {
+    } else if has_state && delegate_rule.districts.len() > 1 {
         "the state is one district or has several, but not both"
-    } else if delegation
+    } else if delegate_rule
         .takes_all
         .is_some_and(|it| it.is_reached(&Sde::of_number(1), &Sde::of_number(2)))
     {

@@ -12,7 +12,7 @@ const WINDOW_SECONDS: u64 = 60;
 
 /// The answers of each second that had any, the oldest first. All times are measured since the start of the process.
 #[derive(Debug, Default)]
-pub(crate) struct LastMinute(Mutex<VecDeque<SecondBucket>>);
+pub(crate) struct RecentAnswers(Mutex<VecDeque<SecondBucket>>);
 
 #[derive(Debug, Default)]
 struct SecondBucket {
@@ -23,7 +23,7 @@ struct SecondBucket {
     unanswered: u64,
 }
 
-impl LastMinute {
+impl RecentAnswers {
     pub(crate) fn add_receipt(&self, now: Duration, waited: Duration) {
         self.add(now, |bucket| {
             bucket.receipts += 1;
@@ -86,7 +86,7 @@ mod tests {
 
     #[test]
     fn sum_forgets_answers_after_a_minute() {
-        let (minute, at) = (LastMinute::default(), Duration::from_secs);
+        let (minute, at) = (RecentAnswers::default(), Duration::from_secs);
         minute.add_receipt(at(1), Duration::from_millis(900));
         minute.add_refusal(at(1), "stale");
         minute.add_receipt(at(30), Duration::from_millis(7));

@@ -1,11 +1,11 @@
-//! The contest of a generated night: its rules, and a roster and sheets that match them.
+//! The kind of a generated night: its rules, and a roster and sheets that match them.
 
 use caucus::{
     Cell, ColumnId, County, CountyId, CountyWorth, DistrictId, Kind, People, Roster, Rules, Unit,
     Worksheet,
 };
 use drill::Random;
-use drill::sheets::{Strengths, cast_votes, simulate_caucus, to_worksheet};
+use drill::sheets::{CandidateStrengths, cast_votes, simulate_caucus, to_worksheet};
 
 use crate::geography::Geography;
 use crate::scale::Scale;
@@ -36,7 +36,7 @@ const SUPPORT_PER_MILLE: [(&str, u64); 19] = [
 
 /// What people vote on.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Contest {
+pub enum NightKind {
     /// Delegates, by the rules of Iowa 2020.
     #[default]
     Iowa2020,
@@ -48,7 +48,7 @@ pub enum Contest {
     Count,
 }
 
-impl Contest {
+impl NightKind {
     pub(crate) fn rules(self) -> Rules {
         let text = match self {
             Self::Iowa2020 => return Rules::iowa_2020(),
@@ -88,7 +88,7 @@ impl Contest {
                     let people = attendance.get(&unit.id).map_or(0, |people| people.get());
                     let voters = people * random.between(5, 12) + 20;
                     if let Kind::Precinct { size, .. } = &mut unit.kind {
-                        *size = (!random.chance(20)).then_some(voters);
+                        *size = (!random.chance_per_mille(20)).then_some(voters);
                     }
                 }
             }
@@ -104,7 +104,7 @@ impl Contest {
         unit: &Unit,
         attendees: People,
     ) -> Worksheet {
-        let strengths = Strengths::from(
+        let strengths = CandidateStrengths::from(
             SUPPORT_PER_MILLE.map(|(id, weight)| (id.parse().expect("a short token"), weight)),
         );
         match self {

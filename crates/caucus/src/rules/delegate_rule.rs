@@ -16,13 +16,13 @@ use crate::phrases::{counted, listed, with_full_stops};
 /// The national delegates of a count, and the rule that divides them. Both shares are of the votes.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Delegation {
+pub struct DelegateRule {
     /// Delegates by district, ascending. The district `state` has all precincts.
     pub districts: Vec<(DistrictId, Delegates)>,
     /// Delegates at large.
     pub at_large: Delegates,
     /// Pledged party leaders and elected officials.
-    pub leaders: Delegates,
+    pub party_leaders: Delegates,
     /// The share of a part's votes that a candidate needs for any of its delegates.
     pub threshold: Option<Needs>,
     /// The share of all votes that takes every delegate.
@@ -45,17 +45,17 @@ crate::words! {
 }
 
 impl DistrictId {
-    /// Whether this district of a [`Delegation`] has all precincts.
+    /// Whether this district of a [`DelegateRule`] has all precincts.
     pub fn is_state(&self) -> bool {
         self.as_str() == "state"
     }
 }
 
-impl Delegation {
+impl DelegateRule {
     /// The delegates of all parts.
     pub fn total(&self) -> Delegates {
         let districts = self.districts.iter().map(|(_, seats)| *seats);
-        Delegates::sum(districts.chain([self.at_large, self.leaders]))
+        Delegates::sum(districts.chain([self.at_large, self.party_leaders]))
     }
 
     /// The rule in whole sentences, for people who compare it with their party's.
@@ -70,12 +70,12 @@ impl Delegation {
         }
         let extras = [
             (self.at_large, "at large"),
-            (self.leaders, "for party leaders"),
+            (self.party_leaders, "for party leaders"),
         ];
         let extras = extras.iter().filter(|(seats, _)| *seats > Delegates::ZERO);
         parts.extend(extras.map(|(seats, name)| format!("{seats} {name}")));
         let total = counted(self.total(), "national delegate");
-        let (total, scope) = if self.total() == self.at_large {
+        let (total, location) = if self.total() == self.at_large {
             (total, "")
         } else {
             let parts = listed(&parts, "and");
@@ -83,7 +83,7 @@ impl Delegation {
             (total, " there")
         };
         let takes_all = self.takes_all.map(|it| {
-            let owner = if scope.is_empty() {
+            let owner = if location.is_empty() {
                 "the"
             } else {
                 "the whole state's"
@@ -92,7 +92,7 @@ impl Delegation {
             format!("A candidate with {share} of {owner} votes takes all")
         });
         let sharers = match self.threshold {
-            Some(it) => format!("candidates with {} of the votes{scope}", it.in_words()),
+            Some(it) => format!("candidates with {} of the votes{location}", it.in_words()),
             None => "candidates".into(),
         };
         let start = takes_all.as_ref().map_or("The", |_| "Otherwise the");
@@ -111,14 +111,14 @@ impl Delegation {
 }
 
 /// The lines of the rule file.
-impl fmt::Display for Delegation {
+impl fmt::Display for DelegateRule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (district, seats) in &self.districts {
             writeln!(f, "delegates district {district} {seats}")?;
         }
         writeln!(f, "delegates at-large {}", self.at_large)?;
-        if self.leaders > Delegates::ZERO {
-            writeln!(f, "delegates leaders {}", self.leaders)?;
+        if self.party_leaders > Delegates::ZERO {
+            writeln!(f, "delegates leaders {}", self.party_leaders)?;
         }
         for (word, rule) in [("qualify", self.threshold), ("all", self.takes_all)] {
             if let Some(rule) = rule {

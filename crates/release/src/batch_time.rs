@@ -7,12 +7,12 @@ const FEBRUARY_2020: DateTime = DateTime::constant(2020, 2, 1, 0, 0, 0, 0);
 /// The time at which a batch was published, such as `2020-02-06T01:00:19.232032`.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 #[display("{text}")]
-pub struct Stamp {
+pub struct BatchTime {
     text: String,
     ms: u64,
 }
 
-impl Stamp {
+impl BatchTime {
     /// Parses a time in February 2020. All releases are from that month.
     pub fn parse(text: &str) -> Option<Self> {
         let time = DateTime::strptime("%Y-%m-%dT%H:%M:%S%.f", text).ok()?;
@@ -39,8 +39,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stamp_is_milliseconds_of_february() {
-        let ms = |text| Stamp::parse(text).map(|stamp| stamp.ms());
+    fn batch_time_is_milliseconds_of_february() {
+        let ms = |text| BatchTime::parse(text).map(|time| time.ms());
         assert_eq!(ms("2020-02-01T00:00:00.000000"), Some(0));
         assert_eq!(
             ms("2020-02-06T01:00:19.232032"),

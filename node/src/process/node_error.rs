@@ -11,7 +11,7 @@ use crate::process::system_errors::{self, Cause, with_advice};
 
 /// The error that ended a node. Its text says what to do.
 #[derive(Debug, thiserror::Error)]
-pub enum StartError {
+pub enum NodeError {
     /// The configuration, or a file it names, cannot be used.
     #[error("{}", with_advice(.0.to_string()))]
     Config(#[from] ConfigError),
@@ -118,7 +118,7 @@ pub enum StartError {
     Panicked,
 }
 
-impl StartError {
+impl NodeError {
     /// The error for a key or certificate file that cannot be used.
     pub(crate) fn credential(
         what: &'static str,
@@ -204,7 +204,7 @@ pub(crate) fn error_chain(error: &dyn Error) -> String {
     text
 }
 
-impl From<store::Error> for StartError {
+impl From<store::Error> for NodeError {
     fn from(error: store::Error) -> Self {
         match error {
             store::Error::Locked { .. } => Self::Locked(error),
@@ -229,22 +229,22 @@ mod tests {
             let (action, file) = ("read", PathBuf::from("file"));
             let (table, what) = (ledger::Table::Side, source().to_string());
             let errors = [
-                StartError::Config(ConfigError::Unreadable {
+                NodeError::Config(ConfigError::Unreadable {
                     file: file.clone(),
                     source: source(),
                 }),
-                StartError::credential("secret key", &file, &source()),
-                StartError::from(store::Error::Disk {
+                NodeError::credential("secret key", &file, &source()),
+                NodeError::from(store::Error::Disk {
                     action: action.to_owned(),
                     source: source().into(),
                 }),
-                StartError::Unreadable(ledger::Fault::Storage { table, what }),
-                StartError::File {
+                NodeError::Unreadable(ledger::Fault::Storage { table, what }),
+                NodeError::File {
                     action,
                     file,
                     source: source(),
                 },
-                StartError::Replica(source().to_string()),
+                NodeError::Replica(source().to_string()),
             ];
             errors.map(|error| error.exit_code())
         };
@@ -262,7 +262,7 @@ mod tests {
     #[test]
     fn a_file_that_cannot_be_opened_is_named_with_the_reason_and_the_cure() {
         let denied = || io::Error::from_raw_os_error(13);
-        let directory = StartError::from(store::Error::Disk {
+        let directory = NodeError::from(store::Error::Disk {
             action: "open `/var/lib/tally/lock`".to_owned(),
             source: denied().into(),
         });
@@ -272,7 +272,7 @@ mod tests {
             directory.to_string(),
             format!("open `/var/lib/tally/lock`: {cure}")
         );
-        let file = StartError::File {
+        let file = NodeError::File {
             action: "open the published checkpoints",
             file: PathBuf::from("/var/lib/tally/checkpoints.log"),
             source: denied(),
@@ -281,7 +281,7 @@ mod tests {
             file.to_string(),
             format!("open the published checkpoints `/var/lib/tally/checkpoints.log`: {cure}")
         );
-        let key = StartError::Credential {
+        let key = NodeError::Credential {
             what: "secret key",
             file: PathBuf::from("log.key"),
             reason: "not a key file".to_owned(),

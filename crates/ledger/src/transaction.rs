@@ -1,5 +1,5 @@
-//! The changes of one command in progress. Reads see the command's own writes. Nothing leaves the draft until the
-//! whole command is accepted.
+//! The changes of one command in progress. Reads see the command's own writes. Nothing leaves the transaction until
+//! the whole command is accepted.
 //!
 //! Leaves are appended here, and their rows enter the leaf digest here.
 
@@ -18,11 +18,10 @@ use crate::rows::{self, NamedRow, RowKey, TypedTable};
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::value::{CacheableRow, Value};
 
-/// The overlay of one command. Its unsealed rows are those written since the last leaf was sealed; the next digest
-/// covers them.
-pub(crate) type Draft<'a, T> = Overlay<'a, T>;
+/// The pending writes of one command. The next digest covers the rows written since the last leaf was finished.
+pub(crate) type Transaction<'a, T> = Overlay<'a, T>;
 
-impl<T: Tables> Draft<'_, T> {
+impl<T: Tables> Transaction<'_, T> {
     pub(crate) fn put<K: RowKey, V: CacheableRow>(
         &mut self,
         table: TypedTable<K, V>,
@@ -44,7 +43,7 @@ impl<T: Tables> Draft<'_, T> {
     }
 
     /// Appends a leaf with these exact bytes to the tree; `hash` and `text_hash` are hashes of them. The caller then
-    /// writes the leaf's other rows and ends it with [`Draft::seal_leaf`].
+    /// writes the leaf's other rows and ends it with [`Transaction::finish_leaf`].
     pub(crate) fn append_leaf(
         &mut self,
         bytes: &[u8],
@@ -54,7 +53,7 @@ impl<T: Tables> Draft<'_, T> {
         let mut frontier = rows::FRONTIER.get(self)?.unwrap_or_default();
         let leaf = LeafRef::new(LeafIndex::new(frontier.size().get()), hash);
         for node in frontier.push(leaf.hash) {
-            self.put(rows::NODES, &(node.level, node.index), node.hash);
+            self.put(rows::TREE_NODES, &(node.level, node.index), node.hash);
         }
         self.set(rows::FRONTIER, frontier);
         self.put(rows::LEAVES, &leaf.index, RawBytes(bytes.to_vec()));
@@ -64,22 +63,22 @@ impl<T: Tables> Draft<'_, T> {
     }
 
     /// Appends a note as a leaf and marks its id as used by its signers.
-    pub(crate) fn append_note(&mut self, act: &AuthenticAct) -> Result<LeafRef, Fault> {
+    pub(crate) fn append_act(&mut self, act: &AuthenticAct) -> Result<LeafRef, Fault> {
         let leaf = self.append_leaf(act.note.bytes(), act.leaf_hash, &act.text_hash)?;
         for signer in &act.signers {
             let id = (signer.key.clone(), act.id);
-            self.put(rows::SIGNER_IDS, &id, leaf.index);
+            self.put(rows::USED_NOTE_IDS, &id, leaf.index);
         }
         Ok(leaf)
     }
 
-    /// Seals the leaf of an act that took effect, and returns its outcome.
+    /// Finishes the leaf of an act that took effect, and returns its outcome.
     pub(crate) fn finish_act(
         &mut self,
         act: &AuthenticAct,
         leaf: LeafRef,
     ) -> Result<Outcome, ApplyError> {
-        self.seal_leaf(leaf.index)?;
+        self.finish_leaf(leaf.index)?;
         Ok(self.applied_outcome(act, leaf)?)
     }
 
@@ -105,8 +104,8 @@ impl<T: Tables> Draft<'_, T> {
     }
 
     /// Records that the current leaf is about a county or about everything.
-    pub(crate) fn set_scope(&mut self, scope: Scope) {
-        self.unit_changes.set_scope(scope);
+    pub(crate) fn set_leaf_scope(&mut self, scope: Scope) {
+        self.unit_changes.set_leaf_scope(scope);
     }
 
     /// Writes the changes to units: a trail row for each scope, and one row for the feed.
@@ -127,28 +126,28 @@ impl<T: Tables> Draft<'_, T> {
     }
 
     /// Ends a leaf: everything written since the previous one enters the digest under this index.
-    pub(crate) fn seal_leaf(&mut self, index: LeafIndex) -> Result<(), Fault> {
+    pub(crate) fn finish_leaf(&mut self, index: LeafIndex) -> Result<(), Fault> {
         self.write_unit_changes(index)?;
         let missing = corrupt(
             Table::LeafDigest,
             "the digest of the leaf before is missing",
         );
         let previous = rows::leaf_digest(self, TreeSize::new(index.get()))?.ok_or(missing)?;
-        let digest = changes::leaf_digest(&previous, index, self.unsealed_rows());
+        let digest = changes::leaf_digest(&previous, index, self.undigested_rows());
         self.put(rows::LEAF_DIGESTS, &index, digest);
-        self.seal();
+        self.mark_digested();
         Ok(())
     }
 
     /// Ends a command: the rows written to the side state enter the side digest.
-    pub(crate) fn seal_side_state(&mut self) -> Result<(), Fault> {
-        if self.unsealed_rows().next().is_none() {
+    pub(crate) fn update_side_digest(&mut self) -> Result<(), Fault> {
+        if self.undigested_rows().next().is_none() {
             return Ok(());
         }
         let previous = rows::SIDE_DIGEST.get(self)?.unwrap_or(EMPTY_DIGEST);
-        let digest = changes::side_digest(&previous, self.unsealed_rows());
+        let digest = changes::side_digest(&previous, self.undigested_rows());
         self.set(rows::SIDE_DIGEST, digest);
-        self.seal();
+        self.mark_digested();
         Ok(())
     }
 }

@@ -1,4 +1,4 @@
-//! The facts of one look, before they are judged.
+//! The facts of one poll, before they are judged.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -10,12 +10,12 @@ use crate::site::Site;
 
 /// All answers at one time.
 #[derive(Debug)]
-pub(crate) struct Snapshot {
+pub(crate) struct Observation {
     /// In Unix seconds, by this machine's clock.
     pub(crate) now: u64,
     pub(crate) view: View,
     /// In the order of the view.
-    pub(crate) nodes: Vec<NodeSnapshot>,
+    pub(crate) nodes: Vec<NodeObservation>,
     pub(crate) external: ExternalChecks,
     pub(crate) canary: Option<CanaryState>,
     pub(crate) comparisons: Comparisons,
@@ -49,7 +49,7 @@ impl Comparison {
 }
 
 #[derive(Debug)]
-pub(crate) struct NodeSnapshot {
+pub(crate) struct NodeObservation {
     /// Its id, or its address if no node has told the id.
     pub(crate) name: String,
     /// Nodes of earlier releases send none.
@@ -60,10 +60,10 @@ pub(crate) struct NodeSnapshot {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ExternalChecks {
     /// The first and the second address on the cards.
-    pub(crate) addresses: [Option<AddressProbe>; 2],
-    pub(crate) results_site: String,
+    pub(crate) card_sites: [Option<SiteProbe>; 2],
+    pub(crate) results_url: String,
     /// The certificates behind the readers' address.
-    pub(crate) results_probe: Option<AddressProbe>,
+    pub(crate) results_probe: Option<SiteProbe>,
     /// The age of the results at the readers' address in seconds, or why there are none.
     pub(crate) results_age: Option<Result<u64, String>>,
     pub(crate) backup: Option<BackupState>,
@@ -71,13 +71,16 @@ pub(crate) struct ExternalChecks {
 
 impl ExternalChecks {
     /// The addresses whose certificates are watched.
-    pub(crate) fn watched_addresses(&self) -> impl Iterator<Item = &AddressProbe> {
-        self.addresses.iter().chain([&self.results_probe]).flatten()
+    pub(crate) fn card_and_results_sites(&self) -> impl Iterator<Item = &SiteProbe> {
+        self.card_sites
+            .iter()
+            .chain([&self.results_probe])
+            .flatten()
     }
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct AddressProbe {
+pub(crate) struct SiteProbe {
     pub(crate) site: Site,
     /// The machines behind its name, or why the name leads to none.
     pub(crate) machines: Result<Vec<MachineProbe>, String>,
@@ -109,10 +112,10 @@ pub struct CanaryState {
     /// When the last receipt came, in Unix seconds.
     pub last_receipt: Option<u64>,
     /// How many have failed since.
-    pub failed: u64,
+    pub failure_streak: u64,
 }
 
-impl Snapshot {
+impl Observation {
     /// The nodes that have sent both their status and their activity.
     pub(crate) fn activities(&self) -> impl Iterator<Item = (&NodeStatus, &NodeActivity)> {
         let nodes = self.view.responding();
@@ -158,7 +161,7 @@ pub(crate) struct AnswerCounts {
     pub(crate) refusals: BTreeMap<String, u64>,
 }
 
-impl AddressProbe {
+impl SiteProbe {
     /// Whether the page loads from at least one machine.
     pub(crate) fn serves_page(&self) -> bool {
         self.machines.iter().flatten().any(|it| it.fault.is_none())

@@ -10,12 +10,12 @@ use crate::place::{Level, PlaceId};
 
 /// The outcomes and the map of a [`Publication`](crate::Publication). The default has neither.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Supplement {
+pub struct OutcomesAndFips {
     outcomes: Vec<Announcement>,
     map: Option<Map>,
 }
 
-impl Supplement {
+impl OutcomesAndFips {
     /// Reads it from the same view as the publication. Under an embargo it has no outcome.
     pub fn read<T: Tables>(view: &View<'_, T>) -> Result<Self, Fault> {
         let roster = view.of_contest(None).shared_roster()?;

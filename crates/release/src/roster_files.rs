@@ -7,9 +7,9 @@ use caucus::{
     County, CountyId, CountyWorth, DistrictId, Kind, MAX_DELEGATES, PoolId, Roster, Rules, Unit,
     UnitId, parse_name,
 };
-use spreadsheet::{FieldError, Row, SkippedLines, Table, TableError, table_in};
+use spreadsheet::{FieldError, Row, SkippedLines, Table, TableError, table_path};
 
-use crate::stamp::Stamp;
+use crate::batch_time::BatchTime;
 
 const UNIT_COLUMNS: [&str; 9] = [
     "precinct_id",
@@ -32,7 +32,7 @@ const COUNTY_COLUMNS: [&str; 5] = [
 
 /// The units of a contest, and how its releases name them.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Places {
+pub struct RosterFiles {
     /// Counties and units.
     pub roster: Roster,
     /// The units by their ids in the party's feed.
@@ -51,15 +51,15 @@ pub struct UnitLabel {
     /// The unit's code in its county.
     pub code: String,
     /// When the batch that first showed the unit was published.
-    pub batch: Stamp,
+    pub first_published_at: BatchTime,
 }
 
-impl Places {
+impl RosterFiles {
     /// Reads `precincts.csv` and `counties.csv` from a folder. The pools of satellites come from `rules`.
     pub fn read(dir: &Path, rules: &Rules) -> Result<Self, TableError> {
-        let county_table = Table::read(&table_in(dir, "counties"), &COUNTY_COLUMNS)?;
+        let county_table = Table::read(&table_path(dir, "counties"), &COUNTY_COLUMNS)?;
         let counties = parse_counties(&county_table)?;
-        let table = Table::read(&table_in(dir, "precincts"), &UNIT_COLUMNS)?;
+        let table = Table::read(&table_path(dir, "precincts"), &UNIT_COLUMNS)?;
         let mut units = BTreeMap::new();
         let mut labels = BTreeMap::new();
         for row in table.rows() {
@@ -69,7 +69,11 @@ impl Places {
                 unit: unit.id.clone(),
                 county: row.text("county").to_owned(),
                 code: row.text("code").to_owned(),
-                batch: row.parse("published_batch_utc", Stamp::parse, FieldError::NotAStamp)?,
+                first_published_at: row.parse(
+                    "published_batch_utc",
+                    BatchTime::parse,
+                    FieldError::NotAStamp,
+                )?,
             };
             if labels.insert(feed_id.clone(), label).is_some() {
                 return Err(row.wrong("precinct_id", FieldError::Twice(feed_id)));
