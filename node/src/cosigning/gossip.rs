@@ -111,7 +111,7 @@ fn own_gossip(core: &Core, tables: &TablesSnapshot<'_>) -> Result<GossipResponse
     let (cosigner, checkpoints) = (&core.disk.cosigner, &core.disk.checkpoints);
     let signed = cosigner.last_signed();
     let signed = signed.map(|(checkpoint, line)| SignedCheckpoint::new(checkpoint, line));
-    let completed = checkpoints.newest_final().unwrap_or_else(|error| {
+    let newest_final = checkpoints.newest_final().unwrap_or_else(|error| {
         tracing::warn!(%error, "the published checkpoints cannot be read");
         None
     });
@@ -123,8 +123,9 @@ fn own_gossip(core: &Core, tables: &TablesSnapshot<'_>) -> Result<GossipResponse
         signed: signed.as_ref().map(encode).unwrap_or_default(),
         published: published.as_deref().map(encode).unwrap_or_default(),
         // This checkpoint may have gained its last line after larger ones were published.
-        completed: completed.as_ref().map(encode).unwrap_or_default(),
+        completed: newest_final.as_ref().map(encode).unwrap_or_default(),
         freeze: core.disk.allowed_builds.bytes().into(),
+        // This build supports headquarters.
         work: true,
         excluded: is_build_excluded(core),
         rule_level: RuleLevel::NEWEST.get(),

@@ -127,6 +127,7 @@ async fn call_service(
             .map_err(|_elapsed| CallError::TimedOut)?,
     };
     if access.as_ref().is_some_and(|it| it.predates_embargo(core)) {
+        // The answer may have embargoed figures. This reason makes the caller try again.
         return Err(RejectReason::Backlog.into());
     }
     if access.is_some_and(|it| it.is_private()) {
