@@ -53,7 +53,7 @@ pub(crate) fn sentence(code: FindingCode) -> String {
             Code::AttestDiffers,
             "a second entry differs from the report",
         ),
-        (Code::RivalDiffers, "another report has other figures"),
+        (Code::RivalDiffers, "another report had other figures"),
         (Code::Asked, "a reviewer has asked the chair"),
         (Code::HeldByReview, "a reviewer keeps it under review"),
         (

@@ -76,7 +76,7 @@ export const en = {
   /** The reasons for a review that her own numbers do not show, by the codes of their findings. */
   reviewFor: table({
     E_attest_differs: "Your secretary or somebody else read other numbers on the paper sheet.",
-    E_rival_differs: "Another report of your precinct has other numbers.",
+    E_rival_differs: "Another report of your precinct had other numbers.",
     E_duplicate_row: "Another precinct reported exactly the same numbers.",
     E_missing_group: "The report lacks a candidate who was added later.",
     E_asked: "Headquarters has a question for you.",
@@ -204,7 +204,7 @@ export const es: typeof en = {
   reviewOfOwn: "Los números del reporte no cuadran.",
   reviewFor: {
     E_attest_differs: "Su secretario u otra persona leyó otros números en la hoja de papel.",
-    E_rival_differs: "Otro reporte de su precinto tiene otros números.",
+    E_rival_differs: "Otro reporte de su precinto tenía otros números.",
     E_duplicate_row: "Otro precinto reportó exactamente los mismos números.",
     E_missing_group: "En el reporte falta un candidato que se añadió después.",
     E_asked: "La sede tiene una pregunta para usted.",
