@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Dispute, OpenReason, Prospect, Ranking, Rules, Standing, TotalsError, Unit, UnitId, UnitState,
+    Dispute, OpenReason, Prospect, Ranking, Standing, TotalsError, Unit, UnitId, UnitState,
     Worksheet,
 };
 use ledger::{Fault, Table, Tables, View};
 
-use crate::summary::Summary;
+use crate::summary::{Summary, current_sheet};
 
 /// The open precincts of one contest. A closed precinct that has reported all the same is among them.
 #[derive(Debug, Clone)]
@@ -139,15 +139,4 @@ const fn overflow_fault(_: TotalsError) -> Fault {
         table: Table::CountyTotal,
         what: "the sums are beyond 64 bits",
     }
-}
-
-/// The part of a unit's current report that these rules cover.
-pub(crate) fn current_sheet<T: Tables>(
-    view: &View<'_, T>,
-    unit: &UnitId,
-    rules: &Rules,
-) -> Result<Option<Worksheet>, Fault> {
-    let current_report = view.head(unit)?;
-    let sheet = current_report.map(|report| view.figures_of(&report));
-    Ok(sheet.transpose()?.flatten().and_then(|it| it.part(rules)))
 }

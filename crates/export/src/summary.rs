@@ -11,7 +11,6 @@ use ledger::{Fault, Release, Tables, UnitSummary, View};
 
 use crate::night::Shown;
 use crate::official::Official;
-use crate::open_precincts::current_sheet;
 use crate::progress::Progress;
 
 /// What a report adds to each group's total, and its sheet.
@@ -211,4 +210,15 @@ fn sheet_with_sdes<T: Tables>(
         let sdes = caucus::unit_sdes(unit, &sheet, &totals, roster, rules);
         (sdes, sheet)
     }))
+}
+
+/// The part of a unit's current report that these rules cover.
+pub(crate) fn current_sheet<T: Tables>(
+    view: &View<'_, T>,
+    unit: &UnitId,
+    rules: &Rules,
+) -> Result<Option<Worksheet>, Fault> {
+    let current_report = view.head(unit)?;
+    let sheet = current_report.map(|report| view.figures_of(&report));
+    Ok(sheet.transpose()?.flatten().and_then(|it| it.part(rules)))
 }

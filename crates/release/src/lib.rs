@@ -24,6 +24,7 @@ mod arrivals;
 mod audit;
 mod batch_time;
 mod night_count;
+mod paths;
 mod pools;
 mod published;
 mod roster_files;

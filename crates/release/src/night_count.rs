@@ -9,7 +9,7 @@
 //! The name of a snapshot contains its day, such as `20191020-1940`. The columns of the turnout files determine the
 //! form of the sheet. If a snapshot has no attendance for a precinct, it is the number of votes and rejected ballots.
 
-pub(crate) mod files;
+mod files;
 mod sums;
 mod turnout;
 mod votes;
@@ -22,7 +22,8 @@ use caucus::{
     Worksheet,
 };
 
-use files::{snapshot_paths, stem_of, turnout_of};
+use crate::paths::stem_of;
+use files::{snapshot_paths, turnout_of};
 use spreadsheet::{FieldError, Table, TableError};
 use votes::{ListedPrecinct, Turnout, VOTE_COLUMNS, VotesFile, name_key};
 

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use caucus::{Finding, PublishedFigure, PublishedRow, Rules, UnitId, changed_after_publication};
 use spreadsheet::{TableError, is_table};
 
+use crate::paths::paths_in;
 use crate::roster_files::RosterFiles;
 use crate::snapshot::{Equivalents, Snapshot};
 
@@ -151,14 +152,4 @@ pub fn snapshot_files(folder: &Path) -> Result<Vec<PathBuf>, TableError> {
         return Err(TableError::NoSnapshot { folder });
     }
     Ok(files)
-}
-
-/// Everything in a folder, in any order.
-pub(crate) fn paths_in(folder: &Path) -> Result<Vec<PathBuf>, TableError> {
-    let paths = std::fs::read_dir(folder)
-        .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
-    paths.map_err(|source| TableError::Unreadable {
-        path: folder.display().to_string(),
-        source,
-    })
 }

@@ -9,7 +9,7 @@ use caucus::{
 use spreadsheet::{FieldError, Row, SkippedLines, Table, TableError};
 use text::is_digits;
 
-use crate::night_count::files::stem_of;
+use crate::paths::stem_of;
 use crate::published::{PublishedUnit, parse_sde};
 use crate::roster_files::{RosterFiles, UnitLabel};
 

@@ -11,7 +11,7 @@ use super::{Story, is_published};
 use crate::canvass::overrule_reason;
 use crate::decimal::SDE_DECIMALS;
 use crate::names::area_name;
-use crate::open_precincts::current_sheet;
+use crate::summary::current_sheet;
 
 /// The largest number of notes of one unit. If it has more, the newest are listed; the log has all.
 const MAX_NOTES: usize = 256;

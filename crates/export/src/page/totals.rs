@@ -17,7 +17,7 @@ use super::is_published;
 use super::outcome::CountySupport;
 use crate::canvass::PaperCounts;
 use crate::map::Map;
-use crate::open_precincts::current_sheet;
+use crate::summary::current_sheet;
 use crate::{Announcement, Progress, Shown, Summary, precincts};
 
 /// The first screen of the results page. For a whole election with contests it has `contests` instead of `groups`,

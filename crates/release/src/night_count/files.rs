@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use spreadsheet::{TableError, is_table};
 
-use crate::series::paths_in;
+use crate::paths::{paths_in, stem_of};
 
 /// The tables whose names begin with `prefix`, in the order of their days.
 pub(super) fn snapshot_paths(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, TableError> {
@@ -17,11 +17,6 @@ pub(super) fn snapshot_paths(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>
         }
     }
     Ok(paths.into_iter().map(|(_, path)| path).collect())
-}
-
-pub(crate) fn stem_of(file: &Path) -> String {
-    let name = file.file_stem().unwrap_or_default();
-    name.to_string_lossy().into_owned()
 }
 
 /// The day, and perhaps the time, in the name of a snapshot: `20191020-1940`.

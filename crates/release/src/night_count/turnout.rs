@@ -6,9 +6,9 @@ use std::path::Path;
 
 use spreadsheet::{FieldError, Row, Table, TableError};
 
-use super::files::stem_of;
 use super::sums::has_sum_label;
 use super::votes::{ListedPrecinct, Turnout, VotesFile, line_warning, name_key};
+use crate::paths::stem_of;
 
 /// Gives the precincts their turnout.
 pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableError> {

@@ -6,7 +6,7 @@ use std::path::Path;
 use spreadsheet::{FieldError, Row, Table, TableError};
 use text::words;
 
-use super::files::stem_of;
+use crate::paths::stem_of;
 
 /// The required columns.
 pub(super) const VOTE_COLUMNS: [&str; 4] = ["county", "precinct", "candidate", "votes"];
