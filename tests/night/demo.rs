@@ -59,12 +59,14 @@ fn demo_without_node_says_that_it_skipped_the_recount() {
     assert!(printed.contains(skipped), "{printed}");
 }
 
-/// A stand-in for Node.js copies what the demo has printed when the recount first calls it.
+/// A stand-in for Node.js holds up the recount until the demo has printed a result, or for a minute. Then it copies
+/// what the demo has printed.
 #[test]
-fn demo_prints_the_result_before_the_recount_begins() {
+fn demo_prints_the_result_without_waiting_for_the_recount() {
     let folder = tempfile::tempdir().unwrap();
     let script = r#"
-        printf '#!/bin/sh\ncp printed printed-before\nexit 1\n' >node && chmod +x node
+        wait='for i in $(seq 600); do grep -q leads printed && break; sleep 0.1; done'
+        printf '#!/bin/sh\n%s\ncp printed printed-before\nexit 1\n' "$wait" >node && chmod +x node
         PATH=$PWD:$PATH "$0" --recount --feed "$1" >printed"#;
     let demo = env!("CARGO_BIN_EXE_demo");
     let shell = Program::new("sh").folder(folder.path());
