@@ -12,7 +12,14 @@ import { needs } from "./tools.mjs";
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "tally-manual-"));
 const MDBOOK = needs("mdBook");
-const FOR_CONTRIBUTORS = ["CONTRIBUTING.md", "architecture.md", "decisions.md", "releases.md", "testing.md"];
+const FOR_CONTRIBUTORS = [
+  "CONTRIBUTING.md",
+  "architecture.md",
+  "decisions.md",
+  "releases.md",
+  "testing.md",
+  "vocabulary.md",
+];
 const faults = [];
 let [browser, page] = [];
 
