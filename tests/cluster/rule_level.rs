@@ -43,8 +43,8 @@ async fn a_new_cluster_begins_with_the_newest_rules() {
 async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
     let released = released_node::first();
     let this = beside_this_program("tally-node").unwrap();
-    let nobody = witness_at(ports::reserve(1).unwrap()[0]);
-    let stage = Stage::prepare_released(4, nobody, released.clone()).unwrap();
+    let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
+    let stage = Stage::prepare_released(4, absent_witness, released.clone()).unwrap();
     let stage = stage.run().await.unwrap();
     stage.report(0).await.unwrap();
     let cluster = &stage.cluster;

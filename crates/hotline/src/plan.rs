@@ -52,7 +52,7 @@ impl Plan {
         }
     }
 
-    /// The fewest stations at which nobody waits longer than `max_wait`. None if even 10,000 are too few.
+    /// The fewest stations at which no caller waits longer than `max_wait`. None if even 10,000 are too few.
     pub fn stations_for(&self, max_wait: Duration) -> Option<NonZeroU32> {
         let try_stations = |stations: u32| {
             let stations = NonZeroU32::new(stations)?;
@@ -144,7 +144,7 @@ mod tests {
         let within = arrivals.iter().filter(|call| middle.contains(&call.at));
         // Three quarters of the area under the triangle.
         assert!(within.count().abs_diff(1_324) < 5);
-        let nobody = Plan { calls: 0, ..plan };
-        assert_eq!(nobody.forecast().cleared, Duration::ZERO);
+        let no_calls = Plan { calls: 0, ..plan };
+        assert_eq!(no_calls.forecast().cleared, Duration::ZERO);
     }
 }

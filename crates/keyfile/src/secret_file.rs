@@ -162,9 +162,9 @@ mod tests {
             let path = folder.path().join(name);
             std::fs::write(&path, "secret\n").unwrap();
             set(&path, 0o644);
-            let said = SecretFile::read(&path).unwrap();
-            let said = said.exposure().unwrap().to_string();
-            let command = said.split('`').nth(1).unwrap();
+            let file = SecretFile::read(&path).unwrap();
+            let warning = file.exposure().unwrap().to_string();
+            let command = warning.split('`').nth(1).unwrap();
             let ran = Command::new("sh").args(["-c", command]).status().unwrap();
             assert!(ran.success(), "{command}");
             assert!(SecretFile::read(&path).unwrap().exposure().is_none());

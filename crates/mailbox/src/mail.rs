@@ -253,8 +253,8 @@ mod tests {
         let mut raw = "Content-Type: message/rfc822\r\n\r\n".repeat(100_000);
         raw.push_str("Subject: the innermost\r\n\r\nhello");
         let parsed = take_apart(raw.as_bytes(), &Night::small(20).roster);
-        let said = parsed.mail.remarks.join("\n");
-        assert!(said.contains("messages within messages"), "{said}");
+        let remarks = parsed.mail.remarks.join("\n");
+        assert!(remarks.contains("messages within messages"), "{remarks}");
     }
 
     #[test]
@@ -265,9 +265,9 @@ mod tests {
         attachments.extend(pictures.iter().map(|bytes| ("sheet.png", bytes.as_slice())));
         let parsed = take_apart(&message("=HYPERLINK(1)", &attachments), &roster);
         assert_eq!((parsed.images.len(), parsed.mail.images.len()), (12, 12));
-        let said = parsed.mail.remarks.join("\n");
-        assert!(said.contains("“scan.jpg” is a PDF"), "{said}");
-        assert!(said.contains("more than 12"), "{said}");
+        let remarks = parsed.mail.remarks.join("\n");
+        assert!(remarks.contains("“scan.jpg” is a PDF"), "{remarks}");
+        assert!(remarks.contains("more than 12"), "{remarks}");
         assert_eq!(parsed.mail.subject, "=HYPERLINK(1)");
         assert_eq!(parsed.mail.unit, None);
 

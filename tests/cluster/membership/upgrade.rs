@@ -52,8 +52,8 @@ async fn go_over(stage: &Stage, program: &Path, this: &Path) {
 async fn the_released_version_goes_over_to_this_one_and_back() {
     let released = released_node::first();
     let this = beside_this_program("tally-node").unwrap();
-    let nobody = witness_at(ports::reserve(1).unwrap()[0]);
-    let stage = Stage::prepare_released(24, nobody, released.clone()).unwrap();
+    let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
+    let stage = Stage::prepare_released(24, absent_witness, released.clone()).unwrap();
     let stage = stage.run().await.unwrap();
     let connections = stage.cluster.connections.clone();
     for (scenario, program) in [
@@ -140,8 +140,8 @@ fn unread(stage: &Stage) -> Vec<Vec<u8>> {
 async fn nodes_of_both_versions_refuse_the_same_lines() {
     let released = released_node::first();
     let this = beside_this_program("tally-node").unwrap();
-    let nobody = witness_at(ports::reserve(1).unwrap()[0]);
-    let stage = Stage::prepare_released(4, nobody, released).unwrap();
+    let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
+    let stage = Stage::prepare_released(4, absent_witness, released).unwrap();
     let stage = stage.run().await.unwrap();
     stage.report(1).await.unwrap();
     for ordinal in stage.cluster.ordinals() {
@@ -175,8 +175,8 @@ async fn nodes_of_both_versions_refuse_the_same_lines() {
 #[ignore = "runs with ./ops/test --only ops"]
 async fn a_node_of_the_released_version_is_replaced() {
     let released = released_node::first();
-    let nobody = witness_at(ports::reserve(1).unwrap()[0]);
-    let stage = Stage::prepare_released(4, nobody, released).unwrap();
+    let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
+    let stage = Stage::prepare_released(4, absent_witness, released).unwrap();
     let stage = stage.run().await.unwrap();
     let (mut spares, connections, second) = with_spares(&stage).await;
     spares.start(4).unwrap();

@@ -18,8 +18,8 @@ fn saved(name: &str, bytes: &[u8]) -> (Units, Option<String>) {
     fs::write(&file, bytes).unwrap();
     let roster_files = RosterFiles::read(dir.path(), &rules()).unwrap();
     let snapshot = Snapshot::read(&file, &roster_files, &rules());
-    let said = |error| format!("{error}\n{}", String::from_utf8_lossy(bytes));
-    let snapshot = snapshot.map_err(said).unwrap();
+    let describe = |error| format!("{error}\n{}", String::from_utf8_lossy(bytes));
+    let snapshot = snapshot.map_err(describe).unwrap();
     let skipped = snapshot
         .skipped
         .map(|skipped| (skipped.first, skipped.last));
@@ -134,12 +134,12 @@ fn a_wrong_cell_is_named_at_the_line_that_an_editor_shows() {
             let file = dir.path().join("snapshots/02_second.csv");
             fs::write(&file, &text).unwrap();
             let roster_files = RosterFiles::read(dir.path(), &rules()).unwrap();
-            let said = Snapshot::read(&file, &roster_files, &rules())
+            let message = Snapshot::read(&file, &roster_files, &rules())
                 .unwrap_err()
                 .to_string();
             let line = 6 + before.matches('\n').count();
             let place = format!("line {line}, field `first_alignment`: `3O` is not a count");
-            assert!(said.contains(&place), "{text:?}: {said}");
+            assert!(message.contains(&place), "{text:?}: {message}");
         }
     }
 }
