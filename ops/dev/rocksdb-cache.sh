@@ -166,6 +166,8 @@ build() {
     require_libclang
     say "RocksDB $version is not compiled on this machine yet. This takes some minutes,"
     say "once: later builds, other profiles and other checkouts use $library"
+    # An interrupted build leaves its units, which would be combined a second time and then include themselves.
+    rm -rf "$folder"
     write_project "$folder"
     cargo fetch --quiet --manifest-path "$folder/Cargo.toml" >&2
     write_units "$folder" "$version"
