@@ -6,7 +6,7 @@ import { linkOf, records, revoke, tally, voidReport } from "./cards.mjs";
 import { chair as shared } from "./chair-words.mjs";
 import { say as atDesk, button, figuresOf, next, signIn, type, unitOf } from "./desks.mjs";
 import { cluster, isolatedTest, kept, test, unit } from "./fixture.mjs";
-import { beginning, check, en, send, shows } from "./sheet.mjs";
+import { beginning, check, en, fill, send, shows } from "./sheet.mjs";
 import { until } from "./wait.mjs";
 
 const HOST = "rehearsal.test";
@@ -42,7 +42,7 @@ const alter = (page, path, change) =>
     route.fulfill({ json: { ...(await (await fetch(new URL(path, kept.board))).json()), ...change } }),
   );
 
-/** The spare card reports, and the page of the first card says before the signature that it would not count. */
+/** The spare card reports, and the page of the first card says at each question that it would not count. */
 async function warnsOfSpare(page) {
   const spare = await scan("b");
   await send(spare, { first: "59" });
@@ -51,7 +51,14 @@ async function warnsOfSpare(page) {
   await voidReport();
   await button(page, say.corrected).click();
   await page.getByText(shared.spareInUse).waitFor();
-  await page.goBack();
+  const look = async (question) => {
+    assert.equal(await page.getByText(shared.spareInUse).count(), 1, question);
+    await picture(page, `spare-in-use-${question}`);
+  };
+  await fill(page, { look });
+  await page.evaluate(() => {
+    location.hash = "";
+  });
 }
 
 test("a chair sends a report and a photograph, and sees a review, a void and a revoked card", async () => {

@@ -129,6 +129,7 @@ function Chair(card: OpenedCard) {
     const header = (
       <>
         {placeLine}
+        {isSuspended && step.asks !== "check" && <Says what="again">{own.spareInUse}</Says>}
         <AddedSinceBegun place={held.name} room={room} />
         {isCallOpen(line) && <p>{own.callOrPage}</p>}
         {line.call !== null && entered != null && entered.leaf_hash !== seen.current && (
