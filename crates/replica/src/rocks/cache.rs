@@ -5,11 +5,12 @@
 //! commit changes the cache first and the rows behind it next. A reader of the state at one moment passes the number of
 //! commits that this moment certainly includes. If a table has changed since, the reader cannot use the cache.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
+use foldhash::fast::RandomState;
 use ledger::{Changes, Table, Value, Visit};
 use store::StateDb;
 
@@ -43,15 +44,14 @@ pub(super) struct TableCache {
     written: AtomicU64,
 }
 
-/// One whole table in memory.
-///
-/// Most reads are of one key, often of a missing one. A hash answers them at once; a tree would compare a dozen keys
-/// that are scattered in memory.
-#[derive(Debug, Default)]
+/// One whole table in memory, with an index for each way in which reports read it. Every index costs time at each
+/// commit. A read for which there is no index uses the database.
+#[derive(Debug)]
 struct CachedTable {
-    rows: HashMap<Arc<[u8]>, Value>,
-    /// The same keys in their order, for scans.
-    keys: BTreeSet<SortedKey>,
+    /// For reads of one key, often of a missing one. A tree would compare a dozen keys that are scattered in memory.
+    by_key: Option<HashMap<Arc<[u8]>, Value, RandomState>>,
+    /// For scans.
+    sorted: Option<BTreeMap<SortedKey, Value>>,
     bytes: usize,
     /// The last commit that changed it.
     last_commit: u64,
@@ -61,15 +61,15 @@ struct CachedTable {
 /// themselves.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct SortedKey {
-    // INVARIANT: the key's first eight bytes, filled with zeros. So the derived order is that of the keys.
-    prefix: u64,
+    // INVARIANT: the key's first sixteen bytes, filled with zeros. So the derived order is that of the keys.
+    prefix: u128,
     key: Arc<[u8]>,
 }
 
 impl SortedKey {
     fn new(key: Arc<[u8]>) -> Self {
         let prefix = std::array::from_fn(|index| key.get(index).copied().unwrap_or(0));
-        let prefix = u64::from_be_bytes(prefix);
+        let prefix = u128::from_be_bytes(prefix);
         Self { prefix, key }
     }
 }
@@ -98,7 +98,7 @@ impl TableCache {
     ) -> Result<Option<Value>, NotCached> {
         let tables = self.read_lock();
         let cached = unchanged_since(&tables, as_of, table)?;
-        Ok(cached.rows.get(key).cloned())
+        Ok(cached.by_key.as_ref().ok_or(NotCached)?.get(key).cloned())
     }
 
     /// Visits the rows whose keys begin with `prefix`, ascending, after `as_of` commits, if they are few.
@@ -112,14 +112,14 @@ impl TableCache {
         let tables = self.read_lock();
         let cached = unchanged_since(&tables, as_of, table)?;
         let mut matches = Vec::new();
-        let keys = cached.keys.range(SortedKey::new(prefix.into())..);
-        let keys = keys.map(|sorted| &sorted.key);
-        for key in keys.take_while(|key| key.starts_with(prefix)) {
+        let sorted = cached.sorted.as_ref().ok_or(NotCached)?;
+        let rows = sorted.range(SortedKey::new(prefix.into())..);
+        for (SortedKey { key, .. }, value) in rows.take_while(|(it, _)| it.key.starts_with(prefix))
+        {
             if matches.len() >= MAX_SCANNED {
                 return Err(NotCached);
             }
-            let value = cached.rows.get(key).cloned().ok_or(NotCached)?;
-            matches.push((Arc::clone(key), value));
+            matches.push((Arc::clone(key), value.clone()));
         }
         // A visitor may be slow and may read the tables itself, so the lock is released first.
         drop(tables);
@@ -160,9 +160,9 @@ impl TableCache {
         let commit = self.next_commit();
         let mut tables = Tables::new();
         for table in Table::ALL.iter().filter(|table| is_cached(**table)) {
-            let mut cached = CachedTable::default();
+            let mut cached = CachedTable::new(*table);
             database.scan(table.name(), &[], &mut |key, value| {
-                cached.put(key, Some(value.to_vec().into()));
+                cached.put(key, Some(&value.to_vec().into()));
                 if cached.bytes > MAX_BYTES {
                     ControlFlow::Break(())
                 } else {
@@ -194,26 +194,42 @@ impl TableCache {
 }
 
 impl CachedTable {
-    fn put(&mut self, key: &[u8], value: Option<Value>) {
+    fn new(table: Table) -> Self {
+        let is_only_scanned = matches!(table, Table::Print | Table::Trail);
+        let is_only_read_by_key = matches!(
+            table,
+            Table::Moved | Table::Node | Table::Text | Table::UnitSheet
+        );
+        Self {
+            by_key: (!is_only_scanned).then(HashMap::default),
+            sorted: (!is_only_read_by_key).then(BTreeMap::new),
+            bytes: 0,
+            last_commit: 0,
+        }
+    }
+
+    fn put(&mut self, key: &[u8], value: Option<&Value>) {
         let size = |value: &[u8]| {
             let row = key.len().saturating_add(value.len());
             row.saturating_add(ROW_BYTES)
         };
-        let old_value = if let Some(value) = value {
-            self.bytes = self.bytes.saturating_add(size(&value));
-            if let Some(row) = self.rows.get_mut(key) {
-                Some(std::mem::replace(row, value))
-            } else {
-                let key: Arc<[u8]> = key.into();
-                self.keys.insert(SortedKey::new(Arc::clone(&key)));
-                self.rows.insert(key, value)
-            }
-        } else {
-            self.rows.remove_entry(key).map(|(key, old_value)| {
-                self.keys.remove(&SortedKey::new(key));
-                old_value
-            })
-        };
+        let key: Arc<[u8]> = key.into();
+        let mut old_value = None;
+        if let Some(rows) = &mut self.by_key {
+            old_value = match value {
+                Some(value) => rows.insert(Arc::clone(&key), value.clone()),
+                None => rows.remove(&key),
+            };
+        }
+        if let Some(rows) = &mut self.sorted {
+            old_value = match value {
+                Some(value) => rows.insert(SortedKey::new(key), value.clone()),
+                None => rows.remove(&SortedKey::new(key)),
+            };
+        }
+        if let Some(value) = value {
+            self.bytes = self.bytes.saturating_add(size(value));
+        }
         if let Some(old_value) = old_value {
             self.bytes = self.bytes.saturating_sub(size(&old_value));
         }
@@ -234,7 +250,7 @@ fn unchanged_since(
 fn apply_changes(tables: &mut Tables, changes: &Changes, commit: u64) {
     for row in &changes.rows {
         if let Some(cached) = tables.get_mut(&row.table) {
-            cached.put(&row.key, row.value.clone());
+            cached.put(&row.key, row.value.as_ref());
             cached.last_commit = commit;
         }
     }
@@ -256,7 +272,7 @@ mod tests {
 
     #[test]
     fn sorted_keys_have_the_order_of_their_bytes() {
-        let starts: [&[u8]; 5] = [b"", b"\0", b"a", b"abcdefg", b"abcdefgh"];
+        let starts: [&[u8]; 5] = [b"", b"\0", b"a", &[b'a'; 15], &[b'a'; 16]];
         let ends: [&[u8]; 5] = [b"", b"\0", b"\0\0", b"\x01", b"\xff"];
         let keys = starts.map(|start| ends.map(|end| [start, end].concat()));
         let keys = keys.as_flattened();

@@ -9,12 +9,12 @@ use store::DataDir;
 use crate::interfaces::{Image as _, State};
 use crate::rocks::RocksState;
 
-/// One table that is cached, and one that is not.
-const TABLES: [Table; 2] = [Table::Leaf, Table::Rival];
+/// A table that is not cached, one that is cached for reads by key, one for both, and one for scans.
+const TABLES: [Table; 4] = [Table::Leaf, Table::Node, Table::Rival, Table::Trail];
 
 const KEYS: [&[u8]; 5] = [b"a", b"aa", b"ab", b"b", b"ba"];
 
-/// The commit with this number. Over 30 commits, each row is written, kept and deleted in turn.
+/// The commit with this number. Over 60 commits, each row is written, kept and deleted in turn.
 fn changes(number: u8) -> Changes {
     let keys = TABLES.map(|table| KEYS.map(|key| (table, key)));
     let rows = keys.into_iter().flatten().zip(2..);
