@@ -52,7 +52,7 @@ impl Prints {
     /// A sheet's prints.
     pub fn of(rules: &Rules, worksheet: &Worksheet) -> Self {
         let columns = compared_columns(rules);
-        let mut all_text = String::new();
+        let mut all_text = String::with_capacity(PRINT_CAPACITY.saturating_mul(columns.len()));
         let mut prints = Self::default();
         let mut first_people = None;
         for column in &columns {
@@ -104,8 +104,9 @@ fn column_counts_text(column: ColumnId, cells: &[(Cell, u64)]) -> (String, usize
     let mut groups = 0_usize;
     for (cell, size) in cells.iter().filter(|(_, size)| *size > 0) {
         let group = cell.group.as_ref().map_or("", GroupId::as_str);
+        text.extend([" ", group, " "]);
         // Writing to a string does not fail.
-        let _ = write!(text, " {group} {size}");
+        let _ = write!(text, "{size}");
         groups = groups.saturating_add(1);
     }
     text.push('\n');
