@@ -25,8 +25,8 @@ const CHECK_PASSED_FILE: &str = ".vetted";
 /// Records what was erased from every file of this state. A snapshot never brings this file either.
 const ERASED_FILE: &str = ".erased";
 
-/// The first capacity of a batch: the rows of some reports. A larger batch grows.
-const BATCH_BYTES: usize = 64 << 10;
+/// What a row takes in a batch beside its key and its value, at most: a tag, the table's number and two lengths.
+const ROW_HEADER_BYTES: usize = 16;
 
 /// A table, a key, and the row's new value. `None` deletes the row.
 pub type Change<'a> = (&'a str, &'a [u8], Option<&'a [u8]>);
@@ -134,7 +134,12 @@ impl StateDb {
     /// at once, but a power cut only after [`StateDb::sync_wal`]. Lost batches are applied again
     /// from the log. If a batch changes a key twice, the last change counts.
     pub fn write<'a>(&self, batch: impl IntoIterator<Item = Change<'a>>) -> Result<(), Error> {
-        let mut changes = WriteBatch::with_capacity_bytes(BATCH_BYTES);
+        let batch: Vec<Change<'a>> = batch.into_iter().collect();
+        // A batch that grows is copied, and under load it has a megabyte.
+        let sizes = batch.iter().flat_map(|(_, key, value)| {
+            [ROW_HEADER_BYTES, key.len(), value.map_or(0, <[u8]>::len)]
+        });
+        let mut changes = WriteBatch::with_capacity_bytes(sizes.sum());
         for (table, key, value) in batch {
             let family = self.family(table)?;
             match value {
