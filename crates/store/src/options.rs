@@ -96,8 +96,11 @@ pub(crate) fn log(
 }
 
 /// The options of the state database: many small tables, point reads and short scans.
-pub(crate) fn state(cache: &BlockCache, create: bool) -> Options {
-    let mut options = common(create);
+pub(crate) fn state(cache: &BlockCache, create: bool) -> Result<Options, rocksdb::Error> {
+    // When a snapshot ends, RocksDB rewrites each new file that has no older one below it. Every request takes a
+    // snapshot, so most rows would be written twice. That can wait a day. There is no typed option for it.
+    let mut options =
+        common(create).get_options_from_string("bottommost_file_compaction_delay=86400")?;
     // A lost end is applied again from the log, so the state may end at the damage.
     options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
     options.set_db_write_buffer_size(STATE_TOTAL_BYTES);
@@ -115,7 +118,7 @@ pub(crate) fn state(cache: &BlockCache, create: bool) -> Options {
     table.set_partition_filters(true);
     table.set_pin_top_level_index_and_filter(true);
     options.set_block_based_table_factory(&table);
-    options
+    Ok(options)
 }
 
 fn common(create: bool) -> Options {
@@ -137,4 +140,34 @@ fn common(create: bool) -> Options {
     options.set_stats_dump_period_sec(0);
     options.set_stats_persist_period_sec(0);
     options
+}
+
+#[cfg(test)]
+mod tests {
+    use rocksdb::{DB, WaitForCompactOptions};
+
+    use super::*;
+
+    #[test]
+    fn reading_the_state_rewrites_no_new_file() {
+        let folder = tempfile::tempdir().unwrap();
+        let options = state(&BlockCache::new(), true).unwrap();
+        let database = DB::open_cf_with_opts(&options, folder.path(), [("leaf", options.clone())]);
+        let database = database.unwrap();
+        let leaves = database.cf_handle("leaf").unwrap();
+        let file_names = || {
+            let files = database.live_files().unwrap().into_iter();
+            files.map(|file| file.name).collect::<Vec<_>>()
+        };
+        database.put_cf(leaves, "first", "report").unwrap();
+        database.flush_cf(leaves).unwrap();
+        let written = file_names();
+        assert_eq!(written.len(), 1);
+
+        database.put_cf(leaves, "second", "report").unwrap();
+        drop(database.snapshot());
+        let waiting = database.wait_for_compact(&WaitForCompactOptions::default());
+        waiting.unwrap();
+        assert_eq!(file_names(), written);
+    }
 }

@@ -75,7 +75,7 @@ impl StateDb {
         cache: &BlockCache,
         create: bool,
     ) -> Result<Self, Error> {
-        let options = options::state(cache, create);
+        let options = options::state(cache, create).map_err(|error| open_error(path, error))?;
         if path.join("CURRENT").exists() {
             refuse_unknown_tables(path, tables, &options)?;
         }
@@ -91,7 +91,7 @@ impl StateDb {
         tables: &[&'static str],
         cache: &BlockCache,
     ) -> Result<Self, Error> {
-        let options = options::state(cache, false);
+        let options = options::state(cache, false).map_err(|error| open_error(path, error))?;
         refuse_unknown_tables(path, tables, &options)?;
         let families = tables.iter().map(|table| (*table, options.clone()));
         let database = DB::open_cf_with_opts_for_read_only(&options, path, families, false)
