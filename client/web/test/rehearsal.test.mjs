@@ -45,7 +45,10 @@ const alter = (page, path, change) =>
 /** The spare card reports, and the page of the first card says at each question that it would not count. */
 async function warnsOfSpare(page) {
   const spare = await scan("b");
-  await send(spare, { first: "59" });
+  await fill(spare, { first: "59" });
+  await spare.getByText(shared.sendsWithSpare).waitFor();
+  await picture(spare, "sends-with-spare");
+  await button(spare, say.send).click();
   await spare.locator(".panel .code").waitFor();
   await spare.context().close();
   await voidReport();

@@ -38,7 +38,9 @@ export const en = {
   needsReviewers: "What you send now replaces the report only if reviewers agree.",
   checkLater: (address: string) => `See at any time whether your numbers count: type the code at ${address}`,
   spareInUse:
-    "Your precinct's spare card has been used. What you send with this card counts only if reviewers agree. Use the spare card if you have it.",
+    "Your precinct's spare card has been used. What you send with this card counts only if reviewers agree. Other numbers put your precinct under review. Use the spare card if you have it.",
+  sendsWithSpare:
+    "This is the spare card. Once it has sent a report, what the first card sends counts only if reviewers agree. Keep using this card.",
   signAgain:
     "The card that signed this report is no longer valid. With your spare or new card open, choose “Correct the report” and send again. Without a card, call headquarters ☎.",
   howToAnswer: "Wait for a call. Or open “Ask headquarters” below, and write your answer or leave your number.",
@@ -167,7 +169,9 @@ export const es: typeof en = {
   needsReviewers: "Lo que envíe ahora solo reemplaza el reporte si los revisores están de acuerdo.",
   checkLater: (address) => `Vea en cualquier momento si sus números cuentan: escriba el código en ${address}`,
   spareInUse:
-    "Ya se usó la tarjeta de repuesto de su precinto. Lo que envíe con esta tarjeta solo cuenta si los revisores están de acuerdo. Use la de repuesto si la tiene.",
+    "Ya se usó la tarjeta de repuesto de su precinto. Lo que envíe con esta tarjeta solo cuenta si los revisores están de acuerdo. Si envía otros números, su precinto queda en revisión. Use la de repuesto si la tiene.",
+  sendsWithSpare:
+    "Esta es la tarjeta de repuesto. Después de enviar un reporte con ella, lo que envíe la primera tarjeta solo cuenta si los revisores están de acuerdo. Siga usando esta tarjeta.",
   signAgain:
     "La tarjeta que firmó este reporte ya no es válida. Con su tarjeta de repuesto o la nueva abierta, elija “Corregir el reporte” y envíe otra vez. Si no tiene tarjeta, llame a la sede ☎.",
   howToAnswer: "Espere una llamada. O abra “Preguntar a la sede” abajo, y escriba su respuesta o deje su número.",

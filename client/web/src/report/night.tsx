@@ -8,7 +8,7 @@ import { Calling } from "../shared/calling.tsx";
 import { parseRules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
 import { useRenewal } from "../shared/renewal.ts";
-import { isSecretary } from "../shared/report/card.ts";
+import { isSecretary, isSpare } from "../shared/report/card.ts";
 import { sign } from "../shared/report/note.ts";
 import { useReported } from "../shared/report/reported.ts";
 import { words } from "../shared/words/report/index.ts";
@@ -155,6 +155,7 @@ function Chair(card: OpenedCard) {
           warning={
             <>
               {isReplacing && !isSettled && !isSuspended && <p>{say.correction}</p>}
+              {isSpare(held) && !isSuspended && <p>{own.sendsWithSpare}</p>}
               {warning}
             </>
           }

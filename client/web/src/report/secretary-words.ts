@@ -81,7 +81,7 @@ export const es: typeof en = {
     verified: ["Confirmado", "Sus números son los mismos que los del reporte de su precinto. Ya terminó. Gracias."],
     same: [
       "Recibido. Los números coinciden.",
-      "El precinto aún no cuenta como confirmado, por ejemplo porque los revisores cambiaron sus números o se usó la tarjeta de reserva. Usted ya terminó.",
+      "El precinto aún no cuenta como confirmado, por ejemplo porque los revisores cambiaron sus números o se usó la tarjeta de repuesto. Usted ya terminó.",
     ],
     review: [
       "Los números coinciden. En revisión.",

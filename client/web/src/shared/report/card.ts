@@ -138,6 +138,9 @@ export function unitOf({ name }: Pick<Card, "name">): string | null {
 
 export const isSecretary = ({ name }: Pick<Card, "name">): boolean => name.endsWith("/s");
 
+/** Whether this is the chair's spare card. */
+export const isSpare = ({ name }: Pick<Card, "name">): boolean => name.endsWith("/b");
+
 /** The key in the format that WebCrypto imports: a private key by RFC 8410. */
 export function pkcs8(seed: Uint8Array): Uint8Array<ArrayBuffer> {
   const head = [0x30, 0x2e, 0x02, 0x01, 0x00, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x04, 0x22, 0x04, 0x20];
