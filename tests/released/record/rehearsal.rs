@@ -1,5 +1,5 @@
-//! Records a night of `tally rehearse`: safeguards, four contests on two kinds of sheets, two seats, a threshold, an
-//! amendment, and an added precinct with telephone codes.
+//! Records a night of `tally rehearse`: safeguards, five contests on two kinds of sheets, two seats, a threshold,
+//! national delegates, a partial count, an amendment, and an added precinct with telephone codes.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -20,22 +20,25 @@ use crate::embargo::{as_publishers, publish_all};
 use crate::night::{json_of, tally_in};
 
 const CONTESTS: &str = "\
-contest,name,candidate,seats,needs
-governor,Governor,Ana Pena,,
-governor,Governor,Jo Park,,
-house,House district 12,Bo Best,,
-house,House district 12,Li Wu,,
-board,Party board,Di Ash,2,
-board,Party board,Cy Yew,,
-board,Party board,Ed Oak,,
-levy,Renew the library levy?,Yes/No,,two thirds
+contest,name,candidate,seats,needs,delegates,delegate threshold,blank ballots
+governor,Governor,Ana Pena,,,,,
+governor,Governor,Jo Park,,,,,
+house,House district 12,Bo Best,,,,,
+house,House district 12,Li Wu,,,,,
+board,Party board,Di Ash,2,,,,
+board,Party board,Cy Yew,,,,,
+board,Party board,Ed Oak,,,,,
+levy,Renew the library levy?,Yes/No,,two thirds,,,
+president,President,Sam Fir,,,10,15%,no
+president,President,Ida Bay,,,,,
+president,President,Max Box,,,,,
 ";
 
 const PRECINCTS: &str = "\
 county,precinct,contests
-Alder,Library,governor house board levy
-Alder,Mill,governor board levy
-Birch,School,governor house board levy
+Alder,Library,governor house board levy president
+Alder,Mill,governor board levy president
+Birch,School,governor house board levy president
 ";
 
 /// The unit whose chair's card and correction are stored.
@@ -45,13 +48,15 @@ const UNIT: &str = "alder-library";
 const MILL: &str = "alder-mill";
 
 /// The commands whose answers are stored.
-const QUESTIONS: [&str; 8] = [
+const QUESTIONS: [&str; 10] = [
     "results",
     "results --unreleased --contest governor",
     "results --unreleased --contest house",
     "results --unreleased --contest board",
     "results --unreleased --contest levy",
+    "results --unreleased --contest president",
     "outlook --contest house",
+    "outlook --contest president",
     "trace alder-library",
     "trace birch-barn",
 ];
@@ -115,6 +120,7 @@ impl Rehearsal {
         let mut tally = Command::new(beside_this_program("tally")?);
         tally
             .args(["rehearse", "precincts.csv", "--contests", "contests.csv"])
+            .args(["--partial-contest", "house"])
             .args(["--out", "election", "--yes", "--json", "--base-port"])
             .arg(ports::reserve_range()?.to_string());
         if publication != Publication::AtOnce {
@@ -161,13 +167,25 @@ fn change_election(folder: &Path) -> anyhow::Result<()> {
     json_of(&mut add).map(drop)
 }
 
-/// The rehearsal must have written each kind of rule that the night is stored for.
+/// The rehearsal must have written each kind of rule that the night is stored for, and apply the newest rule level.
 fn check_rules(folder: &Path) -> anyhow::Result<()> {
     let rules = fs::read_to_string(folder.join("election/bundle/rules.txt"))?;
-    for start in ["safeguards", "seats 2", "needs at-least 2/3"] {
+    for start in [
+        "safeguards",
+        "seats 2",
+        "needs at-least 2/3",
+        "delegates at-large 10",
+        "partial",
+        "without rejected",
+    ] {
         let is_present = rules.lines().any(|line| line.starts_with(start));
         ensure!(is_present, "the rules have no line `{start}`:\n{rules}");
     }
+    let levels = &json_of(tally_in(folder)?.args(["cluster", "status"]))?["rules"];
+    ensure!(
+        levels["level"].as_u64() >= Some(3) && levels["level"] == levels["known"],
+        "the nodes apply an old rule level: {levels}"
+    );
     Ok(())
 }
 
@@ -200,6 +218,11 @@ rejected = 6
 01-yes = {{ votes = 35 }}
 02-no = {{ votes = {votes} }}
 rejected = 5
+[groups.president]
+01-fir = {{ votes = {votes} }}
+02-bay = {{ votes = 30 }}
+03-box = {{ votes = 9 }}
+write-ins = {{ votes = 1 }}
 ",
         ballots = votes + 40,
         house = if unit == MILL { "" } else { &house },
@@ -222,6 +245,13 @@ fn check_answers(answers: &BTreeMap<&str, Value>, publication: Publication) -> a
             "{name} should have {votes} votes: {row}"
         );
     }
+    // Max Box misses the threshold. The others have 226 and 90 votes.
+    let national = answers["results --unreleased --contest president"]["national"].as_array();
+    let delegates = national.into_iter().flatten().map(|row| &row["delegates"]);
+    ensure!(
+        delegates.take(3).eq(&[7, 3, 0]),
+        "the delegates are {national:?}"
+    );
     let is_embargoed = answers["results"]["embargoed"] == true;
     ensure!(
         is_embargoed == (publication == Publication::UnderEmbargo),
