@@ -53,7 +53,7 @@ pub fn verify_receipts(
 }
 
 /// Verifies one receipt. Returns the hash and the index of its leaf.
-pub(crate) fn verify_one(election: &Election, bytes: &[u8]) -> Result<(LeafHash, u64), String> {
+pub fn verify_one(election: &Election, bytes: &[u8]) -> Result<(LeafHash, u64), String> {
     let receipt = UnverifiedReceipt::parse(bytes).map_err(|error| error.to_string())?;
     let verification = receipt.verify(election);
     let receipt = verification

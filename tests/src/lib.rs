@@ -4,7 +4,6 @@
 //! This crate does not use a node's internals. It starts and kills nodes, and calls their public interfaces.
 
 pub mod audit;
-pub mod bench;
 pub mod chairs;
 pub mod cluster;
 pub mod collector;
@@ -26,7 +25,7 @@ pub mod spares;
 pub mod stage;
 pub mod succession;
 pub mod trace;
-mod usage;
+pub mod usage;
 pub mod volume;
 pub mod watching;
 

@@ -11,16 +11,16 @@ const TICKS_PER_SECOND: u32 = 100;
 
 /// Processor time since the start of a process, and its current memory.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Usage {
+pub struct Usage {
     /// Processor time, including the kernel's work for the process.
-    pub(crate) processor: Duration,
+    pub processor: Duration,
     /// Memory in RAM.
-    pub(crate) resident_kib: u64,
+    pub resident_kib: u64,
 }
 
 impl Usage {
     /// Reads the resource use of the process with this id.
-    pub(crate) fn of(process: u32) -> anyhow::Result<Self> {
+    pub fn of(process: u32) -> anyhow::Result<Self> {
         let read = |name| {
             let path = format!("/proc/{process}/{name}");
             fs::read_to_string(&path).with_context(|| format!("read `{path}`"))
@@ -35,7 +35,7 @@ impl Usage {
 }
 
 /// Number of context switches since the start of a process, by thread name.
-pub(crate) fn thread_switches(process: u32) -> anyhow::Result<BTreeMap<String, u64>> {
+pub fn thread_switches(process: u32) -> anyhow::Result<BTreeMap<String, u64>> {
     let path = format!("/proc/{process}/task");
     let threads = fs::read_dir(&path).with_context(|| format!("read `{path}`"))?;
     let mut switches = BTreeMap::new();

@@ -16,6 +16,9 @@ use receipt::leaf::{Gate, Role, Scope, StatedReason};
 use reqwest::Certificate;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
+use tests::chairs::Desk;
+use tests::cluster::Cluster;
+use tests::ports;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::generator::{LoadSettings, Pace};
@@ -23,9 +26,6 @@ use super::tally::TallyNodes;
 use super::target::Target;
 use super::wrk::{Wrk, WrkResult};
 use super::{milliseconds, say};
-use crate::chairs::Desk;
-use crate::cluster::Cluster;
-use crate::ports;
 
 /// The requests of the front page, apart from scripts and styles, which never change.
 const FRONT_PAGE: [&str; 5] = [
@@ -181,7 +181,7 @@ struct Cache {
 
 impl Cache {
     async fn start(nodes: &TallyNodes) -> anyhow::Result<Self> {
-        let script = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../ops/dev/cache.sh");
+        let script = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../ops/dev/cache.sh");
         let address = *ports::reserve(1)?.first().context("no free port")?;
         let authority = Certificate::from_pem(nodes.authority()?.as_bytes())?;
         let reader = reqwest::Client::builder().tls_certs_only([authority]);

@@ -9,6 +9,7 @@ use proto::v1::results_client::ResultsClient;
 use replica::interfaces::{Image, State};
 use replica::rocks::RocksState;
 use store::DataDir;
+use tests::usage::Usage;
 
 use super::generator::{LoadSettings, Pace};
 use super::growth::{Growth, GrowthStep};
@@ -16,7 +17,6 @@ use super::measurement::quantiles;
 use super::tally::TallyNodes;
 use super::target::Target;
 use super::{milliseconds, say};
-use crate::usage::Usage;
 
 /// Number of clients, both for filling the log and for measuring.
 const CLIENTS: usize = 64;

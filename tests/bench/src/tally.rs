@@ -23,16 +23,16 @@ use proto::v1::submissions_client::SubmissionsClient;
 use proto::v1::submit_response::Result as Outcome;
 use receipt::Election;
 use testkit::{Night, Scale};
+use tests::audit;
+use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
+use tests::net::Network;
+use tests::process::NodeProcess;
 use tonic::transport::Channel;
 
 use super::connections;
 use super::generator::{Record, RequestResult};
 use super::report::System;
 use super::target::{Nodes, Target};
-use crate::audit;
-use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};
-use crate::net::Network;
-use crate::process::NodeProcess;
 
 /// The seed is fixed, so that every run has the same night.
 const SEED: u64 = 2020;

@@ -8,6 +8,8 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use bytes::Bytes;
 use rcgen::{CertifiedKey, generate_simple_self_signed};
+use tests::ports;
+use tests::process::NodeProcess;
 use tokio::process::Command;
 use tonic::transport::Channel;
 
@@ -16,8 +18,6 @@ use super::etcd_api::{self, PutRequest};
 use super::generator::{Record, RequestResult};
 use super::report::System;
 use super::target::{Nodes, Target};
-use crate::ports;
-use crate::process::NodeProcess;
 
 /// The program, as Debian's package `etcd-server` installs it.
 const PROGRAM: &str = "etcd";

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ::tests::usage::Usage;
 use hdrhistogram::Histogram;
 
 use super::generator::{ClientMeasurements, Sample};
-use crate::usage::Usage;
 
 /// The longest latency that the histogram distinguishes, in microseconds.
 const LONGEST: u64 = 60_000_000;

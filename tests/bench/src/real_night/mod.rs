@@ -13,6 +13,7 @@ use anyhow::{Context, anyhow, ensure};
 use bytes::Bytes;
 use merkle::leaf_hash;
 use testkit::Scale;
+use tests::audit;
 use tokio::time::sleep;
 use tokio::try_join;
 
@@ -22,7 +23,6 @@ use super::etcd::{self, Machine};
 use super::tally::{self, Setting};
 use super::target::Nodes;
 use super::{BenchOptions, say};
-use crate::audit;
 use etcd_courier::EtcdCourier;
 use figures::{ClusterFigures, Kill, PUT_FLOOR, RECEIPT_FLOOR};
 use sites::{NODES, ROUND_TRIP_MS};

@@ -10,10 +10,10 @@ use std::time::Duration;
 use anyhow::Context;
 use client_core::clock::Clock;
 use serde_json::json;
+use tests::load::{Load, Tally, Times};
+use tests::stage::Stage;
 
 use super::{milliseconds, say};
-use crate::load::{Load, Tally, Times};
-use crate::stage::Stage;
 
 /// Number of times that the leader is killed.
 const KILLS: usize = 20;

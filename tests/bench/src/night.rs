@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 use testkit::Scale;
+use tests::usage::Usage;
 
 use super::connections::PER_NODE;
 use super::generator::{FIRST_CLIENTS, Record, write_each_once};
@@ -14,7 +15,6 @@ use super::scale::{QUESTIONS, median};
 use super::tally::{self, Setting, TallyNodes};
 use super::target::Nodes;
 use super::{milliseconds, say};
-use crate::usage::Usage;
 
 /// Units that report before all others. Some report to each node, so that every node has seen an authentic note from
 /// this address.

@@ -3,8 +3,8 @@
 use std::fmt::Display;
 use std::process::ExitCode;
 
+use bench::{BenchOptions, Reading};
 use clap::Parser;
-use tests::bench::{self, BenchOptions, Reading};
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {

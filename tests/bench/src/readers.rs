@@ -12,6 +12,7 @@ use prost::Message;
 use proto::v1::results_client::ResultsClient;
 use proto::v1::{ResultsSnapshot, WatchResultsRequest};
 use serde_json::json;
+use tests::usage::Usage;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tonic::Streaming;
@@ -23,7 +24,6 @@ use super::reader::{Got, Reader};
 use super::tally::TallyNodes;
 use super::target::{Nodes, Target};
 use super::{boards, milliseconds, say};
-use crate::usage::Usage;
 
 /// 1,765 units report within 18 seconds.
 const RUSH: LoadSettings = LoadSettings {

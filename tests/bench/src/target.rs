@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use anyhow::Context;
+use tests::usage::Usage;
 use tonic::transport::Channel;
 
 use super::generator::{self, FIRST_CLIENTS, LoadSettings, Record};
 use super::measurement::Measurement;
 use super::report::System;
-use crate::usage::Usage;
 
 /// How long clients send before a measurement.
 const WARM_UP_SECONDS: u16 = 2;

@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 
 use super::chairs::Exchange;
 use super::sites::{FLUSH, ROUND_TRIP};
-use crate::bench::measurement::quantiles;
-use crate::bench::{hundredths, milliseconds};
+use crate::measurement::quantiles;
+use crate::{hundredths, milliseconds};
 
 /// The waits that a receipt through a follower cannot avoid. The report travels to the leader, back as a log entry, and
 /// its acknowledgement to the leader again. The leader's cosignature then travels to the follower. The log is flushed

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use anyhow::Context;
 use serde_json::json;
+use tests::usage::{Usage, thread_switches};
 
 use super::say;
 use super::target::Nodes;
-use crate::usage::{Usage, thread_switches};
 
 /// Wait before the measurement, because the databases are still writing.
 const SETTLE: Duration = Duration::from_secs(5);

@@ -8,7 +8,7 @@ use client_core::retry::Courier;
 use merkle::{LeafIndex, leaf_hash};
 use tonic::transport::Channel;
 
-use crate::bench::etcd_api::{self, PutRequest};
+use crate::etcd_api::{self, PutRequest};
 
 /// What the client of Tally adds to a call's patience for the transport.
 const GRACE: Duration = Duration::from_secs(3);

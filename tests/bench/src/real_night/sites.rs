@@ -6,9 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-
-use crate::net::Network;
-use crate::net::link::Link;
+use tests::net::Network;
+use tests::net::link::Link;
 
 /// A round trip between two nodes. Clients reach every node without a delay.
 pub(super) const ROUND_TRIP_MS: u64 = 40;
