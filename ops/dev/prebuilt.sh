@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Prints the path of a program that conda-forge has built, so that no one has to compile it.
+# Prints the path of a program or library that conda-forge has built, so that no one has to compile it.
 #
-#   ops/dev/prebuilt.sh mdbook | lychee | actionlint | cargo-nextest | node
+#   ops/dev/prebuilt.sh mdbook | lychee | actionlint | cargo-nextest | node | rocksdb-VERSION
 #
 # The program is downloaded once on each machine, checked against its hash, and unpacked into
 #   ${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-~/.cache}/tally}/PACKAGE/
@@ -11,6 +11,7 @@ set -euo pipefail
 
 # Each package is followed by its hash. The program's own package comes first, and then those of its libraries.
 name=${1:-}
+file=bin/$name
 case $name in
     mdbook) set -- mdbook-0.5.2-hb17b654_0 2657d098213214b835a905e8fadb4e07420e74743462e3fa8951c5b7cc6e1947 ;;
     lychee) set -- lychee-0.23.0-he64ecbb_0 0b1bc4b4a8fde5bf474f5b63c64fe356b3f47034f1d485fedd630b2d17de8fb5 ;;
@@ -23,6 +24,11 @@ case $name in
             libuv-1.52.1-h280c20c_1 67761d0206f84140047a367eaf9befe03a7e157a29ee25aee0047b40801cc6b6 \
             openssl-3.6.5-h781a0a9_0 9c1533f1cf784f0e250919c0c9762d0b0e6bc727a79290ffb7cea1ceca1d038c
         ;;
+    rocksdb-11.8.1)
+        set -- rocksdb-11.8.1-h5280e37_1_default 00c1c04f682a110b5be390e407f855a08104dc24645c69c52114fdcd6ee58489
+        file=lib/librocksdb.a
+        ;;
+    rocksdb-*) printf 'no build of %s is known\n' "$name" >&2 && exit 77 ;;
     *) sed -n '2,/^set -euo/s/^# \{0,1\}//p' "$0" >&2 && exit 64 ;;
 esac
 
@@ -52,4 +58,4 @@ if [ ! -d "$folder" ]; then
     done
     mv "$work/files" "$folder"
 fi
-printf '%s\n' "$folder/bin/$name"
+printf '%s\n' "$folder/$file"

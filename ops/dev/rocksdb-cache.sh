@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Compiles RocksDB once on each machine, instead of once for each profile and checkout.
+# Gets RocksDB once on each machine, instead of compiling it for each profile and checkout.
 #
 #   eval "$(ops/dev/rocksdb-cache.sh ensure)"   build the library if it is missing, and set the environment for it
 #   ops/dev/rocksdb-cache.sh path               print the path of the library, whether it exists or not
 #
-# With `release` as the second word, the library is one for shipped programs. It is optimised further, and compiles longer.
+# With `release` as the second word, the library is one for shipped programs, and is compiled from the crate's source.
+# The library for development is downloaded if ops/dev/rocksdb-download.sh can, unless TALLY_COMPILE_ROCKSDB is set.
 #
 # The version and the dependencies of the crate are taken from Cargo.lock, and its features from Cargo.toml. The library
 # is in
@@ -197,6 +198,14 @@ build() {
     say "RocksDB is compiled"
 }
 
+download() {
+    local library=$1 version=$2
+    [ -z "$level${TALLY_COMPILE_ROCKSDB:-}" ] || return 1
+    mkdir -p "$library"
+    ops/dev/rocksdb-download.sh "${version#*+}" "$library/librocksdb.a.tmp" >&2 &&
+        mv "$library/librocksdb.a.tmp" "$library/librocksdb.a"
+}
+
 ensure() {
     local library=$1 version=$2
     if [ ! -s "$library/librocksdb.a" ]; then
@@ -204,7 +213,9 @@ ensure() {
         # Only one process compiles the library. Others wait and then use the result.
         exec 9>"$library.lock"
         flock -n 9 || { say "another run is compiling RocksDB; waiting for it" && flock 9; }
-        if [ ! -s "$library/librocksdb.a" ]; then build "$library" "$library.build" "$version" 9>&-; fi
+        if [ ! -s "$library/librocksdb.a" ] && ! download "$library" "$version" 9>&-; then
+            build "$library" "$library.build" "$version" 9>&-
+        fi
         exec 9>&-
     fi
     if [ -z "$level" ]; then
@@ -227,7 +238,7 @@ if [ "${2:-}" = release ]; then
     level=-O2 units=4
     export LC_ALL=C
 fi
-library=$cache/rocksdb-$version-$(codecs)-$(processor)-$(compiler)$level
+library=$cache/rocksdb-$version-$(codecs)-$(processor)-$(compiler)${level:-${TALLY_COMPILE_ROCKSDB:+-O1}}
 
 case ${1:-} in
 ensure) ensure "$library" "$version" ;;
