@@ -266,11 +266,12 @@ fn dispatch(command: TallyCommand, output: Output) -> Outcome {
 
 /// Runs a command that talks to nodes, in a new runtime.
 fn block_on<T>(work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
+    // Without the box, Tokio's scheduler would be compiled again for each command.
     tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
         .or_fail(Exit::Failed, "cannot start")?
-        .block_on(work)
+        .block_on(futures::FutureExt::boxed_local(work))
 }
 
 #[cfg(test)]
