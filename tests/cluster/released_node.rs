@@ -22,6 +22,11 @@ pub(crate) fn before_majority_time() -> PathBuf {
     of_commit("2055c55a")
 }
 
+/// The `tally-node` of 1.1.0, the last release with rule level 2. It cannot test the path of a report.
+pub(crate) fn before_rule_level_3() -> PathBuf {
+    of_commit("53a3c86d")
+}
+
 /// Does not build the node, because that takes longer than a test may run.
 fn of_commit(commit: &str) -> PathBuf {
     let script = Program::new(xtask::root().join("ops/dev/released.sh"));

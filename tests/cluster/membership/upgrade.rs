@@ -1,6 +1,6 @@
 //! A cluster is upgraded from a release to this build, node by node, while chairs report, and then downgraded again.
 //!
-//! The tests in this file start with the first release, and the one in `desks` with the newest.
+//! The tests in this file start with the first release, and those in `desks` with later ones.
 
 mod desks;
 
