@@ -19,8 +19,8 @@ case "${1:-}" in
     -h | --help) usage && exit 0 ;;
     -*) fail "$(usage)" ;;
 esac
-commit=$(git rev-parse HEAD | cut -c1-7)
-if grep -q "^$commit" tests/released/releases.txt; then fail "$commit is already a release"; fi
+commit=$(git rev-parse HEAD | cut -c1-8)
+if grep -q "^${commit:0:7}" tests/released/releases.txt; then fail "$commit is already a release"; fi
 if [ -n "$trial" ]; then
     if [ -e "$trial" ]; then fail "$trial exists: name a new folder"; fi
 elif [ -n "$(git status --porcelain)" ]; then
@@ -37,7 +37,7 @@ mkdir "$scratch/json"
 TALLY_RUSTDOC_JSON=$scratch/json ops/lint signatures
 python3 -B ops/dev/signatures paths "$scratch/json" | sed "s|.*|use & as _; // $commit|" >"$scratch/new.rs"
 
-cargo build --locked --workspace --bins --tests --examples
+cargo build --locked --workspace --bin demo --bin tally --bin tally-node --test released
 TALLY_RECORD_FOLDER=$scratch/data cargo test --locked --quiet --workspace --test released -- --ignored record_release
 python3 -B ops/dev/signatures record "$scratch/json" >"$scratch/data/signatures.txt"
 
@@ -46,5 +46,6 @@ if [ -n "$trial" ]; then mkdir -p "$trial" && cp -r tests/released/. "$trial"; f
 mv "$scratch/data" "$folder/data/$commit"
 LC_ALL=C sort --stable --unique --key=2,2 --output="$folder/gen/library_paths.rs" \
     "$folder/gen/library_paths.rs" "$scratch/new.rs"
+sed -i '/^#/!d' "$folder/additions.txt"
 printf '%s\n' "$commit" >>"$folder/releases.txt"
 printf 'added %s to %s\n' "$commit" "$folder"

@@ -148,6 +148,31 @@ class Signatures(unittest.TestCase):
         (self.folder / "ledger.json").unlink()
         self.assertIn("lacks the documentation of `ledger`", self.run_tool("check", "released.txt").stderr)
 
+    def test_additions_names_each_new_item_once(self):
+        before = "pub struct S { b: u8 } #[non_exhaustive] pub enum E { A }"
+        after = """
+            #[derive(Clone)] pub struct S { pub a: u8, b: u8 } #[non_exhaustive] pub enum E { A, B { c: u8 } }
+            impl S { pub fn f() {} #[doc(hidden)] pub fn internal() {} }
+            pub mod m { #[derive(Clone)] pub struct T { pub a: u8 } }
+        """
+        self.breaks_between("caucus", before, after)
+        expected = [f"caucus::{name}" for name in ["E::B", "S.a", "S: Clone", "S::f", "m", "m::T"]]
+        self.assertEqual(self.additions([]), [f"not listed: {line}" for line in expected])
+        self.assertEqual(self.additions(["# A comment.", *expected]), [])
+        self.assertEqual(self.additions([*expected, "caucus::S"]), ["listed, but no addition: caucus::S"])
+
+    def test_additions_follows_a_reexported_module(self):
+        self.compile("inner", "pub mod shown {}")
+        self.document("client", "pub use inner::shown;")
+        self.record()
+        self.compile("inner", "pub mod shown { pub fn helper() {} } pub fn other() {}")
+        self.document("client", "pub use inner::shown;")
+        self.assertEqual(self.additions([]), ["not listed: client::shown::helper"])
+
+    def additions(self, listed):
+        (self.folder / "additions.txt").write_text("\n".join(listed))
+        return self.findings(self.run_tool("additions", "released.txt", "additions.txt"), "additions.txt")
+
     def breaks_between(self, crate, before, after):
         self.document(crate, before)
         self.record()
@@ -160,8 +185,10 @@ class Signatures(unittest.TestCase):
         (self.folder / "released.txt").write_text(result.stdout)
 
     def check(self):
-        result = self.run_tool("check", "released.txt")
-        self.assertRegex(result.stdout, "^released.txt: ", result.stderr)
+        return self.findings(self.run_tool("check", "released.txt"), "released.txt")
+
+    def findings(self, result, file):
+        self.assertRegex(result.stdout, f"^{file}: ", result.stderr)
         lines = [line.strip() for line in result.stdout.splitlines()[1:]]
         self.assertEqual(result.returncode, 1 if lines else 0, result.stderr)
         return lines

@@ -12,6 +12,7 @@
 //!     results.csv.xz             what `tally export` printed
 //!     cards.json                 cards, PINs and the lengths of headquarters' queues
 //!     sheet.toml                 a correction that the tests send
+//! additions.txt                  what the libraries offer beyond the newest release
 //! gen/library_paths.rs           the public paths of the libraries, each with its first release
 //! ```
 //!

@@ -21,7 +21,7 @@ def find_breaks(released: Listing, current: Listing, names: Names) -> list[str]:
     """Types are compared under their current names, so a type may move or be renamed if its old path stays."""
     breaks, removed = [], set()
     for (path, aspect), values in released.items():
-        before = {PATH.sub(lambda found: names(found[0]) or found[0], value) for value in values}
+        before = {with_current_names(value, names) for value in values}
         if aspect == "same":
             now = {name} if (name := names(path)) else None
         else:
@@ -48,6 +48,10 @@ def describe_change(aspect: str, before: set[str], now: set[str] | None) -> str 
         return "lost its brackets" if not now and before & {"()", "{}"} else None
     is_kept = before <= now if before else not now
     return None if is_kept else f"was {quoted(before)}, is {quoted(now)}"
+
+
+def with_current_names(text: str, names: Names) -> str:
+    return PATH.sub(lambda found: names(found[0]) or found[0], text)
 
 
 def renamed(path: str, names: Names) -> str:
