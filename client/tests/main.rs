@@ -7,6 +7,8 @@ mod drill;
 mod lists;
 mod log;
 mod night;
+#[cfg(test)]
+mod reexports;
 mod released_paths;
 mod releases;
 mod several_contests;
