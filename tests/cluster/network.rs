@@ -87,7 +87,7 @@ impl Lab {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn an_isolated_leader_is_replaced_and_confirms_nothing() {
     let lab = Lab::open(3).await;
     let gaps = lab
@@ -117,7 +117,7 @@ async fn an_isolated_leader_is_replaced_and_confirms_nothing() {
 /// An isolated follower that reconnects first asks for votes without raising the term, so it does not disturb the
 /// leader.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn a_follower_isolated_and_healed_changes_no_leader() {
     let lab = Lab::open(3).await;
     let gaps = lab
@@ -150,7 +150,7 @@ async fn a_follower_isolated_and_healed_changes_no_leader() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn a_link_that_is_dead_one_way_stops_nobody() {
     let lab = Lab::open(3).await;
     let gaps = lab
@@ -176,7 +176,7 @@ async fn a_link_that_is_dead_one_way_stops_nobody() {
 /// Without a majority nothing is acknowledged, the nodes report that they are alive and not ready, and results have
 /// their age. When the links are restored, reporting resumes without intervention.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn without_a_quorum_nothing_is_acknowledged_and_healing_is_enough() {
     let lab = Lab::open(3).await;
     let recovered = lab
@@ -210,7 +210,7 @@ async fn without_a_quorum_nothing_is_acknowledged_and_healing_is_enough() {
 
 /// Two pairs of nodes cannot reach each other, but both reach the fifth node. The cluster keeps working.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn five_nodes_joined_by_one_stay_a_cluster() {
     let lab = Lab::open(5).await;
     let gaps = lab
@@ -249,7 +249,7 @@ async fn five_nodes_joined_by_one_stay_a_cluster() {
 
 /// Nodes are cut off one by one, and reconnected in another order.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn nodes_that_drop_out_in_turn_and_come_back_in_another_lose_nothing() {
     let lab = Lab::open(3).await;
     lab.under_load(async |tally| {
@@ -277,7 +277,7 @@ async fn nodes_that_drop_out_in_turn_and_come_back_in_another_lose_nothing() {
 
 /// The links of the leader fail and recover repeatedly. Reporting continues in most of the time.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn links_that_come_and_go_do_not_stop_reporting() {
     let lab = Lab::open(3).await;
     let (changes, receipts) = lab
@@ -309,7 +309,7 @@ async fn links_that_come_and_go_do_not_stop_reporting() {
 
 /// A delay of ten milliseconds on every packet causes no change of leader.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn slow_links_change_no_leader() {
     let lab = Lab::open(3).await;
     let gap = lab
@@ -333,7 +333,7 @@ async fn slow_links_change_no_leader() {
 /// Ten reports come within 300 ms, and a round trip takes 200 ms. If each cosigning round waited for the one before it,
 /// their receipts would have three different checkpoints.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn cosigning_rounds_overlap_between_distant_nodes() {
     let network = Arc::new(Network::open(3, 2020).unwrap());
     let stage = Stage::prepare_in(Arc::clone(&network), 16, 3).unwrap();
@@ -356,7 +356,7 @@ async fn cosigning_rounds_overlap_between_distant_nodes() {
 
 /// The benchmark fails if a report gets no valid receipt, or if its delays are not in effect.
 #[test]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 fn bench_of_the_real_night_measures_every_report() {
     let mut bench = std::process::Command::new(beside_this_program("bench").unwrap());
     bench.args(["--real-night", "--night-seconds", "4", "--json"]);
@@ -371,7 +371,7 @@ fn bench_of_the_real_night_measures_every_report() {
 
 /// Lost, reordered and duplicated packets cost only time.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn lossy_links_lose_no_report() {
     let lab = Lab::open(3).await;
     let gaps = lab

@@ -48,12 +48,12 @@ struct Totals {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn drawn_faults_lose_nothing_and_stop_no_majority() {
-    let seed = variable("TALLY_FAULTS_SEED", 1);
+    let seed = tests::seed::of_this_run().unwrap();
     let nodes = variable("TALLY_FAULTS_NODES", 3);
     let first = variable("TALLY_FAULTS_FIRST", 1);
-    let few = if deadline::is_timed() { 20 } else { 4 };
+    let few = if tries_all_faults() { 20 } else { 4 };
     let count = variable("TALLY_FAULTS_DRAWS", figures::times(few, 100));
     assert!([3, 5].contains(&nodes), "TALLY_FAULTS_NODES is 3 or 5");
     let draws = (first..).take(count);
@@ -65,7 +65,7 @@ async fn drawn_faults_lose_nothing_and_stop_no_majority() {
         let checked = Box::pin(run_cluster(now, &mut totals)).await;
         checked.unwrap_or_else(|error| {
             panic!(
-                "{error:?}\nrepeat this cluster's draws with TALLY_FAULTS_SEED={seed} TALLY_FAULTS_NODES={nodes} \
+                "{error:?}\nrepeat this cluster's draws with TALLY_SEED={seed} TALLY_FAULTS_NODES={nodes} \
                  TALLY_FAULTS_FIRST={} TALLY_FAULTS_DRAWS={}",
                 now[0].number,
                 now.len()
@@ -86,6 +86,11 @@ async fn drawn_faults_lose_nothing_and_stop_no_majority() {
             totals.gaps_after_repair.percentile(100),
         )
         .print();
+}
+
+/// Whether this is a run of `./ops/test --only cluster`, or a nightly one.
+fn tries_all_faults() -> bool {
+    tests::nightly::is_nightly() || std::env::var_os("TALLY_ALL_FAULTS").is_some()
 }
 
 fn variable<T: std::str::FromStr>(name: &str, default: T) -> T {

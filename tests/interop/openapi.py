@@ -98,7 +98,7 @@ def main():
     answered = {path for path, status in real if status == 200}
     assert len(answered) >= 25, sorted(answered)
 
-    seed = () if "TALLY_NIGHTLY" in os.environ else ("--seed", "1")
+    seed = ("--seed", os.environ.get("TALLY_SEED", "1"))
     options = ("--phases", "coverage,fuzzing", "--max-examples", str(EXAMPLES), *seed)
     invented = run_schemathesis("invented", "", *options)
     assert invented.count(("/v1/headquarters/acts", 200)) >= 20

@@ -9,7 +9,7 @@
 //! TALLY_SIMULATION_SEED=n cargo test --test simulation -- one_seed --nocapture
 //! ```
 //!
-//! `fresh_seeds` starts at the seed in `TALLY_SIMULATION_FIRST`, or at one derived from the date.
+//! `fresh_seeds` starts at the seed in `TALLY_SIMULATION_FIRST`, or at one derived from `tests/seed.txt`.
 //! `TALLY_SIMULATION_SEEDS` sets the number of seeds. The default is 5, or 3,000 if
 //! `TALLY_NIGHTLY` is set. Seeds that once failed are in `seeds.txt` and run first.
 

@@ -5,7 +5,7 @@
 //! ./ops/test --only mutants                       all of them
 //! TALLY_MUTANTS=dedupe-off ./ops/test --only mutants
 //! ```
-//! The normal test run tries one of them a day.
+//! The normal test run tries the one that its seed chooses.
 
 use serde::Serialize;
 use tests::nightly::is_nightly;
@@ -141,8 +141,8 @@ fn chosen() -> Vec<&'static str> {
     if is_nightly() {
         return all.collect();
     }
-    let day = usize::try_from(seeds::today()).unwrap();
-    all.skip(day % MUTANTS.len()).take(1).collect()
+    let seed = usize::try_from(tests::seed::of_this_run().unwrap()).unwrap();
+    all.skip(seed % MUTANTS.len()).take(1).collect()
 }
 
 /// The defects are compiled in only with debug assertions. No release profile may enable them.

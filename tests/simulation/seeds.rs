@@ -250,31 +250,30 @@ fn known() -> Vec<u64> {
         .collect()
 }
 
-/// The first fresh seed: the one in `TALLY_SIMULATION_FIRST`, or another one each day.
+/// The first fresh seed: the one in `TALLY_SIMULATION_FIRST`, or one that follows the seed of the run.
 fn first_fresh() -> u64 {
-    std::env::var("TALLY_SIMULATION_FIRST")
-        .map_or_else(|_| today() * 100_000, |first| first.parse().unwrap())
+    std::env::var("TALLY_SIMULATION_FIRST").map_or_else(
+        |_| tests::seed::of_this_run().unwrap() * 100_000,
+        |first| first.parse().unwrap(),
+    )
 }
 
-/// Days since 1970.
-#[expect(
-    clippy::disallowed_methods,
-    reason = "which seeds are fresh today; printed, and repeatable by it"
-)]
-pub fn today() -> u64 {
-    let now = std::time::SystemTime::now();
-    let since = now.duration_since(std::time::UNIX_EPOCH).unwrap();
-    since.as_secs() / 86_400
+/// The number of this part of a run, from 0, and the count of parts. `./ops/test --part` sets `TALLY_PART`.
+fn part() -> (u64, u64) {
+    let part = std::env::var("TALLY_PART").unwrap_or_else(|_| "1/1".to_owned());
+    let (number, count) = part.split_once('/').unwrap();
+    (number.parse::<u64>().unwrap() - 1, count.parse().unwrap())
 }
 
 /// Runs the known and the fresh seeds.
 pub fn gate() -> Total {
+    let (part, parts) = if is_nightly() { part() } else { (0, 1) };
     let many: u64 = match std::env::var("TALLY_SIMULATION_SEEDS") {
         Ok(many) => many.parse().unwrap(),
-        Err(_) if is_nightly() => 3_000,
+        Err(_) if is_nightly() => 3_000_u64.div_ceil(parts),
         Err(_) => 5,
     };
-    let first = first_fresh();
+    let first = first_fresh() + part * many;
     let mut total = Total {
         name: "simulation",
         first_seed: first,

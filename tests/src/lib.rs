@@ -20,6 +20,7 @@ pub mod nightly;
 pub mod package;
 pub mod process;
 pub mod program;
+pub mod seed;
 pub mod snapshots;
 pub mod spares;
 pub mod stage;

@@ -1,5 +1,6 @@
 // The reader of sheets, on simulated photographs of what `tally election sheets` prints. It needs no browser.
-// `TALLY_NIGHTLY=1` takes 200 careless photographs instead of 4. `TALLY_SEED` chooses others.
+// `TALLY_NIGHTLY=1` takes 200 careless photographs instead of 4. `TALLY_PHOTOGRAPHS_SEED` chooses others.
+// The sample does not follow the seed of the run, because one photograph in twenty may fail.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -14,7 +15,7 @@ const { readPhotograph, parseSheetCode, boxesOf, project, parseRules, cellsOf } 
 );
 
 const COUNT = process.env.TALLY_NIGHTLY ? 200 : 4;
-const SEED = Number(process.env.TALLY_SEED ?? 2028);
+const SEED = Number(process.env.TALLY_PHOTOGRAPHS_SEED ?? 2028);
 
 /** The centre of the upper left mark on Letter paper, in points. */
 const ORIGIN = { x: 46, y: 38 };

@@ -20,7 +20,7 @@ mod ranking;
 #[cfg(test)]
 mod second;
 
-/// Tries this many cases with `TALLY_NIGHTLY`, and a quarter of them otherwise. Each run draws new ones.
+/// Tries this many cases with `TALLY_NIGHTLY`, and a quarter of them otherwise. Each seed draws new ones.
 fn cases(nightly: u32) -> proptest::test_runner::Config {
     let is_nightly = std::env::var_os("TALLY_NIGHTLY").is_some();
     proptest::test_runner::Config {

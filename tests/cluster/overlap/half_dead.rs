@@ -6,10 +6,9 @@ use anyhow::{Context, ensure};
 use serde_json::Value;
 use tests::figures::Figures;
 use tests::program::tally;
-use tests::stage::PATIENT_RAFT;
 use tokio::time::{Instant, sleep};
 
-use super::deadline::{self, STUCK};
+use super::deadline::STUCK;
 use super::draw::{Fault, Kind};
 use super::lab::Lab;
 use super::packets::Packets;
@@ -22,26 +21,21 @@ const WATCH: Duration = Duration::from_secs(4);
 const UNHEALTHY: i32 = 5;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn leader_that_takes_no_connections_is_replaced_and_named() {
     faulty_leader("leader_closed", Packets::CLOSED).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn leader_that_loses_large_packets_is_replaced_and_named() {
     faulty_leader("leader_loses_large_packets", Packets::LARGE).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn faulty_follower_is_named_and_changes_no_leader() {
-    let settings = if deadline::is_timed() {
-        ""
-    } else {
-        PATIENT_RAFT
-    };
-    let run = Lab::run(3, 0, settings, async |lab| {
+    let run = Lab::run(3, 0, "", async |lab| {
         for (place, packets) in [(1, Packets::CLOSED), (2, Packets::LARGE)] {
             let places = lab.healthy().await?;
             let before = last_election(lab)?;

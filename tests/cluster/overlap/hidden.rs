@@ -9,7 +9,7 @@ use serde_json::json;
 use tests::stage::PATIENT_RAFT;
 use tokio::time::{Instant, sleep};
 
-use super::deadline::{self, STUCK};
+use super::deadline::STUCK;
 use super::draw::{Fault, Kind};
 use super::half_dead::last_election;
 use super::lab::Lab;
@@ -19,7 +19,7 @@ use crate::membership::controls;
 const UNHEALTHY: i32 = 5;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn livez_fails_while_consensus_hangs() {
     let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
         let node = lab.healthy().await?[1];
@@ -38,7 +38,7 @@ async fn livez_fails_while_consensus_hangs() {
 
 /// A new leader would need new connections to that follower.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn follower_without_new_connections_forbids_other_maintenance() {
     let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
         let places = lab.healthy().await?;
@@ -61,7 +61,7 @@ async fn follower_without_new_connections_forbids_other_maintenance() {
 
 /// The other follower lacks entries, so it cannot win.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn drained_node_with_the_longest_log_is_elected_and_hands_over() {
     let run = Lab::run(3, 0, "", async |lab| {
         let [leader, drained, behind] = lab.healthy().await?[..] else {
@@ -88,14 +88,10 @@ async fn drained_node_with_the_longest_log_is_elected_and_hands_over() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn flushes_of_a_second_on_all_nodes_keep_the_leader() {
-    let (settings, seconds) = if deadline::is_timed() {
-        ("", 60)
-    } else {
-        (PATIENT_RAFT, 12)
-    };
-    let run = Lab::run(3, 0, settings, async |lab| {
+    let seconds = if super::tries_all_faults() { 60 } else { 12 };
+    let run = Lab::run(3, 0, "", async |lab| {
         let places = lab.healthy().await?;
         let (before, kind, begun) = (last_election(lab)?, Kind::SlowDisks(1_000), Instant::now());
         lab.begin(Fault { place: 0, kind }, &places).await?;
@@ -111,7 +107,7 @@ async fn flushes_of_a_second_on_all_nodes_keep_the_leader() {
 
 /// The nodes would repeat the result of the first test, which is only a moment old.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn test_before_a_failure_proves_nothing_after_it() {
     let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
         let places = lab.healthy().await?;

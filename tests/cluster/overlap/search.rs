@@ -50,9 +50,9 @@ enum Harm {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces"]
+#[ignore = "needs network namespaces"]
 async fn search_draws_find_no_fault_that_stops_receipts() {
-    let mut random = Random::new(super::variable("TALLY_FAULTS_SEED", 1));
+    let mut random = Random::new(tests::seed::of_this_run().unwrap());
     let mut cases = find_cases(3, LEADER).await;
     cases.retain(|harm| !matches!(harm, Harm::WrongTree));
     let draw = |_| random.pick(&cases).unwrap().clone();
@@ -62,25 +62,25 @@ async fn search_draws_find_no_fault_that_stops_receipts() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces; runs with ./ops/test --only cluster"]
+#[ignore = "needs network namespaces; runs with ./ops/test --only cluster"]
 async fn search_of_the_leader_of_three() {
     search_all("search_leader_of_three", 3, LEADER).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces; runs with ./ops/test --only cluster"]
+#[ignore = "needs network namespaces; runs with ./ops/test --only cluster"]
 async fn search_of_a_follower_of_three() {
     search_all("search_follower_of_three", 3, FOLLOWER).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces; runs with ./ops/test --only cluster"]
+#[ignore = "needs network namespaces; runs with ./ops/test --only cluster"]
 async fn search_of_the_leader_of_five() {
     search_all("search_leader_of_five", 5, LEADER).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs root and network namespaces; runs with ./ops/test --only cluster"]
+#[ignore = "needs network namespaces; runs with ./ops/test --only cluster"]
 async fn search_of_a_follower_of_five() {
     search_all("search_follower_of_five", 5, FOLLOWER).await;
 }

@@ -120,7 +120,7 @@ impl Traffic {
         loop {
             let (from, to) = (since - self.begun, self.begun.elapsed());
             let gap = longest_gap(&self.receipt_times.borrow(), from, to);
-            ensure!(gap <= deadline::longest_gap(), "no receipt for {gap:.1?}");
+            ensure!(gap <= deadline::PROMISED, "no receipt for {gap:.1?}");
             if self.large_sent.iter().all(|sent| sent.get() > asked) {
                 return Ok(gap);
             }
