@@ -3,8 +3,8 @@
 //!
 //! Everything runs on one machine, including the generator of the junk, so the nodes and the generator share its cores.
 //! The junk therefore comes at a fixed rate, ten times the rate of the reports without junk, whether it is answered or
-//! not. The promise is that receipts take at most twice as long. Only the run with `TALLY_NIGHTLY` asserts that; the
-//! normal test run asserts what does not depend on the machine.
+//! not. The promise is that receipts of a release build take at most twice as long. Only such a build with
+//! `TALLY_NIGHTLY` asserts that. Other runs assert what does not depend on the machine.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
@@ -41,9 +41,9 @@ const BURST: usize = 300;
 const UNANSWERED: usize = 1_000;
 /// Number of addresses that send junk.
 const SOURCES: u8 = 8;
-/// The allowed factor between the 99th percentiles of the latency with and without junk: in the normal test run, with
-/// other tests on the same cores, and with `TALLY_NIGHTLY`, as promised.
-const FACTOR: (usize, usize) = (10, 2);
+/// The allowed factor between the 99th percentiles of the latency with and without junk: in the normal test run, and
+/// with `TALLY_NIGHTLY`. In a development build, the nodes and the generator saturate two cores.
+const FACTOR: (usize, usize) = (10, if cfg!(debug_assertions) { 10 } else { 2 });
 /// Additional time that the normal test run allows for a busy machine, in milliseconds.
 const HICCUP: (usize, usize) = (1_000, 0);
 /// The most that a node's memory may grow under junk, in MiB.
