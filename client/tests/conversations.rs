@@ -6,7 +6,7 @@
 fn the_program_says_what_the_conversations_say() {
     // The environment may have variables for another cluster, which would change the output. The
     // program does not read the variables that only control tests.
-    let of_tests = "BIN CACHE_DIR INCREMENTAL NIGHTLY RUSTDOC_JSON SHARED STRICT";
+    let of_tests = "BIN CACHE_DIR COMPILE_ROCKSDB INCREMENTAL NIGHTLY PART RUSTDOC_JSON SEED SHARED STRICT TIMES";
     let is_of_tests = |name: &str| of_tests.split(' ').any(|it| name == format!("TALLY_{it}"));
     let own: Vec<String> = std::env::vars()
         .map(|(name, _)| name)

@@ -11,7 +11,8 @@
 #   watch      Prometheus and Alertmanager
 #   browser    the tools of the browser tests
 #   webkit     WebKit's driver and a virtual screen, for ./ops/test --only pages
-#   test       the tools of the normal run of ./ops/test
+#   first      the tools of ./ops/test without options
+#   test       those, and the servers and tools that the other tiers need
 #   ops        those, and the tools for the package, the container image and booted machines
 #   package    the tools that build the Debian package
 #   lint       the tools of ./ops/lint
@@ -43,8 +44,9 @@ declare -A groups=(
     [firefox]="c++ libclang Firefox"
     [webkit]="WebKit?"
 )
-groups[test]="${groups[build]} ${groups[pages]} ${groups[download]} ${groups[browser]} git venv xz ip? Dovecot? faketime?
-    HAProxy? libheif? Prometheus? systemd?"
+groups[first]="${groups[build]} ${groups[pages]} ${groups[download]} ${groups[python]} Poppler Chromium?
+    chromium-headless-shell? ip? libheif?"
+groups[test]="${groups[first]} venv xz nginx? Dovecot? faketime? HAProxy? Prometheus? systemd?"
 groups[ops]="${groups[test]} ${groups[package]} buildah lintian mmdebstrap systemd-nspawn"
 
 # Debian's packages of each tool whose name differs.

@@ -58,7 +58,10 @@ const failed = [];
 /** Runs one file. Its output is printed at its end, so that the lines of several files do not mix. */
 async function runFile(name, kept) {
   const env = { ...process.env, TALLY_KEPT: JSON.stringify(kept), ...(isReversed && { TALLY_REVERSE: "1" }) };
-  const child = spawn(process.execPath, [...nodeOptions, pathOf(name)], { env, stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(process.execPath, ["--import", pathOf("processor-time.mjs"), ...nodeOptions, pathOf(name)], {
+    env,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
   const output = [];
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => output.push(chunk));
   running.add(child);

@@ -1,19 +1,37 @@
-//! Lists the workspace's tests, each with the reason of its `#[ignore]`.
+//! Lists the Rust tests with the reasons of their `#[ignore]`, the files of browser tests, and the steps of
+//! `./ops/test`.
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use anyhow::{Context, ensure};
 use serde_json::Value;
 
-/// A test function.
-#[derive(Debug)]
+use crate::command::output;
+use crate::program;
+use crate::requirement::{NIGHTLY, OPS};
+
+/// The names that `run_step` of `./ops/test` knows, each with the mode that it needs.
+const STEPS: [(&str, Option<&str>); 11] = [
+    ("verifier", None),
+    ("rules", None),
+    ("examples", None),
+    ("quick", None),
+    ("rocksdb-cache", None),
+    ("cargo-install", Some(OPS)),
+    ("kubernetes", Some(OPS)),
+    ("elections", Some(OPS)),
+    ("alert", Some(OPS)),
+    ("fuzzing", Some(NIGHTLY)),
+    ("instructions", Some(NIGHTLY)),
+];
+
+/// A test function, a file of browser tests, or a step.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Test {
-    /// `PACKAGE::PROGRAM::NAME`.
+    /// `PACKAGE::PROGRAM::NAME`, `browser::FILE` or `step::NAME`.
     pub(crate) id: String,
-    /// The name within its program.
-    pub(crate) name: String,
     /// The text of `#[ignore]`. It is empty if the attribute has no text.
     ignore: Option<String>,
 }
@@ -22,7 +40,6 @@ impl Test {
     pub(crate) fn new(program: &str, name: &str, ignore: Option<&str>) -> Self {
         Self {
             id: format!("{program}::{name}"),
-            name: name.to_owned(),
             ignore: ignore.map(str::to_owned),
         }
     }
@@ -33,12 +50,36 @@ impl Test {
     }
 }
 
-/// Builds the test programs that these options of Cargo select if necessary, and asks each for its tests.
-pub(crate) fn read(root: &Path, targets: &[String]) -> anyhow::Result<Vec<Test>> {
+/// The steps, the files of browser tests, and the tests of these programs.
+pub(crate) fn read(root: &Path, programs: &[String]) -> anyhow::Result<Vec<Test>> {
+    let steps = STEPS.map(|(name, mode)| Test::new("step", name, mode));
+    let mut tests = Vec::from(steps);
+    tests.extend(browser_files(root)?);
+    if !programs.is_empty() {
+        tests.extend(rust_tests(root, programs)?);
+    }
+    tests.sort();
+    Ok(tests)
+}
+
+/// `package.json` names the files that need no browser. The step `rules` runs those.
+fn browser_files(root: &Path) -> anyhow::Result<Vec<Test>> {
+    let scripts = std::fs::read_to_string(root.join("client/web/package.json"))?;
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(root.join("client/web/test"))? {
+        let name = entry?.file_name().display().to_string();
+        if name.ends_with(".test.mjs") && !scripts.contains(&format!("test/{name}")) {
+            files.push(Test::new("browser", &name, None));
+        }
+    }
+    Ok(files)
+}
+
+/// Builds the programs if necessary, and asks each for its tests.
+fn rust_tests(root: &Path, programs: &[String]) -> anyhow::Result<Vec<Test>> {
+    let targets = program::cargo_options(programs.iter().map(String::as_str));
     let mut build = Command::new("cargo");
-    build
-        .args(["test", "--locked", "--no-run", "--quiet"])
-        .args(targets);
+    build.args(["test", "--locked", "--no-run"]).args(targets);
     build.args(["--message-format", "json-render-diagnostics"]);
     let mut tests = Vec::new();
     for message in output(build.current_dir(root))?.lines() {
@@ -71,10 +112,7 @@ fn test_program(message: &Value) -> Option<(String, &str)> {
     message.pointer("/profile/test")?.as_bool()?.then_some(())?;
     // Every package has the name of its folder.
     let package = Path::new(text("/manifest_path")?).parent()?.file_name()?;
-    let program = match text("/target/kind/0")? {
-        "lib" => "lib",
-        _ => text("/target/name")?,
-    };
+    let program = program::name_of(message.get("target")?)?;
     let program = format!("{}::{program}", package.display());
     Some((program, text("/executable")?))
 }
@@ -95,14 +133,6 @@ fn ignore_texts(printed: &str) -> BTreeMap<&str, &str> {
         Some((name, text.trim_start_matches(", ")))
     });
     lines.collect()
-}
-
-fn output(command: &mut Command) -> anyhow::Result<String> {
-    let program = command.get_program().display().to_string();
-    let output = command.stderr(Stdio::inherit()).output();
-    let output = output.with_context(|| format!("run `{program}`"))?;
-    ensure!(output.status.success(), "`{program}` failed");
-    Ok(String::from_utf8(output.stdout)?)
 }
 
 #[cfg(test)]

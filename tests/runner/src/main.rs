@@ -1,13 +1,18 @@
-//! Runs the Rust tests for `./ops/test`, and sums up the results of all its test runners.
+//! Chooses the tests of a run of `./ops/test`, runs those in Rust, and sums up the results of all test runners.
 //!
 //! Rust's test harness cannot skip a test at run time. So a test with a prerequisite is `#[ignore = "REASON"]`, and
 //! this program runs it if the prerequisite is met. `requirement.rs` lists the reasons.
 
 mod catalog;
+mod command;
+mod part;
+mod plan;
+mod program;
 mod requirement;
 mod run;
 mod selection;
 mod summary;
+mod table;
 mod times;
 
 use std::path::Path;
@@ -19,8 +24,10 @@ use summary::Summary;
 use times::Times;
 
 const USAGE: &str = "\
-usage: runner test [--ops] [--show-output] [SELECTOR]...   run the Rust tests whose prerequisites are met
-       runner summary FILE                                 sum up the output of ./ops/test";
+usage: runner plan [--first | --ci --seed N [--since REVISION]] [--ops] [--part K/N] [SELECTOR]...
+                                     compile and list the tests of a run
+       runner test PROFILE ID...     run these Rust tests
+       runner summary FILE           sum up the output of ./ops/test";
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -36,7 +43,8 @@ fn main() -> ExitCode {
 
 fn dispatch(words: &[&str]) -> anyhow::Result<()> {
     match words {
-        ["test", words @ ..] => ensure!(run::run(root(), words)?, "tests failed"),
+        ["plan", words @ ..] => plan::print(root(), words)?,
+        ["test", profile, ids @ ..] => ensure!(run::run(root(), profile, ids)?, "tests failed"),
         ["summary", file] => {
             let output = std::fs::read(file).with_context(|| format!("read `{file}`"))?;
             let output = String::from_utf8_lossy(&output);

@@ -4,18 +4,25 @@
 use std::collections::BTreeSet;
 use std::env;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use anyhow::{bail, ensure};
 
 use crate::catalog::Test;
+use crate::command::succeeds;
 
 /// The test takes long, or needs programs that only this mode builds.
 pub(crate) const OPS: &str = "runs with ./ops/test --only ops";
-/// The test takes long, and checks times. That mode sets `TALLY_FAULTS_TIMED`.
+/// The test takes long, and checks times. That mode sets `TALLY_ALL_FAULTS`.
 const CLUSTER: &str = "runs with ./ops/test --only cluster";
 /// The test is the long form of another one.
-const NIGHTLY: &str = "runs with ./ops/test --nightly";
+pub(crate) const NIGHTLY: &str = "runs with ./ops/test --nightly";
+const MODES: [&str; 3] = [OPS, CLUSTER, NIGHTLY];
+
+/// A fresh clone lacks these data, so the first tier leaves the test to CI.
+pub(crate) const SHARED: &str = "needs the shared data";
+/// `./ops/test` runs the test in `ops/dev/namespaces.sh`.
+pub(crate) const NAMESPACES: &str = "needs network namespaces";
 
 /// The tools that `ops/dev/install.sh` looks for. A test that uses one has the reason `needs TOOL`.
 const TOOLS: [&str; 11] = [
@@ -43,7 +50,7 @@ struct Prerequisite {
 
 static PREREQUISITES: [Prerequisite; 5] = [
     Prerequisite {
-        reason: "needs the shared data",
+        reason: SHARED,
         remedy: "docs/testing.md says what it is; put it in ../shared, or set TALLY_SHARED",
         is_met: |root| {
             let shared = env::var_os("TALLY_SHARED");
@@ -57,9 +64,9 @@ static PREREQUISITES: [Prerequisite; 5] = [
         is_met: |root| succeeds(Command::new(root.join("ops/dev/interop.sh")).arg("--python")),
     },
     Prerequisite {
-        reason: "needs root and network namespaces",
-        remedy: "run ./ops/test as root on Linux with /dev/net/tun",
-        is_met: |_| Path::new("/dev/net/tun").exists() && can_unshare("--net"),
+        reason: NAMESPACES,
+        remedy: "`ops/dev/namespaces.sh true` says what is missing; root needs no user namespaces",
+        is_met: |root| succeeds(Command::new(root.join("ops/dev/namespaces.sh")).arg("true")),
     },
     Prerequisite {
         reason: "needs root and a loop device",
@@ -104,14 +111,14 @@ impl Environment {
         let id = &test.id;
         for reason in test.reasons() {
             ensure!(
-                [OPS, CLUSTER, NIGHTLY].contains(&reason) || remedy(reason).is_some(),
+                MODES.contains(&reason) || remedy(reason).is_some(),
                 "no mode runs {id}: its #[ignore] must give a reason from {}, not `{reason}`",
                 file!()
             );
         }
         let is_other_mode = |reason: &&str| match *reason {
             OPS => !self.is_ops,
-            CLUSTER => env::var_os("TALLY_FAULTS_TIMED").is_none() && !self.is_nightly,
+            CLUSTER => env::var_os("TALLY_ALL_FAULTS").is_none() && !self.is_nightly,
             NIGHTLY => !self.is_nightly,
             _ => false,
         };
@@ -126,6 +133,11 @@ impl Environment {
             reason => Ok(reason),
         }
     }
+}
+
+/// Whether only a special mode runs the test.
+pub(crate) fn needs_mode(test: &Test) -> bool {
+    test.reasons().any(|reason| MODES.contains(&reason))
 }
 
 /// How to meet the prerequisite that a reason names.
@@ -159,17 +171,9 @@ fn can_unshare(kind: &str) -> bool {
     succeeds(Command::new("unshare").args([kind, "true"]))
 }
 
-/// Runs a command without showing its output.
-pub(crate) fn succeeds(command: &mut Command) -> bool {
-    let status = command.stdout(Stdio::null()).stderr(Stdio::null()).status();
-    status.is_ok_and(|status| status.success())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    const SHARED: &str = "needs the shared data";
 
     fn reason(environment: &Environment, ignore: &str) -> anyhow::Result<Option<String>> {
         let test = Test::new("tests::ops", "image", Some(ignore));

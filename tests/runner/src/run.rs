@@ -1,52 +1,25 @@
-//! Runs the selected Rust tests with nextest, or with `cargo test` if nextest is missing.
+//! Runs Rust tests with nextest, or with `cargo test` if nextest is missing.
 
 use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, ensure};
 
-use crate::requirement::{Environment, succeeds};
-use crate::selection::Selection;
-use crate::{catalog, summary};
+use crate::command::succeeds;
+use crate::program;
 
-/// Runs the selected tests, and prints a line for each one that is skipped. Returns whether all passed.
+/// Records the processor time of each test.
+const TIMED: &str = "target.'cfg(unix)'.runner = 'ops/dev/timed.sh'";
+
+/// Runs the tests with these full names. Returns whether all passed.
 ///
-/// The words are options and [selectors](Selection). With `--ops`, the tests that run only with `./ops/test --only ops`
-/// are added. `--show-output` prints the output of tests that pass. Without `--ops` it also runs one cluster at a time.
-pub(crate) fn run(root: &Path, words: &[&str]) -> anyhow::Result<bool> {
-    let (options, selectors): (Vec<&str>, Vec<&str>) =
-        words.iter().partition(|word| word.starts_with("--"));
-    for option in &options {
-        let is_known = ["--ops", "--show-output"].contains(option);
-        ensure!(is_known, "unknown option `{option}`");
-    }
-    let is_ops = options.contains(&"--ops");
-    let selection = Selection::new(&selectors, is_ops);
-    let targets = selection.cargo_options();
-    let tests = catalog::read(root, &targets)?;
-    let tests = selection.apply(&tests)?;
-    let environment = Environment::probe(root, is_ops, &tests);
-    let mut names = Vec::new();
-    for test in tests {
-        match environment.reason_to_skip(test)? {
-            Some(reason) => anstream::println!("{}{} # {reason}", summary::SKIPPED, test.id),
-            None => names.push(test.name.as_str()),
-        }
-    }
+/// `profile` is one of `.config/nextest.toml`. Except with `default`, tests that pass show their output.
+pub(crate) fn run(root: &Path, profile: &str, ids: &[&str]) -> anyhow::Result<bool> {
     // Without names, both runners would run every test.
-    if names.is_empty() {
-        return Ok(true);
-    }
-    let shows_output = options.contains(&"--show-output");
-    // Figures are comparable only if no other cluster ran at the same time.
-    let profile = if is_ops {
-        "ops"
-    } else if environment.is_nightly || shows_output {
-        "alone"
-    } else {
-        "default"
-    };
-    let mut runner = runner(&targets, profile, shows_output);
+    ensure!(!ids.is_empty(), "name a test");
+    let targets = program::cargo_options(ids.iter().copied());
+    let names = ids.iter().filter_map(|id| id.splitn(3, "::").nth(2));
+    let mut runner = runner(&targets, profile, profile != "default");
     let status = runner.arg("--exact").args(names).current_dir(root).status();
     Ok(status.context("run the tests")?.success())
 }
@@ -57,7 +30,7 @@ fn runner(targets: &[String], profile: &str, shows_output: bool) -> Command {
     let mut command = Command::new("cargo");
     if succeeds(Command::new("cargo").args(["nextest", "--version"])) {
         command.args(["nextest", "run", "--locked"]).args(targets);
-        command.args(["--profile", profile]);
+        command.args(["--profile", profile, "--config", TIMED]);
         command.args([
             "--success-output",
             if shows_output { "final" } else { "never" },

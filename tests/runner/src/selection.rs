@@ -1,136 +1,267 @@
-//! Selects tests by the start of their full names, and the targets that Cargo must build for them.
+//! Selects the tests of a run: by their tier, by the start of their names, by a draw, and by changed files.
 
-use std::collections::BTreeSet;
+use std::hash::{DefaultHasher, Hasher as _};
 
 use anyhow::ensure;
 
 use crate::catalog::Test;
-use crate::requirement;
+use crate::requirement::{OPS, SHARED, needs_mode};
+use crate::table::{Table, Tier};
 
-/// The tests that a run asks for.
-///
-/// A selector is the start of a test's full name, `PACKAGE::PROGRAM::NAME`, where `PROGRAM` is `lib` for unit tests.
-#[derive(Debug)]
+/// The number of Rust tests that `.ci/run` draws.
+const DRAWN_RUST_TESTS: usize = 8;
+/// The number of files of browser tests that it draws.
+const DRAWN_BROWSER_FILES: usize = 2;
+
+/// The tests that a run asks for. The default is all tests.
+#[derive(Debug, Default)]
 pub(crate) struct Selection<'s> {
-    selectors: &'s [&'s str],
+    /// Limits the run to this tier and the earlier ones.
+    pub(crate) tier: Option<Tier>,
+    /// Limits the run to the tests whose names start with one of these.
+    pub(crate) selectors: Vec<&'s str>,
     /// Adds the tests that run only with `./ops/test --only ops`.
-    is_ops: bool,
+    pub(crate) is_ops: bool,
+    /// Adds the tests of these files to a tier.
+    pub(crate) changed: Vec<String>,
+    /// Decides what [`Tier::Ci`] draws.
+    pub(crate) seed: u64,
 }
 
-impl<'s> Selection<'s> {
-    pub(crate) fn new(selectors: &'s [&'s str], is_ops: bool) -> Self {
-        Self { selectors, is_ops }
-    }
+/// The selected tests.
+#[derive(Debug)]
+pub(crate) struct Choice<'t> {
+    pub(crate) tests: Vec<&'t Test>,
+    /// Says what CI has drawn and left out.
+    pub(crate) sentence: Option<String>,
+}
 
-    /// Cargo's options for the programs that have the selected tests. `tests/features` says why that package is added.
-    pub(crate) fn cargo_options(&self) -> Vec<String> {
-        if self.selectors.is_empty() || self.is_ops {
-            return vec!["--workspace".to_owned(), "--tests".to_owned()];
+impl Selection<'_> {
+    /// Whether a program, given as `PACKAGE::PROGRAM::`, must be compiled.
+    pub(crate) fn needs_program(&self, table: &Table<'_>, program: &str) -> bool {
+        let overlaps = |start: &&str| start.starts_with(program) || program.starts_with(start);
+        match self.tier {
+            Some(Tier::First) => table.needs_program(program, Tier::First),
+            Some(Tier::Ci | Tier::Drawn | Tier::All) => table.needs_program(program, Tier::Drawn),
+            None => self.is_ops || self.selectors.is_empty() || self.selectors.iter().any(overlaps),
         }
-        let mut options = BTreeSet::from(["--package=features".to_owned()]);
-        for selector in self.selectors {
-            let (package, rest) = selector.split_once("::").unwrap_or((selector, ""));
-            options.insert(format!("--package={package}"));
-            options.insert(match rest.split_once("::") {
-                Some(("lib", _)) => "--lib".to_owned(),
-                Some((program, _)) => format!("--test={program}"),
-                None => "--tests".to_owned(),
-            });
-        }
-        options.into_iter().collect()
     }
 
     /// Fails if a selector matches no test, because it is then misspelt. A whole package may have no tests.
-    pub(crate) fn apply<'t>(&self, tests: &'t [Test]) -> anyhow::Result<Vec<&'t Test>> {
-        for selector in self.selectors {
+    pub(crate) fn apply<'t>(
+        &self,
+        table: &Table<'_>,
+        catalog: &'t [Test],
+    ) -> anyhow::Result<Choice<'t>> {
+        for selector in &self.selectors {
             let is_package = matches!(selector.split_once("::"), Some((_, "")));
-            let is_used = tests.iter().any(|test| test.id.starts_with(selector));
+            let is_used = catalog.iter().any(|test| test.id.starts_with(selector));
             ensure!(
                 is_used || is_package,
                 "no test's name starts with `{selector}`"
             );
         }
-        Ok(tests.iter().filter(|test| self.contains(test)).collect())
+        let named = catalog.iter().filter(|test| self.is_named(test));
+        let Some(tier) = self.tier else {
+            let (tests, sentence) = (named.collect(), None);
+            return Ok(Choice { tests, sentence });
+        };
+        let ordinary = named.filter(|test| {
+            let needs_data = test.reasons().any(|reason| reason == SHARED);
+            !(needs_mode(test) || (needs_data && tier == Tier::First))
+        });
+        let (mut tests, others) = ordinary.partition(|test| table.tier(&test.id) <= tier);
+        let sentence = (tier == Tier::Ci).then(|| self.add_for_ci(table, &mut tests, others));
+        Ok(Choice { tests, sentence })
     }
 
-    fn contains(&self, test: &Test) -> bool {
+    fn is_named(&self, test: &Test) -> bool {
         let is_named = self.selectors.iter().any(|it| test.id.starts_with(it));
-        let is_added = self.is_ops && test.reasons().any(|reason| reason == requirement::OPS);
+        let is_added = self.is_ops && test.reasons().any(|reason| reason == OPS);
         self.selectors.is_empty() || is_named || is_added
     }
+
+    /// Adds the drawn tests and those of changed files. Returns the sentence that counts them.
+    fn add_for_ci<'t>(
+        &self,
+        table: &Table<'_>,
+        tests: &mut Vec<&'t Test>,
+        mut others: Vec<&'t Test>,
+    ) -> String {
+        let candidates = others.iter().filter(|it| table.tier(&it.id) == Tier::Drawn);
+        let (files, functions) = candidates.partition(|test| is_browser_file(test));
+        let mut drawn = draw(functions, DRAWN_RUST_TESTS, self.seed);
+        drawn.extend(draw(files, DRAWN_BROWSER_FILES, self.seed));
+        others.retain(|test| !drawn.contains(test));
+        let (changed, left_out): (Vec<_>, Vec<_>) = others
+            .into_iter()
+            .partition(|it| self.is_changed(table, it));
+        let mut sentence = format!("The seed {} drew {}.", self.seed, count(&drawn));
+        if !self.changed.is_empty() {
+            sentence = format!("{sentence} Changed files added {}.", count(&changed));
+        }
+        tests.extend(drawn.into_iter().chain(changed));
+        format!(
+            "{sentence} Left out for ./ops/test --all: {}.",
+            count(&left_out)
+        )
+    }
+
+    fn is_changed(&self, table: &Table<'_>, test: &Test) -> bool {
+        let is_own_file =
+            |path: &String| selector_of(path).is_some_and(|it| test.id.starts_with(&it));
+        table.guards(&test.id, &self.changed) || self.changed.iter().any(is_own_file)
+    }
+}
+
+/// The start of the names of the tests in a file, or of those that a helper belongs to.
+fn selector_of(path: &str) -> Option<String> {
+    if let Some(file) = path.strip_prefix("client/web/test/") {
+        return Some(format!("browser::{file}"));
+    }
+    let folders: Vec<&str> = path.trim_end_matches(".rs").split('/').collect();
+    match folders.as_slice() {
+        ["tests", program, "main"] => Some(format!("tests::{program}::")),
+        ["tests", program, module, ..] => Some(format!("tests::{program}::{module}::")),
+        ["crates", package, ..] => Some(format!("{package}::")),
+        _ => None,
+    }
+}
+
+/// Takes `count` tests from a fixed mixed order. The next seed takes the next ones, so in time all are drawn.
+fn draw(mut tests: Vec<&Test>, count: usize, seed: u64) -> Vec<&Test> {
+    tests.sort_by_key(|test| {
+        let mut hasher = DefaultHasher::new();
+        hasher.write(test.id.as_bytes());
+        hasher.finish()
+    });
+    let seed = usize::try_from(seed).unwrap_or_default();
+    let first = seed.wrapping_mul(count).checked_rem(tests.len());
+    tests.rotate_left(first.unwrap_or_default());
+    tests.truncate(count);
+    tests
+}
+
+fn is_browser_file(test: &Test) -> bool {
+    test.id.starts_with("browser::")
+}
+
+fn count(tests: &[&Test]) -> String {
+    let files = tests.iter().filter(|test| is_browser_file(test)).count();
+    let functions = tests.len() - files;
+    format!("{functions} Rust tests and {files} files of browser tests")
 }
 
 #[cfg(test)]
 mod tests {
-    use std::process::Command;
+    use std::collections::BTreeSet;
 
     use super::*;
 
-    fn selected(selectors: &[&str], is_ops: bool) -> anyhow::Result<Vec<String>> {
-        let tests = [
+    const ROWS: &str =
+        "drawn tests::\n drawn browser::\n ci tests::cluster::kills::\n all tests::ops:: ops/nginx";
+
+    fn catalog() -> Vec<Test> {
+        let mut tests = vec![
             Test::new("ledger::lib", "apply", None),
             Test::new("tests::cluster", "kills::leader", None),
-            Test::new("tests::cluster", "upgrade", Some(requirement::OPS)),
+            Test::new("tests::cluster", "kills::upgrade", Some(OPS)),
+            Test::new("ledger::lib", "real_night", Some(SHARED)),
+            Test::new("tests::ops", "proxy::streams", None),
         ];
-        let selected = Selection::new(selectors, is_ops).apply(&tests)?;
-        Ok(selected.iter().map(|test| test.name.clone()).collect())
+        for number in 0..3 * DRAWN_RUST_TESTS {
+            tests.push(Test::new("tests::night", &format!("keys::{number}"), None));
+        }
+        for number in 0..3 * DRAWN_BROWSER_FILES {
+            tests.push(Test::new("browser", &format!("{number}.test.mjs"), None));
+        }
+        tests
+    }
+
+    fn choose(selection: &Selection<'_>) -> anyhow::Result<(Vec<String>, String)> {
+        let catalog = catalog();
+        let choice = selection.apply(&Table::parse(ROWS)?, &catalog)?;
+        let ids = choice.tests.iter().map(|test| test.id.clone());
+        Ok((ids.collect(), choice.sentence.unwrap_or_default()))
+    }
+
+    fn named(selectors: &[&str], is_ops: bool) -> anyhow::Result<Vec<String>> {
+        let selection = Selection {
+            selectors: selectors.to_vec(),
+            is_ops,
+            ..Selection::default()
+        };
+        Ok(choose(&selection)?.0)
+    }
+
+    fn of_tier(tier: Tier, seed: u64, changed: &[&str]) -> (Vec<String>, String) {
+        let selection = Selection {
+            tier: Some(tier),
+            changed: changed.iter().map(ToString::to_string).collect(),
+            seed,
+            ..Selection::default()
+        };
+        choose(&selection).unwrap()
     }
 
     #[test]
     fn apply_takes_tests_by_the_start_of_their_full_name() {
-        assert_eq!(selected(&[], false).unwrap().len(), 3);
-        assert_eq!(selected(&["ledger::"], false).unwrap(), ["apply"]);
+        assert_eq!(named(&[], false).unwrap().len(), catalog().len());
         assert_eq!(
-            selected(&["tests::cluster::kills"], false).unwrap(),
-            ["kills::leader"]
+            named(&["ledger::lib::a"], false).unwrap(),
+            ["ledger::lib::apply"]
         );
     }
 
     #[test]
     fn apply_adds_the_tests_of_ops_from_every_program() {
-        assert_eq!(selected(&["ledger::"], true).unwrap(), ["apply", "upgrade"]);
+        assert_eq!(
+            named(&["ledger::lib::a"], true).unwrap(),
+            ["ledger::lib::apply", "tests::cluster::kills::upgrade"]
+        );
     }
 
     #[test]
     fn apply_rejects_a_selector_without_tests() {
-        assert!(selected(&["ledger::", "tests::clutser"], false).is_err());
+        assert!(named(&["ledger::", "tests::clutser"], false).is_err());
     }
 
     #[test]
-    fn cargo_options_name_only_the_selected_programs() {
-        let options = |selectors| Selection::new(selectors, false).cargo_options().join(" ");
-        assert_eq!(options(&[]), "--workspace --tests");
-        assert_eq!(
-            options(&["ledger::"]),
-            "--package=features --package=ledger --tests"
-        );
-        assert_eq!(
-            options(&["tests::cluster::kills", "tests::lib::"]),
-            "--lib --package=features --package=tests --test=cluster"
-        );
-    }
-
-    /// Each package that Cargo would build, with its features.
-    fn packages(selection: &str) -> BTreeSet<String> {
-        let mut tree = Command::new("cargo");
-        tree.args(["tree", "--locked", "--prefix=none", "--format={p} {f}"]);
-        let output = tree.arg(selection).output().unwrap();
-        assert!(output.status.success(), "{output:?}");
-        let lines = String::from_utf8(output.stdout).unwrap();
-        let lines = lines.lines().map(|line| line.trim_end_matches(" (*)"));
-        // These two have no library, so no package can depend on them.
-        let is_needed =
-            |line: &&str| !matches!(line.split(' ').next(), Some("" | "fuzz" | "runner"));
-        lines.filter(is_needed).map(str::to_owned).collect()
+    fn first_tier_has_no_draw_and_needs_no_shared_data() {
+        assert_eq!(of_tier(Tier::First, 1, &[]).0, ["ledger::lib::apply"]);
     }
 
     #[test]
-    fn package_features_selects_the_features_of_the_whole_workspace() {
-        let (all, selected) = (packages("--workspace"), packages("--package=features"));
-        let differing: Vec<_> = all.symmetric_difference(&selected).collect();
-        assert!(
-            differing.is_empty(),
-            "add to tests/features/Cargo.toml the dev-dependency that selects these: {differing:#?}"
+    fn ci_adds_its_list_and_a_draw_and_counts_the_rest() {
+        let (ids, sentence) = of_tier(Tier::Ci, 7, &[]);
+        assert_eq!(
+            ids[..3],
+            [
+                "ledger::lib::apply",
+                "tests::cluster::kills::leader",
+                "ledger::lib::real_night"
+            ]
         );
+        assert_eq!(ids.len(), 3 + DRAWN_RUST_TESTS + DRAWN_BROWSER_FILES);
+        assert_eq!(ids, of_tier(Tier::Ci, 7, &[]).0);
+        let (functions, files) = (2 * DRAWN_RUST_TESTS + 1, 2 * DRAWN_BROWSER_FILES);
+        let left_out = format!("--all: {functions} Rust tests and {files} files of browser tests");
+        assert!(sentence.ends_with(&format!("{left_out}.")), "{sentence}");
+    }
+
+    #[test]
+    fn ci_draws_every_candidate_with_consecutive_seeds() {
+        let runs = (7..10).flat_map(|seed| of_tier(Tier::Ci, seed, &[]).0);
+        assert_eq!(runs.collect::<BTreeSet<_>>().len(), catalog().len() - 2);
+    }
+
+    #[test]
+    fn ci_adds_the_tests_of_changed_files() {
+        let added =
+            |path| of_tier(Tier::Ci, 7, &[path]).0.len() - of_tier(Tier::Ci, 7, &[]).0.len();
+        assert_eq!(added("ops/nginx/nginx.conf"), 1);
+        assert_eq!(added("tests/ops/proxy.rs"), 1);
+        assert_eq!(added("tests/night/keys.rs"), 2 * DRAWN_RUST_TESTS);
+        assert_eq!(added("README.md"), 0);
     }
 }

@@ -9,6 +9,9 @@ use crate::requirement::remedy;
 /// The start of the line `skipped: NAME # REASON`.
 pub(crate) const SKIPPED: &str = "skipped: ";
 
+/// The start of a line that says what the run has drawn or left out.
+pub(crate) const PLAN: &str = "plan: ";
+
 /// The last lines of a test run.
 #[derive(Debug, Default)]
 pub(crate) struct Summary {
@@ -17,6 +20,7 @@ pub(crate) struct Summary {
     /// The number of skipped tests for each reason.
     skipped: BTreeMap<String, u64>,
     failed_steps: Vec<String>,
+    plan: Vec<String>,
 }
 
 impl Summary {
@@ -65,6 +69,8 @@ impl Summary {
             self.failed += 1;
         } else if let Some(step) = line.strip_prefix("step failed: ") {
             self.failed_steps.push(step.to_owned());
+        } else if let Some(sentence) = line.strip_prefix(PLAN) {
+            self.plan.push(sentence.to_owned());
         }
     }
 }
@@ -93,6 +99,9 @@ fn number_before(text: &str, word: &str) -> u64 {
 
 impl fmt::Display for Summary {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for sentence in &self.plan {
+            writeln!(formatter, "{sentence}")?;
+        }
         for step in &self.failed_steps {
             writeln!(formatter, "failed: {step}")?;
         }
@@ -131,9 +140,11 @@ ok 3 - vectors # SKIP needs the shared data
 ﹣ 200 phones (0.1ms) # runs with ./ops/test --nightly
 ℹ pass 1000
 ℹ cancelled 1
+plan: 7 tests were left out.
 check passed: Kubernetes",
         );
-        let expected = "failed: Rust tests
+        let expected = "7 tests were left out.
+failed: Rust tests
 2 skipped: needs the shared data; docs/testing.md says what it is; put it in ../shared, or set TALLY_SHARED
 1 skipped: runs with ./ops/test --nightly
 1114 passed, 3 failed, 3 skipped";
