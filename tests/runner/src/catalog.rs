@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::command::output;
 use crate::program;
-use crate::requirement::{NIGHTLY, OPS};
+use crate::reason::{NIGHTLY, OPS};
 
 /// The names that `run_step` of `./ops/test` knows, each with the mode that it needs.
 const STEPS: [(&str, Option<&str>); 11] = [

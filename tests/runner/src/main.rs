@@ -8,6 +8,7 @@ mod command;
 mod part;
 mod plan;
 mod program;
+mod reason;
 mod requirement;
 mod run;
 mod selection;

@@ -10,19 +10,7 @@ use anyhow::{bail, ensure};
 
 use crate::catalog::Test;
 use crate::command::succeeds;
-
-/// The test takes long, or needs programs that only this mode builds.
-pub(crate) const OPS: &str = "runs with ./ops/test --only ops";
-/// The test takes long, and checks times. That mode sets `TALLY_ALL_FAULTS`.
-const CLUSTER: &str = "runs with ./ops/test --only cluster";
-/// The test is the long form of another one.
-pub(crate) const NIGHTLY: &str = "runs with ./ops/test --nightly";
-const MODES: [&str; 3] = [OPS, CLUSTER, NIGHTLY];
-
-/// A fresh clone lacks these data, so the first tier leaves the test to CI.
-pub(crate) const SHARED: &str = "needs the shared data";
-/// `./ops/test` runs the test in `ops/dev/namespaces.sh`.
-pub(crate) const NAMESPACES: &str = "needs network namespaces";
+use crate::reason::{CLUSTER, MODES, NAMESPACES, NIGHTLY, OPS, SHARED};
 
 /// The tools that `ops/dev/install.sh` looks for. A test that uses one has the reason `needs TOOL`.
 const TOOLS: [&str; 11] = [

@@ -5,7 +5,8 @@ use std::hash::{DefaultHasher, Hasher as _};
 use anyhow::ensure;
 
 use crate::catalog::Test;
-use crate::requirement::{OPS, SHARED, needs_mode};
+use crate::reason::{OPS, SHARED};
+use crate::requirement::needs_mode;
 use crate::table::{Table, Tier};
 
 /// The number of Rust tests that `.ci/run` draws.
@@ -149,7 +150,8 @@ fn is_browser_file(test: &Test) -> bool {
 fn count(tests: &[&Test]) -> String {
     let files = tests.iter().filter(|test| is_browser_file(test)).count();
     let functions = tests.len() - files;
-    format!("{functions} Rust tests and {files} files of browser tests")
+    let [tests_ending, files_ending] = [functions, files].map(|it| if it == 1 { "" } else { "s" });
+    format!("{functions} Rust test{tests_ending} and {files} file{files_ending} of browser tests")
 }
 
 #[cfg(test)]
