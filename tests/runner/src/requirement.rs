@@ -53,7 +53,7 @@ static PREREQUISITES: [Prerequisite; 5] = [
     },
     Prerequisite {
         reason: NAMESPACES,
-        remedy: "`ops/dev/namespaces.sh true` says what is missing; root needs no user namespaces",
+        remedy: "run `ops/dev/namespaces.sh true`, which names the missing tool or permission",
         is_met: |root| succeeds(Command::new(root.join("ops/dev/namespaces.sh")).arg("true")),
     },
     Prerequisite {
