@@ -23,12 +23,6 @@ fail() {
     exit 69
 }
 
-# The version of a package in Cargo.lock.
-locked() {
-    awk -v name="\"$1\"" '$1 == "name" { found = ($3 == name) }
-        found && $1 == "version" { gsub(/"/, "", $3); print $3; exit }' Cargo.lock
-}
-
 # The compression codecs in the features of the rocksdb line in Cargo.toml, sorted: `lz4` or `lz4-zstd`.
 codecs() {
     grep '^rocksdb = ' Cargo.toml | grep -o '"[a-z0-9]*"' | tr -d '"' |
@@ -48,13 +42,6 @@ compiler() {
     command -v "$cxx" >/dev/null || fail "no C++ compiler (\`$cxx\`): run ops/dev/install.sh build"
     if "$cxx" --version | grep -qi clang; then family=clang; fi
     printf '%s%s' "$family" "$("$cxx" -dumpversion | cut -d . -f 1)"
-}
-
-# The free memory in gigabytes, or 0 if it is unknown.
-memory_gb() {
-    local free
-    free=$(awk '/^MemAvailable:/ { print int($2 / 1048576) }' /proc/meminfo 2>/dev/null || true)
-    printf '%s' "${free:-0}"
 }
 
 # bindgen needs libclang to read RocksDB's header, in every build that links the library.
@@ -90,42 +77,6 @@ write_units() {
     )
 }
 
-# The crate reads its header with bindgen, whose compilation takes a tenth of the time for RocksDB. That is needed for
-# linking the library, but not for building it, so here bindgen is replaced by an empty crate.
-write_no_bindgen() {
-    local folder=$1
-    mkdir -p "$folder/bindgen/src"
-    printf '[package]\nname = "bindgen"\nversion = "%s"\nedition = "2024"\n\n[features]\nruntime = []\nstatic = []\n' \
-        "$(locked bindgen)" >"$folder/bindgen/Cargo.toml"
-    cat >"$folder/bindgen/src/lib.rs" <<'RUST'
-#[derive(Default)]
-pub struct Builder;
-impl Builder {
-    pub fn header(self, _: impl Into<String>) -> Self { self }
-    pub fn derive_debug(self, _: bool) -> Self { self }
-    pub fn blocklist_type(self, _: &str) -> Self { self }
-    pub fn ctypes_prefix(self, _: &str) -> Self { self }
-    pub fn size_t_is_usize(self, _: bool) -> Self { self }
-    pub fn generate(self) -> Result<Self, std::fmt::Error> { Ok(self) }
-    pub fn write_to_file(&self, file: impl AsRef<std::path::Path>) -> std::io::Result<()> { std::fs::write(file, "") }
-}
-RUST
-    printf 'bindgen = { path = "bindgen" }\n' >>"$folder/Cargo.toml"
-}
-
-# RocksDB needs only the headers of its codec. The build that links the library compiles the codec. Without this
-# replacement, RocksDB's compilation would have to wait for the codec.
-write_no_lz4() {
-    local folder=$1 version
-    version=$(locked lz4-sys)
-    mkdir -p "$folder/lz4-sys/src"
-    : >"$folder/lz4-sys/src/lib.rs"
-    printf '[package]\nname = "lz4-sys"\nversion = "%s"\nedition = "2024"\nlinks = "lz4"\n' "$version" >"$folder/lz4-sys/Cargo.toml"
-    printf 'fn main() { println!("cargo::metadata=include={}", r#"%s"#); }\n' \
-        "$(echo "${CARGO_HOME:-$HOME/.cargo}"/registry/src/*/lz4-sys-"$version"/liblz4/lib)" >"$folder/lz4-sys/build.rs"
-    printf 'lz4-sys = { path = "lz4-sys" }\n' >>"$folder/Cargo.toml"
-}
-
 # Creates a project that has only RocksDB, with this workspace's versions, features and profile.
 write_project() {
     local folder=$1
@@ -139,12 +90,6 @@ write_project() {
     } >"$folder/Cargo.toml"
     # Cargo removes the entries that this project does not need, and keeps the versions of the others.
     cp Cargo.lock "$folder/Cargo.lock"
-}
-
-# By default, GCC collects garbage whenever its memory has grown by half. Starting only at a gigabyte saves a tenth of
-# the time.
-collect_garbage_later() {
-    case $(compiler) in gcc*) printf '%s' '--param ggc-min-heapsize=1000000' ;; esac
 }
 
 # Waits for the build, and prints a line now and then, because minutes without output look like a hang.
@@ -172,12 +117,10 @@ build() {
     write_project "$folder"
     cargo fetch --quiet --manifest-path "$folder/Cargo.toml" >&2
     write_units "$folder" "$version"
-    write_no_bindgen "$folder"
-    if [[ $(codecs) == *lz4* ]]; then write_no_lz4 "$folder"; fi
 
     # With the environment that this script prints, or with .cargo/local.toml, the build would look for its own result.
     (cd / && exec env -u ROCKSDB_LIB_DIR -u ROCKSDB_STATIC -u CARGO_TARGET_DIR -u CARGO_BUILD_TARGET_DIR \
-        CXXFLAGS="${CXXFLAGS:-} $level $(collect_garbage_later)" \
+        CXXFLAGS="${CXXFLAGS:-} $level" \
         cargo build --manifest-path "$folder/Cargo.toml" --target-dir "$folder/target" --package librocksdb-sys) \
         >"$log" 2>&1 &
     process=$!
@@ -225,19 +168,14 @@ ensure() {
     printf 'export ROCKSDB_LIB_DIR=%q\nexport ROCKSDB_STATIC=1\n' "$library"
 }
 
-# Number of sources that RocksDB is combined into: one for each core if there is enough memory for each compiler,
-# otherwise at least four.
-units=$(nproc 2>/dev/null || sysctl -n hw.ncpu 2>/dev/null || echo 4)
-if ((units < 4 && $(memory_gb) < units * 4)); then units=4; fi
-version=$(locked librocksdb-sys)
+# The number of sources that RocksDB is combined into. It is fixed, so that every machine ships the same bytes.
+units=4
+version=$(sed -n '/^name = "librocksdb-sys"$/{n;s/^version = "\(.*\)"$/\1/p;}' Cargo.lock)
 [ -n "$version" ] || fail "Cargo.lock has no librocksdb-sys"
 cache=${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tally}
 level=
-if [ "${2:-}" = release ]; then
-    # The bytes of shipped programs must not depend on the number of cores or on the order of the locale.
-    level=-O2 units=4
-    export LC_ALL=C
-fi
+# The bytes of shipped programs must not depend on the order of the locale.
+if [ "${2:-}" = release ]; then level=-O2 && export LC_ALL=C; fi
 library=$cache/rocksdb-$version-$(codecs)-$(processor)-$(compiler)${level:-${TALLY_COMPILE_ROCKSDB:+-O1}}
 
 case ${1:-} in
