@@ -72,7 +72,14 @@ impl Selection<'_> {
             !(needs_mode(test) || (needs_data && tier == Tier::First))
         });
         let (mut tests, others) = ordinary.partition(|test| table.tier(&test.id) <= tier);
-        let sentence = (tier == Tier::Ci).then(|| self.add_for_ci(table, &mut tests, others));
+        let files = self.changed.iter();
+        let changed: Vec<_> = files.filter_map(|it| selector_of(it, catalog)).collect();
+        let is_changed = |test: &&Test| {
+            table.guards(&test.id, &self.changed)
+                || changed.iter().any(|it| test.id.starts_with(it))
+        };
+        let sentence =
+            (tier == Tier::Ci).then(|| self.add_for_ci(table, &mut tests, others, is_changed));
         Ok(Choice { tests, sentence })
     }
 
@@ -88,15 +95,14 @@ impl Selection<'_> {
         table: &Table<'_>,
         tests: &mut Vec<&'t Test>,
         mut others: Vec<&'t Test>,
+        is_changed: impl Fn(&&Test) -> bool,
     ) -> String {
         let candidates = others.iter().filter(|it| table.tier(&it.id) == Tier::Drawn);
         let (files, functions) = candidates.partition(|test| is_browser_file(test));
         let mut drawn = draw(functions, DRAWN_RUST_TESTS, self.seed);
         drawn.extend(draw(files, DRAWN_BROWSER_FILES, self.seed));
         others.retain(|test| !drawn.contains(test));
-        let (changed, left_out): (Vec<_>, Vec<_>) = others
-            .into_iter()
-            .partition(|it| self.is_changed(table, it));
+        let (changed, left_out): (Vec<_>, Vec<_>) = others.into_iter().partition(is_changed);
         let mut sentence = format!("The seed {} drew {}.", self.seed, count(&drawn));
         if !self.changed.is_empty() {
             sentence = format!("{sentence} Changed files added {}.", count(&changed));
@@ -107,23 +113,24 @@ impl Selection<'_> {
             count(&left_out)
         )
     }
-
-    fn is_changed(&self, table: &Table<'_>, test: &Test) -> bool {
-        let is_own_file =
-            |path: &String| selector_of(path).is_some_and(|it| test.id.starts_with(&it));
-        table.guards(&test.id, &self.changed) || self.changed.iter().any(is_own_file)
-    }
 }
 
 /// The start of the names of the tests in a file, or of those that a helper belongs to.
-fn selector_of(path: &str) -> Option<String> {
+fn selector_of(path: &str, catalog: &[Test]) -> Option<String> {
     if let Some(file) = path.strip_prefix("client/web/test/") {
         return Some(format!("browser::{file}"));
     }
     let folders: Vec<&str> = path.trim_end_matches(".rs").split('/').collect();
     match folders.as_slice() {
-        ["tests", program, "main"] => Some(format!("tests::{program}::")),
-        ["tests", program, module, ..] => Some(format!("tests::{program}::{module}::")),
+        ["tests", program, module, ..] => {
+            let own = format!("tests::{program}::{module}::");
+            let has_tests = catalog.iter().any(|test| test.id.starts_with(&own));
+            Some(if has_tests {
+                own
+            } else {
+                format!("tests::{program}::")
+            })
+        }
         ["crates", package, ..] => Some(format!("{package}::")),
         _ => None,
     }
@@ -264,6 +271,7 @@ mod tests {
         assert_eq!(added("ops/nginx/nginx.conf"), 1);
         assert_eq!(added("tests/ops/proxy.rs"), 1);
         assert_eq!(added("tests/night/keys.rs"), 2 * DRAWN_RUST_TESTS);
+        assert_eq!(added("tests/night/helper.rs"), 2 * DRAWN_RUST_TESTS);
         assert_eq!(added("README.md"), 0);
     }
 }
