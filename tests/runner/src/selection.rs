@@ -43,7 +43,9 @@ impl Selection<'_> {
         let overlaps = |start: &&str| start.starts_with(program) || program.starts_with(start);
         match self.tier {
             Some(Tier::First) => table.needs_program(program, Tier::First),
-            Some(Tier::Ci | Tier::Drawn | Tier::All) => table.needs_program(program, Tier::Drawn),
+            Some(Tier::Ci | Tier::Drawn | Tier::All) => {
+                table.needs_program(program, Tier::Drawn) || table.guards(program, &self.changed)
+            }
             None => self.is_ops || self.selectors.is_empty() || self.selectors.iter().any(overlaps),
         }
     }
@@ -262,6 +264,20 @@ mod tests {
     fn ci_draws_every_candidate_with_consecutive_seeds() {
         let runs = (7..10).flat_map(|seed| of_tier(Tier::Ci, seed, &[]).0);
         assert_eq!(runs.collect::<BTreeSet<_>>().len(), catalog().len() - 2);
+    }
+
+    #[test]
+    fn ci_compiles_a_program_of_the_last_tier_only_for_a_change() {
+        let table = Table::parse("all bench:: tests/bench").unwrap();
+        let is_compiled = |path: &str| {
+            let selection = Selection {
+                tier: Some(Tier::Ci),
+                changed: vec![path.to_owned()],
+                ..Selection::default()
+            };
+            selection.needs_program(&table, "bench::lib::")
+        };
+        assert!(is_compiled("tests/bench/src/lib.rs") && !is_compiled("README.md"));
     }
 
     #[test]
