@@ -12,7 +12,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 
 use crate::catalog::{self, Test};
 use crate::command::output;
@@ -45,12 +45,15 @@ pub(crate) fn print(root: &Path, words: &[&str]) -> anyhow::Result<()> {
     }
     if let Some(part) = part {
         tests = take_part(part, &table, tests, environment.is_nightly);
+        ensure!(!tests.is_empty(), "this part has no test: use fewer parts");
     }
     for test in tests {
         anstream::println!("{}", line(test));
     }
     if let Some(sentence) = choice.sentence {
         anstream::println!("{PLAN}{sentence}");
+        let unbuilt = unbuilt.join(" ");
+        anstream::println!("{PLAN}Also left out, and not compiled: {unbuilt}");
     }
     Ok(())
 }
@@ -103,8 +106,9 @@ fn take_part<'t>(
     };
     let tests = tests.into_iter().map(|test| (milliseconds(test), test));
     let (tests, milliseconds) = part.take(tests.collect());
+    let form = if is_nightly { "long" } else { "short" };
     anstream::println!(
-        "{PLAN}This part has {} of {all} tests and steps, estimated at {} minutes.",
+        "{PLAN}This part has {} of {all} tests and steps in their {form} form, estimated at {} min.",
         tests.len(),
         milliseconds.div_ceil(60_000)
     );
