@@ -131,12 +131,12 @@ pub(crate) fn next_report_needs_review<T: Tables>(
     unit: &Unit,
     status: &StatusRow,
 ) -> Result<bool, Fault> {
-    if rows::has_safeguards(tables)? {
+    if rows::has_safeguards(tables)? && !rows::is_test_line(tables, unit)? {
         let is_confirmed = !status.confirmations.is_empty() || status.acceptance_leaf.is_some();
         let is_guarded = is_confirmed
             || was_confirmed(tables, &unit.id, status)?
             || certification::newest(tables)?.is_some();
-        if is_guarded && !rows::is_test_line(tables, unit)? {
+        if is_guarded {
             return Ok(true);
         }
     }

@@ -40,8 +40,8 @@ mod tests {
         assert_eq!(largest, Some(4 * MAX_WRITTEN));
     }
 
-    /// A state in memory that counts how many rows of reports beside heads a command reads.
-    struct Counting<'a>(&'a Memory, Cell<usize>);
+    /// A state in memory that counts the rows that scans of one table visit.
+    struct Counting<'a>(&'a Memory, Cell<usize>, Table);
 
     impl Tables for Counting<'_> {
         fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
@@ -50,12 +50,39 @@ mod tests {
 
         fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
             self.0.scan(table, prefix, &mut |key, value| {
-                if table == Table::Rival {
+                if table == self.2 {
                     self.1.set(self.1.get() + 1);
                 }
                 visit(key, value)
             })
         }
+    }
+
+    /// The trail has 256 leaves in a block, and both sizes are at the same place in theirs.
+    #[test]
+    fn recent_trail_reads_as_many_rows_whatever_came_before() {
+        let election = Election::new("night");
+        let mut state = CheckedNight::of(&election).state;
+        let (unit, mut before) = (UnitId::parse("P-1").unwrap(), None);
+        let mut rows = Vec::new();
+        for seq in 1..=300 + 512 {
+            let mut report = election.submission(&format!("{seq}"), "P-1", &[50, 30, seq]);
+            (report.seq, report.supersedes) = (seq, before);
+            let note = election.sign(&report.into(), &["P-1/a"]);
+            before = Some(note.leaf_hash());
+            let (_, changes) = apply(&state, &command(&note)).unwrap();
+            state.absorb(changes);
+            if seq % 512 == 300 {
+                let counting = Counting(&state, Cell::new(0), Table::Trail);
+                let end = merkle::LeafIndex::new(View::new(&state).tree_size().unwrap().get());
+                let recent = View::new(&counting).recent_trail(&unit, end, 100).unwrap();
+                let whole = View::new(&state).trail(&unit).unwrap();
+                assert_eq!(whole.len() as u64, seq);
+                assert_eq!(recent, whole[whole.len() - 100..]);
+                rows.push(counting.1.get());
+            }
+        }
+        assert!(rows[0] > 0 && rows[1] <= rows[0] + 256, "{rows:?}");
     }
 
     /// A long chain that one key sends from its end does not make later commands slower.
@@ -75,7 +102,7 @@ mod tests {
         }
         let next = chain.pop().unwrap();
         for (place, note) in chain.iter().rev().enumerate() {
-            let counting = Counting(&night.state, Cell::new(0));
+            let counting = Counting(&night.state, Cell::new(0), Table::Rival);
             let (outcome, changes) = apply(&counting, &command(note)).unwrap();
             let expected = if place == 0 { "recorded" } else { "superseded" };
             assert_eq!(outcome.name(), expected);

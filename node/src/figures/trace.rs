@@ -131,7 +131,7 @@ fn build<T: Tables>(
     trace.counted_again = recounts
         .map(|recount| encode_recount(recount, &unit_view, valuation))
         .collect();
-    let trail = view.trail(id)?;
+    let trail = view.recent_trail(id, LeafIndex::new(size.get()), MAX_TRAIL)?;
     let skip_count = trail.len().saturating_sub(MAX_TRAIL);
     for change in trail.iter().skip(skip_count) {
         trace.trail.push(trail_entry(view, change)?);

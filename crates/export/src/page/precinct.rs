@@ -326,7 +326,11 @@ impl Finding {
 }
 
 fn notes<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Vec<Note>, Fault> {
-    let trail = view.own_trail(id)?;
+    let trail = view.recent_own_trail(
+        id,
+        merkle::LeafIndex::new(view.tree_size()?.get()),
+        MAX_NOTES,
+    )?;
     let newest = trail.iter().skip(trail.len().saturating_sub(MAX_NOTES));
     let notes = newest.map(|change| {
         let text = view.leaf(change.leaf.index)?.unwrap_or_default();

@@ -3,8 +3,9 @@
 
 use std::slice;
 
-use caucus::{Difference, Rules, Worksheet};
+use caucus::{Difference, Rules, UnitId, Worksheet};
 use ledger::{Fault, LeafChange, Tables, UnitEvent, UnitView, View};
+use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::{Answered, Channel};
 use serde::Serialize;
@@ -69,7 +70,8 @@ impl Story {
     /// Reads a unit's story with all its contests, whether or not the unit is published.
     pub fn read<T: Tables>(view: &View<'_, T>, unit_view: &UnitView) -> Result<Self, Fault> {
         let view = &view.of_contest(None);
-        let trail = view.own_trail(&unit_view.unit.id)?;
+        let (id, end) = (&unit_view.unit.id, LeafIndex::new(view.tree_size()?.get()));
+        let trail = view.recent_own_trail(id, end, MAX_EVENTS)?;
         let mut events = match view.shared_rules()? {
             Some(rules) => events(view, rules.of_unit(&unit_view.unit), &trail)?,
             None => Vec::new(),
@@ -77,7 +79,7 @@ impl Story {
         events.drain(..events.len().saturating_sub(MAX_EVENTS));
         Ok(Self {
             events,
-            certification: certification(view, &trail)?,
+            certification: certification(view, id, &trail)?,
         })
     }
 }
@@ -89,9 +91,9 @@ fn events<T: Tables>(
 ) -> Result<Vec<StoryEvent>, Fault> {
     let figures_now = figures_after(view, trail)?;
     // A second entry may come before the report, and is then compared with that.
-    let has_report = |change: &&LeafChange| change.units.iter().any(|it| it.after.head.is_some());
-    let first_report = trail.iter().find(has_report);
-    let mut figures_then = figures_after(view, first_report.map_or(&[], slice::from_ref))?;
+    let mut unit_changes = trail.iter().flat_map(|change| &change.units);
+    let first_report = unit_changes.find_map(|it| it.before.head.or(it.after.head));
+    let mut figures_then = first_report.map_or(Ok(None), |head| view.figures_of(&head))?;
     let mut events = Vec::new();
     for change in trail {
         let Some(leaf) = leaf_of(view, change)? else {
@@ -139,6 +141,7 @@ fn events<T: Tables>(
 
 fn certification<T: Tables>(
     view: &View<'_, T>,
+    id: &UnitId,
     trail: &[LeafChange],
 ) -> Result<&'static str, Fault> {
     if view.revoked_certification()?.is_some() {
@@ -149,8 +152,8 @@ fn certification<T: Tables>(
             && let Some(Leaf::Close(close)) = leaf_of(view, change)?
             && let Some(totals) = close.certified()
         {
-            let certified_len = trail.partition_point(|it| it.leaf.index < totals.index);
-            let certified = figures_after(view, trail.get(..certified_len).unwrap_or_default())?;
+            let certified = view.recent_own_trail(id, totals.index, MAX_EVENTS)?;
+            let certified = figures_after(view, &certified)?;
             let is_same = certified == figures_after(view, trail)?;
             return Ok(if is_same { "included" } else { "changed" });
         }

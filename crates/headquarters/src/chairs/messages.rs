@@ -11,8 +11,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ledger::{Fault, RuleChange, Tables};
-use merkle::{LeafIndex, leaf_hash};
-use receipt::Leaf;
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
@@ -33,9 +31,6 @@ const MAX_MESSAGE_BYTES: usize = 1_000;
 
 /// Most questions of one chair that may wait at the same time.
 const MAX_QUESTIONS: usize = 5;
-
-/// The prefix of every leaf that enrols a key.
-const ENROLMENT_PREFIX: &[u8] = b"precinct-tally/enrol/";
 
 /// A text for chairs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -182,7 +177,8 @@ impl<T: Tables> Actor<'_, '_, T> {
         if answered_item.is_none() {
             self.require_role(Role::Supervisor)?;
         }
-        let enrolment = self.rows.enrolment_of(&key)?;
+        let enrolment = self.rows.ledger().enrolment_of(&key)?;
+        let enrolment = enrolment.ok_or(Refusal::BadSignature)?.hash.to_hex();
         let to = self.rows.addressed_units(&message.to)?;
         let sent_messages = self.rows.all(MESSAGES)?;
         if sent_messages.iter().any(|sent| sent.note == note) {
@@ -253,23 +249,6 @@ impl<T: Tables> Rows<'_, T> {
         item.chair_questions.push(question);
         self.put_item(&item);
         Ok(item)
-    }
-
-    /// The hash of the leaf that enrols a key. Keys are enrolled before caucus night, so it is among the first leaves.
-    fn enrolment_of(&self, key: &str) -> Result<String, Failure> {
-        let ledger = self.ledger();
-        for index in 0..ledger.tree_size()?.get() {
-            let Some(entry) = ledger.leaf(LeafIndex::new(index))? else {
-                continue;
-            };
-            if entry.starts_with(ENROLMENT_PREFIX)
-                && let Ok((Leaf::Enrol(enrol), _)) = Leaf::parse_entry(&entry)
-                && enrol.key.to_string() == key
-            {
-                return Ok(leaf_hash(&entry).to_hex());
-            }
-        }
-        Err(Refusal::BadSignature.into())
     }
 
     fn addressed_units(&self, to: &Addressees) -> Result<BTreeSet<String>, Failure> {

@@ -222,6 +222,28 @@ pub(crate) fn trail<T: Tables>(tables: &T, scope: &Scope) -> Result<Vec<LeafInde
     Ok(rows.map(|(index, ())| index).collect())
 }
 
+/// The leaves about a unit before `end`, the newest first. Tables are scanned only upwards, so a long trail is read in
+/// blocks of keys that differ in their last byte.
+pub(crate) fn unit_trail_backwards<'a, T: Tables>(
+    tables: &'a T,
+    unit: &UnitId,
+    end: LeafIndex,
+) -> Result<impl Iterator<Item = Result<LeafIndex, Fault>> + use<'a, T>, Fault> {
+    const BLOCK: usize = 256;
+    let prefix = Scope::Unit(unit.clone()).to_prefix();
+    let is_short = TRAILS.scan(tables, &prefix, BLOCK)?.len() < BLOCK;
+    let last_block = if is_short { 0 } else { end.get() >> 8 };
+    let rows = (0..=last_block).rev().flat_map(move |block| {
+        let [_, block @ ..] = block.to_be_bytes();
+        let key = [prefix.as_slice(), if is_short { &[][..] } else { &block }].concat();
+        match TRAILS.scan(tables, &key, BLOCK) {
+            Ok(rows) => rows.into_iter().rev().map(|it| Ok(it.0.1)).collect(),
+            Err(fault) => alloc::vec![Err(fault)],
+        }
+    });
+    Ok(rows.filter(move |it| !it.as_ref().is_ok_and(|index| *index >= end)))
+}
+
 pub(crate) fn unit_trail<T: Tables>(tables: &T, unit: &UnitId) -> Result<Vec<LeafIndex>, Fault> {
     trail(tables, &Scope::Unit(unit.clone()))
 }

@@ -1,11 +1,13 @@
 //! The history of the night, by leaf and by unit. The trace and the feed are made from it.
 
+use alloc::collections::BTreeSet;
+use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
 use caucus::{Kind, UnitId, Worksheet};
 use merkle::LeafIndex;
 use note::UnixSeconds;
-use receipt::leaf::{Decision, KeyReference, Leaf, LeafKind, Scope, StatedReason};
+use receipt::leaf::{Decision, KeyReference, Leaf, LeafKind, Place, Role, Scope, StatedReason};
 
 use super::View;
 use crate::outcome::{Head, LeafRef};
@@ -78,16 +80,32 @@ impl<T: Tables> View<'_, T> {
     /// Every leaf about a unit, in order: its own, and the publishes, holds, withdrawals and closes that concern its
     /// county or everything. Changes of other units are left out.
     pub fn trail(&self, id: &UnitId) -> Result<Vec<LeafChange>, Fault> {
+        self.recent_trail(id, rows::next_index(self.tables)?, usize::MAX)
+    }
+
+    /// The trail before `end`, without what the unit did before its newest `limit` leaves. The work does not grow with
+    /// the older ones.
+    #[doc(hidden)]
+    pub fn recent_trail(
+        &self,
+        id: &UnitId,
+        end: LeafIndex,
+        limit: usize,
+    ) -> Result<Vec<LeafChange>, Fault> {
         let Some(unit) = rows::known_unit(self.tables, id)? else {
             return Ok(Vec::new());
         };
-        let mut scopes = alloc::vec![Scope::All, Scope::Unit(unit.id)];
+        let mut leaves = rows::trail(self.tables, &Scope::All)?;
         if let Kind::Precinct { county, .. } = unit.kind {
-            scopes.push(Scope::County(county));
+            leaves.extend(rows::trail(self.tables, &Scope::County(county))?);
         }
-        let mut leaves = Vec::new();
-        for scope in &scopes {
-            leaves.extend(rows::trail(self.tables, scope)?);
+        leaves.retain(|index| *index < end);
+        let (mut older, mut left) = (rows::unit_trail_backwards(self.tables, id, end)?, limit);
+        while left > 0
+            && let Some(index) = older.next().transpose()?
+        {
+            left = left.saturating_sub(self.is_own_leaf(id, index)?.into());
+            leaves.push(index);
         }
         leaves.sort_unstable();
         let mut trail = Vec::with_capacity(leaves.len());
@@ -101,19 +119,54 @@ impl<T: Tables> View<'_, T> {
 
     /// The trail without the leaves of other units. The trail has those if two units have reported the same counts.
     pub fn own_trail(&self, id: &UnitId) -> Result<Vec<LeafChange>, Fault> {
+        self.recent_own_trail(id, rows::next_index(self.tables)?, usize::MAX)
+    }
+
+    /// [`View::recent_trail`] without the leaves of other units.
+    #[doc(hidden)]
+    pub fn recent_own_trail(
+        &self,
+        id: &UnitId,
+        end: LeafIndex,
+        limit: usize,
+    ) -> Result<Vec<LeafChange>, Fault> {
         let mut own_changes = Vec::new();
-        for change in self.trail(id)? {
-            let leaf = rows::parsed_leaf_by_ref(self.tables, &change.leaf)?;
-            if leaf.unit().is_none_or(|unit| unit == id) {
+        for change in self.recent_trail(id, end, limit)? {
+            if self.is_own_leaf(id, change.leaf.index)? {
                 own_changes.push(change);
             }
         }
         Ok(own_changes)
     }
 
+    fn is_own_leaf(&self, id: &UnitId, index: LeafIndex) -> Result<bool, Fault> {
+        let leaf = rows::parsed_leaf(self.tables, index)?;
+        Ok(leaf.unit().is_none_or(|unit| unit == id))
+    }
+
+    /// The first leaf that enrols this key. It reads only the leaves that registrars have signed.
+    #[doc(hidden)]
+    pub fn enrolment_of(&self, key: &str) -> Result<Option<LeafRef>, Fault> {
+        let (registrar, mut leaves) = (Place::Role(Role::Registrar), BTreeSet::new());
+        for (signer, row) in rows::KEYS.all(self.tables)? {
+            if row.grants.iter().any(|grant| grant.place == registrar) {
+                let signed = rows::USED_NOTE_IDS.with_prefix(self.tables, &signer)?;
+                leaves.extend(signed.into_iter().map(|(_, index)| index));
+            }
+        }
+        for index in leaves {
+            let leaf = rows::parsed_leaf(self.tables, index)?;
+            if matches!(&*leaf, Leaf::Enrol(enrol) if enrol.key.to_string() == key) {
+                return rows::leaf_ref(self.tables, index).map(Some);
+            }
+        }
+        Ok(None)
+    }
+
     /// A unit's newest report if operators have entered it, and whether its figures are those that count.
     pub fn entered_report(&self, id: &UnitId) -> Result<Option<(LeafRef, bool)>, Fault> {
-        for index in rows::unit_trail(self.tables, id)?.into_iter().rev() {
+        for index in rows::unit_trail_backwards(self.tables, id, rows::next_index(self.tables)?)? {
+            let index = index?;
             let leaf = rows::leaf_ref(self.tables, index)?;
             if let Leaf::Submission(report) = &*rows::parsed_leaf_by_ref(self.tables, &leaf)?
                 && report.unit == *id

@@ -143,6 +143,9 @@ impl<T: Tables> View<'_, T> {
         &self,
         unit: &UnitId,
     ) -> Result<BTreeMap<LeafIndex, Vec<KeyReference>>, Fault> {
+        if rows::ATTESTS.with_prefix(self.tables, unit)?.is_empty() {
+            return Ok(BTreeMap::new());
+        }
         let mut newest = BTreeMap::new();
         for index in rows::unit_trail(self.tables, unit)? {
             if let Leaf::Attest(attest) = &*rows::parsed_leaf(self.tables, index)?
