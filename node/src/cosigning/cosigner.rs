@@ -80,6 +80,8 @@ struct CosignerMemory {
     line: Option<(LastSigned, SignatureLine)>,
     /// When the flush began that is in progress.
     flush_start: Option<Instant>,
+    /// When this process last signed a new tree.
+    signed_at: Option<Instant>,
     /// Why this node no longer signs.
     stopped: Option<CosigningStop>,
 }
@@ -148,6 +150,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
                 last,
                 line: None,
                 flush_start: None,
+                signed_at: None,
                 stopped,
             }),
         })
@@ -201,7 +204,9 @@ impl<F: ChecksummedFile> Cosigner<F> {
                 // one round is lost, but there is never a second root for this size.
                 on_sign(&Event::cosigned(tree.size, &tree.root, durable_size));
                 let mut memory = lock(&self.memory);
-                memory.last = Some(state);
+                if memory.last.replace(state).map(|last| last.size) != Some(state.size) {
+                    memory.signed_at = Some(Instant::now());
+                }
                 Ok(SignOutcome::Signed(self.sign(&mut memory, &state)))
             }
             decision @ (Decision::NotYet
@@ -210,17 +215,6 @@ impl<F: ChecksummedFile> Cosigner<F> {
             | Decision::Rewrite { .. }
             | Decision::Clock { .. }) => Ok(SignOutcome::Declined(decision)),
         }
-    }
-
-    /// Writes the record of the last signature again, as a test of the disk. Blocks for several fsyncs.
-    pub fn rewrite_record(&self) -> Result<(), store::Error> {
-        let files = lock(&self.files);
-        let Some(text) = lock(&self.memory).last.map(|last| last.to_text()) else {
-            return Ok(());
-        };
-        // A signature overwrites the file, but replaces it when the tree's size gains a digit. Both ways must work.
-        files.state.replace_checksummed(&text)?;
-        files.state.overwrite_checksummed(&text)
     }
 
     /// Stops signing until [`Cosigner::resume`], or until an operator removes `cosigning.stopped` and restarts the
@@ -268,6 +262,11 @@ impl<F: ChecksummedFile> Cosigner<F> {
     pub fn flush_wait(&self) -> Duration {
         let start = lock(&self.memory).flush_start;
         start.map_or(Duration::ZERO, |start| start.elapsed())
+    }
+
+    /// How long ago this process last signed a new tree.
+    pub(crate) fn signature_age(&self) -> Option<Duration> {
+        lock(&self.memory).signed_at.map(|at| at.elapsed())
     }
 
     /// The size of the tree that was signed last; zero before the first signature.
@@ -357,16 +356,6 @@ mod tests {
         cosigner
             .sign_if_allowed(tree, TreeSize::new(50), own, clocks(NOW, vec![NOW]), |_| {})
             .unwrap()
-    }
-
-    #[test]
-    fn write_again_fails_if_a_longer_record_could_not_be_written() {
-        let folder = tempfile::tempdir().unwrap();
-        let cosigner = open(folder.path(), true).unwrap();
-        ask(&cosigner, 9, root(TreeSize::new(9)));
-        cosigner.rewrite_record().unwrap();
-        std::fs::create_dir(folder.path().join("cosigner.state.tmp")).unwrap();
-        assert!(cosigner.rewrite_record().is_err());
     }
 
     #[test]

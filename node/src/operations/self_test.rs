@@ -3,6 +3,8 @@
 //! The node sends an entry through the leader into the log, applies it, and writes it to each of its files. The leader
 //! also has its tree signed again. Meanwhile the node opens a new connection to every member, because open connections
 //! outlive a firewall rule or an expired certificate.
+//!
+//! A test must not delay receipts. If real reports have just taken the path, it therefore adds no entry and no flush.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -11,6 +13,7 @@ use std::time::Duration;
 
 use futures::future::{BoxFuture, join_all};
 use proto::health::Cause;
+use store::DurableFile;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
@@ -27,6 +30,14 @@ const MIN_GAP: Duration = Duration::from_millis(500);
 
 /// The pause before a step is tried again.
 const RETRY_PAUSE: Duration = Duration::from_millis(50);
+
+/// Stands in for the cosigner's record, whose lock every receipt needs.
+const TEST_FILE: &str = "cosigner.state.test";
+
+const UNWRITTEN: (Cause, &str) = (Cause::TestUnwritten, "its disk does not store a test entry");
+
+/// Real work counts for this many flushes longer, because a report needs as many on its way.
+const PROOF_FLUSHES: u32 = 4;
 
 /// The result of a test.
 #[derive(Debug, Clone)]
@@ -55,7 +66,7 @@ impl Default for SelfTester {
     }
 }
 
-/// The result of a test that ends after this call, or that has passed within `max_age`. `None` if this node has no
+/// The result of a test that ends after this call, or that has ended within `max_age`. `None` if this node has no
 /// part in receipts.
 pub(crate) fn recent_result(
     core: &Arc<Core>,
@@ -71,31 +82,48 @@ pub(crate) fn recent_result(
         let mut last = core.self_tester.last.lock().await;
         let (start, result) = &mut *last;
         let is_current = |test: &SelfTestResult| {
-            let has_passed = test.fault.is_none() && test.connection_errors.is_empty();
-            test.ended >= call_time || (has_passed && test.ended.elapsed() < max_age)
+            let (age, signature_age) = (test.ended.elapsed(), core.disk.cosigner.signature_age());
+            let is_refuted = test.fault.is_some() && signature_age.is_some_and(|it| it < age);
+            test.ended >= call_time || (age < max_age && !is_refuted)
         };
         if !result.as_ref().is_some_and(is_current) {
             sleep_until(start.map_or(call_time, |start| start + MIN_GAP)).await;
             *start = Some(Instant::now());
-            *result = Some(run(core).await);
+            *result = Some(run(core, max_age).await);
         }
         result.clone()
     })
 }
 
-async fn run(core: &Arc<Core>) -> SelfTestResult {
+async fn run(core: &Arc<Core>, max_age: Duration) -> SelfTestResult {
     let deadline = Instant::now() + TEST_TIMEOUT;
     let connections = core.other_members().into_iter().map(async |(peer, node)| {
         let result = timeout_at(deadline, core.peers.test_connection(peer, &node)).await;
         let result = result.unwrap_or_else(|_| Err("no answer in time".to_owned()));
         Some((peer, result.err()?))
     });
-    let (steps_result, errors) = tokio::join!(run_steps(core, deadline), join_all(connections));
+    let steps = async {
+        if has_recent_work(core, max_age) {
+            // A node writes these files only now and then, so a report proves nothing about them.
+            let is_written = retry_until(deadline, || write_files(core, None)).await;
+            is_written.then_some(()).ok_or(UNWRITTEN)
+        } else {
+            run_steps(core, deadline).await
+        }
+    };
+    let (steps_result, errors) = tokio::join!(steps, join_all(connections));
     SelfTestResult {
         fault: steps_result.err(),
         connection_errors: errors.into_iter().flatten().collect(),
         ended: Instant::now(),
     }
+}
+
+/// Whether this node has signed a new tree lately, and no report has waited longer for its checkpoint.
+fn has_recent_work(core: &Core, max_age: Duration) -> bool {
+    let max_age = max_age.saturating_add(core.replica.flush_time() * PROOF_FLUSHES);
+    let age = core.disk.cosigner.signature_age();
+    age.is_some_and(|age| age.max(core.replica.checkpoint_wait()) < max_age)
 }
 
 async fn run_steps(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'static str)> {
@@ -112,9 +140,9 @@ async fn run_steps(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'
     }
     let applied = core.replica.applied_watch().borrow().log_index;
     let is_logged = || async { Some(core.disk.log.flushed_end()) > applied };
-    if !retry_until(deadline, || write_files(core)).await || !retry_until(deadline, is_logged).await
-    {
-        return Err((Cause::TestUnwritten, "its disk does not store a test entry"));
+    let is_written = || write_files(core, Some(core.disk.directory.file(TEST_FILE)));
+    if !retry_until(deadline, is_written).await || !retry_until(deadline, is_logged).await {
+        return Err(UNWRITTEN);
     }
     // Under load the nodes have signed a larger tree already, and its checkpoint is the proof.
     let (size, checkpoints) = (core.applied_size(), &core.disk.checkpoints);
@@ -130,14 +158,15 @@ async fn run_steps(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'
     Ok(())
 }
 
-/// Writes the state, the checkpoints and the cosigner's record. A disk that fails ends the node, as in other work.
-async fn write_files(core: &Arc<Core>) -> bool {
+/// Writes the state and the checkpoints without a flush, and `test_file` with one. A disk that fails ends the node, as
+/// in other work.
+async fn write_files(core: &Arc<Core>, test_file: Option<DurableFile>) -> bool {
     let task_core = Arc::clone(core);
     let writing = core.self_tester.disk.run(move || {
         let write = || {
             task_core.replica.state().write()?;
             task_core.disk.checkpoints.write()?;
-            Ok::<_, io::Error>(task_core.disk.cosigner.rewrite_record()?)
+            Ok::<_, io::Error>(test_file.map_or(Ok(()), |file| file.replace(b"test\n"))?)
         };
         let written = write().inspect_err(|error| task_core.fail_on_disk_error(error));
         written.is_ok()
