@@ -197,6 +197,9 @@ pub trait Observer: Send + Sync {
     /// One step of `entries` log entries was applied and written.
     fn on_applied(&self, entries: usize, duration: Duration);
 
+    /// This node accuses the leader, because reports have `waited` so long without a checkpoint.
+    fn on_accused(&self, _leader: u64, _term: u64, _waited: Duration) {}
+
     /// An event for the trace of a run. Ignored by default.
     fn on_event(&self, _event: &Event) {}
 }

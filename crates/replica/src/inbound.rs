@@ -202,6 +202,7 @@ impl<S: State> Inbound<S> {
     ) -> Result<AppendEntries, RefusedMessage> {
         let request = check_append(from, request)?;
         self.check_links(&request.vote)?;
+        self.links.record_append();
         let committed = self.raft.metrics().borrow_watched().local_committed;
         let is_replaced = request.vote.leader_id < self.own_vote().leader_id;
         let Some(committed) = committed.filter(|_| !is_replaced) else {

@@ -13,9 +13,9 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
-use futures::future::{Either, join, select};
+use futures::future::{Either, join, pending, select};
 use ledger::{Command, UnixMillis};
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, sleep_until};
 
 use self::complaint::Complaint;
 use crate::Replica;
@@ -74,10 +74,16 @@ impl<S: State> Replica<S> {
     /// another leader or term comes first; send the report again then.
     pub async fn await_answer<T>(&self, answer: impl Future<Output = T>) -> Option<T> {
         let term = self.read_status(|status| status.term);
-        let waiting = async {
-            sleep(self.inner.config.probe_period / 2).await;
+        let complain_at = Instant::now() + self.inner.config.probe_period / 2;
+        let complaining = async {
+            sleep_until(complain_at).await;
             self.record_unanswered_report();
-            self.until_leader_after(term).await;
+            pending::<()>().await;
+        };
+        let waiting = async {
+            // A leader that hands over still answers what it has committed.
+            sleep(self.inner.config.heartbeat).await;
+            select(pin!(complaining), pin!(self.until_leader_after(term))).await;
         };
         match select(pin!(answer), pin!(waiting)).await {
             Either::Left((answer, _)) => Some(answer),
@@ -142,7 +148,11 @@ impl<S: State> Replica<S> {
             let max_wait = (period + links.disk_flushes.delay().min(STALL_LIMIT)) * WAIT_PERIODS;
             let leader = leader.filter(|leader| *leader != own_id);
             complaint.advance(interval, max_wait, (leader, term), link_map.deposed);
-            *lock(&watchdog.complaint) = complaint;
+            let before = std::mem::replace(&mut *lock(&watchdog.complaint), complaint);
+            if let Some(leader) = complaint.accused.filter(|it| before.accused != Some(*it)) {
+                let waited = self.checkpoint_wait();
+                self.inner.config.observer.on_accused(leader, term, waited);
+            }
             let needs_leader_test = complaint.waiting_since.is_some() && !has_waiting_leaves;
             watchdog.needs_leader_test.store(needs_leader_test, Relaxed);
             let is_leader_needed =

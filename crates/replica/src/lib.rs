@@ -28,6 +28,7 @@ mod error;
 mod fetch;
 mod flush_times;
 mod inbound;
+mod late_leader;
 mod leader_transfer;
 mod leader_watchdog;
 mod link_report;
@@ -127,9 +128,8 @@ struct Inner<S: State> {
     inbound: Inbound<S>,
     status: watch::Receiver<ReplicaStatus>,
     read_barriers: CoalescedReadIndex<Result<(), Error>>,
-    /// Background tasks that end with consensus: the status reporter, the probes, the switch for
-    /// elections, the task that saves
-    /// the members in the log and, while the log is torn, its recovery.
+    /// Background tasks that end with consensus: the status reporter, the probes, the switch for elections, the watch
+    /// on the leader, the task that saves the members in the log and, while the log is torn, its recovery.
     tasks: Mutex<Vec<JoinHandle<()>>>,
     /// Set by [`Replica::shutdown`], so that the end of consensus does not count as a failure.
     is_shutting_down: AtomicBool,
@@ -181,7 +181,10 @@ impl<S: State> Replica<S> {
         let raft = raft.map_err(Error::fatal)?;
         let (status, reporter) = status::spawn_reporter(&raft, Arc::clone(&config.observer));
         let probing = links::run(Arc::clone(&links), raft.clone(), Arc::clone(&transport));
+        let consensus = (raft.clone(), Arc::clone(&rng));
+        let peers = (Arc::clone(&links), Arc::clone(&transport));
         let mut tasks = vec![
+            tokio::spawn(late_leader::watch(consensus, peers, config.clone())),
             reporter,
             tokio::spawn(fetch::save_members(raft.clone(), Arc::clone(&log))),
             tokio::spawn(Arc::clone(&candidacy).run(raft.clone())),

@@ -42,6 +42,7 @@ pub(crate) struct Links {
     map: watch::Sender<Arc<LinkMap>>,
     /// Wakes the probes before their time.
     wakeup: watch::Sender<()>,
+    last_append: Mutex<Instant>,
 }
 
 #[derive(Debug, Default)]
@@ -70,6 +71,7 @@ impl Links {
             state: Mutex::default(),
             map: watch::Sender::default(),
             wakeup: watch::Sender::default(),
+            last_append: Mutex::new(Instant::now()),
         }
     }
 
@@ -81,6 +83,15 @@ impl Links {
     /// Whether this node refuses the entries of `node` and its requests for votes.
     pub(crate) fn should_not_lead(&self, node: u64) -> bool {
         self.map.borrow().should_not_lead(node)
+    }
+
+    /// When a leader's last entries or heartbeat came.
+    pub(crate) fn last_append(&self) -> Instant {
+        *lock(&self.last_append)
+    }
+
+    pub(crate) fn record_append(&self) {
+        *lock(&self.last_append) = Instant::now();
     }
 
     /// Records a probe from `node`.

@@ -93,6 +93,8 @@ metrics! { |names|
         "The current term.";
     raft_leader_changes: Counter = counter("tally_raft_leader_changes_total"),
         "Changes of leader seen since this node started.";
+    raft_leader_accusations: Counter = counter("tally_raft_leader_accusations_total"),
+        "Times that this node has accused the leader, because reports waited too long.";
     raft_last_log_index: Gauge = gauge("tally_raft_last_log_index"),
         "Last entry in this node's log.";
     raft_committed_index: Gauge = gauge("tally_raft_committed_index"),

@@ -86,6 +86,17 @@ impl replica::Observer for TracingObserver {
         self.metrics.apply_duration.observe(duration);
     }
 
+    fn on_accused(&self, leader: u64, term: u64, waited: Duration) {
+        self.metrics.raft_leader_accusations.increment();
+        let elapsed_seconds = waited.as_secs();
+        tracing::warn!(
+            leader,
+            term,
+            elapsed_seconds,
+            "this node accuses the leader: reports wait"
+        );
+    }
+
     fn on_event(&self, event: &Event) {
         if let Some(trace) = &self.trace {
             trace.write(event);
