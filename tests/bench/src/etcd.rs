@@ -172,15 +172,19 @@ impl EtcdMembers {
         &self.channels
     }
 
-    /// Sends SIGKILL to the leader, and returns its index.
-    pub(super) async fn kill_leader(&mut self) -> anyhow::Result<usize> {
+    /// Sends SIGKILL to the member with this index.
+    pub(super) async fn kill(&mut self, index: usize) -> anyhow::Result<()> {
+        self.processes.remove(index).kill().await
+    }
+
+    /// The leader's index.
+    pub(super) async fn leader(&self) -> anyhow::Result<usize> {
         for (index, channel) in self.channels.iter().enumerate() {
             let status = etcd_api::status(channel.clone()).await?;
             if status
                 .header
                 .is_some_and(|header| header.member_id == status.leader)
             {
-                self.processes.remove(index).kill().await?;
                 return Ok(index);
             }
         }

@@ -117,50 +117,27 @@ impl ClusterFigures {
     }
 }
 
-/// The night of Tally, and of etcd if it was asked for.
+/// The night of Tally with one kind of fault, and that of etcd if it was asked for.
 #[derive(Debug)]
-pub struct RealNight {
+pub(super) struct Nights {
     pub(super) precincts: usize,
-    pub(super) length: Duration,
     pub(super) tally: ClusterFigures,
     /// With its default timeouts, and with the shortest that its manual advises.
     pub(super) etcd: Option<[ClusterFigures; 2]>,
 }
 
-impl RealNight {
-    fn median_to_floor(&self) -> f64 {
-        let [median, ..] = self.tally.latencies;
-        hundredths(median.div_duration_f64(RECEIPT_FLOOR.time()))
+impl Nights {
+    fn to_json(&self) -> [Value; 3] {
+        let etcd = [0, 1].map(|at| self.etcd.as_ref()?.get(at).map(ClusterFigures::to_json));
+        let [default, shortest] = etcd.map(Value::from);
+        [self.tally.to_json(), default, shortest]
     }
 
-    /// One line with every figure.
-    pub fn to_json(&self) -> String {
-        let etcd = self.etcd.as_ref();
-        json!({
-            "precincts": self.precincts,
-            "seconds": self.length.as_secs(),
-            "round_trip_us": ROUND_TRIP.as_micros(),
-            "flush_us": FLUSH.as_micros(),
-            "floor": {
-                "round_trips": RECEIPT_FLOOR.round_trips,
-                "flushes": RECEIPT_FLOOR.flushes,
-                "us": RECEIPT_FLOOR.time().as_micros(),
-            },
-            "median_to_floor": self.median_to_floor(),
-            "tally": self.tally.to_json(),
-            "etcd": etcd.map(|[default, _]| default.to_json()),
-            "etcd_shortest_timeouts": etcd.map(|[_, shortest]| shortest.to_json()),
-        })
-        .to_string()
-    }
-}
-
-impl fmt::Display for RealNight {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn table(&self, title: &str) -> comfy_table::Table {
         let mut table = comfy_table::Table::new();
         table.load_style(comfy_table::presets::NOTHING);
         table.set_header([
-            "",
+            title,
             "median",
             "p99",
             "slowest",
@@ -172,12 +149,62 @@ impl fmt::Display for RealNight {
             table.add_row(default.row("etcd"));
             table.add_row(shortest.row("etcd, shortest timeouts"));
         }
+        table
+    }
+}
+
+/// The nights in which the leader is killed, and those in which its machine falls silent.
+#[derive(Debug)]
+pub struct RealNight {
+    pub(super) length: Duration,
+    pub(super) killed: Nights,
+    pub(super) silent: Nights,
+}
+
+impl RealNight {
+    fn median_to_floor(&self) -> f64 {
+        let [median, ..] = self.killed.tally.latencies;
+        hundredths(median.div_duration_f64(RECEIPT_FLOOR.time()))
+    }
+
+    /// One line with every figure.
+    pub fn to_json(&self) -> String {
+        let [tally, etcd, shortest] = self.killed.to_json();
+        let [silent_tally, silent_etcd, silent_shortest] = self.silent.to_json();
+        json!({
+            "precincts": self.killed.precincts,
+            "seconds": self.length.as_secs(),
+            "round_trip_us": ROUND_TRIP.as_micros(),
+            "flush_us": FLUSH.as_micros(),
+            "floor": {
+                "round_trips": RECEIPT_FLOOR.round_trips,
+                "flushes": RECEIPT_FLOOR.flushes,
+                "us": RECEIPT_FLOOR.time().as_micros(),
+            },
+            "median_to_floor": self.median_to_floor(),
+            "tally": tally,
+            "etcd": etcd,
+            "etcd_shortest_timeouts": shortest,
+            "silent_leader": {
+                "tally": silent_tally,
+                "etcd": silent_etcd,
+                "etcd_shortest_timeouts": silent_shortest,
+            },
+        })
+        .to_string()
+    }
+}
+
+impl fmt::Display for RealNight {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let killed = self.killed.table("killed leader");
+        let silent = self.silent.table("silent leader");
         write!(
             formatter,
-            "{} precincts report within {} s, and the leader is killed halfway\n{table}\n\
+            "{} precincts report within {} s, and the leader ends halfway\n{killed}\n{silent}\n\
              the floor of a receipt through a follower is {}: {} round trips of {} and {} flushes of {}\n\
              Tally's median is {} times the floor; every receipt is valid",
-            self.precincts,
+            self.killed.precincts,
             self.length.as_secs(),
             milliseconds(RECEIPT_FLOOR.time()),
             RECEIPT_FLOOR.round_trips,

@@ -1,5 +1,6 @@
 //! The night as chairs meet it: first reports with safeguards, nodes in different buildings, and a leader that dies
-//! halfway. etcd then gets the same bytes at the same times, with the same delays and the same fault.
+//! halfway. etcd then gets the same bytes at the same times, with the same delays and the same fault. All of it runs
+//! once for each [`Death`].
 
 mod chairs;
 mod etcd_courier;
@@ -7,6 +8,7 @@ mod figures;
 mod sites;
 
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
@@ -24,8 +26,8 @@ use super::tally::{self, Setting};
 use super::target::Nodes;
 use super::{BenchOptions, say};
 use etcd_courier::EtcdCourier;
-use figures::{ClusterFigures, Kill, PUT_FLOOR, RECEIPT_FLOOR};
-use sites::{NODES, ROUND_TRIP_MS};
+use figures::{ClusterFigures, Kill, Nights, PUT_FLOOR, RECEIPT_FLOOR};
+use sites::{Death, NODES, ROUND_TRIP_MS};
 
 /// So many precincts report in a minute.
 const PRECINCTS_A_MINUTE: u64 = 4_100;
@@ -34,12 +36,37 @@ const PRECINCTS_A_MINUTE: u64 = 4_100;
 pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result<RealNight> {
     let length = Duration::from_secs(options.night_seconds.into());
     let slow_disk = sites::slow_disk(folder)?;
+    let nights = async |name: &str, death| {
+        say(&format!("the leader is {name}"));
+        let setup = Setup {
+            slow_disk: &slow_disk,
+            length,
+            death,
+        };
+        run_nights(&folder.join(name), setup, options.compare_etcd).await
+    };
+    Ok(RealNight {
+        length,
+        killed: nights("killed", Death::Killed).await?,
+        silent: nights("silent", Death::Silent).await?,
+    })
+}
+
+/// What is the same for Tally and for etcd.
+#[derive(Clone, Copy)]
+struct Setup<'a> {
+    slow_disk: &'a [String; 2],
+    length: Duration,
+    death: Death,
+}
+
+async fn run_nights(folder: &Path, setup: Setup<'_>, with_etcd: bool) -> anyhow::Result<Nights> {
     say("the night of Tally");
-    let (tally, notes) = run_tally(&folder.join("tally"), &slow_disk, length).await?;
+    let (tally, notes) = run_tally(&folder.join("tally"), setup).await?;
     let mut etcd = None;
-    if options.compare_etcd {
+    if with_etcd {
         say("the night of etcd");
-        let default = run_etcd(&folder.join("etcd"), &slow_disk, &[], &notes, length).await?;
+        let default = run_etcd(&folder.join("etcd"), setup, &[], &notes).await?;
         say("the night of etcd with its shortest timeouts");
         // Its guide to tuning advises about one round trip for a heartbeat, and at least ten for an election.
         let timeouts = [
@@ -47,12 +74,11 @@ pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result
             format!("--election-timeout={}", ROUND_TRIP_MS * 10),
         ];
         let folder = folder.join("etcd-shortest");
-        let shortest = run_etcd(&folder, &slow_disk, &timeouts, &notes, length).await?;
+        let shortest = run_etcd(&folder, setup, &timeouts, &notes).await?;
         etcd = Some([default, shortest]);
     }
-    Ok(RealNight {
+    Ok(Nights {
         precincts: notes.len(),
-        length,
         tally,
         etcd,
     })
@@ -61,12 +87,16 @@ pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result
 /// Also returns the signed reports.
 async fn run_tally(
     folder: &Path,
-    slow_disk: &[String; 2],
-    length: Duration,
+    Setup {
+        slow_disk,
+        length,
+        death,
+    }: Setup<'_>,
 ) -> anyhow::Result<(ClusterFigures, Vec<Bytes>)> {
+    let network = sites::network()?;
     let scale = Scale::units(PRECINCTS_A_MINUTE * length.as_secs() / 60);
     let setting = Setting {
-        network: Some(sites::network()?),
+        network: Some(Arc::clone(&network)),
         ..Setting::default()
     };
     let (cluster, mut reports) = tally::prepare(setting, folder, &scale)?;
@@ -82,6 +112,7 @@ async fn run_tally(
     let killing = async {
         sleep(length / 2).await;
         let (leader, term) = cluster.leadership().await.context("no node leads")?;
+        death.prepare(&network, leader);
         cluster.kill(leader).await?;
         anyhow::Ok(Kill {
             at: length / 2,
@@ -104,10 +135,13 @@ async fn run_tally(
 
 async fn run_etcd(
     folder: &Path,
-    slow_disk: &[String; 2],
+    Setup {
+        slow_disk,
+        length,
+        death,
+    }: Setup<'_>,
     flags: &[String],
     notes: &[Bytes],
-    length: Duration,
 ) -> anyhow::Result<ClusterFigures> {
     let network = sites::network()?;
     let machines = (1..=NODES).map(|ordinal| {
@@ -127,9 +161,12 @@ async fn run_etcd(
     let killing = async {
         sleep(length / 2).await;
         let earlier_elections = members.term().await? - first_term;
+        let leader = members.leader().await?;
+        death.prepare(&network, u64::try_from(leader)? + 1);
+        members.kill(leader).await?;
         anyhow::Ok(Kill {
             at: length / 2,
-            leader: members.kill_leader().await?,
+            leader,
             earlier_elections,
         })
     };

@@ -18,6 +18,26 @@ pub(super) const FLUSH: Duration = Duration::from_millis(5);
 
 pub(super) const NODES: u64 = 3;
 
+/// How a leader ends.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Death {
+    /// Its process ends, and its machine resets and refuses connections.
+    Killed,
+    /// Its machine sends no more packets, as after a power cut.
+    Silent,
+}
+
+impl Death {
+    /// Call this before the node is killed.
+    pub(super) fn prepare(self, network: &Network, ordinal: u64) {
+        if matches!(self, Self::Silent) {
+            // Party 0 has the clients.
+            network.set_both(0, ordinal, Link::CUT);
+            network.isolate(ordinal);
+        }
+    }
+}
+
 /// Opens a network with the delays between all nodes.
 pub(super) fn network() -> anyhow::Result<Arc<Network>> {
     let network = Network::open(NODES, 1);
