@@ -9,9 +9,10 @@ use axum::response::{IntoResponse as _, Response};
 const PREFLIGHT_MAX_AGE: HeaderValue = HeaderValue::from_static("600");
 
 /// The headers that such pages may read in addition to the usual ones: when to retry, what recording a report did,
-/// whether a majority lacks a leaf, and how old figures are.
+/// whether a majority lacks a leaf, how old figures are, and which election the node serves.
 pub(super) const EXPOSED_HEADERS: HeaderValue = HeaderValue::from_static(
-    "retry-after, tally-effect, tally-confirmed, tally-leader-heard-ms-ago, tally-as-of, date, age",
+    "retry-after, tally-effect, tally-confirmed, tally-leader-heard-ms-ago, tally-as-of, date, age, \
+     tally-genesis",
 );
 
 /// The address of the page that sent the request, if it is one of `pages` or comes from one of the nodes.

@@ -97,6 +97,9 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     log_call(&id, &uri, &response);
     let headers = response.headers_mut();
     headers.insert(REQUEST_ID, id);
+    if let Ok(genesis) = note::b64::encode_hash(&core.whoami.genesis).parse() {
+        headers.insert("tally-genesis", genesis);
+    }
     // Responses contain text that other people have signed or sent. With this header, browsers show it as text, also in
     // errors, and do not guess its type.
     let nosniff = HeaderValue::from_static("nosniff");

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use axum::extract::State;
 use axum::http::uri::Authority;
 use axum::http::{Extensions, HeaderMap, HeaderValue, StatusCode, Uri, header};
-use axum::response::{IntoResponse, Response};
+use axum::response::{Html, IntoResponse, Response};
 use bytes::Bytes;
 use pages::{PageFile, PageFiles};
 
@@ -19,6 +19,9 @@ use crate::front::response::{IMMUTABLE, SHARED_CACHE, TaggedContent, accepts_enc
 const NOT_BUILT_PAGE: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Tally</title>\n\
     <p>This node works, and its pages were not built. Run <code>./ops/pages</code> in the checkout, \
     then build the node again.</p>\n</html>\n";
+
+/// The page of a node without a log. Its own pages would not know the other nodes, and phones would store them.
+const NO_LOG_PAGE: &str = include_str!("../../../client/web/pages/no-log.html");
 
 /// The script for an open page of another version, instead of its own script.
 const OTHER_VERSION_SCRIPT: &str = include_str!("../../../client/web/pages/other-version.js");
@@ -72,6 +75,10 @@ pub(super) async fn page(
         let kind = [(header::CONTENT_TYPE, media_type(path))];
         return (StatusCode::NOT_FOUND, kind, message).into_response();
     };
+    if (is_page(path) || path == "worker.js") && core.applied_size().get() == 0 {
+        let headers = [(header::CACHE_CONTROL, "no-store")];
+        return (StatusCode::SERVICE_UNAVAILABLE, headers, Html(NO_LOG_PAGE)).into_response();
+    }
     let policy = is_page(path).then(|| content_policy(&core.api_addresses(), &core.http_origins));
     let response = file_response(path, file, policy.as_deref(), &request_headers);
     let Some(policy) = policy else {

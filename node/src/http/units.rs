@@ -125,6 +125,8 @@ pub(super) struct SheetJson {
     election: String,
     /// The hash of manifest version 1, in base64. Every report contains it.
     genesis: String,
+    /// The number of leaves that the node had applied.
+    tree_size: u64,
     rehearsal: bool,
     /// When the election opens, in Unix seconds.
     opens: u64,
@@ -185,6 +187,7 @@ pub(super) async fn sheet(
         Ok(Some(SheetJson {
             election: core.whoami.election.clone(),
             genesis: b64::encode_hash(&core.whoami.genesis),
+            tree_size: view.tree_size()?.get(),
             rehearsal,
             opens,
             early_seconds: if rehearsal {
