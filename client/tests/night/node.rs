@@ -204,7 +204,12 @@ async fn unless_mute(State(api): State<Api>, request: Request, next: Next) -> Re
     if matches!(api.says().manner, Manner::Mute) {
         std::future::pending::<()>().await;
     }
-    next.run(request).await
+    let genesis = note::b64::encode_hash(api.night.lock().unwrap().election.genesis());
+    let mut answer = next.run(request).await;
+    answer
+        .headers_mut()
+        .insert("tally-genesis", genesis.parse().unwrap());
+    answer
 }
 
 #[derive(Clone)]

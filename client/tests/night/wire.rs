@@ -13,6 +13,8 @@ use client::retry::{Delivery, Schedule};
 use client::sheet::Sheet;
 use client::{Client, answer::Effect};
 use note::UnixSeconds;
+use proto::v1::GetStatusRequest;
+use proto::v1::status_client::StatusClient;
 use receipt::Leaf;
 
 use crate::night::fixture::{LedgerNight, night, night_of};
@@ -182,6 +184,14 @@ async fn where_one_node_serves_another_election_the_next_is_asked() {
     let pin = ours.lock().unwrap().made.fingerprint;
     let (_, election) = fetch(&connections, pin).await.unwrap();
     assert!(pin.matches(election.genesis()));
+    // Later answers cannot be verified like the bundle.
+    let ask = async |channel| {
+        StatusClient::new(channel)
+            .get_status(GetStatusRequest {})
+            .await
+    };
+    let status = connections.any(ask).await.unwrap();
+    assert_eq!(status.genesis.as_ref(), election.genesis().as_bytes());
 }
 
 /// Runs the program as a chair would, with its files in `folder`.

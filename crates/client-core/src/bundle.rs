@@ -202,6 +202,7 @@ async fn fetch_matching(
     let fetched = connections.any_that(connection::get_bundle, accept).await;
     match (fetched.or_else(|error| best.ok_or(error)), rejection) {
         (Ok((bundle, election)), _) => {
+            connections.expect_election(election.genesis());
             let with_receipts = shown(connections, bundle, election).await;
             Ok(with_receipts)
         }

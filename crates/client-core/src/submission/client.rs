@@ -36,6 +36,7 @@ const REFETCH_PAUSE: Duration = Duration::from_millis(500);
 impl Client {
     /// A client with the default schedule, which suits a person at a keyboard.
     pub fn new(connections: Connections, election: Arc<Election>) -> Client {
+        connections.expect_election(election.genesis());
         Client {
             connections,
             newest: Arc::new(RwLock::new(Arc::clone(&election))),

@@ -7,7 +7,7 @@
 mod classify;
 
 use std::future::Future;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures::stream::{FuturesUnordered, StreamExt};
@@ -121,6 +121,8 @@ pub fn each_trouble(troubles: &[(NodeAddress, Trouble)]) -> String {
 pub struct Connections {
     nodes: Vec<(NodeAddress, Channel)>,
     read_key: Option<Arc<ReadKey>>,
+    /// The genesis of the election that the caller has verified, in base64.
+    election: Arc<OnceLock<String>>,
 }
 
 impl Connections {
@@ -161,6 +163,7 @@ impl Connections {
         Ok(Connections {
             nodes,
             read_key: None,
+            election: Arc::default(),
         })
     }
 
@@ -169,6 +172,25 @@ impl Connections {
     pub fn reading_with(self, key: &SignerKey) -> Connections {
         let read_key = Some(Arc::new(ReadKey::new(key)));
         Connections { read_key, ..self }
+    }
+
+    /// From now on, an answer from a node of another election leads to the next node.
+    pub(crate) fn expect_election(&self, genesis: &merkle::Hash) {
+        self.election
+            .get_or_init(|| note::b64::encode_hash(genesis));
+    }
+
+    /// Nodes of earlier releases do not name their election.
+    fn check_election<T>(
+        &self,
+        answer: tonic::Response<T>,
+    ) -> Result<tonic::Response<T>, tonic::Status> {
+        match (answer.metadata().get("tally-genesis"), self.election.get()) {
+            (Some(theirs), Some(own)) if theirs != own => {
+                Err(tonic::Status::unavailable("it belongs to another election"))
+            }
+            (_, _) => Ok(answer),
+        }
     }
 
     /// The request for a call that reads figures. Make it inside `ask`, which is called again after a refusal.
@@ -293,7 +315,8 @@ impl Connections {
         loop {
             let next = unasked.next();
             if let Some((address, channel)) = next {
-                let call = with_timeout(timeouts.total, self.call(channel, ask));
+                let call = async { self.check_election(self.call(channel, ask).await?) };
+                let call = with_timeout(timeouts.total, call);
                 in_flight.push(async move { (address, call.await) });
             }
             // If every node has been asked, only wait for the pending answers.
