@@ -38,6 +38,20 @@ async function answer(request: Request, path: string): Promise<Response> {
   return kept ?? fetch(request);
 }
 
+const POLICY = "content-security-policy";
+const CONNECT_SRC = /connect-src ([^;]*)/;
+
+/** Stores a page. It may still call every node that an earlier copy could, because one node's list may be wrong. */
+async function store(cache: Cache, path: string, page: Response): Promise<void> {
+  if (!page.ok) throw new Error(`no page at ${path}`);
+  const builds = (await worker.caches.keys()).filter(isBuild);
+  const copies = await Promise.all(builds.map((cacheName) => worker.caches.match(path, { ...ANY, cacheName })));
+  const nodes = [page, ...copies].flatMap((copy) => CONNECT_SRC.exec(copy?.headers.get(POLICY) ?? "")?.[1]?.split(" ") ?? []);
+  const headers = new Headers(page.headers);
+  headers.set(POLICY, (headers.get(POLICY) ?? "").replace(CONNECT_SRC, ["connect-src", ...new Set(nodes)].join(" ")));
+  await cache.put(path, new Response(await page.blob(), { headers }));
+}
+
 /**
  * Stores a page again, because its content security policy names the nodes and these may have been replaced. A page of
  * another build is not stored here: it comes with its own worker.
@@ -45,12 +59,15 @@ async function answer(request: Request, path: string): Promise<Response> {
 async function renewPolicy(path: string): Promise<void> {
   const cache = await worker.caches.open(own);
   const [kept, now] = await Promise.all([cache.match(path, ANY), fetch(path, { cache: "no-cache" })]);
-  if (now.ok && (await kept?.text()) === (await now.clone().text())) await cache.put(path, now);
+  if (now.ok && (await kept?.text()) === (await now.clone().text())) await store(cache, path, now);
 }
 
 worker.addEventListener("install", (event) => {
   // Nodes refuse the desk's page outside the networks of headquarters.
-  const filled = worker.caches.open(own).then((cache) => Promise.all([cache.addAll(KEPT), cache.add(DESK).catch(() => undefined)]));
+  const filled = worker.caches.open(own).then((cache) => {
+    const add = async (path: string): Promise<void> => store(cache, path, await fetch(path));
+    return Promise.all([cache.addAll(KEPT.filter((path) => !isPage(path))), ...KEPT.filter(isPage).map(add), add(DESK).catch(() => undefined)]);
+  });
   (event as Lasting).waitUntil(filled.then(() => worker.skipWaiting()));
 });
 

@@ -4,6 +4,7 @@
  * person needs only a number and a PIN.
  */
 import type { components } from "../schema.d.ts";
+import { isFromCutOffNode } from "../shared/anywhere.ts";
 import { Refused, ask, imageAt } from "../shared/api.ts";
 import { readAs } from "../shared/embargo.ts";
 import { type Signer, signed } from "../shared/report/note.ts";
@@ -63,12 +64,14 @@ export const nameStation = (name: string): void => onDevice.write(STATION, name)
 /** The number that was used last in this tab. It survives a reload. */
 export const lastNumber = (): string => inTab.read(NUMBER) ?? "";
 
-/** Longer than an election of a leader. */
-const CUT_OFF_MS = 6_000;
-let leaderHeardMsAgo = 0;
+let wasCutOff = false;
 
-/** Whether the node that answered last has lost its leader. It then records nothing, and its state may be old. */
-export const isCutOff = (): boolean => leaderHeardMsAgo > CUT_OFF_MS;
+/** Whether the node that answered last has lost its leader. */
+export const isCutOff = (): boolean => wasCutOff;
+
+/** Whether another node should be asked, because this one may be behind or has forgotten the person at this desk. */
+const isOld = async (answer: Response): Promise<boolean> =>
+  isFromCutOffNode(answer) || (session !== null && Boolean(shown?.me) && ((await answer.json()) as Desk).me === null);
 
 /** Requests of which nodes cannot recognise a copy. Signed acts have a number, and signed sign-ins a session. */
 const UNNUMBERED = ["act", "knock", "add_key", "touch"];
@@ -77,9 +80,9 @@ async function call(path: string, token: string | null, asked?: Asked): Promise<
   const answer = await asking(path, {
     method: asked === undefined ? "GET" : "POST",
     headers: { accept: "application/json", ...(token === null ? {} : { authorization: `Bearer ${token}` }) },
-    ...(asked === undefined ? {} : { body: JSON.stringify(asked), alone: UNNUMBERED.some((kind) => kind in asked) }),
+    ...(asked === undefined ? { isOld } : { body: JSON.stringify(asked), alone: UNNUMBERED.some((kind) => kind in asked) }),
   });
-  leaderHeardMsAgo = Number(answer.headers.get("tally-leader-heard-ms-ago"));
+  wasCutOff = isFromCutOffNode(answer);
   return answer.json() as Promise<Desk>;
 }
 

@@ -8,15 +8,15 @@ import { fromHash, hex } from "../../../verifier/src/bytes.ts";
 import { fingerprintOf } from "../../../verifier/src/code.ts";
 import { type CardOwner, Refused, type SheetOfUnit, formOf, get } from "../shared/api.ts";
 import { isArchiveHere } from "../shared/archive.ts";
-import { type NodeStatus } from "../shared/submission/nodes.ts";
 import { Frame, Says, Unprotected, isUnprotected } from "../shared/frame.tsx";
 import { keepOffline } from "../shared/offline.ts";
 import { secret } from "../shared/secret.ts";
-import { learnNodes, members } from "../shared/submission/nodes.ts";
+import { type NodeStatus, expectElection, learnNodes, members } from "../shared/submission/nodes.ts";
 import { label } from "../shared/words/labels.ts";
 import { words } from "../shared/words/report/index.ts";
 import { type BadCard, type Card, SLOTS, type Typed, readScanned, readTyped, unitOf } from "../shared/report/card.ts";
 import { Archived } from "./archived.tsx";
+import { OtherWays } from "./other-ways.tsx";
 import { useLoaded } from "./loaded.ts";
 import { hold, publicKey } from "../shared/report/note.ts";
 import { type Held, keys } from "../shared/report/storage.ts";
@@ -42,6 +42,7 @@ function App() {
   /** The election of the card that was put away. Its reports may still be on their way. */
   const [left, setLeft] = useState<Pick<Held, "election"> | null>(null);
   const [isReady, setReady] = useState(false);
+  const [isArchived, setArchived] = useState(false);
 
   const take = async (card: Card): Promise<void> => {
     const taken = await hold(card);
@@ -84,12 +85,15 @@ function App() {
     const name = `tally.unit.${held?.name ?? ""}`;
     // Without a network, the form may be known from another card of this precinct.
     const names = [name, ...SLOTS.map((slot) => name.slice(0, -1) + slot)];
-    setUnit(names.map((one) => kept<SheetOfUnit>(one)).find((known) => known !== null) ?? null);
+    const stored = (): SheetOfUnit | null => names.map((one) => kept<SheetOfUnit>(one)).find((known) => known !== null) ?? null;
+    const election = held?.name.split("/")[0] ?? null;
+    setUnit(stored());
+    expectElection(election);
     let isAnswered = false;
-    const ask = (): void => void formOf(id).then(
+    const ask = (): void => void formOf(id, "default", stored()).then(
       (found) => {
         isAnswered = true;
-        const isOwn = held?.name.split("/")[0] === found.election;
+        const isOwn = election === found.election;
         setUnit(isOwn ? found : null);
         setLatest(found);
         setProblem(isOwn ? null : say.otherElection(found.rehearsal));
@@ -98,7 +102,8 @@ function App() {
         setOpensAt((found.early_seconds ?? 0) > 0 ? Date.now() + 1000 * (found.early_seconds ?? 0) : 0);
       },
       (error: unknown) => {
-        if (error instanceof Refused && error.status === 404) void isArchiveHere().then((is) => setProblem(is ? say.archived : say.noSuchUnit));
+        void isArchiveHere().then((is) => is && setArchived(true));
+        if (error instanceof Refused && error.status === 404) setProblem(say.noSuchUnit);
         else if (error instanceof Refused && error.status < 500 && error.status !== 429) setProblem(error.message);
         else if (!isAnswered) setProblem(words.noAnswer);
       },
@@ -120,15 +125,17 @@ function App() {
 
   const place = unit === null ? null : { rehearsal: unit.rehearsal, title: label(/^title (.*)$/m.exec(unit.rules)?.[1] ?? unit.election) };
   if (isUnprotected(place)) return <Unprotected place={place} />;
-  if (problem === say.archived) return <Frame place={place}><Archived unit={id} /></Frame>;
+  if (isArchived) return <Frame place={place}><Archived unit={id} /></Frame>;
   if (!isReady) return <Frame place={null}><p role="status">…</p></Frame>;
   return (
     <Frame place={place} kind={held === null ? "plain" : "calm"}>
+      {held !== null && unit === null && problem !== null && <h1>{say.title}</h1>}
       {/* With a stored form she needs no answer until she sends. */}
       {problem !== null && (problem !== words.noAnswer || unit === null) && <Says what="wrong">{problem}</Says>}
       {held === null && left !== null && night !== null && <night.StillSending election={left.election} />}
+      {held !== null && (unit === null || night === null) && <OtherWays telephone={null} />}
       {held === null ? <TypeCard take={take} />
-        : unit !== null && night !== null ? <night.Night held={held} unit={unit} form={latest?.unit === unit.unit ? latest : unit} readForm={() => void formOf(unit.unit, "no-cache").then(setLatest, () => undefined)} opensAt={opensAt} leave={leave} />
+        : unit !== null && night !== null ? <night.Night held={held} unit={unit} form={latest?.unit === unit.unit ? latest : unit} readForm={() => void formOf(unit.unit, "no-cache", unit).then(setLatest, () => undefined)} opensAt={opensAt} leave={leave} />
           : problem === null || (problem === words.noAnswer && unit !== null) ? <p role="status">{words.waitingForNode}</p>
             : <button class="second" type="button" onClick={leave}>{say.no}</button>}
     </Frame>
@@ -193,6 +200,7 @@ function TypeCard({ take }: { take: (card: Card) => Promise<void> }) {
         <small role="status">{shown === null && !isUnfinished ? say.cardRight : ""}</small>
       </p>
       {shown !== null && <Says what="wrong">{shown}</Says>}
+      {problem === words.noAnswer && <OtherWays telephone={null} />}
       <div class="row"><button type="submit">{say.openIt}</button></div>
       <p><a href="?practice">{say.practise}</a></p>
       {isSecureContext && <p class="soft">{say.install}</p>}
@@ -210,6 +218,6 @@ const isPractice = new URLSearchParams(location.search).has("practice");
 if (isPractice && scanned !== null) history.replaceState(null, "", location.pathname);
 document.title = say.title;
 keepOffline();
-// The stored page may next be opened with a card while this address is dead.
-if (scanned === null && members().length === 0) void learnNodes();
+// This address may fail at any moment, and the stored page may next be opened while it is dead.
+if (members().length === 0) void learnNodes();
 render(isPractice && scanned === null ? <Practising /> : <App />, document.body);

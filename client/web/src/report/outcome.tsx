@@ -20,6 +20,7 @@ import { SentFigures } from "./figures.tsx";
 import { say as own } from "./headquarters-words.ts";
 import { useLoaded } from "./loaded.ts";
 import { SendAgain } from "./lost.tsx";
+import { OtherWays } from "./other-ways.tsx";
 import { useReview } from "./review.tsx";
 import type { Room } from "./steps.tsx";
 import { OwnStory } from "./story.tsx";
@@ -178,6 +179,7 @@ export function Unrecorded({ sent, isKept, telephone }: { sent: Sent; isKept: bo
   const refusal = sent.state === "refused" ? sent.reason : sent.state === "waiting" ? (sent.refusal ?? null) : null;
   return (
     <>
+      {sent.state === "waiting" && <OtherWays telephone={telephone} />}
       {sent.state === "waiting" && <p>{isKept ? say.closing : say.losing}</p>}
       {sent.state === "waiting" && refusal !== null && (
         <Says what="again">

@@ -1,6 +1,7 @@
 /** Sends a request to one node after the other until one answers. `submission/deliver.ts` does so for reports. */
+import { embargoIn } from "./embargo.ts";
 import { inTurn, SLOW_MS } from "./in-turn.ts";
-import { addresses } from "./submission/nodes.ts";
+import { addresses, isForeign, isMajority, learnNodes, members } from "./submission/nodes.ts";
 
 /**
  * Statuses after which the next node is tried: the node has left the cluster (410), has too many callers (429) or
@@ -17,29 +18,51 @@ const READ_PATIENCE_MS = 12_000;
 /** The address that answered last. */
 let answering: string | null = null;
 
+/** Longer than an election of a leader. */
+const CUT_OFF_MS = 6_000;
+
+/** Whether the node has lost its leader. It then records nothing, and its state may be old. */
+export const isFromCutOffNode = ({ headers }: Response): boolean => Number(headers.get("tally-leader-heard-ms-ago")) > CUT_OFF_MS;
+
 /** A request. It is `alone` if two nodes must not get it at once: it is large, or each copy would be carried out. */
 export interface Asked extends RequestInit {
   alone?: boolean;
+  /** Whether an answer is older than what the page knows. It then counts like an error. */
+  isOld?: (answer: Response) => Promise<boolean>;
 }
 
-/** Returns the first answer whose status is not in `NEXT`, or else the first answer. Rejects if no node answers. */
+/** Whether one node's answer is enough. Headquarters refuses in JSON, and may count each attempt. */
+async function isFinal(answer: Response, { method, isOld }: Asked): Promise<boolean> {
+  if (answer.ok) return !(await isOld?.(answer.clone()));
+  const isRefusal = method === "POST" && answer.status < 500 && /json/.test(answer.headers.get("content-type") ?? "");
+  return embargoIn(answer) !== null || (isRefusal && !NEXT.includes(answer.status));
+}
+
+/**
+ * Returns the first good answer, or an error that a majority of the nodes gives. Otherwise it returns an answer whose
+ * status is in `NEXT` or whose node is cut off, or rejects.
+ */
 export async function askAnyNode(path: string, asked: Asked): Promise<Response> {
-  const [own = "", ...others] = addresses();
-  const first = answering ?? own;
   const patienceMs = asked.method === "POST" ? PATIENCE_MS : READ_PATIENCE_MS;
-  const refused: Response[] = [];
-  const found = await inTurn(
-    [first, ...[own, ...others].filter((one) => one !== first)],
-    async (address, signal) => {
-      const answer = await fetch(`${address}${path}`, { ...asked, signal });
-      if (!NEXT.includes(answer.status)) return { address, answer };
-      refused.push(answer);
-      return null;
-    },
-    { patienceMs, slowMs: asked.alone === true ? patienceMs : SLOW_MS },
-  );
-  answering = found?.address ?? answering;
-  const answer = found?.answer ?? refused[0];
-  if (answer === undefined) throw new TypeError("no node has answered");
-  return answer;
+  const timing = { patienceMs, slowMs: asked.alone === true ? patienceMs : SLOW_MS };
+  const errors = new Map<string, Response>();
+  const call = async (address: string, signal: AbortSignal): Promise<Response | null> => {
+    const answer = await fetch(`${address}${path}`, { ...asked, signal });
+    if (await isForeign(address, answer)) return null;
+    if (await isFinal(answer, asked)) {
+      answering = address;
+      return answer;
+    }
+    errors.set(address, answer);
+    const alike = [...errors.keys()].filter((other) => errors.get(other)?.status === answer.status);
+    return !NEXT.includes(answer.status) && isMajority(alike, 0) ? answer : null;
+  };
+  const askEach = (list: readonly string[]) => inTurn([...list.filter((it) => it === answering), ...list.filter((it) => it !== answering)], call, timing);
+  // A first visit does not wait for the list of nodes while its own address answers.
+  const askFirst = async (step: string) => askEach(step === "own" ? [""] : await learnNodes().then(members));
+  const found = await (members().length > 0 ? askEach(addresses()) : inTurn(["own", "others"], askFirst, timing));
+  const answer = found ?? [...errors.values()].find((error) => NEXT.includes(error.status) || isFromCutOffNode(error));
+  if (answer !== undefined) return answer;
+  void learnNodes();
+  throw new TypeError("no node has answered");
 }

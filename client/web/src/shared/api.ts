@@ -2,6 +2,7 @@
 import type { components } from "../schema.d.ts";
 import { type Asked, askAnyNode } from "./anywhere.ts";
 import { sendAsReader } from "./embargo.ts";
+import { fitsCard } from "./submission/nodes.ts";
 import { words } from "./words/report/index.ts";
 
 type Schemas = components["schemas"];
@@ -61,8 +62,15 @@ export async function ask(path: string, asked: Asked): Promise<Response> {
 /** Requests JSON. With `no-cache` the browser uses no copy, not even one that is a second old. */
 export const get = async <T>(path: string, cache: RequestCache = "default"): Promise<T> => (await ask(path, { headers: { accept: "application/json" }, cache })).json() as Promise<T>;
 
-/** A precinct's form, with its current report. */
-export const formOf = (unit: string, cache?: RequestCache): Promise<SheetOfUnit> => get(`/v1/units/${encodeURIComponent(unit)}/sheet`, cache);
+/** A precinct's form, with its current report. Only a majority can give an older one than `known`, or another election's. */
+export async function formOf(unit: string, cache: RequestCache = "default", known: SheetOfUnit | null = null): Promise<SheetOfUnit> {
+  const isOld = async (answer: Response): Promise<boolean> => {
+    const form = (await answer.json()) as SheetOfUnit;
+    const { genesis, tree_size: size } = known ?? form;
+    return !fitsCard(form.election) || form.genesis !== genesis || form.tree_size < size;
+  };
+  return (await ask(`/v1/units/${encodeURIComponent(unit)}/sheet`, { headers: { accept: "application/json" }, cache, isOld })).json();
+}
 
 /** Converts a hash from base64, which signed notes use, to hexadecimal digits. */
 export const hexOf = (hash: string): string => Array.from(atob(hash), (one) => one.charCodeAt(0).toString(16).padStart(2, "0")).join("");

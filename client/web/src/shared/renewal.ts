@@ -38,8 +38,10 @@ export function useRenewal(mayLeave: () => boolean): void {
     let [touched, isOlder] = [-UNTOUCHED_MS, false];
     const touch = (): void => { touched = performance.now(); };
     const leave = (): void => {
-      const isFree = document.visibilityState === "hidden" || performance.now() - touched >= UNTOUCHED_MS;
-      if (isOlder && isFree && asked.current() && !wasRenewed()) renew();
+      const isFree = (): boolean => document.visibilityState === "hidden" || performance.now() - touched >= UNTOUCHED_MS;
+      const isDue = (): boolean => isOlder && isFree() && asked.current() && !wasRenewed();
+      // A page that works with the other nodes is not given up while its own address serves none.
+      if (isDue()) void served().then((script) => script !== null && isDue() && renew(), () => undefined);
     };
     const compare = async (): Promise<void> => {
       const script = await served();

@@ -1,20 +1,57 @@
 /** The addresses of the nodes. A page that one node served also uses the others, and trusts no single node. */
 import type { components } from "../../schema.d.ts";
-import { inTurn } from "../in-turn.ts";
+import { inTurn, SLOW_MS } from "../in-turn.ts";
 import { keep, kept } from "../kept.ts";
 
 export type NodeStatus = components["schemas"]["Node"];
 
 const NODES = "tally.nodes";
+const GENESIS = "tally.genesis";
 
 /** How long to wait for a node's list. */
 const PATIENCE_MS = 5_000;
 
-/** The last list of nodes, also for browsers that store nothing. */
-let named: readonly string[] | null = null;
+/** A node's status, and the list of nodes that follows from it. */
+interface NodeView {
+  status: NodeStatus;
+  nodes: readonly string[];
+}
+
+/** The view that this page goes by. It is stored only if it contradicts nothing, or if two nodes agree on it. */
+let current: NodeView | null = null;
+
+let learning: Promise<NodeStatus | null> | null = null;
+
+/** The genesis of the election that each address served last. */
+const served = new Map<string, string>();
+
+/** The election that the user's card names. It decides if the nodes serve different elections. */
+let cardElection: string | null = null;
+
+export function expectElection(election: string | null): void {
+  cardElection = election;
+}
+
+export const fitsCard = (election: string): boolean => election === (cardElection ?? election);
+
+const storedNodes = (): readonly string[] => kept<string[]>(NODES) ?? [];
 
 /** Every node's own address, from the last list. */
-export const members = (): readonly string[] => named ?? kept<string[]>(NODES) ?? [];
+export const members = (): readonly string[] => current?.nodes ?? storedNodes();
+
+/** Whether an address is known to serve another election than this page's. */
+function isStranger(address: string): boolean {
+  const genesis = served.get(address);
+  return genesis !== undefined && genesis !== (current?.status.genesis ?? kept<string>(GENESIS) ?? genesis);
+}
+
+/** Whether an answer is about another election, also after the nodes were asked. Earlier releases do not say. */
+export async function isForeign(address: string, { headers }: Response): Promise<boolean> {
+  const genesis = headers.get("tally-election");
+  if (genesis !== null) served.set(address, genesis);
+  if (isStranger(address)) await learnNodes();
+  return isStranger(address);
+}
 
 /** The nodes that the head of an exported page names (`elsewhere.ts`). A first visit has no other list. */
 const exportedFor = (): string[] =>
@@ -22,31 +59,78 @@ const exportedFor = (): string[] =>
 
 /**
  * The addresses to call: first the one from which this page came, then every node. The first one is an empty string if
- * it is not in the list of nodes, because it may be a proxy.
+ * it is not in the list of nodes, because it may be a proxy. Addresses of another election are left out.
  */
-export function addresses(): string[] {
+export const addresses = (): string[] => allAddresses().filter((it) => !isStranger(it));
+
+function allAddresses(): string[] {
   const nodes = members().length > 0 ? members() : exportedFor();
   const own = nodes.includes(location.origin) ? location.origin : "";
   return [own, ...nodes.filter((node) => node !== own)];
 }
 
 /**
- * Takes the list of nodes from the first node that answers. Nodes may have been replaced since the page was opened.
- * Null if none answers.
+ * Learns the list of nodes, which may have been replaced since the page was opened. Returns the status of a node of
+ * this page's election; null if none answers.
  */
-export async function learnNodes(): Promise<NodeStatus | null> {
-  const found = await inTurn(
-    addresses(),
-    async (address, signal) => {
-      const answer = await fetch(`${address}/v1/status`, { signal });
-      return answer.ok ? { address, status: (await answer.json()) as NodeStatus } : null;
-    },
-    { patienceMs: PATIENCE_MS },
-  );
-  if (found === null) return null;
-  named = membersIn(found.status, found.address);
-  keep(NODES, named);
-  return found.status;
+export function learnNodes(): Promise<NodeStatus | null> {
+  learning ??= learn().finally(() => {
+    learning = null;
+  });
+  return learning;
+}
+
+async function learn(): Promise<NodeStatus | null> {
+  const firstOf = (list: readonly string[]) => inTurn(list, viewAt, { patienceMs: PATIENCE_MS });
+  const first = (await firstOf(allAddresses())) ?? (await firstOf(await addressesInPolicy()));
+  if (first === null) return null;
+  const { genesis, election } = first.status;
+  const isSameList = storedNodes().length === 0 || storedNodes().join() === first.nodes.join();
+  const isSameElection = [kept<string>(GENESIS) ?? genesis, ...served.values()].every((it) => it === genesis);
+  const isOnlyNode = first.nodes.length === 1 && storedNodes().length <= 1;
+  if (isOnlyNode || (isSameList && isSameElection && fitsCard(election))) return store(first);
+  const others = [...new Set([...storedNodes(), ...first.nodes])];
+  const views = await Promise.all(others.map((it) => firstOf([it])));
+  return choose([...views.filter((view) => view !== null), first]);
+}
+
+/** Prefers the card's election, then the stored one. */
+function choose(views: readonly NodeView[]): NodeStatus | null {
+  const fitting = views.filter(({ status }) => fitsCard(status.election));
+  const candidates = fitting.length > 0 ? fitting : views;
+  const own = candidates.filter(({ status }) => status.genesis === kept<string>(GENESIS));
+  const keyOf = ({ status, nodes }: NodeView): string => [status.genesis, ...nodes].join();
+  const isConfirmed = (one: NodeView): boolean =>
+    views.some((other) => keyOf(other) === keyOf(one) && other.status.node !== one.status.node);
+  const confirmed = own.find(isConfirmed) ?? candidates.find(isConfirmed);
+  if (confirmed !== undefined) return store(confirmed);
+  // The address may now lead to a new election, whose other nodes the stored page may not call yet.
+  current = own[0] === undefined ? (fitting[0] ?? null) : { ...own[0], nodes: storedNodes() };
+  return current?.status ?? null;
+}
+
+function store(view: NodeView): NodeStatus {
+  current = view;
+  keep(NODES, view.nodes);
+  keep(GENESIS, view.status.genesis);
+  return view.status;
+}
+
+/** Null if the node knows no nodes, because it is empty or has not joined yet. */
+async function viewAt(address: string, signal: AbortSignal): Promise<NodeView | null> {
+  const status = (await (await fetch(`${address}/v1/status`, { signal })).json()) as NodeStatus;
+  const nodes = membersIn(status, address);
+  served.set(address, status.genesis);
+  return nodes.length > 0 ? { status, nodes } : null;
+}
+
+/** The nodes that this page's content security policy names. They are known as soon as the page has loaded. */
+async function addressesInPolicy(): Promise<string[]> {
+  const load = (path: string, signal: AbortSignal) => fetch(path, { cache: "force-cache", signal });
+  const page = await inTurn([location.pathname], load, { patienceMs: SLOW_MS });
+  const policy = page?.headers.get("content-security-policy") ?? "";
+  const named = /connect-src ([^;]*)/.exec(policy)?.[1]?.split(" ") ?? [];
+  return named.filter((address) => address.startsWith(location.protocol) && !members().includes(address));
 }
 
 /** The nodes' addresses for this page, by the status that came from `address`. */

@@ -124,6 +124,7 @@ export const en = {
       none: ["Received, but it does not count.", "Headquarters has taken this report out of the results. Call headquarters ☎."],
       lost: ["Headquarters has lost your numbers", "Your receipt proves that it had them. Keep the receipt, and call headquarters ☎."],
     },
+    otherWays: "If your card has a second square code, scan it and type your numbers there. Or call headquarters ☎.",
     closing: "Nothing is sent while this page is closed. If you close it, open it again.",
     losing: "This browser keeps nothing: if you close this page, your report is lost.",
     writeCode: "Write this code on the paper sheet and on its stub.",

@@ -122,6 +122,7 @@ export const es: Words = {
       none: ["Recibido, pero no cuenta.", "La sede quitó este reporte de los resultados. Llame a la sede ☎."],
       lost: ["La sede perdió sus números", "Su recibo prueba que los tenía. Guarde el recibo y llame a la sede ☎."],
     },
+    otherWays: "Si su tarjeta tiene un segundo código cuadrado, escanéelo y escriba allí sus números. O llame a la sede ☎.",
     closing: "Con la página cerrada no se envía nada. Si la cierra, ábrala otra vez.",
     losing: "Este navegador no guarda nada: si cierra esta página, se pierde su reporte.",
     writeCode: "Escriba este código en la hoja de papel y en su talón.",
