@@ -33,10 +33,12 @@ if [ "$only_path" = false ] && [ ! -x "$folder/tally-node" ]; then
     target=$cache/released-target
     git archive "$released" | tar -x --touch -C "$folder/source"
     printf 'Compiling the node of %s, once: up to 15 minutes on two cores.\n' "$released" >&2
+    # The search of the phones needs the last release's pages. A debug build reads them from its source folder.
+    if [ "$released" = "$(tail -n 1 tests/released/releases.txt)" ]; then "$folder/source/ops/pages" >&2; fi
     (cd "$folder/source" && CARGO_TARGET_DIR=$target CARGO_INCREMENTAL=0 cargo build --locked --quiet --package node --bin tally-node \
         --config 'profile.dev.debug=false' --config 'profile.dev.package."*".opt-level=1') >&2
     cp "$target/debug/tally-node" "$folder/tally-node.made"
-    rm -rf "$folder/source"
+    find "$folder/source" ! -type d ! -path '*/source/client/web/dist/*' -delete
     mv "$folder/tally-node.made" "$folder/tally-node"
 fi
 printf '%s\n' "$folder/tally-node"

@@ -2,11 +2,16 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PROGRAMS, reservePort, SLOWER_RAFT } from "./night.mjs";
 import { until } from "./wait.mjs";
+
+export function startNode(config, program = join(PROGRAMS, "tally-node")) {
+  const child = spawn(program, ["--config", config], { stdio: "ignore" });
+  return { child, ended: once(child, "exit") };
+}
 
 /** Its files are in the folder `night` of a temporary folder, in which all commands run. */
 export class NewElection {
@@ -14,6 +19,12 @@ export class NewElection {
   env = {};
   nodes = [];
   reserved = [];
+
+  /** Changes the text of each node's configuration. */
+  configure = (text) => text;
+
+  /** The first node's address for clients, if it is not to be a free one. */
+  firstAddress = null;
 
   /** `options` are further options of `tally election new`. */
   async start(rules, roster, options = "") {
@@ -28,19 +39,20 @@ export class NewElection {
     await this.stop();
     const three = (make) => Promise.all([make(), make(), make()]);
     const addresses = await three(() => three(() => this.address()));
+    addresses[0][0] = this.firstAddress ?? addresses[0][0];
+    this.apis = addresses.map(([api]) => api);
     this.tally(`${command} ${addresses.map((own) => `--node ${own}`).join(" ")}`);
     this.nodes = readdirSync(this.path(`${folder}/nodes`)).map((id) => {
       const config = this.path(`${folder}/nodes/${id}/node.toml`);
-      appendFileSync(config, SLOWER_RAFT);
-      const child = spawn(join(PROGRAMS, "tally-node"), ["--config", config], { stdio: "ignore" });
-      return { child, ended: once(child, "exit") };
+      writeFileSync(config, this.configure(readFileSync(config, "utf8") + SLOWER_RAFT));
+      return startNode(config);
     });
     for (const [, , operations] of addresses) {
       await until("a node listens", () => fetch(`http://${operations}/readyz`).catch(() => false));
     }
     this.pages = `https://${addresses[0][0]}`;
     this.env = {
-      TALLY_NODES: addresses.map(([api]) => api).join(),
+      TALLY_NODES: this.apis.join(),
       TALLY_BUNDLE: `${folder}/bundle`,
       TALLY_FINGERPRINT: this.text("night/fingerprint.txt").split("\n")[0],
       TALLY_CA: "night/ca.crt",
