@@ -46,6 +46,7 @@ mod membership;
 #[cfg(test)]
 mod network;
 #[cfg(test)]
+mod old_log;
 mod openapi;
 #[cfg(test)]
 mod over_http;

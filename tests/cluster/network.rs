@@ -330,6 +330,38 @@ async fn slow_links_change_no_leader() {
         .print();
 }
 
+/// A round trip takes 40 to 60 ms, and the nodes have the timeouts that setup chooses for 40 ms.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs network namespaces"]
+async fn jitter_between_distant_nodes_changes_no_leader() {
+    let seconds = if super::overlap::tries_all_faults() {
+        600
+    } else {
+        8
+    };
+    let network = Arc::new(Network::open(3, 2020).unwrap());
+    let stage = Stage::prepare_in(Arc::clone(&network), 16, 3).unwrap();
+    stage.configure(&ceremony::raft_timeouts(40)).unwrap();
+    let stage = stage.run().await.unwrap();
+    let lab = Lab { stage, network };
+    let gap = lab
+        .under_load(async |tally| {
+            let before = lab.leadership().await?;
+            lab.between_all(Link {
+                jitter: Duration::from_millis(10),
+                ..Link::slow(Duration::from_millis(20))
+            });
+            let from = lab.now();
+            tokio::time::sleep(Duration::from_secs(seconds)).await;
+            let gap = lab.gap(tally, from).await?;
+            let after = lab.leadership().await?;
+            ensure!(before == after, "from {before:?} to {after:?}");
+            Ok(gap)
+        })
+        .await;
+    Figures::of("jitter_10ms").time("write_gap", gap).print();
+}
+
 /// Ten reports come within 300 ms, and a round trip takes 200 ms. If each cosigning round waited for the one before it,
 /// their receipts would have three different checkpoints.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -366,7 +398,9 @@ fn bench_of_the_real_night_measures_every_report() {
     assert_eq!(night["precincts"], 273);
     assert_eq!(night["floor"]["us"], 90_000);
     // The reports that began at the dead leader were sent again.
-    assert!(night["tally"]["repeated"].as_u64() > Some(10), "{night}");
+    for tally in [&night["tally"], &night["silent_leader"]["tally"]] {
+        assert!(tally["repeated"].as_u64() > Some(10), "{night}");
+    }
 }
 
 /// Lost, reordered and duplicated packets cost only time.

@@ -89,7 +89,7 @@ async fn drawn_faults_lose_nothing_and_stop_no_majority() {
 }
 
 /// Whether this is a run of `./ops/test --only cluster`, or a nightly one.
-fn tries_all_faults() -> bool {
+pub(crate) fn tries_all_faults() -> bool {
     tests::nightly::is_nightly() || std::env::var_os("TALLY_ALL_FAULTS").is_some()
 }
 

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use caucus::{County, ElectionId, Roster, Unit};
+use caucus::ElectionId;
 use client_core::chair;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::random::SystemRandom;
@@ -15,16 +15,9 @@ use testkit::Scale;
 use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
 use tests::ports;
 use tests::process::NodeProcess;
+use tests::stage::with_canary;
 
 const SEED: u64 = 11;
-
-/// The roster with the two lines that `docs/ceremony.md` adds.
-fn with_canary(roster: &Roster) -> Roster {
-    let county = County::parse_line("county canary 1 0 - Test line").unwrap();
-    let unit = Unit::parse_line("unit canary precinct canary 1 Test line, where nobody comes");
-    let counties = roster.counties().cloned().chain([county]);
-    Roster::new(counties, roster.units().cloned().chain([unit.unwrap()])).unwrap()
-}
 
 /// A running cluster whose roster has a unit for the canary.
 pub(crate) struct CanaryNight {
@@ -47,7 +40,7 @@ impl CanaryNight {
             witnesses: Vec::new(),
             network: None,
             nodes: 3,
-            roster: with_canary(&generated.roster),
+            roster: with_canary(&generated.roster).unwrap(),
             rules: generated.rules.clone(),
             seed: SEED,
             folder: folder.path().join("election"),

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use anyhow::{Context, ensure};
-use caucus::{Cell, ColumnId, LocalTime, UnitId, Worksheet};
+use caucus::{Cell, ColumnId, County, LocalTime, Roster, Unit, UnitId, Worksheet};
 use ceremony::WitnessPlan;
 use client_core::Client;
 use client_core::answer::Effect;
@@ -45,6 +45,14 @@ pub fn with_more(sheet: Worksheet, people: u64) -> Worksheet {
     sheet.with([(Cell::total(ColumnId::ATTENDEES), attendees)])
 }
 
+/// The roster with the two lines that `docs/ceremony.md` adds for the canary.
+pub fn with_canary(roster: &Roster) -> Result<Roster, String> {
+    let county = County::parse_line("county canary 1 0 - Test line")?;
+    let unit = Unit::parse_line("unit canary precinct canary 1 Test line, where nobody comes")?;
+    let counties = roster.counties().cloned().chain([county]);
+    Roster::new(counties, roster.units().cloned().chain([unit]))
+}
+
 impl Stage {
     /// Starts three nodes for a night of `units`.
     pub async fn open(units: u64) -> anyhow::Result<Self> {
@@ -66,6 +74,22 @@ impl Stage {
     /// Prepares `nodes` nodes in a simulated network. Starts none of them.
     pub fn prepare_in(network: Arc<Network>, units: u64, nodes: u64) -> anyhow::Result<Self> {
         Self::prepare_with(units, nodes, Vec::new(), Some(network), LogKeys::Shared)
+    }
+
+    /// Prepares nodes whose roster also has the unit `canary`. Starts none of them.
+    pub fn prepare_with_canary(
+        network: Option<Arc<Network>>,
+        units: u64,
+        nodes: u64,
+    ) -> anyhow::Result<Self> {
+        let mut night = Night::generate(SEED, &Scale::units(units));
+        night.roster = with_canary(&night.roster).map_err(anyhow::Error::msg)?;
+        Self::prepare_night(night, nodes, Vec::new(), network, LogKeys::Shared)
+    }
+
+    /// The canary's key file.
+    pub fn canary_key(&self) -> PathBuf {
+        self.folder().join("election/chairs/canary.key")
     }
 
     /// Adds these lines to the configuration of every node.

@@ -17,6 +17,9 @@ use crate::ports::get;
 /// How long a fault lasts after the cluster has reacted to it. It is enough for many elections.
 const WATCH: Duration = Duration::from_secs(4);
 
+/// The bit of `hanging_calls` in `faults/machine.c`.
+const READS: i64 = 1;
+
 /// The exit code of `tally status` for a cluster with a problem.
 const UNHEALTHY: i32 = 5;
 
@@ -74,6 +77,29 @@ async fn faulty_leader(scenario: &'static str, packets: Packets) {
         .time("write_gap", gap)
         .count("receipts", counts.receipts)
         .print();
+}
+
+/// Its probes and heartbeats still come, so only the waiting reports show the fault.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs network namespaces"]
+async fn accusation_of_a_leader_is_logged_and_counted() {
+    let run = Lab::run(3, 0, "", async |lab| {
+        let places = lab.healthy().await?;
+        lab.machines[&places[0]].hang(READS, "checkpoints.log")?;
+        lab.traffic.longest_gap_since(Instant::now()).await?;
+        for node in &places[1..] {
+            let output = lab.machines[node].output()?;
+            let lines = output.matches("this node accuses the leader").count();
+            let (_, metrics) = get(lab.stage.cluster.operations(*node)?, "/metrics").await?;
+            let metric = format!("tally_raft_leader_accusations_total {lines}\n");
+            ensure!(
+                lines > 0 && metrics.contains(&metric),
+                "n{node} has logged {lines}"
+            );
+        }
+        lab.repair().await.map(drop)
+    });
+    run.await.unwrap();
 }
 
 /// Waits until only the faulty node fails `/readyz`, and `tally status` names it.

@@ -6,6 +6,9 @@ use admin::members::{View, health};
 use anyhow::{Context, ensure};
 use receipt::leaf::Role;
 use serde_json::json;
+use tests::figures::Figures;
+use tests::ports;
+use tests::process::NodeProcess;
 use tests::stage::PATIENT_RAFT;
 use tokio::time::{Instant, sleep};
 
@@ -14,6 +17,7 @@ use super::draw::{Fault, Kind};
 use super::half_dead::last_election;
 use super::lab::Lab;
 use crate::membership::controls;
+use crate::ports::get;
 
 /// The exit code of `tally` for a cluster with a problem.
 const UNHEALTHY: i32 = 5;
@@ -87,22 +91,65 @@ async fn drained_node_with_the_longest_log_is_elected_and_hands_over() {
     run.await.unwrap();
 }
 
+/// First nobody looks. Then the canary, its health page and `tally status` do.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
-async fn flushes_of_a_second_on_all_nodes_keep_the_leader() {
-    let seconds = if super::tries_all_faults() { 60 } else { 12 };
+async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {
+    let is_long = super::tries_all_faults();
+    let period = Duration::from_secs(if is_long { 60 } else { 12 });
     let run = Lab::run(3, 0, "", async |lab| {
         let places = lab.healthy().await?;
-        let (before, kind, begun) = (last_election(lab)?, Kind::SlowDisks(1_000), Instant::now());
+        let (before, kind) = (last_election(lab)?, Kind::SlowDisks(1_000));
+        let longest_pause = async || {
+            let begun = Instant::now();
+            sleep(period).await;
+            lab.traffic.longest_gap_since(begun).await
+        };
         lab.begin(Fault { place: 0, kind }, &places).await?;
-        sleep(Duration::from_secs(seconds)).await;
-        lab.traffic.longest_gap_since(begun).await?;
+        lab.traffic.longest_gap_since(Instant::now()).await?;
+        let unwatched = longest_pause().await?;
+        let watched = tokio::select! {
+            Err(error) = keep_looking(lab) => Err(error),
+            pause = longest_pause() => pause,
+        }?;
+        Figures::of("flushes_1s")
+            .time("unwatched_gap", unwatched)
+            .time("watched_gap", watched)
+            .print();
+        ensure!(
+            !is_long || watched * 5 <= unwatched * 6,
+            "looking delays receipts"
+        );
         lab.repair().await?;
         let after = last_election(lab)?;
         ensure!(before == after, "from {before:?} to {after:?}");
         Ok(())
     });
     run.await.unwrap();
+}
+
+/// Runs the canary, and reads its health page and `tally status` every second.
+async fn keep_looking(lab: &Lab) -> anyhow::Result<()> {
+    let (stage, page) = (&lab.stage, ports::reserve(1)?[0]);
+    let canary = lab
+        .tally()?
+        .line(&format!("canary --every 10 --metrics {page}"));
+    let canary = canary.word("--key").word(stage.canary_key());
+    let canary = canary
+        .word("--state")
+        .word(stage.folder().join("canary-state"));
+    let log = stage.folder().join("canary.log");
+    let _running = NodeProcess::spawn(canary.into_command().into(), &log)?;
+    let answers = async || get(page, "/").await.ok();
+    stage
+        .cluster
+        .wait("the health page", STUCK, answers)
+        .await?;
+    loop {
+        get(page, "/").await?;
+        lab.tally()?.word("status").run_async().await;
+        sleep(Duration::from_secs(1)).await;
+    }
 }
 
 /// The nodes would repeat the result of the first test, which is only a moment old.

@@ -79,7 +79,8 @@ impl Lab {
         settings: &str,
     ) -> anyhow::Result<(Self, Spares)> {
         let network = Arc::new(Network::open(nodes + spares, 2020)?);
-        let stage = Stage::prepare_in(Arc::clone(&network), u64::try_from(CHAIRS)?, nodes)?;
+        let stage =
+            Stage::prepare_with_canary(Some(Arc::clone(&network)), u64::try_from(CHAIRS)?, nodes)?;
         let ordinals: Vec<u64> = (nodes + 1..=nodes + spares).collect();
         let mut spares = Spares::prepare(&stage.cluster, &ordinals, stage.folder())?;
         compile_libraries(folder);

@@ -272,10 +272,14 @@ impl Machine {
         Ok(lines.collect::<Result<_, _>>()?)
     }
 
+    pub(super) fn output(&self) -> anyhow::Result<String> {
+        Ok(fs::read_to_string(self.folder.join("node.log"))?)
+    }
+
     /// The node must not have panicked, and must have noticed every torn log.
     pub(super) fn check_output(&self) -> anyhow::Result<()> {
         let log = self.folder.join("node.log");
-        let (output, log) = (fs::read_to_string(&log)?, log.display());
+        let (output, log) = (self.output()?, log.display());
         let is_excused =
             |line: &str| self.has_flipped_bit.get() && line.contains("ledger/src/value.rs");
         let mut panics = output.lines().filter(|line| line.contains("panicked at"));
