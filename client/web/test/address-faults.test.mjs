@@ -1,6 +1,8 @@
 // Combines each fault of the node behind the cards' first address with each state of a phone and of a desk.
 // With TALLY_ALL_FAULTS=1 it has every fault and a time limit. Otherwise it has the empty disk and one drawn fault.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { connect, constants } from "node:http2";
 import { after, before, test as nodeTest } from "node:test";
 import { CardElection, FAULTS, remount } from "./address-faults.mjs";
 import { closePages, DESK, hold, launch, open, picture, textOfPages, WORKER } from "./browser.mjs";
@@ -247,4 +249,19 @@ test("a first visit that meets another election or an empty node names the secon
   await visit(phone, cardOf(night, "P-1"));
   await hurry(phone, phone.getByText(/second square code/).waitFor());
   await hold(phone, "chair-other-election");
+});
+
+// A page that is opened with a card loads itself again, and so cancels the requests for its scripts.
+test("a busy node keeps a connection on which a browser has cancelled 40 requests", {}, async (night) => {
+  const session = connect(`https://${night.apis[0]}`, { rejectUnauthorized: false });
+  night.undo.push(() => session.destroy());
+  const ask = () => session.request({ ":path": "/report" }).resume();
+  await once(ask(), "response");
+  night.nodes[0].child.kill("SIGSTOP");
+  const cancelled = Array.from({ length: 40 }, ask);
+  await new Promise(setImmediate);
+  await Promise.all(cancelled.map((it) => new Promise((closed) => it.close(constants.NGHTTP2_CANCEL, closed))));
+  const answer = once(ask(), "response");
+  night.nodes[0].child.kill("SIGCONT");
+  assert.equal((await answer)[0][":status"], 200);
 });

@@ -184,6 +184,8 @@ impl Port {
             .http2()
             .timer(TokioTimer::new())
             .max_concurrent_streams(MAX_STREAMS)
+            // A page that loads itself again cancels more requests than the default of 20.
+            .max_pending_accept_reset_streams(usize::try_from(MAX_STREAMS).ok())
             .initial_stream_window_size(STREAM_WINDOW)
             .initial_connection_window_size(CONNECTION_WINDOW)
             .max_header_list_size(MAX_HEADER_BYTES)
