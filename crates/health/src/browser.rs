@@ -43,6 +43,8 @@ pub(crate) struct Browser {
     clients: Mutex<BTreeMap<(String, Option<SocketAddr>), Client>>,
     /// The node that last answered on each machine.
     nodes: Mutex<BTreeMap<SocketAddr, String>>,
+    /// The election that the pages must belong to, in base64, once the nodes have named it.
+    pub(crate) genesis: Option<String>,
 }
 
 impl Browser {
@@ -52,6 +54,7 @@ impl Browser {
             certificate_reader: CertificateReader::new(ca_pem),
             clients: Mutex::default(),
             nodes: Mutex::default(),
+            genesis: None,
         }
     }
 
@@ -114,7 +117,15 @@ impl Browser {
     }
 
     async fn load_page(&self, site: &Site, machine: SocketAddr) -> Result<(), String> {
-        let html = self.text(site, machine, "/report").await?;
+        let page = self.get(site, Some(machine), "/report").await?;
+        let elections = page
+            .headers()
+            .get("tally-genesis")
+            .zip(self.genesis.as_ref());
+        if elections.is_some_and(|(served, own)| served != own) {
+            return Err(admin::members::view::OTHER_ELECTION.to_owned());
+        }
+        let html = page.text().await.map_err(describe_error)?;
         let script = between(&html, "<script type=\"module\" src=\"", '"');
         let script = script.ok_or("it serves another page than the chairs'")?;
         self.text(site, machine, script).await.map(drop)

@@ -94,6 +94,9 @@ impl Monitor {
         if view.statuses().any(|it| it.tree_size > 0 && !it.rehearsal) {
             self.browser.distrust_private_ca();
         }
+        if let Some(genesis) = view.genesis() {
+            self.browser.genesis = Some(note::b64::encode(&genesis));
+        }
         let observation = Observation {
             now: SystemClock::start().unix().get(),
             view,

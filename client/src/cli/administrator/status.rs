@@ -207,8 +207,17 @@ fn node_json(address: &NodeAddress, status: &NodeStatus) -> Value {
 pub(crate) fn problems(view: &View) -> Vec<String> {
     let mut problems = health::cluster_problems(view);
     let leaderless = health::leaderless(view);
+    let members = || view.statuses().flat_map(|status| &status.members);
+    let is_member = |status: &NodeStatus| members().any(|it| it.ordinal == status.ordinal);
     for (address, answer) in &view.nodes {
         match answer {
+            Ok(status) if status.role == "uninitialized" && is_member(status) => {
+                problems.push(format!(
+                    "{0} is uninitialized, although it is a member: put its own data directory back, never a copy, or \
+                     run `tally cluster replace {0} --by SPARE`",
+                    status.node
+                ));
+            }
             Ok(status) => problems.extend(node_problems(status, leaderless.is_some())),
             Err(why) => problems.push(health::not_responding(view, address, why)),
         }

@@ -131,9 +131,14 @@ pub fn silent(view: &View) -> impl Iterator<Item = String> {
 
 /// The sentence for an address at which no node answers, with the node's id if the others know it.
 pub fn not_responding(view: &View, address: &NodeAddress, error: &Trouble) -> String {
+    let problem = if matches!(error, Trouble::Misbehaved(_)) {
+        error.to_string()
+    } else {
+        format!("does not respond: {error}")
+    };
     match links::name_at(view, address) {
-        Some(name) => format!("{name} at {address} does not respond: {error}"),
-        None => format!("{address} does not respond: {error}"),
+        Some(name) => format!("{name} at {address} {problem}"),
+        None => format!("{address} {problem}"),
     }
 }
 

@@ -20,6 +20,10 @@ pub(crate) const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
 /// The same with a test, which may take three seconds. A node that is late would count as safe to restart.
 const SELF_TEST_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// What is wrong with a node whose genesis differs from that of the majority.
+pub const OTHER_ELECTION: &str =
+    "it serves another election; start this election's node on that machine";
+
 /// The status of all nodes at one time.
 #[derive(Debug)]
 pub struct View {
@@ -67,6 +71,13 @@ impl View {
     /// many seconds old.
     pub async fn fetch_with_recent_self_test(connections: &Connections, seconds: u64) -> View {
         let mut nodes = fetch_statuses(connections, Some(seconds)).await;
+        if let Some(genesis) = common_genesis(&nodes) {
+            for (_, answer) in &mut nodes {
+                if answer.as_ref().is_ok_and(|it| it.genesis != genesis) {
+                    *answer = Err(Trouble::Misbehaved(OTHER_ELECTION.to_owned()));
+                }
+            }
+        }
         if nodes.iter().any(|(_, answer)| answer.is_err()) {
             // A test may have passed just before that node failed.
             let answers = nodes.iter_mut().enumerate();
@@ -80,6 +91,11 @@ impl View {
             join_all(tests).await;
         }
         View { nodes }
+    }
+
+    /// The genesis of the election that a majority of the addresses serves.
+    pub fn genesis(&self) -> Option<Vec<u8>> {
+        common_genesis(&self.nodes)
     }
 
     /// The nodes that answered.
@@ -154,6 +170,16 @@ pub async fn statuses(
     connections: &Connections,
 ) -> Vec<(NodeAddress, Result<NodeStatus, Trouble>)> {
     fetch_statuses(connections, None).await
+}
+
+fn common_genesis(nodes: &[(NodeAddress, Result<NodeStatus, Trouble>)]) -> Option<Vec<u8>> {
+    let named = || {
+        nodes
+            .iter()
+            .filter_map(|it| Some(&it.1.as_ref().ok()?.genesis))
+    };
+    let common = named().find(|one| named().filter(|it| it == one).count() * 2 > nodes.len());
+    common.map(|genesis| genesis.to_vec())
 }
 
 async fn fetch_statuses(

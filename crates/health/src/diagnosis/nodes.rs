@@ -222,6 +222,7 @@ fn unreachable_panel(
     };
     let error = failure.to_string();
     let cause = match error.to_lowercase() {
+        _ if matches!(failure, Trouble::Misbehaved(_)) => format!("its machine {error}"),
         it if it.contains("refused") => {
             "its machine runs, but the node's program has stopped".to_owned()
         }
