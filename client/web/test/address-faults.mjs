@@ -99,15 +99,17 @@ async function restore(night) {
   rmSync(night.path(DATA), { recursive: true });
   renameSync(night.path("snapshot"), night.path(DATA));
   night.tally("election new --development other");
-  await night.startFirst({ change: (text) => text.replaceAll(/"(peer\.\w+|ca\.crt)"/g, '"../../../other/nodes/n1/$1"') });
+  await night.startFirst({
+    change: (text) => text.replaceAll(/"(peer\.\w+|ca\.crt)"/g, '"../../../other/nodes/n1/$1"'),
+  });
 }
 
 /** The first address leads to a working cluster of three other nodes. */
 async function replaceByElection(night, options) {
   await night.killFirst();
-  const other = Object.assign(new CardElection(), { firstAddress: night.apis[0] });
-  night.undo.push(() => other.remove());
-  await other.start(options);
+  night.other = Object.assign(new CardElection(), { firstAddress: night.apis[0] });
+  night.undo.push(() => night.other.remove());
+  await night.other.start(options);
 }
 
 async function downgrade(night) {
@@ -119,8 +121,9 @@ async function downgrade(night) {
 async function answerErrors(night, status, failing) {
   await night.killFirst();
   const file = (name) => night.text(`night/nodes/n1/${name}`);
+  const headers = { "access-control-allow-origin": "*", "content-type": "text/html" };
   const server = createServer({ cert: file("api.crt"), key: file("api.key") }, async (asked, answer) => {
-    if (failing.test(asked.url)) return answer.writeHead(status, { "access-control-allow-origin": "*" }).end("error");
+    if (failing.test(asked.url)) return answer.writeHead(status, headers).end("<h1>Welcome</h1>");
     const right = await night.get(1, asked.url, asked.headers);
     right.pipe(answer.writeHead(right.statusCode, right.headers));
   });
@@ -153,6 +156,7 @@ export const FAULTS = {
   },
   "answers 404, except for its status": { cause: (night) => answerErrors(night, 404, /^\/v1\/(?!status)/) },
   "answers every call with 500": { cause: (night) => answerErrors(night, 500, /^\/v1\//) },
+  "is another web server": { cause: (night) => answerErrors(night, 200, /^/), firstVisit: "nothing" },
 };
 
 /** Gives an empty n1 its disk back. */

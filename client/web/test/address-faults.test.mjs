@@ -2,6 +2,7 @@
 // With TALLY_ALL_FAULTS=1 it has every fault and a time limit. Otherwise it has the empty disk and one drawn fault.
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { appendFileSync } from "node:fs";
 import { connect, constants } from "node:http2";
 import { after, before, test as nodeTest } from "node:test";
 import { CardElection, FAULTS, remount } from "./address-faults.mjs";
@@ -48,7 +49,9 @@ async function newDevice(options = {}) {
   page.errors = new Set();
   await page.exposeFunction("noteError", (text) => page.errors.add(text));
   await page.addInitScript(() => {
-    const look = () => document.querySelectorAll(".wrong").forEach((it) => window.noteError(it.textContent));
+    const look = () => {
+      for (const { textContent } of document.querySelectorAll(".wrong")) window.noteError(textContent);
+    };
     new MutationObserver(look).observe(document, { childList: true, subtree: true, characterData: true });
   });
   return page;
@@ -112,6 +115,10 @@ async function preparePhone(night, state, unit, { firstVisit }) {
     const reconnect = () => phone.context().setOffline(false);
     const seconds = await secondsToReceipt(phone, state === "report waiting" ? reconnect : undefined);
     assert.deepEqual(errorsOf(phone), state === "report waiting" ? ["✕ NOT SENT"] : [], state);
+    if (state === "stored page") {
+      await visit(phone, `${night.cardAddresses[0]}/check`);
+      await phone.getByRole("heading", { name: en.checkReceipt }).waitFor();
+    }
     return seconds;
   };
 }
@@ -240,15 +247,19 @@ test("a phone that has stored an empty node's page names the other ways, and rec
   });
 });
 
-test("a first visit that meets another election or an empty node names the second code", {}, async (night) => {
-  const phone = await newDevice({ clock: new Date() });
+test("a first visit that meets an empty node or another election names the second code, and the status the cause", {}, async (night) => {
+  const phone = await newDevice();
   await FAULTS["has an empty disk"].cause(night);
   await visit(phone, cardOf(night, "P-1"));
   await picture(phone, "no-log");
+  assert.match(night.tally("status", 5), /n1 is uninitialized, although it is a member: put its own data directory/);
   await FAULTS["belongs to another election"].cause(night);
   await visit(phone, cardOf(night, "P-1"));
-  await hurry(phone, phone.getByText(/second square code/).waitFor());
+  await phone.getByText(/second square code/).waitFor();
   await hold(phone, "chair-other-election");
+  // With public certificates, `tally` trusts both clusters.
+  appendFileSync(night.path("night/ca.crt"), night.other.text("night/ca.crt"));
+  assert.match(night.tally("status", 5), /n1 at .* it serves another election/);
 });
 
 // A page that is opened with a card loads itself again, and so cancels the requests for its scripts.

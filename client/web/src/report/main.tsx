@@ -133,7 +133,7 @@ function App() {
       {/* With a stored form she needs no answer until she sends. */}
       {problem !== null && (problem !== words.noAnswer || unit === null) && <Says what="wrong">{problem}</Says>}
       {held === null && left !== null && night !== null && <night.StillSending election={left.election} />}
-      {held !== null && (unit === null || night === null) && <OtherWays telephone={null} />}
+      {held !== null && (unit === null || night === null) && [null, words.noAnswer].includes(problem) && <OtherWays telephone={null} />}
       {held === null ? <TypeCard take={take} />
         : unit !== null && night !== null ? <night.Night held={held} unit={unit} form={latest?.unit === unit.unit ? latest : unit} readForm={() => void formOf(unit.unit, "no-cache", unit).then(setLatest, () => undefined)} opensAt={opensAt} leave={leave} />
           : problem === null || (problem === words.noAnswer && unit !== null) ? <p role="status">{words.waitingForNode}</p>

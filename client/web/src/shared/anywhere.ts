@@ -48,7 +48,9 @@ export async function askAnyNode(path: string, asked: Asked): Promise<Response> 
   const errors = new Map<string, Response>();
   const call = async (address: string, signal: AbortSignal): Promise<Response | null> => {
     const answer = await fetch(`${address}${path}`, { ...asked, signal });
-    if (await isForeign(address, answer)) return null;
+    // A page comes from a server that is no node, such as a web server with its default settings.
+    const isPage = /html/.test(answer.headers.get("content-type") ?? "");
+    if ((answer.ok && isPage) || (await isForeign(address, answer))) return null;
     if (await isFinal(answer, asked)) {
       answering = address;
       return answer;

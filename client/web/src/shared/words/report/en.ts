@@ -41,8 +41,8 @@ export const en = {
     archived: "The election is over, and this address now has its archive. The page “Check a receipt” there finds your code.",
     noSuchUnit: "There is no such precinct in this election. Compare it with your card.",
     otherElection: (isRehearsal: boolean): string => (isRehearsal
-      ? "This page is for a rehearsal, and your card is for another election or rehearsal. Take a card of this rehearsal, or open the page whose address is on your card."
-      : "This card is not for tonight's election. Take the card that you got for tonight, and open the page whose address is on it."),
+      ? "This page is for a rehearsal, and your card is for another election or rehearsal."
+      : "This card and this page are for different elections.") + " Take the card that you got for tonight. If this is that card, scan its second square code, or call headquarters.",
     isThisYours: "Is this your precinct?",
     yes: "Yes",
     no: "No, another card",

@@ -40,8 +40,8 @@ export const es: Words = {
     archived: "La elección terminó y esta dirección tiene ahora su archivo. Allí, la página «Comprobar un recibo» encuentra su código.",
     noSuchUnit: "Ese precinto no existe en esta elección. Compárelo con su tarjeta.",
     otherElection: (isRehearsal) => (isRehearsal
-      ? "Esta página es de un ensayo, y su tarjeta es de otra elección o de otro ensayo. Use una tarjeta de este ensayo, o abra la página cuya dirección está en su tarjeta."
-      : "Esta tarjeta no es para la elección de esta noche. Use la tarjeta que recibió para esta noche y abra la página cuya dirección está en ella."),
+      ? "Esta página es de un ensayo, y su tarjeta es de otra elección o de otro ensayo."
+      : "Esta tarjeta y esta página son de elecciones distintas.") + " Use la tarjeta que recibió para esta noche. Si es esta, escanee su segundo código cuadrado o llame a la sede.",
     isThisYours: "¿Es este su precinto?",
     yes: "Sí",
     no: "No, tengo otra tarjeta",
