@@ -22,7 +22,8 @@ let answering: string | null = null;
 const CUT_OFF_MS = 6_000;
 
 /** Whether the node has lost its leader. It then records nothing, and its state may be old. */
-export const isFromCutOffNode = ({ headers }: Response): boolean => Number(headers.get("tally-leader-heard-ms-ago")) > CUT_OFF_MS;
+export const isFromCutOffNode = ({ headers }: Response): boolean =>
+  Number(headers.get("tally-leader-heard-ms-ago")) > CUT_OFF_MS;
 
 /** A request. It is `alone` if two nodes must not get it at once: it is large, or each copy would be carried out. */
 export interface Asked extends RequestInit {
@@ -59,7 +60,8 @@ export async function askAnyNode(path: string, asked: Asked): Promise<Response> 
     const alike = [...errors.keys()].filter((other) => errors.get(other)?.status === answer.status);
     return !NEXT.includes(answer.status) && isMajority(alike, 0) ? answer : null;
   };
-  const askEach = (list: readonly string[]) => inTurn([...list.filter((it) => it === answering), ...list.filter((it) => it !== answering)], call, timing);
+  const askEach = (list: readonly string[]) =>
+    inTurn([...list.filter((it) => it === answering), ...list.filter((it) => it !== answering)], call, timing);
   // A first visit does not wait for the list of nodes while its own address answers.
   const askFirst = async (step: string) => askEach(step === "own" ? [""] : await learnNodes().then(members));
   const found = await (members().length > 0 ? askEach(addresses()) : inTurn(["own", "others"], askFirst, timing));

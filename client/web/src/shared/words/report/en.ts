@@ -5,7 +5,7 @@ export const en = {
   rehearsal: "REHEARSAL – nothing here counts",
   restarted: {
     reset: "The rehearsal was started again, without its earlier reports. Use the same cards.",
-    other: "Another rehearsal is at this address now. It has its own cards.",
+    other: "The rehearsal at this address has changed, so this browser has discarded its earlier reports. Each rehearsal has its own cards.",
   },
   unprotected: "This connection is not secure, so no card works here. Open the address that begins with https, and tell headquarters.",
   pages: "Pages",

@@ -6,7 +6,7 @@ export const es: Words = {
   rehearsal: "ENSAYO – nada de esto cuenta",
   restarted: {
     reset: "El ensayo empezó de nuevo, sin los reportes anteriores. Use las mismas tarjetas.",
-    other: "Ahora hay otro ensayo en esta dirección. Tiene sus propias tarjetas.",
+    other: "El ensayo de esta dirección cambió, así que este navegador descartó sus reportes anteriores. Cada ensayo tiene sus propias tarjetas.",
   },
   unprotected: "Esta conexión no es segura, y aquí no funciona ninguna tarjeta. Abra la dirección que empieza con https y avise a la sede.",
   pages: "Páginas",
