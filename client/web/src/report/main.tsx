@@ -15,7 +15,6 @@ import { type NodeStatus, expectElection, learnNodes, members } from "../shared/
 import { label } from "../shared/words/labels.ts";
 import { words } from "../shared/words/report/index.ts";
 import { type BadCard, type Card, SLOTS, type Typed, readScanned, readTyped, unitOf } from "../shared/report/card.ts";
-import { Archived } from "./archived.tsx";
 import { OtherWays } from "./other-ways.tsx";
 import { useLoaded } from "./loaded.ts";
 import { hold, publicKey } from "../shared/report/note.ts";
@@ -122,10 +121,11 @@ function App() {
   }, [held]);
 
   const night = useLoaded(held === null ? null : () => import("./night.tsx"));
+  const archive = useLoaded(isArchived ? () => import("./archived.tsx") : null);
 
   const place = unit === null ? null : { rehearsal: unit.rehearsal, title: label(/^title (.*)$/m.exec(unit.rules)?.[1] ?? unit.election) };
   if (isUnprotected(place)) return <Unprotected place={place} />;
-  if (isArchived) return <Frame place={place}><Archived unit={id} /></Frame>;
+  if (isArchived) return <Frame place={place}>{archive === null ? <p>{say.archived}</p> : <archive.Archived unit={id} />}</Frame>;
   if (!isReady) return <Frame place={null}><p role="status">…</p></Frame>;
   return (
     <Frame place={place} kind={held === null ? "plain" : "calm"}>
@@ -133,7 +133,7 @@ function App() {
       {/* With a stored form she needs no answer until she sends. */}
       {problem !== null && (problem !== words.noAnswer || unit === null) && <Says what="wrong">{problem}</Says>}
       {held === null && left !== null && night !== null && <night.StillSending election={left.election} />}
-      {held !== null && (unit === null || night === null) && [null, words.noAnswer].includes(problem) && <OtherWays telephone={null} />}
+      {held !== null && (unit === null || night === null) && [null, words.noAnswer].includes(problem) && <OtherWays />}
       {held === null ? <TypeCard take={take} />
         : unit !== null && night !== null ? <night.Night held={held} unit={unit} form={latest?.unit === unit.unit ? latest : unit} readForm={() => void formOf(unit.unit, "no-cache", unit).then(setLatest, () => undefined)} opensAt={opensAt} leave={leave} />
           : problem === null || (problem === words.noAnswer && unit !== null) ? <p role="status">{words.waitingForNode}</p>
@@ -200,7 +200,7 @@ function TypeCard({ take }: { take: (card: Card) => Promise<void> }) {
         <small role="status">{shown === null && !isUnfinished ? say.cardRight : ""}</small>
       </p>
       {shown !== null && <Says what="wrong">{shown}</Says>}
-      {problem === words.noAnswer && <OtherWays telephone={null} />}
+      {problem === words.noAnswer && <OtherWays />}
       <div class="row"><button type="submit">{say.openIt}</button></div>
       <p><a href="?practice">{say.practise}</a></p>
       {isSecureContext && <p class="soft">{say.install}</p>}

@@ -179,7 +179,11 @@ export function Unrecorded({ sent, isKept, telephone }: { sent: Sent; isKept: bo
   const refusal = sent.state === "refused" ? sent.reason : sent.state === "waiting" ? (sent.refusal ?? null) : null;
   return (
     <>
-      {sent.state === "waiting" && <OtherWays telephone={telephone} />}
+      {sent.state === "waiting" && (
+        <OtherWays>
+          <Calling text={say.otherWays} telephone={telephone} />
+        </OtherWays>
+      )}
       {sent.state === "waiting" && <p>{isKept ? say.closing : say.losing}</p>}
       {sent.state === "waiting" && refusal !== null && (
         <Says what="again">

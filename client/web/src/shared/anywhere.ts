@@ -1,7 +1,7 @@
 /** Sends a request to one node after the other until one answers. `submission/deliver.ts` does so for reports. */
 import { embargoIn } from "./embargo.ts";
 import { inTurn, SLOW_MS } from "./in-turn.ts";
-import { addresses, isForeign, isMajority, learnNodes, members } from "./submission/nodes.ts";
+import { addresses, isForeign, isMajority, learnNodes, mayBeCached, members } from "./submission/nodes.ts";
 
 /**
  * Statuses after which the next node is tried: the node has left the cluster (410), has too many callers (429) or
@@ -65,7 +65,9 @@ export async function askAnyNode(path: string, asked: Asked): Promise<Response> 
   // A first visit does not wait for the list of nodes while its own address answers.
   const askFirst = async (step: string) => askEach(step === "own" ? [""] : await learnNodes().then(members));
   const found = await (members().length > 0 ? askEach(addresses()) : inTurn(["own", "others"], askFirst, timing));
-  const answer = found ?? [...errors.values()].find((error) => NEXT.includes(error.status) || isFromCutOffNode(error));
+  const isCache = mayBeCached() && members().length === 0;
+  const answer =
+    found ?? [...errors.values()].find((it) => isCache || NEXT.includes(it.status) || isFromCutOffNode(it));
   if (answer !== undefined) return answer;
   void learnNodes();
   throw new TypeError("no node has answered");

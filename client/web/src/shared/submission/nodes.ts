@@ -47,7 +47,7 @@ function isStranger(address: string): boolean {
 
 /** Whether an answer is about another election, also after the nodes were asked. Earlier releases do not say. */
 export async function isForeign(address: string, { headers }: Response): Promise<boolean> {
-  const genesis = headers.get("tally-election");
+  const genesis = headers.get("tally-genesis");
   if (genesis !== null) served.set(address, genesis);
   if (isStranger(address)) await learnNodes();
   return isStranger(address);
@@ -124,8 +124,12 @@ async function viewAt(address: string, signal: AbortSignal): Promise<NodeView | 
   return nodes.length > 0 ? { status, nodes } : null;
 }
 
+/** Whether a cache for readers may serve this page. It names no nodes, and its readers must not call them. */
+export const mayBeCached = (): boolean => !/^\/(report|desk)/.test(location.pathname);
+
 /** The nodes that this page's content security policy names. They are known as soon as the page has loaded. */
 async function addressesInPolicy(): Promise<string[]> {
+  if (mayBeCached()) return [];
   const load = (path: string, signal: AbortSignal) => fetch(path, { cache: "force-cache", signal });
   const page = await inTurn([location.pathname], load, { patienceMs: SLOW_MS });
   const policy = page?.headers.get("content-security-policy") ?? "";
