@@ -47,6 +47,7 @@ mod membership;
 mod network;
 #[cfg(test)]
 mod old_log;
+#[cfg(test)]
 mod openapi;
 #[cfg(test)]
 mod over_http;

@@ -77,7 +77,7 @@ mod tests {
                 let end = merkle::LeafIndex::new(View::new(&state).tree_size().unwrap().get());
                 let recent = View::new(&counting).recent_trail(&unit, end, 100).unwrap();
                 let whole = View::new(&state).trail(&unit).unwrap();
-                assert_eq!(whole.len() as u64, seq);
+                assert_eq!(whole.len(), usize::try_from(seq).unwrap());
                 assert_eq!(recent, whole[whole.len() - 100..]);
                 rows.push(counting.1.get());
             }
