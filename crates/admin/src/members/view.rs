@@ -94,6 +94,7 @@ impl View {
     }
 
     /// The genesis of the election that a majority of the addresses serves.
+    #[doc(hidden)]
     pub fn genesis(&self) -> Option<Vec<u8>> {
         common_genesis(&self.nodes)
     }
