@@ -4,17 +4,9 @@ import { once } from "node:events";
 import { cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, request } from "node:https";
 import { fileURLToPath } from "node:url";
-import { NewElection, startNode } from "./new-election.mjs";
+import { NewElection, STRAW_POLL, startNode } from "./new-election.mjs";
 import { until } from "./wait.mjs";
 
-const RULES = `precinct-tally/rules/v1
-title Straw poll
-safeguards
-column votes Votes
-result votes
-group best Bo Best
-group pena Ana Pena
-`;
 const UNITS = Array.from({ length: 9 }, (_, at) => `unit P-${at + 1} precinct adair - Adair ${at + 1}\n`);
 const ROSTER = `precinct-tally/roster/v1\ncounty adair - - - Adair\n${UNITS.join("")}`;
 
@@ -37,7 +29,7 @@ export class CardElection extends NewElection {
   }
 
   start(options = "") {
-    return super.start(RULES, ROSTER, `--telephone 515-555-0100 ${options}`);
+    return super.start(STRAW_POLL, ROSTER, `--telephone 515-555-0100 ${options}`);
   }
 
   async killFirst() {

@@ -8,6 +8,16 @@ import { join } from "node:path";
 import { PROGRAMS, reservePort, SLOWER_RAFT } from "./night.mjs";
 import { until } from "./wait.mjs";
 
+/** The rules of a plain vote with two candidates and safeguards. */
+export const STRAW_POLL = `precinct-tally/rules/v1
+title Straw poll
+safeguards
+column votes Votes
+result votes
+group best Bo Best
+group pena Ana Pena
+`;
+
 export function startNode(config, program = join(PROGRAMS, "tally-node")) {
   const child = spawn(program, ["--config", config], { stdio: "ignore" });
   return { child, ended: once(child, "exit") };

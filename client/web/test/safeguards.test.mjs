@@ -4,20 +4,12 @@ import { after, before, test } from "node:test";
 import { DESK, hold, launch, open, textOfPages } from "./browser.mjs";
 import { chair } from "./chair-words.mjs";
 import { button, say as desk, enter, next } from "./desks.mjs";
-import { NewElection } from "./new-election.mjs";
+import { NewElection, STRAW_POLL } from "./new-election.mjs";
 import { begin, confirmPoints, publish } from "./publishers.mjs";
 import { en } from "./sheet.mjs";
 import { hurry, until } from "./wait.mjs";
 import { warned, warning } from "./warnings.mjs";
 
-const RULES = `precinct-tally/rules/v1
-title Straw poll
-safeguards
-column votes Votes
-result votes
-group best Bo Best
-group pena Ana Pena
-`;
 const ROSTER = `precinct-tally/roster/v1
 county adair - - - Adair
 unit P-1 precinct adair - North
@@ -29,7 +21,7 @@ const night = new NewElection();
 let browser;
 
 before(async () => {
-  [browser] = await Promise.all([launch(), night.start(RULES, ROSTER)]);
+  [browser] = await Promise.all([launch(), night.start(STRAW_POLL, ROSTER)]);
 });
 after(() => Promise.all([browser?.close(), night.remove()]));
 
