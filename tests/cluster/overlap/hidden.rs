@@ -91,7 +91,7 @@ async fn drained_node_with_the_longest_log_is_elected_and_hands_over() {
     run.await.unwrap();
 }
 
-/// First nobody looks. Then the canary, its health page and `tally status` do.
+/// Measures the longest pause without monitoring, and then with the canary, its health page and `tally status`.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
 async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {

@@ -20,7 +20,7 @@ pub(crate) const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
 /// The same with a test, which may take three seconds. A node that is late would count as safe to restart.
 const SELF_TEST_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What is wrong with a node whose genesis differs from that of the majority.
+/// The message for a node whose genesis differs from that of the majority.
 pub const OTHER_ELECTION: &str =
     "it serves another election; start this election's node on that machine";
 

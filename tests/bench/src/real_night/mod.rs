@@ -52,7 +52,7 @@ pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result
     })
 }
 
-/// What is the same for Tally and for etcd.
+/// The settings that the nights of Tally and of etcd share.
 #[derive(Clone, Copy)]
 struct Setup<'a> {
     slow_disk: &'a [String; 2],
