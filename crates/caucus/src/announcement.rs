@@ -121,19 +121,25 @@ impl Ranking {
     pub fn elects(&self) -> bool {
         !self.method().is_partial()
             && self.measure != Measure::Answers
-            && self.apportionment.is_none()
+            && !self.is_vote_for_delegates()
     }
 
     /// Whether these figures leave the party nothing to settle.
     pub fn is_settled(&self) -> bool {
         let is_filled = self.winners().elected.len() == usize::from(self.method().seats());
-        let has_all_delegates = self.delegates().is_some_and(|it| {
-            let mut delegate_holders = it.allocations().flat_map(|allocation| allocation.by.keys());
-            it.open() == Delegates::ZERO && !delegate_holders.any(GroupId::has_several_people)
-        });
         !self.method().is_partial()
             && (is_filled || !self.elects())
-            && (has_all_delegates || self.apportionment.is_none())
+            && !self.has_open_delegates()
+            && self.doubtful_sheet_count == 0
+    }
+
+    /// Whether the party must decide who gets some of the national delegates.
+    #[doc(hidden)]
+    pub fn has_open_delegates(&self) -> bool {
+        self.delegates().is_some_and(|it| {
+            let mut holders = it.allocations().flat_map(|allocation| allocation.by.keys());
+            it.open() > Delegates::ZERO || holders.any(GroupId::has_several_people)
+        })
     }
 
     /// The words for certified figures: who is elected or what has passed, and what the party must still settle.
@@ -155,7 +161,7 @@ impl Ranking {
                 .chain(self.threshold_sentence(yes_line, true))
                 .collect();
         }
-        if self.apportionment.is_some() {
+        if self.is_vote_for_delegates() {
             let has_votes = !leaders.is_empty();
             let lead = has_votes.then(|| {
                 self.margin_sentence()
@@ -182,6 +188,7 @@ impl Ranking {
         } else {
             sentences.extend(self.unfilled_sentences(&winners));
         }
+        sentences.extend(self.national_sentences(true));
         sentences
     }
 

@@ -26,6 +26,13 @@ impl BaseTerms {
         self.gross.saturating_sub(self.deducted)
     }
 
+    pub(crate) const fn with(self, sheet: Self) -> Self {
+        Self {
+            gross: self.gross.saturating_add(sheet.gross),
+            deducted: self.deducted.saturating_add(sheet.deducted),
+        }
+    }
+
     pub(crate) const fn without(self, sheet: Self) -> Self {
         Self {
             gross: self.gross.saturating_sub(sheet.gross),

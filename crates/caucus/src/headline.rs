@@ -8,7 +8,8 @@ use core::fmt;
 use crate::id::GroupId;
 use crate::phrases::{counted, counted_as, listed, with_commas, with_full_stops};
 use crate::ranking::{Line, Measure, Ranking, Seat, take_prefix};
-use crate::sde::{Sde, percent};
+use crate::rules::Needs;
+use crate::sde::Sde;
 
 /// One statement of a headline. It prints in English, without a last full stop.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -98,15 +99,27 @@ impl Ranking {
     /// across the threshold. `None` without a threshold.
     pub fn share_of_base(&self, line: &Line) -> Option<String> {
         let (threshold, needed) = (self.method().needs()?, self.threshold()?);
-        let votes = line.total.floor();
         let yes_line = self.in_favour();
         let threshold_applies = yes_line.map_or_else(|| line.group.can_lead(), |it| it == line);
-        let share = if threshold_applies {
-            threshold.percent(votes, needed.base)
-        } else {
-            percent(votes, needed.base, 1)
-        };
+        let thresholds = Vec::from_iter(threshold_applies.then_some(threshold));
+        let share = Needs::percent(&thresholds, &line.total, &Sde::of_number(needed.base));
         Some(share.unwrap_or_else(|| "0.0".to_string()))
+    }
+
+    /// A line's share in percent, as every output prints it. It has the base of the threshold or of the rule for
+    /// delegates, and is never rounded across either. `None` for a line outside that base, and without any vote.
+    #[doc(hidden)]
+    pub fn share_of(&self, group: &GroupId) -> Option<String> {
+        let is_in_base = |it: &&Line| self.has_abstentions_in_base || !it.group.is_abstention();
+        let sum = self.lines().iter().filter(is_in_base);
+        let sum: Sde = sum.map(|it| it.total.clone()).sum();
+        let line = self
+            .lines()
+            .iter()
+            .filter(is_in_base)
+            .find(|it| it.group == *group)?;
+        self.share_of_base(line)
+            .or_else(|| Needs::percent(&self.delegate_thresholds, &line.total, &sum))
     }
 
     /// Who has the seats, and how close the last one is.

@@ -115,16 +115,24 @@ pub(crate) struct Apportionment {
     pub(crate) districts: BTreeMap<DistrictId, Votes>,
 }
 
-impl Apportionment {
-    pub(crate) fn new(rules: &Rules, results: &Results) -> Option<Self> {
-        let from_award = rules.national().map(|it| DelegateRule {
+impl Rules {
+    /// How this count or caucus divides its national delegates.
+    #[doc(hidden)]
+    pub fn national_rule(&self) -> Option<DelegateRule> {
+        let from_award = self.national().map(|it| DelegateRule {
             districts: it.districts.clone(),
             at_large: it.at_large,
             party_leaders: it.leaders,
             threshold: Needs::new(true, it.share, Base::Votes),
             ..DelegateRule::default()
         });
-        let rule = from_award.or_else(|| rules.delegate_rule().cloned())?;
+        from_award.or_else(|| self.delegate_rule().cloned())
+    }
+}
+
+impl Apportionment {
+    pub(crate) fn new(rules: &Rules, results: &Results) -> Option<Self> {
+        let rule = rules.national_rule()?;
         let is_award = rules.award().is_some();
         let votes = |rows: Option<&Vec<ResultRow>>| -> Votes {
             let row = |id| rows?.iter().find(|it| it.group.as_ref() == Some(id));

@@ -1,4 +1,4 @@
-//! The sentences about the national delegates of a count.
+//! The sentences about national delegates.
 
 use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
@@ -9,7 +9,7 @@ use crate::count::Delegates;
 use crate::headline::Sentence;
 use crate::id::{DistrictId, GroupId};
 use crate::national_delegates::{Apportionment, NationalDelegates, OpenSeats, Votes};
-use crate::phrases::{counted_as, with_commas};
+use crate::phrases::{counted_as, listed, with_commas};
 use crate::ranking::{Line, Ranking};
 use crate::rules::Needs;
 use crate::sde::Sde;
@@ -23,7 +23,8 @@ enum OpenSeatCause<'d> {
 }
 
 impl Ranking {
-    /// Who has how many delegates, and which are open. Empty without delegates, and without a vote.
+    /// Who has how many delegates, and which are open. Empty without delegates, and without a vote. Until they are
+    /// final, a caucus speaks of its delegates only if it can name none.
     pub fn national_sentences(&self, is_final: bool) -> Vec<Sentence> {
         let Some(apportionment) = self
             .apportionment
@@ -38,6 +39,9 @@ impl Ranking {
             let text = format!("No delegates yet: {subject} being checked");
             return vec![Sentence::new("national_being_checked", [], number, text)];
         };
+        if !is_final && !self.is_vote_for_delegates() {
+            return Vec::new();
+        }
         let mut holders: Vec<&Line> = self.lines().iter().collect();
         holders.retain(|it| delegates.of(&it.group) > Delegates::ZERO);
         holders.sort_by_key(|it| core::cmp::Reverse(delegates.of(&it.group)));
@@ -52,6 +56,45 @@ impl Ranking {
             Sentence::new("national_unnamed", [line], String::new(), text)
         }));
         sentences
+    }
+
+    /// The delegates that are another candidate's than in the ranking `before`. `None` if none is, and if sheets that
+    /// cannot be right decide them.
+    #[doc(hidden)]
+    pub fn delegate_moves(&self, before: &Self) -> Option<Sentence> {
+        let (old, new) = (before.delegates()?, self.delegates()?);
+        let surplus = |more: &NationalDelegates, fewer: &NationalDelegates| {
+            let surplus = |it: &Line| more.of(&it.group).checked_sub(fewer.of(&it.group));
+            let lines = self.lines().iter();
+            let lines = lines.filter_map(|it| Some((Some(it), surplus(it)?.get())));
+            let open = more.open().checked_sub(fewer.open());
+            let all = lines.chain(open.map(|it| (None, it.get())));
+            all.filter(|(_, count)| *count > 0).collect::<Vec<_>>()
+        };
+        let sides = [surplus(&old, &new), surplus(&new, &old)];
+        let [losers, _] = &sides;
+        if losers.is_empty() {
+            let text = "Delegates move between districts, but each candidate keeps her number";
+            return (old.seats_by_allocation() != new.seats_by_allocation())
+                .then(|| Sentence::plain("national_exchanged", text));
+        }
+        let [from, to] = sides.each_ref().map(|side| {
+            let names = side.iter().map(|(line, count)| {
+                let name = line.map_or("those that are open", |it| &it.name);
+                match side.len() {
+                    1 => name.to_string(),
+                    _ => format!("{name} ({count})"),
+                }
+            });
+            listed(&names.collect::<Vec<_>>(), "and")
+        });
+        let count: u64 = losers.iter().map(|(_, count)| count).sum();
+        let subject = counted_as(count, "delegate moves", "delegates move");
+        let text = format!("{subject} from {from} to {to}");
+        let lines = sides.iter().flatten().filter_map(|(line, _)| *line);
+        let named_losers = losers.iter().filter(|(line, _)| line.is_some()).count();
+        let sentence = Sentence::new("national_move", lines, count.to_string(), text);
+        Some(sentence.with_template_args(vec![named_losers.to_string()]))
     }
 
     fn holders_sentence(
@@ -70,9 +113,7 @@ impl Ranking {
         };
         let total = rule.total().to_string();
         let (kind, args, text) = if rule.winner(&apportionment.statewide).is_some() {
-            let votes: Sde = apportionment.statewide.values().cloned().sum();
-            let (needed, name) = (rule.takes_all?, self.join_names([leader], ""));
-            let share = needed.percent(leader.total.floor(), votes.floor())?;
+            let (share, name) = (self.share_of(&leader.group)?, self.join_names([leader], ""));
             let text = format!("{name} takes all {total}, with {share}% of the votes");
             (takes_all_kind, vec![share], text)
         } else {

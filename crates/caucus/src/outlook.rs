@@ -7,6 +7,7 @@
 //! ```text
 //! precinct   its whole result goes to the rival: n(leader) - n(rival) + max(D, Σn), where D are its delegates, or in a
 //!            count the people who may vote there; if that number is unknown or 0, there is no bound
+//! claims     open records state other figures: each of their numbers may be right, or the current one
 //! chance     the leader may lose and the rival may gain: at most one delegate each
 //! pool       an open site's attendance is unknown, so the whole pool may go to the rival;
 //!            this is counted once for the pool and shown with each open site
@@ -40,8 +41,9 @@ use crate::sde::Sde;
 use crate::standing::Standing;
 use crate::totals::Totals;
 use crate::worksheet::Worksheet;
-use open_questions::{OpenPool, OpenUnit, max_pool_worth};
-pub use prospect::{Prospect, can_change, delegates_can_change};
+pub use open_questions::Claims;
+use open_questions::{ClaimsByUnit, OpenPool, OpenUnit, max_pool_worth};
+pub use prospect::{Prospect, can_change, delegates_can_change, what_can_change};
 
 /// A unit of the roster and its current state.
 #[derive(Debug, Clone, Copy)]
@@ -193,6 +195,17 @@ pub fn prospects<'a>(
     roster: &Roster,
     units: impl IntoIterator<Item = UnitState<'a>>,
 ) -> Result<Vec<Prospect>, TotalsError> {
+    prospects_with_claims(rules, roster, units, &ClaimsByUnit::new())
+}
+
+/// As [`prospects`], with the claims of open records.
+#[doc(hidden)]
+pub fn prospects_with_claims<'a>(
+    rules: &Rules,
+    roster: &Roster,
+    units: impl IntoIterator<Item = UnitState<'a>>,
+    claims: &ClaimsByUnit,
+) -> Result<Vec<Prospect>, TotalsError> {
     let units: Vec<UnitState<'a>> = units.into_iter().collect();
     let sheets = units.iter().filter_map(|state| {
         let worksheet = state.worksheet?;
@@ -201,7 +214,8 @@ pub fn prospects<'a>(
     let scale = Scale::of(roster.counties());
     let totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
     let results = totals.results(Basis::Reported, roster.counties(), rules, &scale)?;
-    let input = OutlookInput::new(rules, roster, &scale, &totals, &results, &units);
+    let results = results.counted(roster);
+    let input = OutlookInput::new((rules, roster, &scale), &totals, &results, (&units, claims));
     let districts = input.districts();
     let mut areas = alloc::vec![OutlookArea::Statewide];
     areas.extend(districts.into_iter().cloned().map(OutlookArea::District));
@@ -240,12 +254,10 @@ struct OutlookInput<'a> {
 
 impl<'a> OutlookInput<'a> {
     fn new(
-        rules: &'a Rules,
-        roster: &'a Roster,
-        scale: &'a Scale,
+        (rules, roster, scale): (&'a Rules, &'a Roster, &'a Scale),
         totals: &'a Totals,
         results: &'a Results,
-        units: &[UnitState<'a>],
+        (units, claims): (&[UnitState<'a>], &ClaimsByUnit),
     ) -> Self {
         let counties = roster.counties();
         let mut counties: BTreeMap<_, _> = counties
@@ -264,7 +276,7 @@ impl<'a> OutlookInput<'a> {
             match &state.unit.kind {
                 Kind::Precinct { county, .. } => {
                     if let Some((_, _, open)) = counties.get_mut(county) {
-                        open.extend(OpenUnit::new(rules, state));
+                        open.extend(OpenUnit::new(rules, state, claims));
                     }
                 }
                 Kind::Satellite { pool: id } => {
@@ -272,7 +284,7 @@ impl<'a> OutlookInput<'a> {
                         continue;
                     };
                     pool.max = max_pool_worth(rules, pool.pool, state).max(pool.max.clone());
-                    pool.units.extend(OpenUnit::new(rules, state));
+                    pool.units.extend(OpenUnit::new(rules, state, claims));
                 }
             }
         }

@@ -9,7 +9,7 @@ use crate::id::GroupId;
 use crate::national_delegates::{Apportionment, NationalDelegates, SeatsByAllocation};
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
-use crate::rules::{Method, Rules};
+use crate::rules::{Base, Method, Needs, Rules};
 use crate::sde::Sde;
 use crate::worksheet::Worksheet;
 
@@ -26,7 +26,10 @@ pub struct Ranking {
     pub(crate) base_name: String,
     /// The place of the answer that the threshold tests.
     in_favour: Option<usize>,
-    /// In a whole count with national delegates.
+    /// The shares at which national delegates are won.
+    pub(crate) delegate_thresholds: Vec<Needs>,
+    pub(crate) has_abstentions_in_base: bool,
+    /// In a whole contest with national delegates.
     pub(crate) apportionment: Option<Apportionment>,
     /// The number of impossible sheets, if the delegates differ without them.
     pub(crate) doubtful_sheet_count: usize,
@@ -107,8 +110,10 @@ pub struct Winners {
     pub passed: Option<bool>,
     /// Whether sheets that cannot be right decide. Everything else is then empty.
     pub is_in_doubt: bool,
-    /// The national delegates of a count. `None` without any, and if sheets that cannot be right decide them.
+    /// The national delegates. `None` without any, and if sheets that cannot be right decide them.
     delegates: Option<SeatsByAllocation>,
+    /// The names of those who have a seat or a delegate. Another name may be another person.
+    names: BTreeMap<GroupId, String>,
 }
 
 /// What the totals count.
@@ -149,10 +154,7 @@ impl Ranking {
     ) -> Option<Self> {
         let mut ranking = Self::of(part, &results.statewide, withdrawn)?
             .with_doubtful_sheets(part, doubtful_sheets.clone());
-        if let Some(apportionment) = part
-            .delegate_rule()
-            .and_then(|_| Apportionment::new(part, results))
-        {
+        if let Some(apportionment) = Apportionment::new(part, results) {
             let mut without_doubtful = apportionment.clone();
             for (unit, votes, _) in doubtful_sheets.clone() {
                 without_doubtful.remove(roster.district_of(part, unit), votes);
@@ -168,7 +170,7 @@ impl Ranking {
         Some(ranking)
     }
 
-    /// The national delegates of a count. `None` without any, and while sheets that cannot be right decide them.
+    /// The national delegates. `None` without any, and while sheets that cannot be right decide them.
     pub fn delegates(&self) -> Option<NationalDelegates> {
         let apportionment = self.apportionment.as_ref()?;
         (self.doubtful_sheet_count == 0).then(|| apportionment.delegates())
@@ -213,8 +215,12 @@ impl Ranking {
             None if part.is_question() => Measure::Answers,
             None => Measure::Votes,
         };
+        let thresholds = part.national_rule().map(|it| [it.threshold, it.takes_all]);
+        let base = part.method().for_ranking().needs().map(|it| it.base);
         let mut ranking = Self {
             lines: lines.collect(),
+            delegate_thresholds: thresholds.into_iter().flatten().flatten().collect(),
+            has_abstentions_in_base: part.delegate_rule().is_none() && base != Some(Base::Votes),
             measure,
             being_checked: Vec::new(),
             omits_reports: false,
@@ -356,6 +362,14 @@ impl Ranking {
             return winners;
         }
         winners.delegates = self.delegates().map(|it| it.seats_by_allocation());
+        let named = self.lines.iter().filter(|line| {
+            let mut allocations = winners.delegates.iter().flatten();
+            matches!(line.seat, Seat::In | Seat::Tied)
+                || allocations.any(|it| it.contains_key(&line.group))
+        });
+        winners.names = named
+            .map(|it| (it.group.clone(), it.name.clone()))
+            .collect();
         if let Some(answer) = self.in_favour() {
             winners.passed = (answer.seat != Seat::Out).then_some(answer.seat == Seat::In);
             return winners;
@@ -374,7 +388,7 @@ impl Ranking {
                 Seat::In if contenders.saturating_add(write_in_rivals) > seats => {
                     &mut winners.challenged
                 }
-                Seat::In if line.withdrawn && self.apportionment.is_none() => {
+                Seat::In if line.withdrawn && !self.is_vote_for_delegates() => {
                     &mut winners.withdrawn
                 }
                 Seat::In => &mut winners.elected,
@@ -383,6 +397,11 @@ impl Ranking {
             list.insert(line.group.clone());
         }
         winners
+    }
+
+    /// Whether this is a count that divides national delegates. It elects nobody, unlike a caucus.
+    pub(crate) fn is_vote_for_delegates(&self) -> bool {
+        self.apportionment.is_some() && self.measure != Measure::Delegates
     }
 
     pub(crate) fn write_ins(&self) -> u64 {

@@ -2,7 +2,8 @@
 //!
 //! ```abnf
 //! rules     = %s"precinct-tally/rules/v1" LF %s"title " name LF [telephone] [expected]
-//!             [%s"safeguards" LF]                                   ; the ledger keeps the guarantees of `guarantees.md`
+//!             [%s"safeguards" LF                                    ; the ledger keeps the guarantees of `guarantees.md`
+//!              [%s"level 4" LF]]                                    ; leaves mean what they mean at this rule level
 //!             (iowa / form) (method 1*group [national] / contests)  ; national with an award; seats and contests without
 //! telephone = %s"telephone " 3*32(DIGIT / SP / "+" / "(" / ")" / "-" / "." / "/") LF  ; headquarters; see `telephone.rs`
 //! expected  = %s"first-results " 4DIGIT "-" 2DIGIT "-" 2DIGIT "T" 2DIGIT ":" 2DIGIT ("+" / "-") 2DIGIT ":" 2DIGIT LF
@@ -101,6 +102,8 @@ pub const MAX_GROUPS: usize = 64;
 
 const HEADING: &str = "precinct-tally/rules/v1";
 
+const NEWEST_LEVEL: u32 = 4;
+
 /// The rules of an election, read from its rule file. With several contests also those of one sheet
 /// ([`Rules::of_unit`]) or of one contest ([`Rules::parts`]).
 ///
@@ -112,6 +115,8 @@ pub struct Rules {
     first_results: Option<LocalTime>,
     has_embargo: bool,
     has_safeguards: bool,
+    /// 0 without the line.
+    level: u32,
     form: Form,
     award: Option<AwardRules>,
     method: Method,
@@ -200,8 +205,22 @@ impl Rules {
     /// The same rules without safeguards.
     #[must_use]
     pub fn without_safeguards(mut self) -> Self {
-        self.has_safeguards = false;
+        (self.has_safeguards, self.level) = (false, 0);
         self.with_parts_rebuilt()
+    }
+
+    /// The rule level that the file names, or 0.
+    #[doc(hidden)]
+    pub const fn level(&self) -> u32 {
+        self.level
+    }
+
+    /// The same rules with the safeguards of a new election. Releases up to cc25e8dc cannot read them.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_newest_safeguards(mut self) -> Self {
+        self.level = NEWEST_LEVEL;
+        self.with_safeguards()
     }
 
     /// The same rules with another number of headquarters.
@@ -358,6 +377,9 @@ impl fmt::Display for Rules {
         }
         if self.has_safeguards {
             writeln!(f, "safeguards")?;
+        }
+        if self.level > 0 {
+            writeln!(f, "level {}", self.level)?;
         }
         if self.form.is_explicit() {
             write!(f, "{}", self.form)?;

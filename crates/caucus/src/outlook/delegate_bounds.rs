@@ -1,8 +1,8 @@
-//! Whether open precincts can change the national delegates of a count.
+//! Whether open precincts can change the national delegates.
 //!
-//! Their figures are removed. Each part is then divided with no further votes, and with all of them for each line in
-//! turn. The conditions for one allocation are linear in the votes, so if these extremes agree, so does every case
-//! between them.
+//! What they can take from a line is removed. Each part is then divided in the extreme cases: one line has its most, one
+//! its least, and all others their most or their least. The conditions for one allocation are linear in the votes, and
+//! treat all lines but two alike. So if these extremes agree, so does every case between them.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -21,28 +21,43 @@ pub(super) fn can_change(
     results: &Results,
     open: &[&OpenUnit<'_>],
 ) -> bool {
-    let delegate_rule = rules.delegate_rule().filter(|_| !open.is_empty());
-    let Some(mut fixed) = delegate_rule.and_then(|_| Apportionment::new(rules, results)) else {
+    let open: Vec<_> = open.iter().filter(|it| it.has_effect()).collect();
+    let Some(mut fixed) = Apportionment::new(rules, results).filter(|_| !open.is_empty()) else {
         return false;
     };
-    if open.iter().any(|unit| unit.is_unbounded()) {
+    // A satellite changes the worth of its whole pool.
+    if open
+        .iter()
+        .any(|it| it.is_unbounded() || it.unit.county().is_none())
+    {
         return true;
     }
-    for unit in open {
+    let worth = |unit: &OpenUnit<'_>, number| {
+        let county = unit.unit.county().and_then(|id| roster.county(id));
+        county.map_or_else(
+            || Sde::of_number(number),
+            |it| it.worth_of(Delegates::of_sum(number)),
+        )
+    };
+    let by_group = |value: &dyn Fn(usize) -> Sde| -> Votes {
         let groups = rules.groups().iter().enumerate();
-        let votes = groups.map(|(index, it)| (it.id.clone(), Sde::of_number(unit.current(index))));
-        fixed.remove(roster.district_of(rules, unit.unit), &votes.collect());
+        groups
+            .map(|(index, it)| (it.id.clone(), value(index)))
+            .collect()
+    };
+    for unit in &open {
+        let at_risk = by_group(&|index| worth(unit, unit.at_risk(index)));
+        fixed.remove(roster.district_of(rules, unit.unit), &at_risk);
     }
-    let max_votes = |district: Option<&DistrictId>| {
+    let cases_in = |district: Option<&DistrictId>, votes: &Votes| {
         let is_in_area = |unit| district.is_none() || roster.district_of(rules, unit) == district;
         let units = open.iter().filter(|it| is_in_area(it.unit));
-        let limits = units.filter_map(|it| it.max_votes());
-        limits.fold(0, u64::saturating_add)
+        let claimed = units.clone().filter(|it| it.max_votes() == Some(0));
+        let widths = by_group(&|index| claimed.clone().map(|it| worth(it, it.width(index))).sum());
+        let free = units.map(|it| worth(it, it.max_votes().unwrap_or(0)));
+        extreme_cases(votes, &widths, &free.sum())
     };
-    let (rule, statewide) = (
-        &fixed.rule,
-        extreme_cases(&fixed.statewide, max_votes(None)),
-    );
+    let (rule, statewide) = (&fixed.rule, cases_in(None, &fixed.statewide));
     let winners: BTreeSet<Option<&GroupId>> =
         statewide.iter().map(|votes| rule.winner(votes)).collect();
     if winners.iter().any(Option::is_some) {
@@ -50,27 +65,39 @@ pub(super) fn can_change(
     }
     let mut districts = rule.districts.iter();
     districts.any(|(id, seats)| match fixed.districts.get(id) {
-        Some(votes) => {
-            max_votes(Some(id)) > 0
-                && outcomes_differ(rule, &extreme_cases(votes, max_votes(Some(id))), *seats)
-        }
+        Some(votes) => outcomes_differ(rule, &cases_in(Some(id), votes), *seats),
         None => outcomes_differ(rule, &statewide, *seats),
     }) || [rule.at_large, rule.party_leaders]
         .into_iter()
         .any(|seats| outcomes_differ(rule, &statewide, seats))
 }
 
-fn extreme_cases(fixed: &Votes, max_votes: u64) -> Vec<Votes> {
-    let boosted = fixed.iter().map(|(group, count)| {
-        let mut votes = fixed.clone();
-        votes.insert(group.clone(), count.plus(&Sde::of_number(max_votes)));
-        votes
-    });
-    boosted.chain([fixed.clone()]).collect()
+/// Each line can gain its width, and one line the `free` votes too.
+fn extreme_cases(fixed: &Votes, widths: &Votes, free: &Sde) -> BTreeSet<Votes> {
+    let claimed = widths.iter().filter(|(_, it)| **it > Sde::zero());
+    let mut backgrounds = BTreeSet::from([fixed.clone()]);
+    for least in claimed.clone().map(|(id, _)| Some(id)).chain([None]) {
+        let others = claimed.clone().filter(|(id, _)| Some(*id) != least);
+        backgrounds.insert(others.fold(fixed.clone(), |votes, (id, it)| raised(votes, id, it)));
+    }
+    let mut cases = backgrounds.clone();
+    for (id, least) in fixed {
+        let most = least.plus(&widths.get(id).cloned().unwrap_or_default());
+        for mut votes in backgrounds.iter().cloned() {
+            votes.insert(id.clone(), most.clone());
+            cases.extend([raised(votes.clone(), id, free), votes]);
+        }
+    }
+    cases
+}
+
+fn raised(mut votes: Votes, id: &GroupId, gain: &Sde) -> Votes {
+    votes.entry(id.clone()).and_modify(|it| *it = it.plus(gain));
+    votes
 }
 
 /// The allocations must have the same base, and if the order decides the rounding, the same order.
-fn outcomes_differ(rule: &DelegateRule, extreme_cases: &[Votes], seats: Delegates) -> bool {
+fn outcomes_differ(rule: &DelegateRule, extreme_cases: &BTreeSet<Votes>, seats: Delegates) -> bool {
     let outcomes = extreme_cases.iter().map(|votes| {
         let (allocation, qualified) = (rule.allocate(votes, seats), rule.qualified(votes));
         let groups = || qualified.iter().map(|(group, _)| *group);
@@ -82,5 +109,7 @@ fn outcomes_differ(rule: &DelegateRule, extreme_cases: &[Votes], seats: Delegate
         (allocation.open == OpenSeats::None).then_some((allocation.by, base, order))
     });
     let outcomes: BTreeSet<_> = outcomes.collect();
-    seats > Delegates::ZERO && (outcomes.len() > 1 || outcomes.contains(&None))
+    extreme_cases.len() > 1
+        && seats > Delegates::ZERO
+        && (outcomes.len() > 1 || outcomes.contains(&None))
 }

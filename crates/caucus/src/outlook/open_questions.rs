@@ -1,10 +1,13 @@
 //! One open question, and the most that its answer can take from a margin.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::{Dispute, OpenKind, UnitState};
+use crate::ballots::BaseTerms;
 use crate::count::Delegates;
 use crate::delegates::{Award, award, delegates_to_elect};
+use crate::id::UnitId;
 use crate::results::ResultRow;
 use crate::roster::{Kind, Unit};
 use crate::rules::{Pool, Rules};
@@ -12,6 +15,34 @@ use crate::sde::Sde;
 use crate::standing::Standing;
 use crate::tie::TieKind;
 use crate::worksheet::Worksheet;
+
+/// The numbers that a unit's cells can have by its current report and its open records. Each claim may be right or wrong.
+#[doc(hidden)]
+#[derive(Debug, Clone)]
+pub struct Claims {
+    /// The least number of each cell.
+    pub lowest: Worksheet,
+    /// The largest number of each cell.
+    pub highest: Worksheet,
+    /// Whether nothing else about the unit is open.
+    pub is_complete: bool,
+}
+
+/// The units with open records.
+pub(super) type ClaimsByUnit = BTreeMap<UnitId, Claims>;
+
+impl Claims {
+    /// In a caucus, other numbers of people can give any award.
+    fn limit(&self, rules: &Rules, unit: &Unit) -> bool {
+        let keeps_award = rules.award().is_none_or(|it| {
+            let mut people = [&it.reads().attendees, &it.reads().last].into_iter();
+            people.all(|sum| self.lowest.total(sum) == self.highest.total(sum))
+                && unit.county().is_some()
+                && tie_ranges(rules, unit, &self.lowest).is_none()
+        });
+        self.is_complete && keeps_award
+    }
+}
 
 /// A unit with an open question, its delegates by group in the order of the rules.
 pub(super) struct OpenUnit<'a> {
@@ -22,8 +53,10 @@ pub(super) struct OpenUnit<'a> {
     /// The most that its answer can give to one group. `None` if it is not known how many people may vote
     /// there.
     max: Option<u64>,
-    /// The least and the most that each group can have after a game of chance, if only that is open.
-    chance_ranges: Option<Vec<(u64, u64)>>,
+    /// The least and the most that each group can have, if only a game of chance or claims are open. `max` is then 0.
+    ranges: Option<Vec<(u64, u64)>>,
+    /// The least and the most that claims add to the base of a threshold.
+    pub(super) base_range: [BaseTerms; 2],
 }
 
 /// A pool with open questions.
@@ -37,14 +70,14 @@ pub(super) struct OpenPool<'a> {
 
 impl<'a> OpenUnit<'a> {
     /// The unit, if something is open about it.
-    pub(super) fn new(rules: &Rules, state: &UnitState<'a>) -> Option<Self> {
-        let (unit, worksheet) = (state.unit, state.worksheet);
+    pub(super) fn new(rules: &Rules, state: &UnitState<'a>, claims: &ClaimsByUnit) -> Option<Self> {
+        let (unit, worksheet, claims) = (state.unit, state.worksheet, claims.get(&state.unit.id));
         let result_columns = rules.form().result();
-        let groups = || rules.groups().iter().map(|group| &group.id);
-        let current: Vec<u64> = groups()
-            .map(|group| worksheet.map_or(0, |worksheet| worksheet.of_group(result_columns, group)))
-            .collect();
-        let (kind, chance_ranges) = match (state.standing, worksheet) {
+        let results = |sheet: Option<&Worksheet>| -> Vec<u64> {
+            let result = |id| sheet.map_or(0, |it| it.of_group(result_columns, id));
+            rules.groups().iter().map(|it| result(&it.id)).collect()
+        };
+        let (kind, mut ranges) = match (state.standing, worksheet) {
             (Standing::Silent, _) | (_, None) => (OpenKind::Silent, None),
             (Standing::Held, Some(_)) => (OpenKind::Held, None),
             (Standing::Received | Standing::Verified, Some(worksheet)) => match state.dispute {
@@ -52,24 +85,52 @@ impl<'a> OpenUnit<'a> {
                 Dispute::Settled => (OpenKind::Chance, Some(tie_ranges(rules, unit, worksheet)?)),
             },
         };
+        let mut base_range = [BaseTerms::default(); 2];
+        if let Some(Claims {
+            lowest, highest, ..
+        }) = claims.filter(|it| it.limit(rules, unit))
+        {
+            let pairs = results(Some(lowest)).into_iter();
+            ranges = Some(pairs.zip(results(Some(highest))).collect());
+            base_range = [(lowest, highest), (highest, lowest)].map(|(one, other)| BaseTerms {
+                gross: rules.base_terms_of(one).gross,
+                deducted: rules.base_terms_of(other).deducted,
+            });
+        }
         let voters_or_delegates = match &unit.kind {
             // A unit for absentee ballots has no voters of its own.
             Kind::Precinct { size, .. } => size.filter(|it| *it > 0 || rules.award().is_some()),
             Kind::Satellite { .. } => Some(0),
         };
-        let ballots = |sheet| {
-            rules
-                .min_ballots(sheet, result_columns)
-                .max(rules.base_of(sheet))
-        };
+        let largest_sheet = claims.map(|it| &it.highest).or(worksheet);
+        let ballots = largest_sheet.map_or(0, |sheet| {
+            let gross = rules.base_terms_of(sheet).gross;
+            rules.min_ballots(sheet, result_columns).max(gross)
+        });
         Some(Self {
             unit,
             worksheet,
             kind,
-            current,
-            max: voters_or_delegates.map(|size| size.max(worksheet.map_or(0, ballots))),
-            chance_ranges,
+            current: results(worksheet),
+            max: match ranges {
+                Some(_) => Some(0),
+                None => voters_or_delegates.map(|size| size.max(ballots)),
+            },
+            ranges,
+            base_range,
         })
+    }
+
+    /// Whether any answer changes a number that decides.
+    pub(super) fn has_effect(&self) -> bool {
+        let [least, most] = self.base_range;
+        self.ranges.is_none() || self.widest_range() > 0 || least != most
+    }
+
+    /// The most that an answer can add to one group. 0 if there is no known limit.
+    pub(super) fn widest_range(&self) -> u64 {
+        let widths = (0..self.current.len()).map(|index| self.width(index));
+        widths.fold(self.max.unwrap_or(0), u64::max)
     }
 
     /// Whether there is no known limit to what its answer may give.
@@ -82,28 +143,30 @@ impl<'a> OpenUnit<'a> {
         self.max
     }
 
-    /// What its figures give to a group now.
-    pub(super) fn current(&self, index: usize) -> u64 {
-        self.current.get(index).copied().unwrap_or(0)
+    /// The most that an answer can take from a group.
+    pub(super) fn at_risk(&self, index: usize) -> u64 {
+        let current = self.current.get(index).copied().unwrap_or(0);
+        current.saturating_sub(self.range(index).0)
+    }
+
+    /// What a claim or a game of chance can add to the least that a group has.
+    pub(super) fn width(&self, index: usize) -> u64 {
+        let (least, most) = self.range(index);
+        most.saturating_sub(least)
+    }
+
+    fn range(&self, index: usize) -> (u64, u64) {
+        let range = self.ranges.as_ref().and_then(|it| it.get(index));
+        range.copied().unwrap_or_default()
     }
 
     /// The most that an answer can take from the leader's margin over the rival. 0 if there is no known limit.
     pub(super) fn swing(&self, leader: usize, rival: usize) -> u64 {
-        let current = |index| self.current(index);
-        let (min, max) = match &self.chance_ranges {
-            None => match self.max {
-                Some(max) => (0, max),
-                None => return 0,
-            },
-            Some(chance_ranges) => {
-                let range = |index: usize| chance_ranges.get(index).copied();
-                let min = range(leader).map_or_else(|| current(leader), |(min, _)| min);
-                let max = range(rival).map_or_else(|| current(rival), |(_, max)| max);
-                (min, max)
-            }
-        };
-        let lost = current(leader).saturating_sub(min);
-        lost.saturating_add(max.saturating_sub(current(rival)))
+        self.max.map_or(0, |max| {
+            let most = max.max(self.range(rival).1);
+            let gain = most.saturating_sub(self.current.get(rival).copied().unwrap_or(0));
+            self.at_risk(leader).saturating_add(gain)
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::open_questions::OpenUnit;
+use super::open_questions::{ClaimsByUnit, OpenUnit};
 use super::{
     Decision, OpenQuestion, Outlook, OutlookArea, OutlookInput, UnitState, delegate_bounds,
     vote_bounds,
@@ -41,43 +41,64 @@ impl Prospect {
 /// Whether these units can change the seats or the leader of a whole contest with these results. Unlike
 /// [`prospects`](super::prospects) it adds up no sheets, so a count needs only its open units.
 pub fn can_change(
-    (rules, roster): (&Rules, &Roster),
-    (ranking, results): (&Ranking, &Results),
+    contest: (&Rules, &Roster),
+    results: (&Ranking, &Results),
     units: &[UnitState<'_>],
 ) -> Result<bool, TotalsError> {
-    if rules.award().is_none() {
-        let units = units.iter();
-        let open: Vec<_> = units.filter_map(|it| OpenUnit::new(rules, it)).collect();
-        return Ok(vote_bounds::can_change(
-            rules,
-            ranking,
-            &Vec::from_iter(&open),
-        ));
-    }
-    let sheets = units.iter();
-    let sheets = sheets.filter_map(|it| Some((it.unit, it.worksheet?, it.standing)));
-    let totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
-    let scale = Scale::of(roster.counties());
-    let input = OutlookInput::new(rules, roster, &scale, &totals, results, units);
-    Ok(!ranking.being_checked().is_empty() || input.can_overtake(&OutlookArea::Statewide, ranking))
+    Ok(what_can_change(contest, results, units, &ClaimsByUnit::new())?.0)
 }
 
-/// Whether these units can change the national delegates of a count with these results.
+/// Whether these units can change the national delegates of a contest with these results.
 pub fn delegates_can_change(
     (rules, roster): (&Rules, &Roster),
     results: &Results,
     units: &[UnitState<'_>],
 ) -> bool {
-    let units = units.iter().filter(|_| rules.delegate_rule().is_some());
-    let open: Vec<_> = units.filter_map(|it| OpenUnit::new(rules, it)).collect();
+    let open = open_units(rules, units, &ClaimsByUnit::new());
     delegate_bounds::can_change((rules, roster), results, &Vec::from_iter(&open))
+}
+
+/// [`can_change`] and [`delegates_can_change`], with the claims of open records.
+#[doc(hidden)]
+pub fn what_can_change(
+    (rules, roster): (&Rules, &Roster),
+    (ranking, results): (&Ranking, &Results),
+    units: &[UnitState<'_>],
+    claims: &ClaimsByUnit,
+) -> Result<(bool, bool), TotalsError> {
+    let open = open_units(rules, units, claims);
+    let open = Vec::from_iter(&open);
+    let delegates = delegate_bounds::can_change((rules, roster), results, &open);
+    if rules.award().is_none() {
+        return Ok((vote_bounds::can_change(rules, ranking, &open), delegates));
+    }
+    let sheets = units.iter();
+    let sheets = sheets.filter_map(|it| Some((it.unit, it.worksheet?, it.standing)));
+    let totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
+    let scale = Scale::of(roster.counties());
+    let input = OutlookInput::new((rules, roster, &scale), &totals, results, (units, claims));
+    let can_overtake = input.can_overtake(&OutlookArea::Statewide, ranking);
+    Ok((
+        can_overtake || !ranking.being_checked().is_empty(),
+        delegates,
+    ))
+}
+
+fn open_units<'a>(
+    rules: &Rules,
+    units: &[UnitState<'a>],
+    claims: &ClaimsByUnit,
+) -> Vec<OpenUnit<'a>> {
+    let units = units.iter();
+    units
+        .filter_map(|it| OpenUnit::new(rules, it, claims))
+        .collect()
 }
 
 impl OutlookInput<'_> {
     pub(super) fn prospect(&self, mut outlook: Outlook) -> Prospect {
         let area = outlook.contest.clone();
-        // Leaves out the test line.
-        let results = self.results.clone().counted(self.roster);
+        let (results, open) = (self.results, self.open_precincts(&area));
         let ranking = match &area {
             OutlookArea::Statewide => Ranking::of(self.rules, &results.statewide, &[]),
             OutlookArea::District(id) => {
@@ -85,17 +106,24 @@ impl OutlookInput<'_> {
                 Ranking::of_area(self.rules, rows.unwrap_or_default(), &[])
             }
         };
+        let national =
+            crate::national(self.rules, results).filter(|_| area == OutlookArea::Statewide);
+        let delegates_can_change = national.is_some()
+            && delegate_bounds::can_change((self.rules, self.roster), results, &open);
         let Some(ranking) = ranking.filter(|_| self.rules.award().is_none()) else {
             let is_open = |it: &super::Rival| {
                 it.decision != Decision::Decided && it.open.total() > Sde::zero()
             };
+            let is_decided = outlook.decision == Decision::Decided && !delegates_can_change;
             return Prospect {
-                can_change: outlook.unbounded > 0 || outlook.rivals.iter().any(is_open),
-                outcome: None,
+                can_change: delegates_can_change
+                    || outlook.unbounded > 0
+                    || outlook.rivals.iter().any(is_open),
+                outcome: national
+                    .map(|it| Decision::decided_if(is_decided && it.open().get() == 0)),
                 outlook,
             };
         };
-        let open = self.open_precincts(&area);
         let can_change = vote_bounds::can_change(self.rules, &ranking, &open);
         let is_simple_plurality = ranking.method().is_plain();
         if !is_simple_plurality && let Some((ahead, behind)) = self.closest_pair(&ranking) {
@@ -104,8 +132,6 @@ impl OutlookInput<'_> {
         // The questions are sized against one rival. Write-ins and a threshold are none.
         let has_other_rival =
             is_simple_plurality && can_change && outlook.decision == Decision::Decided;
-        let national =
-            crate::national(self.rules, &results).filter(|_| area == OutlookArea::Statewide);
         if has_other_rival
             || national.is_some()
             || ranking.threshold().is_some()
@@ -116,13 +142,10 @@ impl OutlookInput<'_> {
         if has_other_rival {
             outlook.decision = Decision::NotDecidableYet;
         }
-        let (can_change, is_tied) = match &national {
-            Some(it) => (
-                can_change
-                    || delegate_bounds::can_change((self.rules, self.roster), &results, &open),
-                it.open().get() > 0,
-            ),
-            None => (can_change, !ranking.winners().tied.is_empty()),
+        let can_change = can_change || delegates_can_change;
+        let is_tied = match &national {
+            Some(it) => it.open().get() > 0,
+            None => !ranking.winners().tied.is_empty(),
         };
         let outcome = Decision::decided_if(!can_change && !is_tied);
         Prospect {
@@ -161,6 +184,7 @@ impl OutlookInput<'_> {
         let counties = counties.filter(|(county, ..)| area.includes(county.district.as_ref()));
         let units = counties.flat_map(|(_, _, units)| units);
         units
+            .chain(self.pools_of(area).flat_map(|it| &it.units))
             .filter(|it| !self.roster.is_test_line(it.unit))
             .collect()
     }
@@ -171,7 +195,7 @@ fn questions_by_max_votes(open: &[&OpenUnit<'_>]) -> Vec<OpenQuestion> {
     let questions = open.iter().map(|unit| OpenQuestion {
         unit: unit.unit.id.clone(),
         kind: unit.kind,
-        effect: Sde::of_number(unit.max_votes().unwrap_or(0)),
+        effect: Sde::of_number(unit.widest_range()),
         pool: None,
     });
     let mut questions: Vec<OpenQuestion> = questions.collect();

@@ -1,8 +1,9 @@
 //! Whether open precincts can change the outcome of a count of votes.
 //!
 //! Their figures are removed, which leaves each line its fixed votes. They can then give each candidate at most `max_votes`
-//! votes, the write-ins `max_votes` for each mark, and the base `max_votes`. The outcome stays if each candidate is surely
-//! elected or surely not, and the write-ins are surely enough for a seat or surely not.
+//! votes, the write-ins `max_votes` for each mark, and the base `max_votes`. A precinct of which only claims are open keeps
+//! its lowest figures, and can add the distance to its highest. The outcome stays if each candidate is surely elected or
+//! surely not, and the write-ins are surely enough for a seat or surely not.
 
 use alloc::vec::Vec;
 
@@ -14,14 +15,14 @@ struct VoteBounds<'b> {
     ranking: &'b Ranking,
     open: &'b [&'b OpenUnit<'b>],
     max_votes: u64,
-    /// The votes that are enough if all who may still vote do. Whoever cannot reach them with all of these votes cannot
-    /// reach the threshold of a smaller base either.
-    needed: u64,
+    /// The votes that are enough if all who may still vote do, with the lowest and the highest claims about the base.
+    /// Whoever cannot reach them with all of these votes cannot reach the threshold of a smaller base either.
+    needed: [u64; 2],
 }
 
 /// It is never too sure, but with several seats it may be too careful.
 pub(super) fn can_change(rules: &Rules, ranking: &Ranking, open: &[&OpenUnit<'_>]) -> bool {
-    if open.is_empty() {
+    if !open.iter().any(|unit| unit.has_effect()) {
         return false;
     }
     let mut limits = open.iter().map(|unit| unit.max_votes());
@@ -32,52 +33,64 @@ pub(super) fn can_change(rules: &Rules, ranking: &Ranking, open: &[&OpenUnit<'_>
     let base = sheets.fold(ranking.base, |base, it| {
         base.without(rules.base_terms_of(it))
     });
-    let max_base = base.net().saturating_add(max_votes);
-    let threshold = ranking.method().needs();
+    let needed = [0, 1].map(|side| {
+        let claimed = open.iter().filter_map(|unit| unit.base_range.get(side));
+        let base = claimed.fold(base, |base, it| base.with(*it));
+        let threshold = ranking.method().needs();
+        threshold.map_or(1, |it| it.of(base.net().saturating_add(max_votes)))
+    });
     let bounds = VoteBounds {
         ranking,
         open,
         max_votes,
-        needed: threshold.map_or(1, |it| it.of(max_base)),
+        needed,
     };
     !ranking.being_checked().is_empty() || !bounds.is_decided()
 }
 
 impl VoteBounds<'_> {
-    fn fixed_votes(&self, line: &Line) -> u64 {
-        let current = self.open.iter().map(|unit| unit.current(line.place));
-        current.fold(line.total.floor(), u64::saturating_sub)
+    /// The least and the most that a line can have, if each ballot gives it up to `marks` votes.
+    fn range(&self, line: &Line, marks: u8) -> (u64, u64) {
+        let at_risk = self.open.iter().map(|unit| unit.at_risk(line.place));
+        let min = at_risk.fold(line.total.floor(), u64::saturating_sub);
+        let gains = self.open.iter().map(|unit| unit.width(line.place));
+        let gains = gains.chain([self.max_votes.saturating_mul(marks.into())]);
+        (min, gains.fold(min, u64::saturating_add))
     }
 
     fn is_decided(&self) -> bool {
         let (method, candidates) = (self.ranking.method(), self.ranking.candidates());
-        let fixed: Vec<u64> = candidates.iter().map(|it| self.fixed_votes(it)).collect();
-        let max = |votes: u64| votes.saturating_add(self.max_votes);
+        let ranges: Vec<(u64, u64)> = candidates.iter().map(|it| self.range(it, 1)).collect();
+        let [least_needed, most_needed] = self.needed;
         if let Some(yes_line) = self.ranking.in_favour() {
-            let (votes, passes) = (self.fixed_votes(yes_line), yes_line.seat == Seat::In);
-            let is_same = |votes| (votes >= self.needed) == passes;
-            return fixed.iter().any(|it| *it > 0) && is_same(votes) && is_same(max(votes));
+            let (min, max) = self.range(yes_line, 1);
+            let is_same = match yes_line.seat {
+                Seat::In => min >= most_needed,
+                Seat::Tied | Seat::Short | Seat::Out | Seat::Never => max < least_needed,
+            };
+            return is_same && ranges.iter().any(|(min, _)| *min > 0);
         }
         let lines = self.ranking.lines();
         let write_ins = lines.iter().find(|it| it.group.is_write_ins());
-        let min_write_ins = write_ins.map_or(0, |it| self.fixed_votes(it));
-        let marks = self.max_votes.saturating_mul(method.marks().into());
-        let max_write_ins = write_ins.map_or(0, |_| min_write_ins.saturating_add(marks));
+        let (min_write_ins, max_write_ins) =
+            write_ins.map_or((0, 0), |it| self.range(it, method.marks()));
         let seats = usize::from(method.seats());
-        let count =
-            |is_wanted: &dyn Fn(u64) -> bool| fixed.iter().filter(|it| is_wanted(**it)).count();
-        let stays_out = |max: u64| max < self.needed || count(&|other| other > max) >= seats;
-        let stays_in = |votes: u64| {
-            let write_in_rivals = max_write_ins.checked_div(votes).unwrap_or(0);
-            let write_in_rivals = usize::try_from(write_in_rivals).unwrap_or(usize::MAX);
-            let contenders = count(&|other| max(other) >= votes);
-            votes >= self.needed && contenders.saturating_add(write_in_rivals) <= seats
+        let count = |is_wanted: &dyn Fn(u64, u64) -> bool| {
+            ranges.iter().filter(|it| is_wanted(it.0, it.1)).count()
         };
-        let mut lines = candidates.iter().zip(&fixed);
-        lines.all(|(line, votes)| match line.seat {
-            Seat::In => stays_in(*votes),
+        let stays_out = |max: u64| max < least_needed || count(&|other, _| other > max) >= seats;
+        let stays_in = |min: u64| {
+            let write_in_rivals = max_write_ins.checked_div(min).unwrap_or(0);
+            let write_in_rivals = usize::try_from(write_in_rivals).unwrap_or(usize::MAX);
+            let contenders = count(&|_, other| other >= min);
+            min >= most_needed && contenders.saturating_add(write_in_rivals) <= seats
+        };
+        let mut lines = candidates.iter().zip(&ranges);
+        lines.all(|(line, (min, max))| match line.seat {
+            Seat::In => stays_in(*min),
             Seat::Tied => false,
-            Seat::Short | Seat::Out | Seat::Never => stays_out(max(*votes)),
-        }) && (stays_out(max_write_ins) || min_write_ins >= self.needed && count(&stays_in) < seats)
+            Seat::Short | Seat::Out | Seat::Never => stays_out(*max),
+        }) && (stays_out(max_write_ins)
+            || min_write_ins >= most_needed && count(&|min, _| stays_in(min)) < seats)
     }
 }

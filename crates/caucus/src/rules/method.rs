@@ -173,18 +173,28 @@ impl Needs {
         *part > Sde::zero() && (actual > needed || self.is_inclusive && actual == needed)
     }
 
-    /// Votes as a percentage of the base. It has more than one decimal if rounding would carry it across the threshold.
-    pub(crate) fn percent(self, votes: u64, base: u64) -> Option<String> {
-        let is_unambiguous = |places: &u8| {
-            let share = percent(votes, base, *places);
-            if votes < self.of(base) {
-                return share != percent(self.share.numerator(), self.share.denominator(), *places);
-            }
-            let scale = 10_u64.saturating_pow(u32::from(*places).saturating_add(2));
-            let digits = share.and_then(|it| it.replace('.', "").parse::<u64>().ok());
-            digits.is_some_and(|it| it >= self.of(scale))
+    /// Whether `part` of `all`, as a percentage with these decimals, is on its own side of the threshold.
+    fn is_clear_with(self, places: u8, part: &Sde, all: &Sde) -> bool {
+        let printed = part.percent_of(all, places);
+        if !self.is_reached(part, all) {
+            return printed != percent(self.share.numerator(), self.share.denominator(), places);
+        }
+        let scale = 10_u64.saturating_pow(u32::from(places).saturating_add(2));
+        let digits = printed.and_then(|it| it.replace('.', "").parse::<u64>().ok());
+        digits.is_some_and(|it| it >= self.of(scale))
+    }
+
+    /// `part` as a percentage of `all`. It has more than one decimal if rounding would carry it across a threshold,
+    /// or make it nothing or everything.
+    pub(crate) fn percent(thresholds: &[Self], part: &Sde, all: &Sde) -> Option<String> {
+        let is_clear = |places: &u8| {
+            let ends = [0, 1].map(|it| percent(it, 1, *places));
+            (*part == Sde::zero() || part == all || !ends.contains(&part.percent_of(all, *places)))
+                && thresholds
+                    .iter()
+                    .all(|it| it.is_clear_with(*places, part, all))
         };
-        percent(votes, base, (1..=6).find(is_unambiguous).unwrap_or(1))
+        part.percent_of(all, (1..=6).find(is_clear).unwrap_or(1))
     }
 
     /// The word of the rule file.

@@ -37,6 +37,9 @@ impl Rules {
         let first_results = optional(&mut lines, "first-results", time, LocalTime::parse)?;
         let has_embargo = read_embargo(&mut lines, first_results.as_ref())?;
         let has_safeguards = read_safeguards(&mut lines)?;
+        let level = optional(&mut lines, "level", "4, below `safeguards`", |text| {
+            (has_safeguards && text == "4").then_some(super::NEWEST_LEVEL)
+        })?;
         let (form, award, first_pool_line) = read_form_and_award(&mut lines)?;
         let method = method::read_top_level(&mut lines, &form, award.is_some())?;
         let delegate_rule = delegate_rule::read(&mut lines)?;
@@ -58,6 +61,7 @@ impl Rules {
             first_results,
             has_embargo,
             has_safeguards,
+            level: level.unwrap_or(0),
             form,
             award,
             method,
