@@ -1,8 +1,9 @@
 //! A campaign's claim that a recorded figure is wrong, and the answer to it. Neither changes a figure: only a review
 //! does.
 
-use caucus::Refusal;
-use receipt::leaf::{Answer, Dispute, Leaf};
+use caucus::{Refusal, UnitId, Worksheet};
+use merkle::LeafIndex;
+use receipt::leaf::{Answer, Answered, Dispute, Leaf};
 
 use crate::apply_error::ApplyError;
 use crate::assess;
@@ -10,7 +11,7 @@ use crate::intake::AuthenticAct;
 use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, DisputeRow};
-use crate::tables::Tables;
+use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
 
 /// How many disputes one key may have open about one unit.
@@ -72,21 +73,49 @@ pub(crate) fn answer<T: Tables>(
     let unit = &dispute.unit;
     let key = (unit.clone(), index);
     let row = rows::DISPUTES.get(txn, &key)?;
-    let mut row = row.ok_or(Refusal::UnknownTarget)?;
+    let row = row.ok_or(Refusal::UnknownTarget)?;
     if row.answer.is_some() {
         return Err(Refusal::Answered.into());
     }
 
     let leaf = txn.append_act(act)?;
-    row.answer = Some((leaf.index, answer.upheld));
-    txn.put(rows::DISPUTES, &key, row);
-    let disputes = rows::DISPUTES.with_prefix(txn, unit)?;
-    if disputes.iter().all(|(_, row)| row.answer.is_some()) {
-        assess::adjust_disputed_count(txn, |count| count.checked_sub(1))?;
-    }
-    txn.add_event(unit, UnitEvent::Answered);
+    close(txn, &key, row, (leaf.index, answer.upheld))?;
     txn.finish_leaf(leaf.index)?;
     let head = rows::head_of(txn, Some(unit))?;
     let effect = Effect::Applied;
     Ok(Outcome::Recorded { effect, leaf, head })
+}
+
+/// Upholds each open dispute whose claims are all among the figures that the leaf `decision` makes current.
+pub(crate) fn uphold_claims_of<T: Tables>(
+    txn: &mut Transaction<'_, T>,
+    unit: &UnitId,
+    figures: &Worksheet,
+    decision: LeafIndex,
+) -> Result<(), Fault> {
+    for (index, row) in rows::DISPUTES.with_prefix(txn, unit)? {
+        if row.answer.is_none()
+            && let Leaf::Dispute(dispute) = &*rows::parsed_leaf(txn, index)?
+            && (dispute.cells.iter()).all(|it| figures.get(&it.cell) == Some(&it.claimed))
+        {
+            close(txn, &(unit.clone(), index), row, (decision, Answered::Yes))?;
+        }
+    }
+    Ok(())
+}
+
+fn close<T: Tables>(
+    txn: &mut Transaction<'_, T>,
+    key: &(UnitId, LeafIndex),
+    mut row: DisputeRow,
+    answer: (LeafIndex, Answered),
+) -> Result<(), Fault> {
+    row.answer = Some(answer);
+    txn.put(rows::DISPUTES, key, row);
+    let disputes = rows::DISPUTES.with_prefix(txn, &key.0)?;
+    if disputes.iter().all(|(_, row)| row.answer.is_some()) {
+        assess::adjust_disputed_count(txn, |count| count.checked_sub(1))?;
+    }
+    txn.add_event(&key.0, UnitEvent::Answered);
+    Ok(())
 }

@@ -1,14 +1,17 @@
 //! Replaces a unit's head. Settlements of the old head do not apply to the new one.
+//!
+//! With [`RuleLevel::DECISIONS_SETTLE`], reviewers who adopt a count or take other figures have decided between all records
+//! so far. These open no second review, the unit is confirmed, and disputes that claim the new figures are upheld.
 
 use caucus::{FindingCode, Rules, Unit, Worksheet};
 use merkle::LeafIndex;
 
 use crate::apply_error::ApplyError;
-use crate::assess;
-use crate::publish_gates;
-use crate::rows::{self, HeadRow, RecordSet, RivalStanding, StatusRow};
+use crate::rows::{self, HeadOrigin, HeadRow, RecordSet, RivalStanding, StatusRow};
+use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
+use crate::{assess, dispute, publish_gates, second_entry};
 
 /// Which rivals are compared with the new head as if they had just arrived. Each other rival keeps the unit under
 /// review if it ever differed from a head.
@@ -36,18 +39,18 @@ pub(crate) struct HeadChange<'c> {
     pub(crate) rivals_to_reset: RivalsToReset,
 }
 
-impl HeadChange<'_> {
+impl<'c> HeadChange<'c> {
     /// Replaces the head and recomputes the unit's standing.
     pub(crate) fn apply<T: Tables>(self, txn: &mut Transaction<'_, T>) -> Result<(), ApplyError> {
         self.reset_rivals(txn)?;
-        let old_status = self.old_status;
+        let (decided_figures, old_status) = (self.decided_figures(txn)?, self.old_status);
         // Whether the old figures were shown matters only now. A first head needs no lookup.
         let was_published = match old_status.head() {
             Some(old_head) => publish_gates::was_shown(txn, self.unit, old_head.index)?,
             None => false,
         };
         let lifting_leaf = old_status.settlement_leaf(FindingCode::HeldByReview);
-        let new_status = StatusRow {
+        let mut new_status = StatusRow {
             head: self.head,
             // A reviewer's question is about the old head and ends with it. A reviewer's hold ends only when a
             // reviewer settles it.
@@ -61,7 +64,30 @@ impl HeadChange<'_> {
             },
             ..StatusRow::default()
         };
+        if let Some(figures) = decided_figures {
+            new_status.settle(FindingCode::RivalDiffers, self.leaf);
+            new_status.settle(FindingCode::AttestDiffers, self.leaf);
+            dispute::uphold_claims_of(txn, &self.unit.id, figures, self.leaf)?;
+        }
         assess::update_unit(txn, self.unit, self.rules, new_status, self.figures)
+    }
+
+    /// The new figures, if they settle the earlier records.
+    fn decided_figures<T: Tables>(&self, tables: &T) -> Result<Option<&'c Worksheet>, Fault> {
+        let decides = match (
+            self.head.as_ref().map(|it| it.origin),
+            &self.old_status.head,
+        ) {
+            _ if self.rules.level() < RuleLevel::DECISIONS_SETTLE.get() => false,
+            (Some(HeadOrigin::Adopted), _) => true,
+            (Some(HeadOrigin::Taken), Some(old_head)) => {
+                let old_figures = rows::head_figures(tables, old_head)?;
+                self.figures
+                    .is_some_and(|it| !second_entry::same_cells(it, &old_figures))
+            }
+            (Some(HeadOrigin::Submitted | HeadOrigin::Taken) | None, _) => false,
+        };
+        Ok(self.figures.filter(|_| decides))
     }
 
     fn reset_rivals<T: Tables>(&self, txn: &mut Transaction<'_, T>) -> Result<(), Fault> {

@@ -5,7 +5,7 @@
 //! earlier release reads the entry as an empty note, refuses it and goes on.
 //!
 //! The level is not in the tree, and auditors replay the leaves at level 0. So a change may refuse notes that were
-//! accepted before, but must not give a leaf another meaning.
+//! accepted before, but must not give a leaf another meaning, unless the election's rule file names the level.
 
 use caucus::Refusal;
 use receipt::leaf::{Amend, Vouchers};
@@ -32,8 +32,14 @@ impl RuleLevel {
     /// Headquarters: a dispute is a task, a correction ends its question, and desks learn of each change.
     pub const TASKS_FOLLOW_LOG: Self = Self(3);
 
+    /// A recovery ends the certifications that were signed before it. Without safeguards it now ends publications too.
+    pub(crate) const RECOVERY_ENDS_ACTS: Self = Self(4);
+
+    /// If the rule file names it: figures that reviewers choose settle the records and disputes that they had seen.
+    pub(crate) const DECISIONS_SETTLE: Self = Self(4);
+
     /// The highest level that this build supports. New clusters start with it.
-    pub const NEWEST: Self = Self(3);
+    pub const NEWEST: Self = Self(4);
 
     /// The level with this number.
     pub const fn new(level: u32) -> Self {

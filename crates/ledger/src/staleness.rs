@@ -5,6 +5,7 @@
 //!
 //! ```text
 //! a publish                        is overtaken by a hold in force, and by a recovery
+//! a certification                  is overtaken by a recovery
 //! accept, take, void, adopt,       are overtaken by a record of the unit: a report, a second entry,
 //! and the publish of one unit      a review, a void or a count
 //! ```
@@ -78,16 +79,34 @@ impl SignerKnowledge {
     }
 }
 
-/// With safeguards, refuses an act that a later leaf has overtaken, and a certification that is dated before its totals.
+/// Refuses an act that a later leaf has overtaken, and a certification that is dated before its totals. Without
+/// safeguards only a recovery overtakes.
 pub(crate) fn check<T: Tables>(tables: &T, act: &Leaf) -> Result<(), ApplyError> {
     // Reports are the most frequent notes, and nothing overtakes them.
-    if !matches!(act, Leaf::Submission(_))
-        && rows::has_safeguards(tables)?
-        && (overtaking_leaf(tables, act)?.is_some() || is_dated_early(tables, act)?)
-    {
+    let is_stale = if matches!(act, Leaf::Submission(_)) {
+        false
+    } else if rows::has_safeguards(tables)? {
+        overtaking_leaf(tables, act)?.is_some() || is_dated_early(tables, act)?
+    } else {
+        RuleLevel::RECOVERY_ENDS_ACTS.holds(tables)? && overtaking_recovery(tables, act)?.is_some()
+    };
+    if is_stale {
         return Err(Refusal::Stale.into());
     }
     Ok(())
+}
+
+/// The newest recovery, if a publish or a certification was signed before it. The lost log may have replaced the act.
+fn overtaking_recovery<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
+    let certifies = matches!(act, Leaf::Close(close) if close.certified().is_some());
+    if (matches!(act, Leaf::Publish(_))
+        || certifies && RuleLevel::RECOVERY_ENDS_ACTS.holds(tables)?)
+        && let Some(recovery) = newest_recovery(tables)?
+        && !SignerKnowledge::of_act(tables, act)?.has_seen_recovery(tables, recovery)?
+    {
+        return Ok(Some(recovery));
+    }
+    Ok(None)
 }
 
 /// Whether a certification's time precedes the act that has written its totals.
@@ -119,22 +138,17 @@ pub(crate) fn overtaking_leaf<T: Tables>(
 ) -> Result<Option<LeafIndex>, Fault> {
     let knowledge = SignerKnowledge::of_act(tables, act)?;
     let mut later_leaves = Vec::new();
-    let mut newest = None;
+    let mut newest = overtaking_recovery(tables, act)?;
     if RuleLevel::BARRIERS.holds_and_has_safeguards(tables)?
         && let Some(barrier) = barriers::newest(tables, act)?
         && !knowledge.has_seen_barrier(tables, barrier)?
     {
-        newest = Some(barrier);
+        newest = newest.max(Some(barrier));
     }
     if let Leaf::Publish(_) = act {
         let gates = rows::GATES.all(tables)?.into_iter();
         let holds = gates.filter(|(_, row)| row.release == Release::Withheld);
         later_leaves.extend(holds.map(|(_, row)| row.leaf));
-        if let Some(recovery) = newest_recovery(tables)?
-            && !knowledge.has_seen_recovery(tables, recovery)?
-        {
-            newest = newest.max(Some(recovery));
-        }
     }
     if let Some(unit) = decided_unit(act) {
         let mut newest_seen = knowledge.named_leaf;

@@ -59,6 +59,7 @@ threshold = 2
 #   first-results 2028-01-31T20:30-06:00
 # The line `embargo` below that keeps all figures from the public until they are released (embargo.md).
 # The line `safeguards` comes next. Without it, one key can change a certified result (guarantees.md).
+# The line `level 4` follows it in every new election.
 roster = "roster.txt"
 rules = "rules.txt"
 

@@ -27,10 +27,10 @@ impl SafeguardOptions {
 }
 
 pub(crate) fn set_enabled(rules: Rules, is_wanted: bool) -> Rules {
-    if is_wanted {
-        rules.with_safeguards()
-    } else {
-        rules.without_safeguards()
+    match (is_wanted, rules.has_safeguards()) {
+        (true, true) => rules,
+        (true, false) => rules.with_newest_safeguards(),
+        (false, _) => rules.without_safeguards(),
     }
 }
 

@@ -1,15 +1,27 @@
-//! The signed records whose figures differ from those that count, and who has settled each. The warnings before a
-//! certification, the outlook and the statement all use this list. It is derived and stored nowhere.
+//! The signed records whose figures differ from those that count. Each is open, or settled by one leaf. The warnings
+//! before a certification, the outlook and the statement all use this list. It is derived and stored nowhere.
+//!
+//! ```text
+//! every record               the revocation of its key as stolen; the closing or merging of its precinct
+//! figures that counted       the leaf that replaced them
+//! a report or second entry   a review that accepts other figures; its signer's next entry
+//! a dispute                  its rejection
+//! an upheld dispute, a       a new count by reviewers, or a review that changes a cell in which it differed;
+//! count that was not adopted a void cancels both
+//! a record where no figures  a count by reviewers that is not adopted
+//! count
+//! ```
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeMap;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::{Cell, FindingCode, Kind, OpenReason, Rules, Unit, UnitId, Worksheet};
+use caucus::{Cell, FindingCode, OpenReason, Rules, Unit, UnitId, Worksheet};
 use merkle::LeafIndex;
-use receipt::leaf::{Answered, Channel, Leaf};
+use receipt::leaf::{Answered, Channel, Decision, Leaf};
 
 use super::View;
-use crate::rows::{self, StatusRow};
+use crate::rows::{self, history::UnitEvent};
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
 
@@ -78,17 +90,40 @@ impl ContraryRecord {
     }
 }
 
-/// What decides whether a unit's records are settled.
-struct UnitHistory {
-    status: StatusRow,
-    /// The leaves that changed its head, and whether reviewers or registrars signed each.
-    head_changes: Vec<(LeafIndex, bool)>,
-    /// The reports and second entries that are compared with the head.
-    compared_leaves: BTreeSet<LeafIndex>,
-    /// The records that count nowhere, such as those sent after it was closed.
-    strays: BTreeSet<LeafIndex>,
-    /// Its second entries, the oldest first.
-    second_entries: Vec<LeafIndex>,
+/// A leaf about one unit.
+struct Step {
+    index: LeafIndex,
+    leaf: Arc<Leaf>,
+    /// The figures that counted before it and after it.
+    figures: [Option<Worksheet>; 2],
+    changes_head: bool,
+    /// Whether it was sent after the unit had left the roster.
+    is_stray: bool,
+}
+
+impl Step {
+    /// A count by reviewers that leaves the unit without figures.
+    fn is_refusal(&self) -> bool {
+        matches!(&*self.leaf, Leaf::Recanvass(it) | Leaf::Recount(it) if it.adopt == Answered::No)
+            && self.figures[1].is_none()
+    }
+
+    /// Whether reviewers have decided about these claims here.
+    fn decides(&self, claims: &[(Cell, u64)]) -> bool {
+        if let (Leaf::Recanvass(count) | Leaf::Recount(count), [_, Some(after)]) =
+            (&*self.leaf, &self.figures)
+        {
+            return second_entry::same_cells(&count.figures.worksheet, after);
+        }
+        let [Some(before), Some(after)] = &self.figures else {
+            return false;
+        };
+        let differs = |(cell, claim): &&(Cell, u64)| before.get(cell) != Some(claim);
+        let has_differed = claims.iter().any(|it| differs(&it));
+        let mut cells = claims.iter().filter(|it| differs(it) || !has_differed);
+        matches!(&*self.leaf, Leaf::Review(it) if matches!(it.decision, Decision::Take(_)))
+            && cells.any(|(cell, _)| before.get(cell) != after.get(cell))
+    }
 }
 
 impl<T: Tables> View<'_, T> {
@@ -109,8 +144,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The precincts of this view's contest whose figures may change although they are neither missing nor under review.
-    /// It reads only those with a dispute or a repeated count, and closed ones. In a count, a closed precinct gets the
-    /// size of its largest record.
+    /// It reads only those with a dispute or a repeated count, and closed ones.
     pub fn unsettled_units(&self) -> Result<Vec<(Unit, OpenReason)>, Fault> {
         let mut open_units: BTreeMap<UnitId, bool> = BTreeMap::new();
         for ((unit, _), row) in rows::DISPUTES.all(self.tables)? {
@@ -120,129 +154,144 @@ impl<T: Tables> View<'_, T> {
         }
         let recounts = rows::RECOUNTS.all(self.tables)?.into_iter();
         let recounts = recounts.filter(|(_, row)| row.adopted != Answered::Yes);
-        let removed = rows::REMOVED_UNITS.all(self.tables)?.into_iter();
-        let removed: BTreeSet<UnitId> = removed.map(|it| it.0).collect();
-        for unit in recounts.map(|((unit, _), _)| unit).chain(removed.clone()) {
+        for ((unit, _), _) in recounts {
             open_units.entry(unit).or_default();
         }
-        let Some(rules) = self.shared_rules()? else {
-            return Ok(Vec::new());
-        };
+        let removed = rows::REMOVED_UNITS.all(self.tables)?.into_iter();
+        open_units.extend(removed.map(|(unit, _)| (unit, false)));
         let mut unsettled_units = Vec::new();
         for (id, is_disputed) in open_units {
-            let Some(mut unit) = rows::known_unit(self.tables, &id)? else {
+            let Some(unit) = rows::known_unit(self.tables, &id)? else {
                 continue;
             };
             if !self.includes_unit(&unit)? || rows::is_test_line(self.tables, &unit)? {
                 continue;
             }
-            let mut records = self.contrary_records_of(&unit)?;
-            records.retain(|it| it.settled_by.is_none());
-            if let Kind::Precinct { size, .. } = &mut unit.kind
-                && removed.contains(&id)
-                && rules.award().is_none()
-            {
-                let to_sheet = |it: &ContraryRecord| Worksheet::new(it.cells.clone(), Vec::new());
-                let sheets = records.iter().filter_map(|it| to_sheet(it).part(&rules));
-                *size = sheets
-                    .map(|it| it.total(rules.form().result()).max(rules.base_of(&it)))
-                    .max();
-            }
-            if is_disputed && !removed.contains(&id) {
+            if is_disputed {
                 unsettled_units.push((unit, OpenReason::Disputed));
-            } else if !records.is_empty() {
+            } else if !self.open_records_of(&unit)?.is_empty() {
                 unsettled_units.push((unit, OpenReason::Contradicted));
             }
         }
         Ok(unsettled_units)
     }
 
+    /// Those of [`Self::contrary_records_of`] that nothing has settled.
+    #[doc(hidden)]
+    pub fn open_records_of(&self, unit: &Unit) -> Result<Vec<ContraryRecord>, Fault> {
+        let mut records = self.contrary_records_of(unit)?;
+        records.retain(|it| it.settled_by.is_none());
+        Ok(records)
+    }
+
     /// The contrary records of one precinct that differ in this view's contest, the oldest first.
     pub fn contrary_records_of(&self, unit: &Unit) -> Result<Vec<ContraryRecord>, Fault> {
         let trail = rows::unit_trail(self.tables, &unit.id)?;
-        let (Some(rules), true) = (self.shared_rules()?, self.includes_unit(unit)?) else {
+        let (Some(rules), true) = (
+            self.shared_rules()?,
+            !trail.is_empty() && self.includes_unit(unit)?,
+        ) else {
             return Ok(Vec::new());
         };
-        let current_report = self.head(&unit.id)?;
-        let (mut records, current_sheet) = (Vec::new(), self.figures_of_optional(current_report)?);
-        for leaf in &trail {
-            let content = rows::parsed_leaf(self.tables, *leaf)?;
-            let Some((kind, mut cells)) =
-                stated_cells(&content).filter(|_| content.unit() == Some(&unit.id))
-            else {
+        let counted = self.figures_of_optional(self.head(&unit.id)?)?;
+        let (mut records, mut steps) = (Vec::new(), Vec::new());
+        for leaf in trail.iter().copied() {
+            let content = rows::parsed_leaf(self.tables, leaf)?;
+            let stated = stated_cells(&content).filter(|_| content.unit() == Some(&unit.id));
+            let Some((kind, claims)) = stated else {
                 continue;
             };
-            cells.retain(|(cell, number)| {
-                number
-                    != current_sheet
-                        .as_ref()
-                        .and_then(|it| it.get(cell))
-                        .unwrap_or(&0)
-            });
+            let number_of = |cell| counted.as_ref().and_then(|it| it.get(cell)).unwrap_or(&0);
+            let cells = claims
+                .iter()
+                .filter(|(cell, claim)| claim != number_of(cell));
+            let cells: Vec<(Cell, u64)> = cells.cloned().collect();
             if cells.iter().any(|(it, _)| rules.part_cell(it).is_some()) {
-                records.push(ContraryRecord {
+                if steps.is_empty() {
+                    steps = self.steps(&unit.id, &trail)?;
+                }
+                let mut record = ContraryRecord {
                     unit: unit.clone(),
-                    leaf: *leaf,
+                    leaf,
                     kind,
                     cells,
-                    counted: current_sheet.clone(),
+                    counted: counted.clone(),
                     settled_by: None,
-                });
-            }
-        }
-        if !records.is_empty() {
-            let history = self.read_history(&unit.id, &trail)?;
-            for record in &mut records {
-                self.find_settlement(record, &history)?;
+                };
+                self.find_settlement(&mut record, &claims, &steps)?;
+                records.push(record);
             }
         }
         Ok(records)
     }
 
-    fn read_history(&self, unit: &UnitId, trail: &[LeafIndex]) -> Result<UnitHistory, Fault> {
-        let (mut head_changes, mut second_entries) = (Vec::new(), Vec::new());
-        for leaf in trail {
-            let content = rows::parsed_leaf(self.tables, *leaf)?;
-            let mut changes = self.unit_changes(*leaf)?.into_iter();
-            if changes.any(|it| it.unit == *unit && it.before.head != it.after.head) {
-                head_changes.push((*leaf, !matches!(*content, Leaf::Submission(_))));
-            }
-            if matches!(&*content, Leaf::Attest(it) if it.unit == *unit) {
-                second_entries.push(*leaf);
+    fn steps(&self, unit: &UnitId, trail: &[LeafIndex]) -> Result<Vec<Step>, Fault> {
+        let mut steps = Vec::new();
+        for index in trail.iter().copied() {
+            let leaf = rows::parsed_leaf(self.tables, index)?;
+            let change = self
+                .unit_changes(index)?
+                .into_iter()
+                .find(|it| it.unit == *unit);
+            if let Some(change) = change.filter(|_| leaf.unit() == Some(unit)) {
+                let (before, after) = (change.before.head, change.after.head);
+                steps.push(Step {
+                    figures: [
+                        self.figures_of_optional(before)?,
+                        self.figures_of_optional(after)?,
+                    ],
+                    changes_head: before != after,
+                    is_stray: change.deeds.contains(&UnitEvent::Stray),
+                    index,
+                    leaf,
+                });
             }
         }
-        let rivals = rows::rivals(self.tables, unit)?.into_iter().map(|it| it.0);
-        let newest_entries = rows::attests(self.tables, unit)?.into_iter().map(|it| it.1);
-        let strays = rows::strays(self.tables, unit)?.into_iter();
-        Ok(UnitHistory {
-            status: rows::status(self.tables, unit)?,
-            head_changes,
-            compared_leaves: rivals.chain(newest_entries).collect(),
-            strays: strays.map(|it| it.0).collect(),
-            second_entries,
-        })
+        Ok(steps)
     }
 
-    /// Finds who has settled a record. The answer to a dispute and a closed precinct also change its kind.
+    /// Finds who has settled a record that makes these `claims`. An answer and a closed precinct also change its kind.
     fn find_settlement(
         &self,
         record: &mut ContraryRecord,
-        history: &UnitHistory,
+        claims: &[(Cell, u64)],
+        steps: &[Step],
     ) -> Result<(), Fault> {
-        let leaf = record.leaf;
-        let head_changes = history.head_changes.iter();
-        let mut later_changes = head_changes.filter(|(index, _)| *index > leaf);
-        let next_change = later_changes.clone().next().map(|it| it.0);
-        let decision = later_changes.find(|(_, is_decision)| *is_decision);
-        let decision = decision.map(|it| it.0);
+        let (leaf, unit) = (record.leaf, &record.unit.id);
+        let (earlier, later) = steps.split_at(steps.partition_point(|it| it.index <= leaf));
+        let Some((own, earlier)) = earlier.split_last() else {
+            return Ok(());
+        };
+        let first = |steps: &[Step], is_wanted: &dyn Fn(&Step) -> bool| {
+            for step in steps.iter().filter(|it| is_wanted(it)) {
+                if self.theft_revocation_of_leaf(step.index)?.is_none() {
+                    return Ok(Some(step.index));
+                }
+            }
+            Ok::<_, Fault>(None)
+        };
+        let since_void = later.rsplit(|it| matches!(*it.leaf, Leaf::Void(_))).next();
+        let decision = first(since_void.unwrap_or_default(), &|it| it.decides(claims))?;
+        let next_change = later.iter().find(|it| it.changes_head).map(|it| it.index);
+        let answer = rows::DISPUTES.get(self.tables, &(unit.clone(), leaf))?;
+        let refusal = match record.counted {
+            None => first(later, &Step::is_refusal)?,
+            Some(_) => None,
+        };
+        let repeats = |it: &Step| it.leaf.worksheet() == own.leaf.worksheet();
         let settled_by = match record.kind {
-            _ if history.strays.contains(&leaf) => {
+            _ if own.is_refusal()
+                && record.counted.is_none()
+                && (own.is_stray || earlier.iter().any(repeats)) =>
+            {
+                Some(leaf)
+            }
+            _ if own.is_stray => {
                 record.kind = RecordKind::OfClosedPrecinct;
                 None
             }
             RecordKind::Dispute | RecordKind::UpheldDispute => {
-                let row = rows::DISPUTES.get(self.tables, &(record.unit.id.clone(), leaf))?;
-                match row.and_then(|it| it.answer) {
+                match answer.and_then(|it| it.answer) {
                     Some((_, Answered::Yes)) => {
                         record.kind = RecordKind::UpheldDispute;
                         decision
@@ -250,47 +299,55 @@ impl<T: Tables> View<'_, T> {
                     answer => answer.map(|it| it.0),
                 }
             }
-            RecordKind::Recanvass | RecordKind::Recount => {
-                // Without safeguards a chair can replace an adopted count.
-                let was_adopted = history.head_changes.iter().any(|(index, _)| *index == leaf);
-                next_change.filter(|_| was_adopted).or(decision)
-            }
-            kind @ (RecordKind::Report
+            RecordKind::Recanvass | RecordKind::Recount if own.changes_head => next_change,
+            RecordKind::Recanvass | RecordKind::Recount => decision,
+            RecordKind::Report
             | RecordKind::Paper
             | RecordKind::SecondEntry
-            | RecordKind::OfClosedPrecinct) => {
-                let code = if kind == RecordKind::Report {
-                    FindingCode::RivalDiffers
-                } else {
-                    FindingCode::AttestDiffers
-                };
-                let head = history.status.head().map(|it| it.index);
-                if history.compared_leaves.contains(&leaf) {
-                    let accepted = self.acceptance_after(&history.status, code, leaf)?;
-                    accepted.or_else(|| head.filter(|_| !history.status.open_codes.contains(&code)))
-                } else {
-                    let replacement = self.next_entry(leaf, &history.second_entries)?;
-                    replacement.or(next_change).or(head)
-                }
+            | RecordKind::OfClosedPrecinct => {
+                self.settlement_of_entry(record, later, next_change)?
             }
         };
-        record.settled_by = self.theft_revocation_of_leaf(leaf)?.or(settled_by);
+        let removal = rows::REMOVED_UNITS.get(self.tables, &record.unit.id)?;
+        let removal = removal.map(|it| it.leaf).filter(|it| *it > leaf);
+        let theft = self.theft_revocation_of_leaf(leaf)?;
+        record.settled_by = theft.or(settled_by).or(refusal).or(removal);
         Ok(())
     }
 
-    /// The second entry with which its signer has replaced this one.
-    fn next_entry(
+    /// Who has settled a report or a second entry. While it is compared with the head, only a review can.
+    fn settlement_of_entry(
         &self,
-        leaf: LeafIndex,
-        entries: &[LeafIndex],
+        record: &ContraryRecord,
+        later: &[Step],
+        next_change: Option<LeafIndex>,
     ) -> Result<Option<LeafIndex>, Fault> {
+        let (leaf, unit) = (record.leaf, &record.unit.id);
+        let status = rows::status(self.tables, unit)?;
+        let head = status.head().map(|it| it.index);
+        let code = if record.kind == RecordKind::Report {
+            FindingCode::RivalDiffers
+        } else {
+            FindingCode::AttestDiffers
+        };
+        let rivals = rows::rivals(self.tables, unit)?.into_iter().map(|it| it.0);
+        let newest_entries = rows::attests(self.tables, unit)?.into_iter().map(|it| it.1);
+        if rivals.chain(newest_entries).any(|it| it == leaf) {
+            let accepted = self.acceptance_after(&status, code, leaf)?;
+            return Ok(accepted.or_else(|| head.filter(|_| !status.open_codes.contains(&code))));
+        }
         let signers = second_entry::signers_of_leaf(self.tables, leaf)?;
-        for later_entry in entries.iter().skip_while(|it| **it != leaf).skip(1) {
-            if second_entry::signers_of_leaf(self.tables, *later_entry)? == signers {
-                return Ok(Some(*later_entry));
+        for entry in later
+            .iter()
+            .filter(|it| matches!(*it.leaf, Leaf::Attest(_)))
+        {
+            if code == FindingCode::AttestDiffers
+                && second_entry::signers_of_leaf(self.tables, entry.index)? == signers
+            {
+                return Ok(Some(entry.index));
             }
         }
-        Ok(None)
+        Ok(next_change.or(head))
     }
 }
 

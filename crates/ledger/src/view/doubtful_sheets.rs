@@ -110,5 +110,10 @@ impl<T: Tables> View<'_, T> {
 pub(super) fn may_change_doubt(change: &UnitChange) -> bool {
     let mut events = change.deeds.iter();
     change.before.head != change.after.head
-        || events.any(|it| matches!(it, UnitEvent::Accepted | UnitEvent::Doubted))
+        || events.any(|it| {
+            matches!(
+                it,
+                UnitEvent::Accepted | UnitEvent::Doubted | UnitEvent::Joined
+            )
+        })
 }

@@ -1,7 +1,13 @@
 //! Whether a unit still meets.
 
-use caucus::UnitId;
+use alloc::vec::Vec;
+
+use caucus::{Unit, UnitId};
 use merkle::LeafIndex;
+
+use super::View;
+use crate::rows;
+use crate::tables::{Fault, Tables};
 
 /// Whether a unit is on the roster in force.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -20,4 +26,19 @@ pub enum Membership {
         /// The unit it meets with.
         into: UnitId,
     },
+}
+
+impl<T: Tables> View<'_, T> {
+    /// The precincts of this view's contest that were closed and not merged, ascending by id.
+    #[doc(hidden)]
+    pub fn closed_units(&self) -> Result<Vec<Unit>, Fault> {
+        let mut units = Vec::new();
+        for (_, row) in rows::REMOVED_UNITS.all(self.tables)? {
+            let unit = row.unit()?;
+            if row.merged_into.is_none() && self.includes_unit(&unit)? {
+                units.push(unit);
+            }
+        }
+        Ok(units)
+    }
 }

@@ -1,17 +1,19 @@
 //! A contest's outcome as it was at an earlier leaf, or as it would be with other figures. Only the sheets that differ
-//! from the current ones are read.
+//! from the current ones are read. An earlier outcome has the names, the roster and the doubts of its own moment.
 
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, GroupId, Ranking, Roster, Rules, Scale, Standing, Totals, Unit, UnitId, Winners,
-    Worksheet,
+    Basis, Edit, GroupId, Kind, Ranking, Roster, Rules, Scale, Standing, Totals, Unit, UnitId,
+    Winners, Worksheet,
 };
 use merkle::LeafIndex;
+use receipt::Leaf;
+use receipt::leaf::Amendment;
 
-use super::{Certification, View, doubtful_sheets};
+use super::{AmendView, Certification, ContraryRecord, View, doubtful_sheets};
 use crate::outcome::Head;
 use crate::rows;
 use crate::tables::{Fault, Table, Tables, corrupt};
@@ -20,6 +22,8 @@ use crate::tables::{Fault, Table, Tables, corrupt};
 #[derive(Debug, Clone)]
 pub struct Scenario {
     rules: Arc<Rules>,
+    whole_rules: Arc<Rules>,
+    amendments: Vec<AmendView>,
     /// That of the whole election, which keeps the counties of closed precincts.
     roster: Arc<Roster>,
     scale: Scale,
@@ -77,6 +81,50 @@ impl Scenario {
         Ok(true)
     }
 
+    /// The ranking if these records were right, all together. Of two claims about one cell the later one counts. `None`
+    /// if they change no figure of this contest.
+    #[doc(hidden)]
+    pub fn ranking_with<'r>(
+        &self,
+        records: impl IntoIterator<Item = &'r ContraryRecord>,
+    ) -> Result<Option<Ranking>, Fault> {
+        let mut merged: BTreeMap<&UnitId, ContraryRecord> = BTreeMap::new();
+        for record in records {
+            let entry = merged
+                .entry(&record.unit.id)
+                .or_insert_with(|| record.clone());
+            entry.cells.extend(record.cells.iter().cloned());
+        }
+        let (mut scenario, mut has_changed) = (self.clone(), false);
+        for record in merged.values() {
+            let sheet = record.sheet_if_correct(&self.whole_rules);
+            has_changed |=
+                scenario.replace_sheet(&record.unit, record.counted.as_ref(), Some(&sheet))?;
+        }
+        Ok(has_changed.then(|| scenario.ranking()).flatten())
+    }
+
+    /// Gives back the names that a leaf has replaced. No candidate can be added after the close.
+    fn undo_amendment(&mut self, leaf: LeafIndex) {
+        let amendment = self.amendments.pop_if(|it| it.leaf.index == leaf);
+        for applied in amendment.iter().flat_map(|it| it.edits.iter().rev()) {
+            let (subject, before) = (applied.edit.subject().clone(), applied.before.as_deref());
+            if let Some(edit) = before.and_then(|it| Edit::new(subject, it)) {
+                // It fails only for the name of a precinct that has left the roster.
+                let _ = edit.apply(
+                    Arc::make_mut(&mut self.whole_rules),
+                    Arc::make_mut(&mut self.roster),
+                    &[],
+                );
+            }
+            let part = self
+                .rules
+                .contest()
+                .and_then(|it| self.whole_rules.part(it.id));
+            self.rules = Arc::clone(part.unwrap_or(&self.whole_rules));
+        }
+    }
+
     /// Puts a unit's whole sheet in doubt, or with `None` ends the doubt. Returns whether that is a change.
     fn set_doubt(&mut self, unit: &Unit, sheet: Option<Worksheet>) -> bool {
         let Some(sheet) = sheet.and_then(|it| it.part(&self.rules)) else {
@@ -93,8 +141,13 @@ impl<T: Tables> View<'_, T> {
     /// This view's contest as it is now. `None` before the first manifest, and for several contests.
     pub fn scenario(&self) -> Result<Option<Scenario>, Fault> {
         let rules = self.shared_rules()?.filter(|it| !it.has_contests());
-        let roster = self.of_contest(None).shared_roster()?;
-        let (Some(rules), Some(roster), Some(scale)) = (rules, roster, self.scale()?) else {
+        let (roster, whole_rules) = (
+            self.of_contest(None).shared_roster()?,
+            rows::rules(self.tables)?,
+        );
+        let (Some((rules, whole_rules)), Some(roster), Some(scale)) =
+            (rules.zip(whole_rules), roster, self.scale()?)
+        else {
             return Ok(None);
         };
         let sums = self.totals(Basis::Reported)?;
@@ -102,6 +155,8 @@ impl<T: Tables> View<'_, T> {
         let mut scenario = Scenario {
             totals: totals.map_err(|_| MISSING_SHEET)?,
             withdrawn: self.withdrawals()?,
+            amendments: self.amendments()?,
+            whole_rules,
             doubtful_sheets: BTreeMap::new(),
             roster: Arc::clone(&roster),
             rules,
@@ -119,10 +174,11 @@ impl<T: Tables> View<'_, T> {
     /// Takes back a leaf, after all later ones. Returns the precincts that it had changed in the scenario's contest.
     pub fn undo(&self, scenario: &mut Scenario, leaf: LeafIndex) -> Result<Vec<Unit>, Fault> {
         scenario.withdrawn.retain(|(_, index)| *index != leaf);
+        scenario.undo_amendment(leaf);
         let mut changed = Vec::new();
         let changes = self.unit_changes(leaf)?.into_iter();
         for change in changes.filter(doubtful_sheets::may_change_doubt) {
-            let unit = rows::known_unit(self.tables, &change.unit)?;
+            let unit = self.unit_before(&change.unit, leaf)?;
             let Some(unit) = unit.filter(|it| !scenario.roster.is_test_line(it)) else {
                 continue;
             };
@@ -139,6 +195,43 @@ impl<T: Tables> View<'_, T> {
             }
         }
         Ok(changed)
+    }
+
+    /// A unit with the size that it had before the leaf `end`. Only a merge changes that.
+    fn unit_before(&self, id: &UnitId, end: LeafIndex) -> Result<Option<Unit>, Fault> {
+        let mut sizes = Vec::new();
+        for index in rows::unit_trail(self.tables, id)? {
+            let leaf = rows::parsed_leaf(self.tables, index)?;
+            let Leaf::Roster(change) = &*leaf else {
+                continue;
+            };
+            match &change.amendment {
+                Amendment::Add(unit) => sizes.push((index, unit.size())),
+                Amendment::Merge { delegates, .. } => {
+                    sizes.push((index, Some(delegates.get()).filter(|it| *it > 0)))
+                }
+                Amendment::Close(_) | Amendment::Withdraw(_) => {}
+            }
+        }
+        let mut unit = rows::known_unit(self.tables, id)?;
+        if let Some(Kind::Precinct { size, .. }) = unit.as_mut().map(|it| &mut it.kind)
+            && sizes.last().is_some_and(|(index, _)| *index >= end)
+        {
+            *size = match sizes.iter().rfind(|(index, _)| *index < end) {
+                Some((_, earlier_size)) => *earlier_size,
+                None => self.first_roster()?.and_then(|it| it.unit(id)?.size()),
+            };
+        }
+        Ok(unit)
+    }
+
+    fn first_roster(&self) -> Result<Option<Roster>, Fault> {
+        let manifest = rows::manifest_in_force(self.tables)?;
+        let file = manifest
+            .map(|it| self.file(&it.roster.hash))
+            .transpose()?
+            .flatten();
+        Ok(file.and_then(|it| Roster::parse(core::str::from_utf8(&it).ok()?).ok()))
     }
 
     /// This view's contest as it was certified, and the precincts that have changed in it since, ascending by id.
