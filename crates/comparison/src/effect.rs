@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Basis, Cell, GroupId, Kind, Line, People, Ranking, ResultRow, Rules, Scale, Sde, Standing,
+    Basis, Cell, GroupId, Kind, Line, People, Ranking, Results, Rules, Scale, Sde, Standing,
     Totals, TotalsError, Unit, Worksheet, unit_sdes,
 };
 
@@ -136,8 +136,8 @@ fn affected_totals(
         Kind::Satellite { .. } => {
             let sheets = published.unit_sheets();
             let pool_sites = sheets.filter(|(it, _)| it.kind == unit.kind && it.id != unit.id);
-            let (_, rows) = totals(published, pool_sites.chain([(unit, sheet)]))?;
-            let rows = rows.into_iter();
+            let (_, results) = totals(published, pool_sites.chain([(unit, sheet)]))?;
+            let rows = results.statewide.into_iter();
             Ok(rows.filter_map(|row| Some((row.group?, row.sde))).collect())
         }
     }
@@ -146,7 +146,7 @@ fn affected_totals(
 fn totals<'s>(
     published: &PublishedSheets,
     sheets: impl Iterator<Item = (&'s Unit, &'s Worksheet)>,
-) -> Result<(Totals, Vec<ResultRow>), TotalsError> {
+) -> Result<(Totals, Results), TotalsError> {
     let sheets = sheets.map(|(unit, sheet)| (unit, sheet, Standing::Received));
     let PublishedSheets { rules, roster, .. } = published;
     let mut totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
@@ -157,7 +157,7 @@ fn totals<'s>(
     }
     let scale = Scale::of(roster.counties());
     let results = totals.results(Basis::Reported, roster.counties(), rules, &scale)?;
-    Ok((totals, results.statewide))
+    Ok((totals, results.counted(roster)))
 }
 
 /// The ranking in the sum of these sheets. `None` for several contests.
@@ -166,7 +166,7 @@ pub(super) fn ranking(
     sheets: &[(&Unit, &Worksheet)],
 ) -> Result<Option<Ranking>, TotalsError> {
     let PublishedSheets { rules, roster, .. } = published;
-    let (sums, rows) = totals(published, sheets.iter().copied())?;
+    let (sums, results) = totals(published, sheets.iter().copied())?;
     let impossible_sheets = sheets.iter().filter(|(unit, sheet)| {
         let findings = || caucus::findings(unit, rules, sheet).into_iter();
         published.under_review.contains(&unit.id) && findings().any(|it| it.code.is_impossible())
@@ -175,8 +175,12 @@ pub(super) fn ranking(
     let doubted = impossible_sheets.map(|&(unit, sheet)| (unit, sdes(unit, sheet), sheet));
     let doubted: Vec<_> = doubted.collect();
     let doubted = doubted.iter().map(|(unit, sdes, it)| (*unit, sdes, *it));
-    let ranking = Ranking::of(rules, &rows, &published.withdrawn);
-    Ok(ranking.map(|it| it.with_doubtful_sheets(rules, doubted)))
+    Ok(Ranking::of_contest(
+        (rules, roster),
+        &results,
+        &published.withdrawn,
+        doubted,
+    ))
 }
 
 impl Lead {

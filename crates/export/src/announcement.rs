@@ -1,7 +1,7 @@
-//! What may be said about a contest's outcome at this stage of the night. Pages, commands, files and the statement all
-//! print it.
+//! A contest's outcome: its winners, delegates and shares, and what may be said about them at this stage of the night.
+//! Pages, commands, files and the statement all print it, and decide nothing themselves.
 
-use caucus::{ContestId, Ranking, Winners};
+use caucus::{ContestId, GroupId, Line, Ranking, Seat, Winners};
 use ledger::{Fault, Tables, View};
 use serde::Serialize;
 
@@ -27,6 +27,9 @@ pub struct Announcement {
     pub passed: Option<bool>,
     /// Whether it is certified and unchanged, the count has decided every seat and delegate, and no open precinct can change it.
     pub is_final: bool,
+    /// Why it is not final: `not_certified`, `corrected`, `in_doubt`, `party_decides` or `can_change`. More may come.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) not_final: Vec<&'static str>,
     /// Whether precincts that are missing or open can change it.
     pub can_change: bool,
     /// The first is the title. If a correction has changed the outcome, it is the only one, and says what was certified.
@@ -45,6 +48,10 @@ pub struct Announcement {
     /// The names of the elected.
     #[serde(skip)]
     pub elected_names: Vec<String>,
+    /// The order, the shares and the delegates.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub ranking: Ranking,
 }
 
 /// One sentence, with the parts from which pages translate it.
@@ -55,6 +62,9 @@ pub(crate) struct Sentence {
     kind: &'static str,
     /// The ids of the groups that it names, in its order.
     groups: Vec<String>,
+    /// In a certified title: the names that these groups had then. Absent elsewhere.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    names: Vec<String>,
     /// Its number as it is printed; empty if it has none.
     number: String,
     /// Its other parts as they are printed. For a threshold: the base, the percentage and the votes needed.
@@ -70,6 +80,7 @@ impl From<caucus::Sentence> for Sentence {
             kind: sentence.kind,
             groups: sentence.groups.iter().map(ToString::to_string).collect(),
             text: sentence.to_string(),
+            names: Vec::new(),
             number: sentence.number,
             further: sentence.further,
         }
@@ -81,6 +92,8 @@ impl From<caucus::Sentence> for Sentence {
 struct Wording {
     stage: &'static str,
     sentences: Vec<caucus::Sentence>,
+    /// The names of the groups in a certified title.
+    certified_names: Vec<String>,
     correction: Vec<caucus::Sentence>,
     /// Whether they name the winners of the current figures.
     names_winners: bool,
@@ -94,10 +107,10 @@ impl Announcement {
             return Ok(None);
         };
         let wording = Wording::read(view, summary, &ranking)?;
-        let open_precincts = OpenPrecincts::read(view, summary)?;
-        let lead_can_change = open_precincts.can_change(view, summary, &ranking)?;
+        let mut open_precincts = OpenPrecincts::read_briefly(view, summary)?;
+        let (lead_can_change, delegates_can_change) =
+            open_precincts.can_change(view, summary, &ranking)?;
         let counts = open_precincts.counts();
-        let delegates_can_change = open_precincts.can_change_delegates(summary);
         let can_change = lead_can_change || delegates_can_change;
         let outlook = match (can_change, wording.names_winners) {
             _ if wording.hides_outcome
@@ -105,7 +118,7 @@ impl Announcement {
             {
                 None
             }
-            _ if delegates_can_change => {
+            _ if delegates_can_change && !(lead_can_change && ranking.elects()) => {
                 Some(caucus::Sentence::delegates_can_change(lead_can_change))
             }
             (true, is_certified) => Some(caucus::Sentence::can_change(&counts, is_certified)),
@@ -126,19 +139,51 @@ impl Announcement {
                 .candidates_among(&winners.elected)
                 .filter(|_| ranking.elects())
         };
+        let not_final = [
+            (wording.stage == "counting", "not_certified"),
+            (wording.stage == "corrected", "corrected"),
+            (winners.is_in_doubt, "in_doubt"),
+            (is_certified && !ranking.is_settled(), "party_decides"),
+            (can_change, "can_change"),
+        ];
+        let not_final = not_final.into_iter().filter(|(applies, _)| *applies);
+        let not_final: Vec<&str> = not_final.map(|(_, reason)| reason).collect();
+        let mut sentences: Vec<Sentence> = wording.sentences.into_iter().map(Into::into).collect();
+        if let Some(title) = sentences.first_mut() {
+            title.names = wording.certified_names;
+        }
         Ok(Some(Self {
             stage: wording.stage,
             elected: elected().map(|it| it.group.to_string()).collect(),
             elected_names: elected().map(|it| it.name.clone()).collect(),
             passed: winners.passed,
-            is_final: is_certified && ranking.is_settled() && !can_change,
+            is_final: not_final.is_empty(),
+            not_final,
             is_certified,
             can_change,
-            sentences: wording.sentences.into_iter().map(Into::into).collect(),
+            sentences,
             correction: wording.correction.into_iter().map(Into::into).collect(),
             outlook: outlook.map(Into::into),
             contest: summary.rules().contest().map(|it| it.id),
+            ranking,
         }))
+    }
+
+    /// What the certified figures mean for a line, such as `Elected`. Empty if they mean nothing special.
+    #[doc(hidden)]
+    pub fn label(&self, line: &Line) -> &'static str {
+        let is_in_favour = self.ranking.in_favour() == Some(line);
+        match (self.passed.filter(|_| is_in_favour), line.seat) {
+            _ if !self.is_certified => "",
+            (Some(true), _) => "Passed",
+            (Some(false), _) => "Failed",
+            _ if !self.ranking.elects() => "",
+            _ if self.elected.iter().any(|it| it == line.group.as_str()) => "Elected",
+            (_, Seat::Tied) => "Tied",
+            (_, Seat::Short) => "Too few",
+            (_, Seat::In) => "Not settled",
+            _ => "",
+        }
     }
 
     /// One for each contest of the view that has a ranking, in the order of the paper.
@@ -234,7 +279,17 @@ impl Wording {
         } else {
             let unit_names: Vec<String> = changed_units.into_iter().map(|unit| unit.name).collect();
             wording.sentences = certified_ranking.certified_title();
+            let name = |id: &GroupId| certified_ranking.lines().iter().find(|it| it.group == *id);
+            let named = wording
+                .sentences
+                .iter()
+                .flat_map(|it| &it.groups)
+                .filter_map(name);
+            wording.certified_names = named.map(|it| it.name.clone()).collect();
             wording.correction = ranking.correction_sentences(&unit_names);
+            wording
+                .correction
+                .extend(ranking.delegate_moves(&certified_ranking));
         }
         Ok(wording)
     }

@@ -13,6 +13,7 @@ use crate::day::{Day, Moment};
 use crate::feed::{ChangeKind, LoggedChange};
 use crate::night::{Night, Shown};
 use crate::publication::{Certified, Issuer, Mode, NationalRow, Publication};
+use crate::summary::Summary;
 
 /// The facts of a publication that are not in the log: who publishes, and when.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -43,9 +44,16 @@ impl Publication {
             .results
             .iter()
             .filter(|it| it.basis != Basis::Recomputed || rules.award().is_some());
+        let summary = rules
+            .national_rule()
+            .map(|_| Summary::read(view, Shown::Released));
+        let decided = summary.transpose()?.flatten().and_then(|it| it.national());
         let national = results_by_basis.filter_map(|results| {
-            let delegates = caucus::national(&rules, results)?;
-            Some((results.basis, national_rows(&rules, &delegates)))
+            let delegates = match results.basis {
+                Basis::Reported => decided.clone(),
+                Basis::Recomputed | Basis::Verified => caucus::national(&rules, results),
+            };
+            Some((results.basis, national_rows(&rules, delegates.as_ref())?))
         });
         let results = night.results.iter().cloned();
         let units = night.units.unwrap_or_default().into_iter();
@@ -79,29 +87,35 @@ impl Publication {
 
     /// The delegates of a count that no group has.
     pub(crate) fn open_national_delegates(&self) -> Option<u64> {
-        self.rules.delegate_rule()?;
-        let results = self.results.get(&Basis::Reported)?;
-        Some(caucus::national(&self.rules, results)?.open().get())
+        let rows = self.national.get(&Basis::Reported)?.iter();
+        let given: u64 = rows.map(|it| it.delegates.get()).sum();
+        Some(
+            self.rules
+                .delegate_rule()?
+                .total()
+                .get()
+                .saturating_sub(given),
+        )
     }
 }
 
-/// The delegates of every group in every part that has seats, in the order of the rules.
-fn national_rows(rules: &Rules, delegates: &NationalDelegates) -> Vec<NationalRow> {
-    let districts = delegates.districts.iter();
-    let parts = districts
-        .map(|(district, seats)| (district.to_string(), seats))
-        .chain([
-            ("at-large".to_owned(), &delegates.at_large),
-            ("leaders".to_owned(), &delegates.leaders),
-        ]);
-    let rows = parts.flat_map(|(part, seats)| {
-        rules.groups().iter().map(move |group| NationalRow {
+/// The delegates of every group in every part, in the order of the rules; zeros if none are decided. `None` if the rules
+/// have none.
+fn national_rows(rules: &Rules, delegates: Option<&NationalDelegates>) -> Option<Vec<NationalRow>> {
+    let districts = rules.national_rule()?.districts.into_iter();
+    let parts = districts.map(|(id, _)| id.to_string());
+    let parts = parts.chain(["at-large", "leaders"].map(str::to_owned));
+    let (mut allocations, mut rows) =
+        (delegates.iter().flat_map(|it| it.allocations()), Vec::new());
+    for part in parts {
+        let seats = allocations.next();
+        rows.extend(rules.groups().iter().map(|group| NationalRow {
             part: part.clone(),
             group: group.id.clone(),
-            delegates: seats.of(&group.id),
-        })
-    });
-    rows.collect()
+            delegates: seats.map(|it| it.of(&group.id)).unwrap_or_default(),
+        }));
+    }
+    Some(rows)
 }
 
 /// Converts the ledger's changes into those of the feed. A leaf about a county, or about everything, changes

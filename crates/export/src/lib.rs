@@ -29,6 +29,7 @@ mod cells;
 mod consistency;
 mod day;
 mod decimal;
+mod districts;
 mod download;
 mod expected;
 mod fault;
@@ -56,6 +57,8 @@ pub use announcement::Announcement;
 pub use areas::{Counts, percent_rounded_down};
 pub use caucus::with_commas;
 pub use day::{Day, Moment};
+#[doc(hidden)]
+pub use districts::{District, DistrictLine};
 pub use download::{Download, DownloadFault};
 pub use fault::{Difference, ExportFault};
 pub use from_ledger::{Edition, change_kinds, logged};

@@ -2,18 +2,28 @@
 //! here.
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::sync::Arc;
 
 use caucus::{
-    Dispute, OpenReason, Prospect, Ranking, Standing, TotalsError, Unit, UnitId, UnitState,
-    Worksheet,
+    Cell, Claims, Dispute, OpenReason, Prospect, Ranking, Roster, Rules, Standing, TotalsError,
+    Unit, UnitId, UnitState, Worksheet,
 };
 use ledger::{Fault, Table, Tables, View};
 
 use crate::summary::{Summary, current_sheet};
 
+/// The reasons with which only the figures of open records can replace those that count.
+const ONLY_CLAIMS: [OpenReason; 2] = [OpenReason::Disputed, OpenReason::Contradicted];
+
 /// The open precincts of one contest. A closed precinct that has reported all the same is among them.
 #[derive(Debug, Clone)]
-pub struct OpenPrecincts(BTreeMap<UnitId, OpenPrecinct>);
+pub struct OpenPrecincts {
+    precincts: BTreeMap<UnitId, OpenPrecinct>,
+    claims: BTreeMap<UnitId, Claims>,
+    /// It has the counties of all these precincts.
+    roster: Arc<Roster>,
+}
 
 #[derive(Debug, Clone)]
 struct OpenPrecinct {
@@ -26,41 +36,84 @@ struct OpenPrecinct {
 impl OpenPrecincts {
     /// Reads them from the view of the summary's contest.
     pub fn read<T: Tables>(view: &View<'_, T>, summary: &Summary) -> Result<Self, Fault> {
+        let mut open = Self::read_briefly(view, summary)?;
+        open.read_claims(
+            view,
+            summary,
+            &[OpenReason::Missing, OpenReason::UnderReview],
+        )?;
+        Ok(open)
+    }
+
+    /// Leaves out the records of precincts that are open in any case. Those can only raise their limits.
+    pub(crate) fn read_briefly<T: Tables>(
+        view: &View<'_, T>,
+        summary: &Summary,
+    ) -> Result<Self, Fault> {
         let open_units = summary.open_units.iter();
         let open_units =
             open_units.filter_map(|(id, reason)| Some((summary.roster.unit(id)?.clone(), *reason)));
-        let mut open = BTreeMap::new();
+        let mut open = Self {
+            precincts: BTreeMap::new(),
+            claims: BTreeMap::new(),
+            roster: Arc::clone(&summary.roster),
+        };
         for (unit, reason) in open_units.chain(view.unsettled_units()?) {
-            if !open.contains_key(&unit.id) {
+            if unit
+                .county()
+                .is_some_and(|id| open.roster.county(id).is_none())
+            {
+                open.roster = view
+                    .of_contest(None)
+                    .shared_roster()?
+                    .unwrap_or(open.roster);
+            }
+            if let Entry::Vacant(entry) = open.precincts.entry(unit.id.clone()) {
                 let is_shown = ![OpenReason::Missing, OpenReason::Unpublished].contains(&reason);
-                let sheet = is_shown
-                    .then(|| current_sheet(view, &unit.id, summary.rules()))
-                    .transpose()?
-                    .flatten();
-                let precinct = OpenPrecinct {
+                let sheet = is_shown.then(|| current_sheet(view, &unit.id, summary.rules()));
+                entry.insert(OpenPrecinct {
+                    sheet: sheet.transpose()?.flatten(),
                     unit,
                     reason,
-                    sheet,
-                };
-                open.insert(precinct.unit.id.clone(), precinct);
+                });
             }
         }
-        Ok(Self(open))
+        open.read_claims(view, summary, &ONLY_CLAIMS)?;
+        Ok(open)
+    }
+
+    fn read_claims<T: Tables>(
+        &mut self,
+        view: &View<'_, T>,
+        summary: &Summary,
+        reasons: &[OpenReason],
+    ) -> Result<(), Fault> {
+        for precinct in self
+            .precincts
+            .values()
+            .filter(|it| reasons.contains(&it.reason))
+        {
+            let records = view.open_records_of(&precinct.unit)?;
+            let cells = records.into_iter().flat_map(|it| it.cells);
+            let claims = precinct.claims(summary.rules(), cells);
+            self.claims.insert(precinct.unit.id.clone(), claims);
+        }
+        Ok(())
     }
 
     /// Why a precinct is open. `None` if it is not.
     pub fn reason(&self, unit: &UnitId) -> Option<OpenReason> {
-        self.0.get(unit).map(|it| it.reason)
+        self.precincts.get(unit).map(|it| it.reason)
     }
 
     /// One of them.
     pub fn unit(&self, unit: &UnitId) -> Option<&Unit> {
-        self.0.get(unit).map(|it| &it.unit)
+        self.precincts.get(unit).map(|it| &it.unit)
     }
 
     /// Their states, ascending by id.
     pub fn states(&self) -> impl Iterator<Item = UnitState<'_>> {
-        self.0.values().map(|it| UnitState {
+        self.precincts.values().map(|it| UnitState {
             unit: &it.unit,
             worksheet: it.sheet.as_ref(),
             standing: match (&it.sheet, it.reason) {
@@ -72,65 +125,101 @@ impl OpenPrecincts {
         })
     }
 
-    /// The outlook of each area. `other_units` are the contest's precincts; open ones among them are replaced.
+    /// The outlook of each area. `other_units` are the contest's precincts; open ones among them are replaced. Where such
+    /// a state is open too, every figure may change.
     pub fn prospects<'a>(
         &'a self,
         summary: &Summary,
         other_units: impl Iterator<Item = UnitState<'a>>,
     ) -> Result<Vec<Prospect>, Fault> {
-        let other_units = other_units.filter(|it| self.reason(&it.unit.id).is_none());
-        let units = other_units.chain(self.states());
-        caucus::prospects(summary.rules(), &summary.roster, units).map_err(overflow_fault)
+        let (mut units, mut claims) = (Vec::from_iter(self.states()), self.claims.clone());
+        for state in other_units {
+            if let Some(claims) = claims.get_mut(&state.unit.id) {
+                claims.is_complete &= state.dispute == Dispute::Settled;
+            }
+            units.extend(self.reason(&state.unit.id).is_none().then_some(state));
+        }
+        caucus::prospects_with_claims(summary.rules(), &self.roster, units, &claims)
+            .map_err(overflow_fault)
     }
 
     pub(crate) fn counts(&self) -> BTreeMap<OpenReason, u64> {
         let mut counts = BTreeMap::new();
-        for precinct in self.0.values() {
+        for precinct in self.precincts.values() {
             *counts.entry(precinct.reason).or_default() += 1;
         }
         counts
     }
 
-    pub(crate) fn can_change_delegates(&self, summary: &Summary) -> bool {
-        let states: Vec<UnitState<'_>> = self.states().collect();
-        let contest = (summary.rules(), &*summary.roster);
-        summary
-            .results()
-            .is_some_and(|it| caucus::delegates_can_change(contest, it, &states))
-    }
-
+    /// Whether they can change who has the seats or the lead, and whether they can move a national delegate. It reads
+    /// what [`Self::read_briefly`] has left out only if the answer depends on it.
     pub(crate) fn can_change<T: Tables>(
-        &self,
+        &mut self,
         view: &View<'_, T>,
         summary: &Summary,
         ranking: &Ranking,
-    ) -> Result<bool, Fault> {
-        let Some(results) = summary.results() else {
-            return Ok(false);
+    ) -> Result<(bool, bool), Fault> {
+        let (rules, Some(results)) = (summary.rules(), summary.results()) else {
+            return Ok((false, false));
         };
-        let contest = (summary.rules(), &*summary.roster);
-        let can_change = |states: &[UnitState<'_>]| {
-            caucus::can_change(contest, (ranking, results), states).map_err(overflow_fault)
+        let can_change = |open: &Self, others: &[(&Unit, Option<Worksheet>)]| {
+            let others = others.iter().map(|(unit, sheet)| UnitState {
+                unit,
+                worksheet: sheet.as_ref(),
+                standing: Standing::Received,
+                dispute: Dispute::Settled,
+            });
+            let states: Vec<UnitState<'_>> = open.states().chain(others).collect();
+            caucus::what_can_change(
+                (rules, &open.roster),
+                (ranking, results),
+                &states,
+                &open.claims,
+            )
+            .map_err(overflow_fault)
         };
-        let mut states: Vec<UnitState<'_>> = self.states().collect();
-        let is_changeable = can_change(&states)?;
-        if is_changeable || summary.rules().award().is_none() {
-            return Ok(is_changeable);
+        let (lead, delegates) = can_change(self, &[])?;
+        if lead && (delegates || rules.national_rule().is_none()) {
+            return Ok((lead, delegates));
         }
+        self.read_claims(
+            view,
+            summary,
+            &[OpenReason::Missing, OpenReason::UnderReview],
+        )?;
         // In a caucus any other sheet may lack a game of chance.
-        let mut other_units = Vec::new();
+        let mut others = Vec::new();
         for unit in summary.roster.precincts() {
-            if self.reason(&unit.id).is_none() {
-                other_units.push((unit, current_sheet(view, &unit.id, summary.rules())?));
+            if rules.award().is_some() && self.reason(&unit.id).is_none() {
+                others.push((unit, current_sheet(view, &unit.id, rules)?));
             }
         }
-        states.extend(other_units.iter().map(|(unit, sheet)| UnitState {
-            unit,
-            worksheet: sheet.as_ref(),
-            standing: Standing::Received,
-            dispute: Dispute::Settled,
-        }));
-        can_change(&states)
+        can_change(self, &others)
+    }
+}
+
+impl OpenPrecinct {
+    /// `cells` are those of its open records, with the ids of a whole sheet.
+    fn claims(&self, rules: &Rules, cells: impl Iterator<Item = (Cell, u64)>) -> Claims {
+        let current = self.sheet.iter().flat_map(Worksheet::cells);
+        let current = current.map(|(cell, number)| (cell.clone(), [*number; 2]));
+        let mut ranges: BTreeMap<Cell, [u64; 2]> = current.collect();
+        for (cell, claim) in cells.filter_map(|(cell, it)| Some((rules.part_cell(&cell)?, it))) {
+            let [lowest, highest] = ranges.entry(cell).or_default();
+            (*lowest, *highest) = (claim.min(*lowest), claim.max(*highest));
+        }
+        let sheet = |side: fn([u64; 2]) -> u64| {
+            let ties = self.sheet.iter().flat_map(|it| it.ties.clone()).collect();
+            Worksheet::new(
+                ranges.iter().map(|(cell, it)| (cell.clone(), side(*it))),
+                ties,
+            )
+        };
+        Claims {
+            lowest: sheet(|[lowest, _]| lowest),
+            highest: sheet(|[_, highest]| highest),
+            is_complete: ONLY_CLAIMS.contains(&self.reason),
+        }
     }
 }
 

@@ -43,9 +43,9 @@ impl OutcomesAndFips {
         })
     }
 
-    /// The ids that a contest's elected have in `rules`, if the outcome is certified.
+    /// The ids that a contest's elected have in `rules`, if the certified outcome stands.
     pub(crate) fn certified_winners(&self, rules: &Rules, contest_rules: &Rules) -> Vec<GroupId> {
-        let outcome = self.outcome(contest_rules).filter(|it| it.is_certified);
+        let outcome = self.outcome(contest_rules);
         let ids = outcome.iter().flat_map(|it| &it.elected);
         let ids = ids.filter_map(|id| GroupId::parse(id).ok());
         ids.map(|id| {

@@ -2,23 +2,24 @@
 //!
 //! ```text
 //! Level | County | Precinct | Status | Precincts included | Precincts | <room>… | <Candidate>, <column>… | Note | Election | Results | As of
-//! Contest | Percent of precincts | FIPS | Outcome | Elected | Passed | Final
+//! Contest | Percent of precincts | FIPS | Outcome | Elected | Passed | Final | <Candidate>, National delegates… | Open national delegates
 //! ```
 //!
-//! The first row is the total, then come the counties and pools, then the precincts. Cells of unpublished figures are
+//! The first row is the total, then come the counties and pools, the precincts, and the districts that have national
+//! delegates. Only a contest with such delegates has their columns. Cells of unpublished figures are
 //! empty. The test line has no row. The file is CSV in UTF-8 with a byte order mark, without which Excel misreads accents.
 //! Only an election with several contests has the column `Contest`. Only the total has the outcome. An area with a
 //! split precinct has no sum of the ballots cast, because some of them lack the contest.
 
 use std::collections::BTreeMap;
 
-use caucus::{Basis, Column, ColumnId, Group, GroupId, Rules, Standing, Unit};
+use caucus::{Basis, Column, ColumnId, Group, GroupId, NationalDelegates, Rules, Standing, Unit};
 
 use crate::areas::{area_rows, percent_rounded_down};
 use crate::expected::sde_decimal;
 use crate::names::{area_name, as_name, as_text};
 use crate::outcomes_and_fips::OutcomesAndFips;
-use crate::place::{PlaceId, county_or_pool_of};
+use crate::place::{Level, PlaceId, county_or_pool_of};
 use crate::publication::{Mode, Publication, Report, UnitRow};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
@@ -85,7 +86,21 @@ fn write(publication: &Publication, supplement: &OutcomesAndFips) -> Result<Vec<
     let headings = FIRST_HEADINGS.into_iter().chain(headings);
     let contest = publication.rules.contest().map(|_| CONTEST_HEADING);
     let headings = headings.chain(LAST_HEADINGS).chain(contest);
-    table.write_record(headings.chain(EXTRA_HEADINGS))?;
+    let (rules, national_rule) = (&publication.rules, publication.rules.national_rule());
+    let holders = rules
+        .groups()
+        .iter()
+        .map(|it| as_text(&format!("{}, National delegates", it.name)));
+    let holders = holders.chain(["Open national delegates".to_owned()]);
+    let holders: Vec<String> = holders.filter(|_| national_rule.is_some()).collect();
+    table.write_record(
+        headings
+            .chain(EXTRA_HEADINGS)
+            .chain(holders.iter().map(String::as_str)),
+    )?;
+    let national = supplement
+        .outcome(rules)
+        .and_then(|it| it.ranking.delegates());
     let units: Vec<UnitWithRow<'_>> = publication.precincts().collect();
     let mut areas: BTreeMap<(&str, PlaceId<'_>), Vec<UnitWithRow<'_>>> = BTreeMap::new();
     for (unit, row) in &units {
@@ -95,7 +110,13 @@ fn write(publication: &Publication, supplement: &OutcomesAndFips) -> Result<Vec<
     }
     let repeated_cells: Vec<String> = repeated_cells(publication).collect();
     let mut write_row = |cells: Vec<String>, place: PlaceId<'_>, units: &[UnitWithRow<'_>]| {
-        let extra = extra_cells(publication, supplement, place, units);
+        let mut extra = extra_cells(publication, supplement, place, units);
+        extra.extend(
+            national
+                .iter()
+                .flat_map(|it| delegate_cells(rules, it, place)),
+        );
+        extra.resize(EXTRA_HEADINGS.len() + holders.len(), String::new());
         table.write_record(cells.iter().chain(&repeated_cells).chain(&extra))
     };
     let total_row = area_row(publication, &columns, ("", PlaceId::STATE), &units);
@@ -109,10 +130,49 @@ fn write(publication: &Publication, supplement: &OutcomesAndFips) -> Result<Vec<
             write_row(row, *place, &[*unit])?;
         }
     }
+    for (id, _) in national_rule
+        .iter()
+        .flat_map(|it| &it.districts)
+        .filter(|(id, _)| !id.is_state())
+    {
+        let (name, place) = (
+            format!("District {id}"),
+            PlaceId {
+                level: Level::District,
+                id: id.as_str(),
+            },
+        );
+        let mut units = units.clone();
+        units.retain(|(unit, _)| publication.roster.district_of(rules, unit) == Some(id));
+        write_row(
+            area_row(publication, &columns, (&name, place), &units),
+            place,
+            &units,
+        )?;
+    }
     let table = table
         .into_inner()
         .map_err(csv::IntoInnerError::into_error)?;
     Ok([BYTE_ORDER_MARK, &table].concat())
+}
+
+/// Each group's delegates in the state or a district, and the open ones. Empty for another place.
+fn delegate_cells(rules: &Rules, national: &NationalDelegates, place: PlaceId<'_>) -> Vec<String> {
+    let groups = rules.groups().iter().map(|it| &it.id);
+    let mut districts = national.districts.iter();
+    let counts: Vec<_> =
+        match districts.find(|(id, _)| (Level::District, id.as_str()) == (place.level, place.id)) {
+            Some((_, seats)) => groups
+                .map(|id| seats.of(id))
+                .chain([seats.open_seats()])
+                .collect(),
+            None if place == PlaceId::STATE => groups
+                .map(|id| national.of(id))
+                .chain([national.open()])
+                .collect(),
+            None => Vec::new(),
+        };
+    counts.iter().map(ToString::to_string).collect()
 }
 
 /// The last cells of a row about these precincts of the state or a county.
@@ -214,6 +274,8 @@ fn area_row(
     let note = note_on_sum(impossible.count(), withheld.count());
     let level = if place == PlaceId::STATE {
         "Total"
+    } else if place.level == Level::District {
+        "District"
     } else {
         "County"
     };
@@ -307,8 +369,12 @@ fn check_sums(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault>
     let records: Vec<csv::StringRecord> = table.records().collect::<Result<_, _>>()?;
     if let Some(contest) = publication.rules.contest() {
         let name = as_name(CONTEST_HEADING, &contest.name);
-        let mut rows = records.iter();
-        if rows.any(|it| it.iter().nth_back(EXTRA_HEADINGS.len()) != Some(&name)) {
+        let headings: Vec<&str> = headings.iter().collect();
+        let index = headings.iter().rposition(|it| *it == CONTEST_HEADING);
+        if records
+            .iter()
+            .any(|it| index.and_then(|index| it.get(index)) != Some(&name))
+        {
             return Err(PressFault::Differs(CONTEST_HEADING.to_owned()));
         }
     }

@@ -132,12 +132,9 @@ impl Summary {
         Some(ranking.omitting_reports(self.progress.unpublished > 0))
     }
 
-    /// The national delegates of a caucus or a count. A count has none while sheets that cannot be right decide them.
+    /// The national delegates of a caucus or a count. There are none while sheets that cannot be right decide them.
     pub fn national(&self) -> Option<NationalDelegates> {
-        match self.rules.delegate_rule() {
-            Some(_) => self.ranking()?.delegates(),
-            None => caucus::national(&self.rules, self.results()?),
-        }
+        self.ranking()?.delegates()
     }
 
     /// The ranking in a congressional district.

@@ -84,8 +84,7 @@ fn contrary_records<T: Tables>(
     let mut records = Vec::new();
     for UnitState { unit, .. } in open_units.states() {
         if records.len() < limit && open_units.reason(&unit.id) != Some(OpenReason::Unpublished) {
-            let unit_records = view.contrary_records_of(unit)?.into_iter();
-            records.extend(unit_records.filter(|it| it.settled_by.is_none()));
+            records.extend(view.open_records_of(unit)?);
         }
     }
     records.truncate(limit);

@@ -26,14 +26,22 @@ pub(crate) fn read<T: Tables>(
     let night = Night::read(view, visibility, detail == Detail::Units)?;
     let ContestNames { current, others } = ContestNames::read(view)?;
     let (mut units, mut summary) = (Vec::new(), None);
-    if let Some(night) = night.as_ref().filter(|_| detail != Detail::Statewide) {
+    let has_areas = detail != Detail::Statewide;
+    if let Some(night) = night
+        .as_ref()
+        .filter(|it| has_areas || it.rules.national_rule().is_some())
+    {
         units = export::precincts(view, &night.roster)?;
         summary = Summary::of(view, visibility, &units)?;
     }
+    let national = summary.as_ref().and_then(Summary::national);
+    let summary = summary.filter(|_| has_areas);
     let encoded_summary = summary.as_ref().map(|it| summary::encode(view, it));
     let encoded_summary = encoded_summary.transpose()?;
     let withdrawn = view.withdrawn_groups()?;
-    let figures = night.as_ref().map(|night| encode(night, summary.as_ref()));
+    let figures = night
+        .as_ref()
+        .map(|night| encode(night, summary.as_ref(), national.as_ref()));
     let mut snapshot = ResultsSnapshot {
         summary: encoded_summary,
         contest: current.id,
@@ -106,18 +114,15 @@ pub(crate) fn confirmed_ms_ago(core: &Core) -> u64 {
 }
 
 /// The figures of a night as a message. With a summary it has the areas too.
-fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
+fn encode(
+    night: &Night,
+    summary: Option<&Summary>,
+    national: Option<&NationalDelegates>,
+) -> ResultsSnapshot {
     let rules = &night.rules;
     let total = encode_area(night, ("", ""), Coverage::default(), None, |results| {
         Some(&results.statewide)
     });
-    let national = match summary.filter(|_| rules.delegate_rule().is_some()) {
-        Some(summary) => summary.national(),
-        None => night
-            .on(Basis::Reported)
-            .and_then(|it| caucus::national(rules, it)),
-    };
-    let national = national.as_ref();
     let national_results = national.map(|it| encode_national(rules, it));
     let first_results = rules.first_results().map(ToString::to_string);
     let mut snapshot = ResultsSnapshot {

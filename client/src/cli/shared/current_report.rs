@@ -18,6 +18,8 @@ pub(crate) struct CurrentReport {
     pub(crate) leaf_index: u64,
     pub(crate) hash: LeafHash,
     pub(crate) seq: u64,
+    /// The leaf with its figures. It is another one if reviewers have taken that.
+    pub(crate) figures_leaf: u64,
     /// `received`, `verified` or `held`.
     pub(crate) state: String,
     /// Whether the publishers have released its figures.
@@ -64,6 +66,7 @@ pub(crate) async fn find(
         leaf_index: report.leaf_index,
         hash,
         seq: report.seq,
+        figures_leaf: trace.figures_leaf,
         state: result.standing.clone(),
         is_published: result.released,
         open_findings: open.cloned().collect(),

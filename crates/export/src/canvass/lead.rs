@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Decision, Dispute, OpenKind, OpenReason, Outlook, OutlookArea, Prospect, Ranking, Rules,
-    UnitId, UnitState, Worksheet, listed, with_commas,
+    Decision, Dispute, OpenReason, Outlook, OutlookArea, Prospect, Ranking, Rules, UnitId,
+    UnitState, Worksheet, listed, with_commas,
 };
 use ledger::{Fault, PaperState, Tables, View};
 use serde::{Deserialize, Serialize};
@@ -67,12 +67,9 @@ pub struct CanvassContest {
 /// Why a unit is open, in the order in which a sentence names the causes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum OpenCause {
-    Missing,
+    NoPaper,
     Unchecked,
-    Unpublished,
-    Review,
-    Dispute,
-    Contradiction,
+    Precinct(OpenReason),
     Chance,
 }
 
@@ -276,17 +273,13 @@ fn verdict(prospect: &Prospect, units: &AreaUnits<'_>) -> String {
 fn causes(outlook: &Outlook, units: &AreaUnits<'_>) -> Vec<String> {
     let mut counts: BTreeMap<OpenCause, u64> = BTreeMap::new();
     for question in &outlook.questions {
-        let is_contradicted =
-            units.open_precincts.reason(&question.unit) == Some(OpenReason::Contradicted);
-        let unit = units.by_id.get(&question.unit).filter(|_| !is_contradicted);
-        let cause = unit.map_or(OpenCause::Contradiction, |unit| {
-            OpenCause::from_unit(unit, question.kind)
-        });
+        let paper = units.by_id.get(&question.unit).map(|it| it.paper.state);
+        let cause = OpenCause::new(units.open_precincts.reason(&question.unit), paper);
         *counts.entry(cause).or_default() += 1;
     }
     // Precincts without paper are unchecked too, so one word is enough for both.
     if counts.contains_key(&OpenCause::Unchecked) {
-        let missing = counts.remove(&OpenCause::Missing).unwrap_or_default();
+        let missing = counts.remove(&OpenCause::NoPaper).unwrap_or_default();
         *counts.entry(OpenCause::Unchecked).or_default() += missing;
     }
     let phrases = counts.into_iter().map(|(cause, count)| cause.phrase(count));
@@ -294,26 +287,29 @@ fn causes(outlook: &Outlook, units: &AreaUnits<'_>) -> Vec<String> {
 }
 
 impl OpenCause {
-    fn from_unit(unit: &UnitRecords, kind: OpenKind) -> Self {
-        match kind {
-            _ if !unit.is_shown && unit.unit_view.head.is_some() => Self::Unpublished,
-            _ if unit.paper.state == PaperState::Missing => Self::Missing,
-            _ if !unit.paper.state.is_checked() => Self::Unchecked,
-            OpenKind::Silent => Self::Missing,
-            OpenKind::Held => Self::Review,
-            OpenKind::Disputed => Self::Dispute,
-            OpenKind::Chance => Self::Chance,
+    fn new(reason: Option<OpenReason>, paper: Option<PaperState>) -> Self {
+        match (reason, paper) {
+            (Some(reason @ (OpenReason::Unpublished | OpenReason::Contradicted)), _) => {
+                Self::Precinct(reason)
+            }
+            (_, Some(PaperState::Missing)) => Self::NoPaper,
+            (_, Some(paper)) if !paper.is_checked() => Self::Unchecked,
+            (reason, _) => reason.map_or(Self::Chance, Self::Precinct),
         }
     }
 
     const fn phrase(self, count: u64) -> &'static str {
         let (singular, plural) = match self {
-            Self::Missing => ("missing paper sheet", "missing paper sheets"),
+            Self::NoPaper | Self::Precinct(OpenReason::Missing) => {
+                ("missing paper sheet", "missing paper sheets")
+            }
             Self::Unchecked => ("unchecked precinct", "unchecked precincts"),
-            Self::Unpublished => ("unpublished precinct", "unpublished precincts"),
-            Self::Review => ("open review", "open reviews"),
-            Self::Dispute => ("disputed precinct", "disputed precincts"),
-            Self::Contradiction => (
+            Self::Precinct(OpenReason::Unpublished) => {
+                ("unpublished precinct", "unpublished precincts")
+            }
+            Self::Precinct(OpenReason::UnderReview) => ("open review", "open reviews"),
+            Self::Precinct(OpenReason::Disputed) => ("disputed precinct", "disputed precincts"),
+            Self::Precinct(_) => (
                 "precinct with other signed figures",
                 "precincts with other signed figures",
             ),

@@ -11,7 +11,7 @@
 //! log           { size, root }: the log this was read from
 //! result_status "unofficial", "certified" by two publishers, or "corrected" since
 //! certified_at  when they certified them; null before
-//! outcome       { stage, text, elected, elected_names, passed, is_final, can_change }; see `announcement.rs`
+//! outcome       { stage, text, elected, elected_names, passed, is_final, not_final, can_change }; see `announcement.rs`
 //! groups        [{ group, name, withdrawn: true (only if it has withdrawn) }]
 //! areas         [{ level, place, name, within, units, reported, verified, held, withheld,
 //!                  percent_reporting, percent_verified,            all these count the test line too

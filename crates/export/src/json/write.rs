@@ -51,6 +51,7 @@ struct Outcome<'a> {
     elected_names: &'a [String],
     passed: Option<bool>,
     is_final: bool,
+    not_final: &'a [&'static str],
     can_change: bool,
 }
 
@@ -230,6 +231,7 @@ pub(crate) fn write(
             elected_names: &it.elected_names,
             passed: it.passed,
             is_final: it.is_final,
+            not_final: &it.not_final,
             can_change: it.can_change,
         }),
         groups: groups

@@ -58,6 +58,9 @@ struct Candidate {
     name: String,
     /// The sum of the columns that rank the candidates, in the published precincts.
     votes: u64,
+    /// Its share in percent, as it is printed; empty if it has none. Absent from nodes of earlier releases.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    share: Option<String>,
     withdrawn: bool,
     /// The number of its colour on the results page.
     colour: Option<usize>,
@@ -116,6 +119,7 @@ impl ListedContest {
             id: line.group.to_string(),
             name: line.name.clone(),
             votes: to_fixed_point(&line.total, 0),
+            share: Some(ranking.share_of(&line.group).unwrap_or_default()),
             withdrawn: line.withdrawn,
             colour: (colours.of(&rules.whole_group(&line.group))).filter(|_| is_shown),
         });

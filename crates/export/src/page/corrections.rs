@@ -1,5 +1,6 @@
 //! The changes of units that already had figures, and all changes after the close, each with its cells before and after.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use caucus::{Difference, GroupId, Roster, Rules, Standing, UnitId, Worksheet};
@@ -9,10 +10,15 @@ use serde::Serialize;
 
 use super::contests::concerns_contest;
 use super::edits::{self, ListedEdit};
+use crate::announcement::Sentence;
 use crate::feed::ChangeKind;
+use crate::{Shown, Summary};
 
 /// The number of changes that are kept. A night has fewer, so the list of corrections is complete.
 const MAX_CHANGES: usize = 10_000;
+
+/// The number of changes for which the delegates are divided again.
+const MAX_DIVISIONS: usize = 20;
 
 /// The changes that were read from the log, the oldest first.
 #[derive(Debug, Clone, Default)]
@@ -74,6 +80,10 @@ pub struct Change {
     reason: Option<String>,
     /// The cells that differ, if the unit's figures may be shown.
     cells: Vec<ChangedCell>,
+    /// The national delegates that it moved. Absent if it moved none, before all precincts had reported or the night was
+    /// closed, while any is withheld, and for all but the newest changes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    moves: Option<Sentence>,
 }
 
 /// One cell of a sheet, before and after.
@@ -144,7 +154,18 @@ impl CorrectionLog {
             }
         }
         let changes = listed.iter().take(limit);
-        let changes = changes.filter_map(|change| Some(change.to_public(view, roster.as_ref()?)));
+        let with_figures = changes
+            .clone()
+            .filter(|it| !it.cells.is_empty() || it.kind == ChangeKind::Void);
+        let moves = delegate_moves(view, with_figures.take(MAX_DIVISIONS).map(|it| it.leaf))?;
+        let changes = changes.filter_map(|change| {
+            let moves = moves.get(&change.leaf).cloned();
+            Some(
+                change
+                    .to_public(view, roster.as_ref()?)
+                    .map(|it| Change { moves, ..it }),
+            )
+        });
         Ok(Corrections {
             tree_size: view.tree_size()?.get(),
             total: listed.len(),
@@ -200,6 +221,7 @@ impl RecordedChange {
             first: self.is_first_report,
             settled: self.kind == ChangeKind::Held && view.standing(&self.unit)? != Standing::Held,
             reason: reason.map(|reason| reason.as_str().to_owned()),
+            moves: None,
             cells: match view.shared_rules()? {
                 Some(rules) if is_released => self
                     .cells
@@ -224,6 +246,39 @@ impl ChangedCell {
             after: difference.other,
         })
     }
+}
+
+/// The delegates that each of these leaves has moved in the view's contest. The leaves descend.
+fn delegate_moves<T: Tables>(
+    view: &View<'_, T>,
+    leaves: impl Iterator<Item = LeafIndex>,
+) -> Result<BTreeMap<LeafIndex, Sentence>, Fault> {
+    let (mut moves, mut leaves, close) = (BTreeMap::new(), leaves.peekable(), view.closed()?);
+    let has_delegates = view
+        .shared_rules()?
+        .is_some_and(|it| it.national_rule().is_some());
+    let summary =
+        (has_delegates && leaves.peek().is_some()).then(|| Summary::read(view, Shown::Released));
+    let progress = summary.transpose()?.flatten().map(|it| it.progress());
+    let is_whole =
+        progress.is_some_and(|it| it.unpublished == 0 && (it.not_reported == 0 || close.is_some()));
+    let Some(mut scenario) = is_whole.then(|| view.scenario()).transpose()?.flatten() else {
+        return Ok(moves);
+    };
+    for leaf in (0..view.tree_size()?.get()).rev().map(LeafIndex::new) {
+        let is_first =
+            |it: &UnitChange| it.deeds.contains(&UnitEvent::Reported) && !it.unit.is_canary();
+        let was_counting =
+            close.is_none_or(|it| leaf < it) && view.unit_changes(leaf)?.iter().any(is_first);
+        if was_counting || leaves.peek().is_none() {
+            break;
+        }
+        let after = leaves.next_if_eq(&leaf).and_then(|_| scenario.ranking());
+        view.undo(&mut scenario, leaf)?;
+        let sentence = after.and_then(|it| it.delegate_moves(&scenario.ranking()?));
+        moves.extend(sentence.map(|it| (leaf, it.into())));
+    }
+    Ok(moves)
 }
 
 /// The cells in which two reports differ; `None` if their sheets are equal. Without a report every cell is 0.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use caucus::{Roster, Rules, Standing, UnitId, Worksheet};
 use ledger::{Fault, Release, Tables, UnitChange, UnitEvent, UnitView, View};
-use merkle::{LeafHash, LeafIndex};
+use merkle::LeafIndex;
 use receipt::leaf::{Answered, ClaimedCell, Leaf};
 use serde::Serialize;
 
@@ -18,8 +18,8 @@ use crate::Shown;
 #[derive(Debug, Clone, Default)]
 pub struct DisputeLog {
     acts: Vec<Arc<LoggedAct>>,
-    /// By the hash of the dispute.
-    answers: BTreeMap<LeafHash, Arc<(Answered, SignedAct)>>,
+    /// The leaves that have answered a dispute. A correction can do that too.
+    answers: BTreeMap<LeafIndex, SignedAct>,
 }
 
 #[derive(Debug)]
@@ -32,7 +32,7 @@ struct LoggedAct {
 #[derive(Debug)]
 enum Subject {
     /// Each claim comes with the number in the disputed report.
-    Dispute(LeafHash, Vec<(ClaimedCell, u64)>),
+    Dispute(Vec<(ClaimedCell, u64)>),
     Review {
         decision: &'static str,
         changed: bool,
@@ -176,12 +176,10 @@ impl DisputeLog {
         let Some((leaf, act)) = SignedAct::parse(&entry, index, time) else {
             return Ok(());
         };
+        if has_event(UnitEvent::Answered) {
+            self.answers.insert(index, act.clone());
+        }
         let subject = match (leaf, decision) {
-            (Leaf::Answer(answer), _) => {
-                let record = Arc::new((answer.upheld, act));
-                self.answers.insert(answer.to, record);
-                return Ok(());
-            }
             (Leaf::Dispute(dispute), _) => {
                 let report = change.before.head.map(|head| view.figures_of(&head));
                 let report = report.transpose()?.flatten();
@@ -189,7 +187,7 @@ impl DisputeLog {
                     let reported = sheet_value(report.as_ref(), &claim);
                     (claim, reported.unwrap_or_default())
                 });
-                Subject::Dispute(merkle::leaf_hash(&entry), claims.collect())
+                Subject::Dispute(claims.collect())
             }
             (_, Some((_, decision))) => Subject::Review {
                 decision,
@@ -226,7 +224,7 @@ impl DisputeLog {
             let about = AboutUnit::new(&roster, &rules, unit, shown);
             let act = logged.act.redacted(&about);
             match &logged.subject {
-                Subject::Dispute(hash, claims) => {
+                Subject::Dispute(claims) => {
                     let claims = claims.iter().filter(|_| !about.withheld);
                     let claimed_cells = claims.clone().map(|(claim, _)| &claim.cell);
                     if contest.is_some_and(|id| !concerns_contest(id, claimed_cells)) {
@@ -234,7 +232,7 @@ impl DisputeLog {
                     }
                     let cells = claims.map(|claim| DisputedCell::new(&rules, unit, claim));
                     let cells = cells.collect();
-                    list.disputes.push(self.dispute(hash, about, act, cells));
+                    list.disputes.push(self.dispute(unit, about, act, cells));
                 }
                 Subject::Review { decision, changed } => list.reviews.push(ListedReview {
                     about,
@@ -250,12 +248,17 @@ impl DisputeLog {
 
     fn dispute(
         &self,
-        hash: &LeafHash,
+        unit: &UnitView,
         about: AboutUnit,
         act: SignedAct,
         cells: Vec<DisputedCell>,
     ) -> ListedDispute {
-        let answer = self.answers.get(hash).map(Arc::as_ref);
+        let dispute = unit
+            .disputes
+            .iter()
+            .find(|it| it.leaf.index.get() == act.leaf);
+        let answer = dispute.and_then(|it| it.answer);
+        let answer = answer.and_then(|(leaf, upheld)| Some((upheld, self.answers.get(&leaf)?)));
         ListedDispute {
             state: match answer {
                 None => "open",

@@ -3,7 +3,7 @@
 
 use std::slice;
 
-use caucus::{Difference, Rules, UnitId, Worksheet};
+use caucus::{Difference, FindingCode, Rules, UnitId, Worksheet};
 use ledger::{Fault, LeafChange, Tables, UnitEvent, UnitView, View};
 use merkle::LeafIndex;
 use receipt::Leaf;
@@ -90,12 +90,8 @@ fn events<T: Tables>(
     trail: &[LeafChange],
 ) -> Result<Vec<StoryEvent>, Fault> {
     let figures_now = figures_after(view, trail)?;
-    // A second entry may come before the report, and is then compared with that.
-    let mut unit_changes = trail.iter().flat_map(|change| &change.units);
-    let first_report = unit_changes.find_map(|it| it.before.head.or(it.after.head));
-    let mut figures_then = first_report.map_or(Ok(None), |head| view.figures_of(&head))?;
     let mut events = Vec::new();
-    for change in trail {
+    for (position, change) in trail.iter().enumerate() {
         let Some(leaf) = leaf_of(view, change)? else {
             continue;
         };
@@ -114,6 +110,10 @@ fn events<T: Tables>(
             .any(|it| it.after.head != it.before.head);
         let new_figures = has_new_report.then(|| figures_after(view, slice::from_ref(change)));
         let new_figures = new_figures.transpose()?.flatten();
+        // A record that comes while no report counts is compared with the next report.
+        let mut unit_changes = trail.iter().skip(position).flat_map(|change| &change.units);
+        let report = unit_changes.find_map(|it| it.before.head.or(it.after.head));
+        let figures_then = report.map_or(Ok(None), |head| view.figures_of(&head))?;
         // A review that takes another record states no figures itself.
         let compared_with = |figures: &Option<Worksheet>| match (figures, &new_figures) {
             (Some(figures), Some(new_figures)) => caucus::differences(rules, figures, new_figures),
@@ -122,7 +122,6 @@ fn events<T: Tables>(
         };
         let (cells, outdated) = (compared_with(&figures_then), compared_with(&figures_now));
         let is_equal = figures_then.as_ref().map(|_| cells.is_empty());
-        figures_then = new_figures.or(figures_then);
         if let Some(kind) = kind_of(change, &leaf, is_equal) {
             let outdated = outdated.into_iter().map(|it| Difference {
                 head: it.other,
@@ -212,7 +211,7 @@ fn story_cells(rules: &Rules, differences: Vec<Difference>) -> Vec<StoryCell> {
     cells.collect()
 }
 
-/// `None` for a leaf that is no news about the figures. `is_equal` is `None` if the unit never had any.
+/// `None` for a leaf that is no news about the figures. `is_equal` is `None` if there are none to compare it with.
 fn kind_of(change: &LeafChange, leaf: &Leaf, is_equal: Option<bool>) -> Option<&'static str> {
     let unit = change.units.first()?;
     let is_adopted = unit.deeds.contains(&UnitEvent::Adopted);
@@ -228,7 +227,8 @@ fn kind_of(change: &LeafChange, leaf: &Leaf, is_equal: Option<bool>) -> Option<&
             (UnitEvent::Attested, Some(false)) => "differs",
             (UnitEvent::Attested, _) if leaf.worksheet().is_none() => "agrees_in_part",
             (UnitEvent::Attested, _) => "agrees",
-            (UnitEvent::Accepted, _) if unit.after.head == unit.before.head => "accepted",
+            (UnitEvent::Accepted, _) if keeps_figures(leaf) => "kept",
+            (UnitEvent::Accepted, _) => "accepted",
             (UnitEvent::Recounted, _) if is_adopted => "recounted",
             (UnitEvent::Recanvassed, _) if is_adopted => "changed",
             (UnitEvent::Taken, _) => "changed",
@@ -244,6 +244,12 @@ fn kind_of(change: &LeafChange, leaf: &Leaf, is_equal: Option<bool>) -> Option<&
             _ => return None,
         })
     })
+}
+
+/// Whether a review accepts the figures that count although other records differ.
+fn keeps_figures(leaf: &Leaf) -> bool {
+    let codes = [FindingCode::RivalDiffers, FindingCode::AttestDiffers].map(FindingCode::as_str);
+    matches!(leaf, Leaf::Review(review) if review.findings.iter().any(|it| codes.contains(&it.as_str())))
 }
 
 const fn is_upheld(leaf: &Leaf) -> bool {

@@ -1,8 +1,9 @@
 //! The published sums of the whole election and of its areas.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::num::NonZeroUsize;
 
-use caucus::{ColumnId, DelegateRule, Delegates, Ranking, ResultRow, Results, Rules, Standing};
+use caucus::{ColumnId, DelegateRule, Ranking, ResultRow, Results, Rules, Standing};
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 use merkle::LeafIndex;
 use receipt::ElectionKind;
@@ -18,7 +19,7 @@ use super::outcome::CountySupport;
 use crate::canvass::PaperCounts;
 use crate::map::Map;
 use crate::summary::current_sheet;
-use crate::{Announcement, Progress, Shown, Summary, precincts};
+use crate::{Announcement, District, Progress, Shown, Summary, precincts};
 
 /// The first screen of the results page. For a whole election with contests it has `contests` instead of `groups`,
 /// `room` and values.
@@ -82,6 +83,9 @@ pub struct Totals {
     /// In a count with national delegates: the rule that divides them, in English.
     #[serde(skip_serializing_if = "Option::is_none")]
     national_rule: Option<String>,
+    /// How many precincts were closed without a report; absent if none was. `progress` leaves them out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    not_met: Option<NonZeroUsize>,
     /// The whole election.
     whole: Area,
     /// The holds in force.
@@ -97,6 +101,12 @@ pub struct Counties {
     #[serde(rename = "counties")]
     areas: Vec<Area>,
     pools: Vec<Area>,
+    /// The districts that have national delegates; absent if there are none, and while nothing is published.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    districts: Vec<District>,
+    /// The precincts that were closed without a report, each as `County: name`; absent if none was.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    not_met: Vec<String>,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -122,6 +132,9 @@ struct Group {
     can_lead: bool,
     /// Its national delegates, by these results.
     national: u64,
+    /// Its share in percent, as it is printed; empty if it has none. Absent from nodes of earlier releases.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    share: Option<String>,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -194,11 +207,6 @@ impl Totals {
         }
         let contests = contests::list(view, &rules, &units, colours)?;
         let colours = Some(colours).filter(|_| !whole.values.is_empty());
-        let seats = rules.national().into_iter().flat_map(|national| {
-            let districts = national.districts.iter().map(|(_, seats)| *seats);
-            districts.chain([national.at_large, national.leaders])
-        });
-        let seats = seats.chain(rules.delegate_rule().map(DelegateRule::total));
         Ok(Some(Self {
             election: manifest.header.election.to_string(),
             title: rules.title().to_owned(),
@@ -226,7 +234,8 @@ impl Totals {
             columns: column_names(&rules),
             groups: groups(view, &summary, colours)?,
             sheet_wide: sheet_wide_totals(view, &rules, results, &units)?,
-            national: seats.map(Delegates::get).fold(0, u64::saturating_add),
+            national: rules.national_rule().map_or(0, |it| it.total().get()),
+            not_met: NonZeroUsize::new(view.closed_units()?.len()),
             national_rule: rules.delegate_rule().map(DelegateRule::in_words),
             whole,
             withheld: active_holds(view, &units)?,
@@ -287,7 +296,9 @@ impl Counties {
         };
         // A contest of a few counties is drawn on the map of the whole election.
         let whole_roster = view.of_contest(None).shared_roster()?;
-        let map = whole_roster.and_then(|roster| Map::of(&roster).ok());
+        let map = whole_roster
+            .as_ref()
+            .and_then(|roster| Map::of(roster).ok());
         let counties = roster.counties().filter_map(|it| {
             let rows = summary.results().and_then(|all| all.counties.get(&it.id));
             let ranked_rows = rows.zip(summary.of_county(&it.id));
@@ -302,7 +313,19 @@ impl Counties {
             let ranked_rows = rows.zip(summary.of_pool(&it.id));
             area("satellite", it.id.as_str(), &it.name, ranked_rows)
         });
+        let closed_units = view.closed_units()?;
+        let closed_units = closed_units.iter().zip(whole_roster.iter().cycle());
+        let not_met = closed_units.map(|(unit, roster)| {
+            format!("{}: {}", super::area_name(roster, &rules, unit), unit.name)
+        });
+        let is_shown = summary.progress().included() > 0;
         Ok(Some(Self {
+            districts: if is_shown {
+                District::all(&summary)
+            } else {
+                Vec::new()
+            },
+            not_met: not_met.collect(),
             tree_size: view.tree_size()?.get(),
             areas: counties.collect(),
             pools: pools.collect(),
@@ -359,7 +382,8 @@ fn groups<T: Tables>(
         return Ok(Vec::new());
     }
     let withdrawn = view.withdrawn_groups()?;
-    let national = summary.national();
+    let ranking = summary.ranking();
+    let national = ranking.as_ref().and_then(Ranking::delegates);
     let groups = rules.groups().iter().map(|group| Group {
         id: group.id.to_string(),
         name: group.name.clone(),
@@ -367,6 +391,9 @@ fn groups<T: Tables>(
         withdrawn: withdrawn.contains(&group.id),
         can_lead: group.id.can_lead(),
         national: national.as_ref().map_or(0, |it| it.of(&group.id).get()),
+        share: ranking
+            .as_ref()
+            .map(|it| it.share_of(&group.id).unwrap_or_default()),
     });
     Ok(groups.collect())
 }

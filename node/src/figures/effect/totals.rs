@@ -176,9 +176,7 @@ fn delegates_of(contests: &[Summary]) -> BTreeMap<GroupId, u64> {
     let mut all = BTreeMap::new();
     for summary in contests {
         let contest = summary.rules();
-        if let Some(results) = summary.results()
-            && let Some(national) = caucus::national(contest, results)
-        {
+        if let Some(national) = summary.national() {
             for group in contest.groups() {
                 all.insert(contest.whole_group(&group.id), national.of(&group.id).get());
             }

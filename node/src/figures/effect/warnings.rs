@@ -52,6 +52,7 @@ impl<T: Tables> WarningList<'_, T> {
             self.check_times()?;
             self.check_embargo()?;
             self.check_results();
+            self.check_dispute()?;
             self.check_open_work()?;
             self.check_keys();
         }
@@ -268,6 +269,40 @@ impl<T: Tables> WarningList<'_, T> {
                 format!("{into} has reported already, and its report will stand for {from} too");
             self.add_names(Code::MergedAfterReport, vec![unit.name.clone()], text);
         }
+    }
+
+    /// Tells the reviewer who answers a dispute what depends on its figures.
+    fn check_dispute(&mut self) -> Result<(), Fault> {
+        let (view, Leaf::Answer(answer)) = (View::new(self.tables), self.leaf) else {
+            return Ok(());
+        };
+        let (dispute, mut records) = (view.leaf_by_hash(&answer.to)?, Vec::new());
+        for change in dispute
+            .map(|it| view.unit_changes(it))
+            .transpose()?
+            .unwrap_or_default()
+        {
+            let unit = view.unit(&change.unit)?;
+            records.extend(
+                unit.map(|it| view.open_records_of(&it.unit))
+                    .transpose()?
+                    .unwrap_or_default(),
+            );
+        }
+        records.retain(|it| Some(it.leaf) == dispute);
+        for contest in view.contests()? {
+            if let Some(scenario) = contest.scenario()?
+                && let Some((now, then)) = scenario.ranking().zip(scenario.ranking_with(&records)?)
+                && now.winners() != then.winners()
+            {
+                let moves = then.delegate_moves(&now).map(|it| it.to_string());
+                let change =
+                    moves.unwrap_or_else(|| then.headline_text().trim_end_matches('.').to_owned());
+                let text = format!("the campaign's figures would change the outcome: {change}");
+                self.add_names(Code::DisputeDecides, vec![change], text);
+            }
+        }
+        Ok(())
     }
 
     fn check_keys(&mut self) {

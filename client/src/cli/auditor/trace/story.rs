@@ -56,6 +56,7 @@ fn sentence(event: &v1::StoryEvent, wording: &Wording) -> String {
         "uncounted" => "sent a report that did not count",
         "not_adopted" => "recorded numbers that do not count",
         "accepted" => "accepted the numbers",
+        "kept" => "kept the numbers that counted, and not the other ones",
         "asked" => "asked a question",
         "held" => "put the precinct under review",
         "voided" if changes.is_empty() => "took the report out of the results",

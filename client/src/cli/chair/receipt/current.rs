@@ -86,8 +86,9 @@ impl Current {
             found => found?,
         };
         let current = report.as_ref();
-        let is_current = current_index.is_some()
-            && current.is_some_and(|current| current.hash == receipt.leaf_hash());
+        let is_current = current_index.zip(current).is_some_and(|(index, current)| {
+            current.hash == receipt.leaf_hash() || current.figures_leaf == index
+        });
         let relation_of = |current: &CurrentReport| {
             let mut records = current.other_records.iter();
             records
@@ -145,10 +146,10 @@ impl CurrentReportAnswer {
         };
         let old_index = self.old_index_text();
         let status = match (self.is_current, self.head_leaf_index, self.head_seq) {
-            (true, Some(current_leaf), _) => {
+            (true, ..) => {
                 let state = describe::state_text(self.unit_state.as_deref().unwrap_or("received"));
                 return format!(
-                    "CURRENT: leaf {current_leaf} counts for {unit}; it is {state}{old_index}"
+                    "CURRENT: leaf {index} counts for {unit}; it is {state}{old_index}"
                 );
             }
             (_, Some(current_leaf), Some(seq)) => {

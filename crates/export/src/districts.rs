@@ -1,0 +1,69 @@
+//! The districts that divide national delegates, as the statement and the results page print them.
+
+use caucus::{Allocation, with_commas};
+use serde::Serialize;
+
+use crate::decimal::SDE_DECIMALS;
+use crate::summary::Summary;
+
+/// A district with its own national delegates.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageDistrict"))]
+#[non_exhaustive]
+pub struct District {
+    /// Its id.
+    pub id: String,
+    /// How many delegates it has.
+    pub seats: u64,
+    /// The groups, the best first.
+    pub lines: Vec<DistrictLine>,
+}
+
+/// One group in a district.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(rename = "PageDistrictLine")
+)]
+#[non_exhaustive]
+pub struct DistrictLine {
+    /// Its name.
+    pub name: String,
+    /// Its votes or state delegate equivalents, as they are printed.
+    pub total: String,
+    /// Its share in percent. Null for abstentions, and without a vote.
+    pub share: Option<String>,
+    /// Its delegates. Null while sheets that cannot be right decide them.
+    pub delegates: Option<u64>,
+}
+
+impl District {
+    /// Empty if the contest has no delegates by district, and where the summary has no ranking.
+    pub fn all(summary: &Summary) -> Vec<Self> {
+        let (rules, national) = (summary.rules(), summary.national());
+        let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
+        let districts = rules
+            .national_rule()
+            .into_iter()
+            .flat_map(|it| it.districts);
+        let districts = districts.enumerate().filter(|(_, (id, _))| !id.is_state());
+        let districts = districts.filter_map(|(index, (id, seats))| {
+            let ranking = summary.of_district(&id)?;
+            let allocation: Option<&Allocation> =
+                national.iter().flat_map(|it| it.allocations()).nth(index);
+            let lines = ranking.lines().iter().map(|line| DistrictLine {
+                name: line.name.clone(),
+                total: with_commas(&line.total.decimal(decimals)),
+                share: ranking.share_of(&line.group),
+                delegates: allocation.map(|it| it.of(&line.group).get()),
+            });
+            Some(Self {
+                id: id.to_string(),
+                seats: seats.get(),
+                lines: lines.collect(),
+            })
+        });
+        districts.collect()
+    }
+}
