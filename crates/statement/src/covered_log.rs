@@ -17,8 +17,8 @@ pub struct CoveredLog {
     pub official: Official,
     /// Whether the figures are under embargo at the end of the log.
     pub is_embargoed: bool,
-    /// Whether a later leaf is about a precinct, and does not only publish or withhold it.
-    pub has_later_records: bool,
+    /// The later leaves that are about a precinct, and do not only publish or withhold it: `recount for Mill (entry 9)`.
+    pub later_records: Vec<String>,
     /// The canvass at the end of the log.
     pub canvass: Option<Canvass>,
     /// The outcomes at the end of the log.
@@ -36,7 +36,7 @@ impl CoveredLog {
             Some(it) => TreeSize::new(it.by.get().saturating_add(2)),
             None => view.tree_size()?,
         };
-        let (roster, mut has_later_records) = (view.shared_roster()?, false);
+        let (roster, mut later_records) = (view.shared_roster()?, Vec::new());
         let is_precinct = |id: &UnitId| {
             let unit = roster.as_ref().and_then(|it| Some((it, it.unit(id)?)));
             unit.is_none_or(|(roster, unit)| !roster.is_test_line(unit))
@@ -44,14 +44,24 @@ impl CoveredLog {
         let is_publishing =
             |it: &UnitEvent| matches!(it, UnitEvent::Released | UnitEvent::Withheld);
         for leaf in (size.get()..view.tree_size()?.get()).map(LeafIndex::new) {
-            has_later_records |= view
-                .unit_changes(leaf)?
-                .iter()
-                .any(|it| is_precinct(&it.unit) && !it.deeds.iter().any(is_publishing));
+            let mut changes = view.unit_changes(leaf)?.into_iter();
+            let change =
+                changes.find(|it| is_precinct(&it.unit) && !it.deeds.iter().any(is_publishing));
+            if let Some(change) = change
+                && let Some((unit, act)) =
+                    view.unit(&change.unit)?.zip(view.changes(leaf, 1)?.pop())
+            {
+                let kind = act
+                    .kind
+                    .as_str()
+                    .replace("submission", "report")
+                    .replace("attest", "second entry");
+                later_records.push(format!("{kind} for {} (entry {leaf})", unit.unit.name));
+            }
         }
         Ok(Self {
             size,
-            has_later_records,
+            later_records,
             outcomes: Announcement::of_contests(view, Shown::Everything)?,
             recovery: view.recovery()?,
             root: view.root_at(size)?,

@@ -7,21 +7,21 @@ use ledger::{ContraryRecord, Fault, RecordKind};
 use merkle::LeafIndex;
 use pdf::statement::{Block, Column};
 use receipt::Leaf;
-use receipt::leaf::{Decision, LeafKind};
+use receipt::leaf::{Answered, Decision, LeafKind};
 
-use crate::source::{Contest, Source, capitalise, ending_with_reason};
+use crate::source::{Changes, Source, capitalise, change, ending_with_reason};
 
 /// How many cells of a record are printed.
 const MAX_CELLS: usize = 8;
 
 #[derive(Debug)]
 pub(crate) struct DifferingRecords {
-    /// Each with the places of the contests whose outcome it alone would change.
-    records: Vec<(ContraryRecord, BTreeSet<usize>)>,
-    /// The contests whose outcome the unsettled records would change, alone or together.
-    changed_by_unsettled: BTreeSet<usize>,
+    /// Each with what it alone would change.
+    records: Vec<(ContraryRecord, Changes)>,
+    /// What the unsettled records would change together, or else alone.
+    changed_by_unsettled: Changes,
     /// The same for all records.
-    changed_by_any: BTreeSet<usize>,
+    changed_by_any: Changes,
 }
 
 impl DifferingRecords {
@@ -33,8 +33,16 @@ impl DifferingRecords {
             (changed_contests(source, contrary.iter())?, Vec::new());
         for record in contrary {
             let changed = changed_contests(source, std::iter::once(&record))?;
-            changed_by_unsettled.extend(changed.iter().filter(|_| record.settled_by.is_none()));
-            changed_by_any.extend(&changed);
+            for (contest, moves) in &changed {
+                changed_by_any
+                    .entry(*contest)
+                    .or_insert_with(|| moves.clone());
+                if record.settled_by.is_none() {
+                    changed_by_unsettled
+                        .entry(*contest)
+                        .or_insert_with(|| moves.clone());
+                }
+            }
             records.push((record, changed));
         }
         Ok(Self {
@@ -59,15 +67,18 @@ impl DifferingRecords {
             "signed records differ",
         );
         let records = self.records.iter();
-        let state = match records.filter(|(it, _)| it.settled_by.is_none()).count() {
+        let open_count = records.filter(|(it, _)| it.settled_by.is_none()).count();
+        let state = match open_count {
             0 => "Each was corrected or overruled".to_owned(),
             count => counted_as(with_commas(&count), "is", "are") + " not settled",
         };
         let consequence = if !self.changed_by_unsettled.is_empty() {
-            let outcome = outcome_phrase(source, &self.changed_by_unsettled);
-            format!("If the unsettled figures are right, {outcome} is different")
+            let outcome = source.change_phrase(&self.changed_by_unsettled);
+            format!("If the unsettled figures are right, they change {outcome}")
+        } else if open_count > 0 && source.contests.iter().any(|it| it.announcement.can_change) {
+            "The result above says what can still change".to_owned()
         } else if !self.changed_by_any.is_empty() {
-            let outcome = outcome_phrase(source, &self.changed_by_any);
+            let outcome = source.change_phrase(&self.changed_by_any);
             format!("Figures that were corrected or overruled would have changed {outcome}")
         } else {
             "No outcome above would change if those figures were right".to_owned()
@@ -81,11 +92,11 @@ impl DifferingRecords {
         let mut rows = Vec::new();
         for (record, changed) in &self.records {
             let mut settled = match record.settled_by {
-                Some(leaf) => describe_settlement(source, leaf)?,
+                Some(leaf) => describe_settlement(source, record, leaf)?,
                 None => format!("NOT SETTLED. {}", unsettled_text(source, record)?),
             };
             if !changed.is_empty() {
-                let outcome = outcome_phrase(source, changed);
+                let outcome = source.change_phrase(changed);
                 settled = format!("{settled}\nIts figures would change {outcome}.");
             }
             let kind = capitalise(&record.kind.to_string());
@@ -115,36 +126,18 @@ impl DifferingRecords {
     }
 }
 
-/// The places of the contests whose outcome changes if these records are right. Of one precinct's records the newest is taken.
+/// What changes if all these records are right.
 fn changed_contests<'r>(
     source: &Source<'_>,
-    records: impl Iterator<Item = &'r ContraryRecord>,
-) -> Result<BTreeSet<usize>, Fault> {
-    let newest: BTreeMap<&UnitId, &ContraryRecord> = records.map(|it| (&it.unit.id, it)).collect();
-    let sheets: Vec<_> = newest
-        .into_values()
-        .map(|it| (it, it.sheet_if_correct(&source.night.rules)))
-        .collect();
-    let mut changed = BTreeSet::new();
-    for (index, contest) in source.contests.iter().enumerate() {
-        let (mut scenario, mut has_changed) = (contest.scenario.clone(), false);
-        for (record, sheet) in &sheets {
-            has_changed |=
-                scenario.replace_sheet(&record.unit, record.counted.as_ref(), Some(sheet))?;
+    records: impl Iterator<Item = &'r ContraryRecord> + Clone,
+) -> Result<Changes, Fault> {
+    let mut changes = Changes::new();
+    for (position, contest) in source.contests.iter().enumerate() {
+        if let Some(ranking) = contest.scenario.ranking_with(records.clone())? {
+            changes.extend(change(position, &contest.announcement.ranking, &ranking));
         }
-        changed.extend(
-            (has_changed && scenario.winners() != contest.ranking.winners()).then_some(index),
-        );
     }
-    Ok(changed)
-}
-
-fn outcome_phrase(source: &Source<'_>, indices: &BTreeSet<usize>) -> String {
-    let contests: Vec<&Contest<'_>> = indices
-        .iter()
-        .filter_map(|it| source.contests.get(*it))
-        .collect();
-    source.outcome_phrase(&contests)
+    Ok(changes)
 }
 
 /// The differing cells, in the order of the paper.
@@ -185,7 +178,7 @@ fn unsettled_text(source: &Source<'_>, record: &ContraryRecord) -> Result<String
             "Two reviewers recorded it, but did not adopt it."
         }
         RecordKind::OfClosedPrecinct => {
-            "The precinct was closed or merged, so its figures do not count."
+            "It came after the precinct was closed or merged, and does not count."
         }
         RecordKind::Report | RecordKind::Paper | RecordKind::SecondEntry | _ => {
             "Reviewers have not decided."
@@ -197,12 +190,23 @@ fn unsettled_text(source: &Source<'_>, record: &ContraryRecord) -> Result<String
 }
 
 /// Who has signed a leaf that settles a record, when, and why.
-fn describe_settlement(source: &Source<'_>, index: LeafIndex) -> Result<String, Fault> {
+fn describe_settlement(
+    source: &Source<'_>,
+    record: &ContraryRecord,
+    index: LeafIndex,
+) -> Result<String, Fault> {
     let leaf = source.leaf(index)?;
     let act = match (&leaf, leaf.kind()) {
         (Leaf::Review(it), _) if it.decision == Decision::Accept => {
             "A review kept the figures that count"
         }
+        (Leaf::Recanvass(it) | Leaf::Recount(it), _) if it.adopt == Answered::No => {
+            match record.counted {
+                Some(_) => "Reviewers counted again, and found the same figures",
+                None => "Reviewers decided that it does not count",
+            }
+        }
+        (_, LeafKind::Roster) => "The precinct was closed or merged",
         (_, LeafKind::Review) => "A review took another record",
         (_, LeafKind::Recount) => "A recount was adopted",
         (_, LeafKind::Recanvass) => "A recanvass was adopted",

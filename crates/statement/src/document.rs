@@ -4,7 +4,7 @@ use client_core::clock::{in_words, zone_name};
 use export::canvass::Canvass;
 use export::{Announcement, Official, Shown};
 use jiff::tz::TimeZone;
-use ledger::{Fault, Memory, Recovery, View};
+use ledger::{Fault, Memory, View};
 use pdf::Paper;
 use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
@@ -14,6 +14,9 @@ use crate::differing_records::DifferingRecords;
 use crate::history::History;
 use crate::source::Source;
 use crate::{first_page, totals};
+
+/// The most contests whose tables stand above the signatures.
+const MAX_SIGNED_TABLES: usize = 2;
 
 /// A statement before it is drawn.
 #[derive(Debug)]
@@ -25,8 +28,8 @@ pub struct Document<'v> {
     pub canvass: Canvass,
     /// Whether a large election gets its table by precinct too.
     pub lists_precincts: bool,
-    /// The newest recovery of the log. One after the certification may have lost a later one.
-    recovery: Option<Recovery>,
+    /// What has happened since. A recovery after the certification may have lost a later one.
+    covered: &'v CoveredLog,
     /// The outcomes at the end of the log, if a correction has overtaken the certification.
     new_outcomes: Option<&'v [Announcement]>,
 }
@@ -55,7 +58,7 @@ impl<'v> Document<'v> {
             fingerprint: Fingerprint::of(genesis),
             canvass,
             lists_precincts: false,
-            recovery: covered.recovery,
+            covered,
             new_outcomes: is_outdated.then_some(&covered.outcomes),
         }))
     }
@@ -78,7 +81,8 @@ impl<'v> Document<'v> {
             };
             format!("Corrected since certification. This statement shows what was certified, and is out of date. {consequence}.")
         }));
-        lines.extend(self.recovery.map(|recovery| {
+        lines.extend(self.later_records_text());
+        lines.extend(self.covered.recovery.map(|recovery| {
             format!(
                 "The log was recovered from a copy on {}. Reports, decisions and certifications that the copy lacked \
                  count only if they were sent or signed again.",
@@ -86,6 +90,37 @@ impl<'v> Document<'v> {
             )
         }));
         lines.join("\n")
+    }
+
+    /// What was recorded after the certification, and whether it leaves an outcome open.
+    fn later_records_text(&self) -> Option<String> {
+        const MAX_NAMED: usize = 4;
+        let CoveredLog {
+            later_records,
+            outcomes,
+            ..
+        } = self.covered;
+        let mut names: Vec<String> = later_records.iter().take(MAX_NAMED).cloned().collect();
+        let more = later_records.len() - names.len();
+        names.extend((more > 0).then(|| format!("{more} more")));
+        let contests = self.source.contests.iter().zip(outcomes);
+        let open: Vec<_> = contests
+            .filter(|(_, it)| it.can_change)
+            .map(|it| it.0)
+            .collect();
+        let consequence = (!open.is_empty()).then(|| {
+            format!(
+                " Open precincts could now change {}.",
+                self.source.outcome_phrase(&open)
+            )
+        });
+        (!names.is_empty()).then(|| {
+            format!(
+                "Recorded since, and not in this statement: {}.{}",
+                caucus::listed(&names, "and"),
+                consequence.unwrap_or_default()
+            )
+        })
     }
 
     /// The sections in their order. The last one names `paper` in the command that makes the file again.
@@ -99,14 +134,21 @@ impl<'v> Document<'v> {
         ];
         let new_outcomes = self.new_outcomes.unwrap_or_default();
         blocks.extend(first_page::outcome_section(source, new_outcomes));
+        let contests = source.contests.iter();
+        let tables = contests
+            .clone()
+            .flat_map(|it| totals::contest_tables(source, it));
         let evidence = first_page::evidence_section(source, &self.canvass, &differing, &history)?;
-        blocks.extend(evidence);
         let (code, signatures) = self.certification()?.unzip();
-        blocks.extend(signatures.into_iter().flatten());
-        blocks.push(Block::PageBreak);
-        for contest in &source.contests {
-            blocks.extend(totals::contest_tables(source, contest));
+        let signed_part = evidence.into_iter().chain(signatures.into_iter().flatten());
+        let signed_part = signed_part.chain([Block::PageBreak]);
+        // The tables of a long ballot would push the signatures far from the outcomes.
+        if source.contests.len() <= MAX_SIGNED_TABLES {
+            blocks.extend(tables.chain(signed_part));
+        } else {
+            blocks.extend(signed_part.chain(tables));
         }
+        blocks.extend(contests.flat_map(totals::delegate_section));
         let contradicted_units = differing.units();
         blocks.extend(totals::area_tables(
             source,
@@ -169,7 +211,7 @@ impl<'v> Document<'v> {
         let text = format!(
             "Election {}, fingerprint {fingerprint}. Tally {} made this file from the first {} entries of the log. Their root hash is\n{}\n\
              Times are those that the signers state, in the zone {zone}. With the same version of Tally, these commands copy the log, verify every signature and make the \
-             same file, until a correction marks it. The party has the address and certificate of its nodes.\n\
+             same file, until a later record marks it. The party has the address and certificate of its nodes.\n\
              tally log archive COPY --nodes HOST:PORT --ca ca.crt --fingerprint {fingerprint}\n\
              tally statement --from COPY --fingerprint {fingerprint} --time-zone {zone} --paper {paper}{precincts}",
             self.manifest.header.election,

@@ -15,7 +15,8 @@ use crate::source::{Contest, Source};
 /// `new_outcomes` are the outcomes after a correction.
 pub(crate) fn outcome_section(source: &Source<'_>, new_outcomes: &[Announcement]) -> [Block; 2] {
     let rows = source.contests.iter().map(|contest| {
-        let (announcement, winners) = (&contest.announcement, contest.ranking.winners());
+        let (announcement, ranking) = (&contest.announcement, &contest.announcement.ranking);
+        let winners = ranking.winners();
         let update = new_outcomes.iter().find(|it| it.contest == announcement.contest);
         let correction = update
             .map(Announcement::correction)
@@ -29,16 +30,16 @@ pub(crate) fn outcome_section(source: &Source<'_>, new_outcomes: &[Announcement]
         let is_unresolved = winners.write_ins_could_win
             || !winners.tied.is_empty()
             || !winners.withdrawn.is_empty();
-        let prompt = if is_unresolved && announcement.is_certified && contest.ranking.elects() {
+        let prompt = if is_unresolved && announcement.is_certified && ranking.elects() {
             "For the publishers to fill in by hand: who is elected, and how that was settled"
-        } else if announcement.is_certified && contest.ranking.delegates().is_some() && !contest.ranking.is_settled() {
+        } else if announcement.is_certified && ranking.has_open_delegates() {
             "For the publishers to fill in by hand: who gets the other delegates, and how that was settled"
         } else {
             ""
         };
         LabelledRow {
             label: contest.name.clone(),
-            caption: match contest.summary.rules().delegate_rule() {
+            caption: match contest.summary.rules().national_rule() {
                 Some(it) => counted(it.total(), "national delegate"),
                 None => contest.summary.rules().method_in_words().join("; "),
             },
@@ -99,6 +100,8 @@ fn precincts_text(source: &Source<'_>) -> Result<String, Fault> {
         )
     }];
     let nonzero = |count: u64| (count > 0).then(|| with_commas(&count));
+    let closed_count = u64::try_from(source.view.closed_units()?.len()).unwrap_or(u64::MAX);
+    sentences.extend(nonzero(closed_count).map(|it| format!("Another {it} did not meet")));
     sentences.extend(
         nonzero(all.impossible).map(|it| format!("The figures of {it} of them cannot be right")),
     );
@@ -174,6 +177,12 @@ pub(crate) fn unchecked_precincts(
         let unit = source.night.roster.unit(&row.unit);
         let name = unit.map(|it| source.unit_name(it));
         names.entry(label).or_default().extend(name);
+    }
+    for unit in source.view.closed_units()? {
+        names
+            .entry("Did not meet")
+            .or_default()
+            .push(source.unit_name(&unit));
     }
     for (unit, reason) in source.view.unsettled_units()? {
         if reason == OpenReason::Disputed {

@@ -1,15 +1,15 @@
 //! What happened after the close, the changes of the election before it, and the statement that this one replaces.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
-use caucus::{Unit, UnitId, Winners, counted_as};
+use caucus::{Ranking, counted_as};
 use ledger::{Fault, Scenario, UnitChange, UnitEvent};
 use merkle::LeafIndex;
 use pdf::statement::{Block, Column};
-use receipt::leaf::{Amendment, Earlier};
+use receipt::leaf::{Amendment, Answered, Earlier};
 use receipt::{Leaf, ShortCode};
 
-use crate::source::{Contest, Source, capitalise, ending_with_reason};
+use crate::source::{Changes, Contest, Source, capitalise, change, ending_with_reason};
 
 #[derive(Debug, Default)]
 pub(crate) struct History {
@@ -25,7 +25,7 @@ pub(crate) struct History {
 struct ContestRewind<'p> {
     contest: &'p Contest<'p>,
     scenario: Scenario,
-    winners: Winners,
+    ranking: Ranking,
 }
 
 impl History {
@@ -37,7 +37,7 @@ impl History {
         let rewinds = source.contests.iter().map(|contest| ContestRewind {
             contest,
             scenario: contest.scenario.clone(),
-            winners: contest.ranking.winners(),
+            ranking: contest.announcement.ranking.clone(),
         });
         let mut rewinds: Vec<ContestRewind<'_>> = rewinds.collect();
         for index in (0..source.night.log.size.get()).rev().map(LeafIndex::new) {
@@ -125,7 +125,7 @@ impl History {
         Ok(vec![capitalise(&event) + &ending_with_reason(leaf)])
     }
 
-    /// The words for the first close, or for an earlier certification. `rewinds` has the outcomes at that leaf.
+    /// The words for a close, or for an earlier certification. `rewinds` has the outcomes at that leaf.
     fn describe_close(
         &mut self,
         source: &Source<'_>,
@@ -137,17 +137,24 @@ impl History {
             return Ok(None);
         };
         if !view.is_certification(index)? {
-            return Ok((view.closed()? == Some(index)).then(|| "The night was closed.".to_owned()));
+            let again = if view.closed()? == Some(index) {
+                ""
+            } else {
+                " again"
+            };
+            return Ok(Some(format!("The night was closed{again}.")));
         }
         let code = ShortCode::of_leaf(&merkle::leaf_hash(&view.leaf(index)?.unwrap_or_default()));
         if self.predecessor_text.is_empty() {
             let date_and_code = format!("{} (code {code})", source.day(close.header.time));
-            let changed = rewinds
-                .iter()
-                .filter(|it| it.winners != it.contest.ranking.winners());
-            let consequence = match changed.map(|it| it.contest).collect::<Vec<_>>().as_slice() {
-                [] => "No outcome has changed".to_owned(),
-                contests => capitalise(&source.outcome_phrase(contests)) + " has changed since",
+            let changes = rewinds.iter().enumerate();
+            let changes: Changes = changes
+                .flat_map(|(at, it)| change(at, &it.ranking, &it.contest.announcement.ranking))
+                .collect();
+            let consequence = if changes.is_empty() {
+                "No outcome has changed".to_owned()
+            } else {
+                capitalise(&source.change_phrase(&changes)) + " has changed since"
             };
             self.predecessor_text = match view.revoked_certification()? {
                 Some(_) => format!(
@@ -169,24 +176,42 @@ fn undo_and_describe(
     leaf: &Leaf,
     rewinds: &mut [ContestRewind<'_>],
 ) -> Result<Vec<String>, Fault> {
-    let (mut units, mut changed) = (BTreeMap::<UnitId, Unit>::new(), Vec::new());
-    for rewind in rewinds {
+    let (mut units, mut changed) = (BTreeSet::new(), Changes::new());
+    for (position, rewind) in rewinds.iter_mut().enumerate() {
         let undone = rewind.contest.view.undo(&mut rewind.scenario, index)?;
-        if !undone.is_empty() || matches!(leaf, Leaf::Roster(_)) {
-            let old_winners = rewind.scenario.winners();
-            changed.extend((old_winners != rewind.winners).then_some(rewind.contest));
-            rewind.winners = old_winners;
+        if (!undone.is_empty() || matches!(leaf, Leaf::Roster(_) | Leaf::Amend(_)))
+            && let Some(before) = rewind.scenario.ranking()
+        {
+            changed.extend(change(position, &before, &rewind.ranking));
+            rewind.ranking = before;
         }
-        units.extend(undone.into_iter().map(|it| (it.id.clone(), it)));
+        units.extend(undone.into_iter().map(|it| it.id));
     }
-    let changes = source.view.unit_changes(index)?;
-    let sentences = changes
-        .iter()
-        .filter_map(|it| Some(describe_change(it, &source.unit_name(units.get(&it.unit)?))));
-    let mut sentences: Vec<String> = sentences.collect();
+    let mut sentences = Vec::new();
+    for change in source.view.unit_changes(index)? {
+        let name = || {
+            Ok::<_, Fault>(
+                source
+                    .view
+                    .unit(&change.unit)?
+                    .map(|it| source.unit_name(&it.unit))
+                    .unwrap_or_default(),
+            )
+        };
+        if units.contains(&change.unit) && !matches!(leaf, Leaf::Roster(_)) {
+            sentences.push(describe_change(&change, &name()?));
+        }
+        if change.deeds.contains(&UnitEvent::Disputed) {
+            sentences.push(format!("A campaign disputed the figures of {}.", name()?));
+        } else if change.deeds.contains(&UnitEvent::Answered) {
+            let is_rejected = matches!(leaf, Leaf::Answer(it) if it.upheld == Answered::No);
+            let verb = if is_rejected { "rejected" } else { "upheld" };
+            sentences.push(format!("The dispute about {} was {verb}.", name()?));
+        }
+    }
     if !changed.is_empty() {
-        sentences.push(format!("This changed {}.", source.outcome_phrase(&changed)));
-    } else if !sentences.is_empty() {
+        sentences.push(format!("This changed {}.", source.change_phrase(&changed)));
+    } else if !units.is_empty() {
         sentences.push("No outcome changed.".to_owned());
     }
     Ok(sentences)

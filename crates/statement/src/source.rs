@@ -1,6 +1,8 @@
 //! The state from which a statement is made, and the words that its sections share.
 
-use caucus::{Ranking, Unit, listed};
+use std::collections::BTreeMap;
+
+use caucus::{Ranking, Sentence, Unit, listed};
 use client_core::clock::timestamp;
 use export::page::area_name;
 use export::{Announcement, Night, Shown, Summary};
@@ -23,13 +25,21 @@ pub(crate) struct Source<'v> {
     pub(crate) is_multi_area: bool,
 }
 
+/// The positions of the contests whose outcome differs, each with the sentence about the delegates that move.
+pub(crate) type Changes = BTreeMap<usize, Option<Sentence>>;
+
+/// What differs between two rankings of the contest at this position.
+pub(crate) fn change(position: usize, before: &Ranking, after: &Ranking) -> Changes {
+    let differs = before.winners() != after.winners();
+    Changes::from_iter(differs.then(|| (position, after.delegate_moves(before))))
+}
+
 /// One count, with all reports.
 #[derive(Debug)]
 pub(crate) struct Contest<'v> {
     pub(crate) view: View<'v, Memory>,
     pub(crate) name: String,
     pub(crate) summary: Summary,
-    pub(crate) ranking: Ranking,
     pub(crate) announcement: Announcement,
     pub(crate) scenario: Scenario,
 }
@@ -49,8 +59,7 @@ impl<'v> Source<'v> {
             let (rules, contest) = (summary.rules(), summary.rules().contest());
             let view = view.of_contest(contest.map(|it| it.id));
             let announcement = Announcement::read(&view, &summary)?;
-            let inputs = (summary.ranking(), announcement, view.scenario()?);
-            if let (Some(ranking), Some(announcement), Some(scenario)) = inputs {
+            if let Some((announcement, scenario)) = announcement.zip(view.scenario()?) {
                 let name = contest
                     .map_or_else(|| rules.title(), |it| &it.name)
                     .to_owned();
@@ -58,7 +67,6 @@ impl<'v> Source<'v> {
                     view,
                     name,
                     summary,
-                    ranking,
                     announcement,
                     scenario,
                 });
@@ -100,6 +108,21 @@ impl<'v> Source<'v> {
             _ if !self.night.rules.has_contests() => "the outcome".to_owned(),
             ..=MAX_NAMES => format!("the outcome of {}", listed(&names, "and")),
             count => format!("the outcome of {count} contests"),
+        }
+    }
+
+    /// `the outcome (1 delegate moves from Ash to Elm)`.
+    pub(crate) fn change_phrase(&self, changes: &Changes) -> String {
+        let contests = changes.keys().filter_map(|it| self.contests.get(*it));
+        let outcome = self.outcome_phrase(&contests.collect::<Vec<_>>());
+        let moves: Vec<String> = changes
+            .values()
+            .flatten()
+            .map(ToString::to_string)
+            .collect();
+        match moves.as_slice() {
+            [] => outcome,
+            moves => format!("{outcome} ({})", moves.join("; ")),
         }
     }
 

@@ -4,16 +4,15 @@ use std::collections::BTreeSet;
 use std::iter::once;
 
 use caucus::{
-    Allocation, Delegates, Line, NationalDelegates, Ranking, ResultRow, Roster, Rules, Sde, Seat,
-    Unit, UnitId,
+    Allocation, Delegates, Line, NationalDelegates, Ranking, ResultRow, Roster, Rules, Unit, UnitId,
 };
-use export::{Figures, Summary, with_commas};
+use export::{District, Figures, Summary, with_commas};
 use pdf::statement::{Block, Column};
 
 use crate::source::{Contest, Source, capitalise};
 
 /// As many columns of numbers as fit beside a name.
-const MAX_COLUMNS: usize = 7;
+const MAX_COLUMNS: usize = 8;
 
 /// An election with more precincts, in several counties, lists them only on request.
 const MAX_PRECINCTS: usize = 100;
@@ -29,10 +28,7 @@ enum Measure<'r> {
     /// The sum of columns that ranks the candidates of a count.
     Result,
     Equivalents,
-    /// The part that a line has of the sum of all lines.
-    Share(&'r Sde),
-    /// The part that a line has of the base of the threshold.
-    ShareOfBase(&'r Ranking),
+    Share(&'r Ranking),
     Delegates(&'r NationalDelegates),
 }
 
@@ -56,7 +52,7 @@ impl<'r> Measure<'r> {
             Self::Column(_, name) => name,
             Self::Result => "result",
             Self::Equivalents => "state delegate equivalents",
-            Self::Share(_) | Self::ShareOfBase(_) => "share",
+            Self::Share(_) => "share",
             Self::Delegates(_) => "delegates",
         })
     }
@@ -69,10 +65,8 @@ impl<'r> Measure<'r> {
             Self::Column(position, _) => row.numbers.get(position).map(with_commas),
             Self::Result => Some(with_commas(&row.of(rules, rules.form().result()))),
             Self::Equivalents => Some(with_commas(&row.sde.decimal(4))),
-            Self::Share(sum) => line.total.percent_of(sum, 1).map(|it| format!("{it}%")),
+            Self::Share(ranking) => ranking.share_of(&line.group).map(|it| format!("{it}%")),
             Self::Delegates(seats) => Some(seats.of(&line.group).to_string()),
-            Self::ShareOfBase(_) if line.group.is_abstention() => None,
-            Self::ShareOfBase(ranking) => ranking.share_of_base(line).map(|it| format!("{it}%")),
         });
         number.unwrap_or_else(|| "-".to_owned())
     }
@@ -80,18 +74,12 @@ impl<'r> Measure<'r> {
 
 /// The totals of one count, in the order of its ranking.
 pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> {
-    let Contest {
-        summary, ranking, ..
-    } = contest;
+    let (summary, ranking) = (&contest.summary, &contest.announcement.ranking);
     let (rules, lines) = (summary.rules(), ranking.lines());
     let totals = summary.results().map_or(&[][..], |it| &it.statewide);
-    let sum: Sde = lines.iter().map(|line| line.total.clone()).sum();
     let national = ranking.delegates();
     let mut measures = Measure::all(rules);
-    measures.push(match ranking.threshold() {
-        Some(_) => Measure::ShareOfBase(ranking),
-        None => Measure::Share(&sum),
-    });
+    measures.push(Measure::Share(ranking));
     measures.extend(national.as_ref().map(Measure::Delegates));
     let name_heading = if rules.is_question() {
         "Answer"
@@ -102,7 +90,7 @@ pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<
     let mut blocks = vec![Block::Heading(heading.to_owned())];
     for measures in measures.chunks(MAX_COLUMNS) {
         let rows = lines.iter().map(|line| {
-            let remark = outcome_label(contest, line);
+            let remark = contest.announcement.label(line);
             let numbers = measures.iter().map(|it| it.cell_text(rules, totals, line));
             let cells = once(line_name(line))
                 .chain(numbers)
@@ -114,28 +102,56 @@ pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<
     }
     let notes = footnotes(source, contest, totals);
     blocks.push(Block::SmallPrint(caucus::with_full_stops(notes)));
-    blocks.extend(delegate_section(contest));
     blocks
 }
 
-/// The table of the parts if there are several, and the rule. Empty in a count without delegates.
-fn delegate_section(contest: &Contest<'_>) -> Vec<Block> {
-    let Some(rule) = contest.summary.rules().delegate_rule() else {
+/// The rule, the table of the parts if there are several, and the figures of each district. Empty without delegates.
+pub(crate) fn delegate_section(contest: &Contest<'_>) -> Vec<Block> {
+    let Some(rule) = contest.summary.rules().national_rule() else {
         return Vec::new();
     };
-    let mut blocks = match contest.ranking.delegates() {
-        Some(delegates) if rule.total() != rule.at_large => delegate_table(contest, &delegates),
-        Some(_) | None => Vec::new(),
-    };
-    blocks.push(Block::SmallPrint(format!(
-        "{} The party's own rules decide who gets its delegates, and whether it has others than these.",
-        rule.in_words()
-    )));
+    let mut heading = vec!["National delegates"];
+    heading.extend(contest.summary.rules().contest().map(|it| it.name.as_str()));
+    let mut blocks = vec![
+        Block::Heading(heading.join(": ")),
+        Block::SmallPrint(format!(
+            "{} The party's own rules decide who gets its delegates, and whether it has others than these.",
+            rule.in_words()
+        )),
+    ];
+    let delegates = contest
+        .announcement
+        .ranking
+        .delegates()
+        .filter(|_| rule.total() != rule.at_large);
+    blocks.extend(delegates.iter().flat_map(|it| delegate_table(contest, it)));
+    let measure = contest
+        .summary
+        .rules()
+        .award()
+        .map_or("Votes", |_| "State delegate equivalents");
+    for district in District::all(&contest.summary) {
+        let rows = district.lines.into_iter().map(|it| {
+            let numbers = [
+                Some(it.total),
+                it.share.map(|it| it + "%"),
+                it.delegates.map(|it| it.to_string()),
+            ];
+            let numbers = numbers.map(|it| it.unwrap_or_else(|| "-".to_owned()));
+            (false, once(it.name).chain(numbers).collect())
+        });
+        let headings = [measure, "Share", "Delegates"].map(str::to_owned);
+        blocks.push(table(
+            &format!("District {}", district.id),
+            headings.into_iter(),
+            rows,
+        ));
+    }
     blocks
 }
 
 fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<Block> {
-    let lines = contest.ranking.lines().iter();
+    let lines = contest.announcement.ranking.lines().iter();
     let winning_lines = lines.filter(|it| delegates.of(&it.group) > Delegates::ZERO);
     let districts = delegates.districts.iter().map(|(id, it)| {
         let name = if id.is_state() {
@@ -183,32 +199,17 @@ fn footnotes(source: &Source<'_>, contest: &Contest<'_>, totals: &[ResultRow]) -
                 .to_owned(),
         );
     }
-    if let Some(threshold) = contest.ranking.threshold() {
+    if let Some(threshold) = contest.announcement.ranking.threshold() {
         let base = with_commas(&threshold.base);
         notes.push(format!("Shares are of {base} {}", rules.base_name()));
     } else if rules.method().marks() > 1 {
         notes.push("Shares are of all marks".to_owned());
+    } else if rules.delegate_rule().is_some()
+        && rules.groups().iter().any(|it| it.id.is_abstention())
+    {
+        notes.push("Shares leave out the abstentions".to_owned());
     }
     notes
-}
-
-/// What the certified figures mean for a line.
-fn outcome_label(contest: &Contest<'_>, line: &Line) -> &'static str {
-    let (announcement, winners) = (&contest.announcement, contest.ranking.winners());
-    let is_in_favour = contest.ranking.in_favour() == Some(line);
-    match announcement.passed.filter(|_| is_in_favour) {
-        _ if !announcement.is_certified => "",
-        Some(true) => "Passed",
-        Some(false) => "Failed",
-        None if !contest.ranking.elects() => "",
-        None if winners.elected.contains(&line.group) => "Elected",
-        None => match line.seat {
-            Seat::Tied => "Tied",
-            Seat::Short => "Too few",
-            Seat::In => "Not settled",
-            Seat::Out | Seat::Never | _ => "",
-        },
-    }
 }
 
 /// The tables by county and by precinct. The `contradicted_units` precincts have a contrary record.
@@ -256,7 +257,10 @@ pub(crate) fn area_tables(
 
 /// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
 fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<Block> {
-    let (rules, lines) = (contest.summary.rules(), contest.ranking.lines());
+    let (rules, lines) = (
+        contest.summary.rules(),
+        contest.announcement.ranking.lines(),
+    );
     let statewide = contest.summary.results().map(|it| it.statewide.clone());
     let total = ("Total".to_owned(), statewide.unwrap_or_default());
     let (measures, sheet_wide) = match rules.award() {

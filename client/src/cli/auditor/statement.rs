@@ -1,4 +1,4 @@
-//! `tally statement`: the certified result as a PDF. Later leaves change it only by a correction or a recovery.
+//! `tally statement`: the certified result as a PDF. A reprint also says what has happened since.
 
 use std::path::{Path, PathBuf};
 
@@ -95,7 +95,7 @@ impl PrintStatement {
         })?;
         if let Some(latest) = log.canvass.as_ref().filter(|latest| {
             let certified = &document.canvass;
-            log.has_later_records
+            !log.later_records.is_empty()
                 || latest.lead != certified.lead
                 || latest.contests != certified.contests
         }) {
