@@ -81,7 +81,7 @@ export function parseRules(text: string): Rules {
   const title = lines.value("title", placeName);
   lines.optional("telephone", telephone);
   if (lines.optional("first-results", localTime) !== null) lines.flag("embargo");
-  lines.flag("safeguards");
+  if (lines.flag("safeguards")) lines.optional("level", oneOf("4"));
   const form = lines.has("viability") ? null : readForm(lines);
   const award = form === null ? IOWA_2020 : lines.has("award") ? readAward(lines, form) : null;
   if (award !== null) thresholds(lines);

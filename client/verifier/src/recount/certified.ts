@@ -3,13 +3,11 @@
  * rows of the state, and the hash of a file with the rows of all areas. Both include the test line.
  */
 import { base64, sha256, utf8 } from "../bytes.js";
-import type { Unit } from "../files.js";
 import type { ContestRecount } from "./contest.js";
 import { exact } from "./fraction.js";
 import { type Certification, label, type Night, type Part, rowOf } from "./night.js";
 import { winnersOf } from "./outcome.js";
 import { Precincts } from "./precincts.js";
-import { EXIT, Problem } from "./problem.js";
 import { field, type LogRecord } from "./records.js";
 import { hasVotes, printOf } from "./sheets.js";
 import { areasOf, type Row, ratios, rowsOf, type Sheets, sumOf } from "./sums.js";
@@ -37,7 +35,7 @@ export function compareCertified(now: Precincts, contests: ContestRecount[]): Ou
     });
     const winners = isOfficial ? winnersOf(now, contest.part) : null;
     const stands = change === null || winners?.print === printAt(change.certified, contest.part);
-    contest.compareOutcome(stands ? winners : null, change === null);
+    contest.compareOutcome(stands ? winners : null, !isOfficial ? "counting" : change ? "corrected" : "certified");
   }
   if (isRevoked) return { result: "not_checked", sentence: "A key of the certification was revoked as stolen." };
   if (certification === null || then === null)
@@ -88,20 +86,8 @@ function mayChangeOutcome({ by }: Certification, { night }: Precincts): boolean 
 
 /** The same figures give another outcome if a sheet that cannot be right was accepted since, or has lost its acceptance. */
 function changedOutcome(then: Precincts, now: Precincts): string | null {
-  const codesOf = (precincts: Precincts, unit: Unit): string =>
-    [...new Set(precincts.accepted(unit).filter((code) => CONTRADICTIONS.includes(code)))].sort().join();
-  for (const part of now.night.parts) {
-    const after = winnersOf(now, part);
-    const unit = now.night.unitsOf(part).find((one) => codesOf(then, one) !== codesOf(now, one));
-    if (after.isUnsure && unit !== undefined) {
-      const why = `a review of ${label(unit)} may have changed an outcome, and only the nodes' own program checks such sheets`;
-      const advice =
-        "ask the publishers to certify again, or compare `tally statement --from ARCHIVE` with the results";
-      throw new Problem(EXIT.incomplete, "the recount cannot decide whether the certification stands", why, advice);
-    }
-    if (printAt(then, part) !== after.print) return `the outcome of ${part.name ?? "the election"} has changed`;
-  }
-  return null;
+  const part = now.night.parts.find((one) => printAt(then, one) !== winnersOf(now, one).print);
+  return part === undefined ? null : `the outcome of ${part.name ?? "the election"} has changed`;
 }
 
 /** The outcome that a contest had at an earlier time. */
@@ -109,17 +95,6 @@ function printAt(then: Precincts, { id }: Part): string | undefined {
   const part = then.night.parts.find((one) => one.id === id);
   return part && winnersOf(then, part).print;
 }
-
-/** The findings of figures that cannot be right. */
-const CONTRADICTIONS = [
-  "E_must",
-  "E_above_roster",
-  "E_first_gt_attendance",
-  "E_final_gt_attendance",
-  "E_final_gt_first",
-  "E_over_awarded",
-  "E_award_without_votes",
-];
 
 const changesNames = ({ type, edits }: LogRecord): boolean =>
   type === "roster" || edits.some(({ kind }) => kind !== "telephone");

@@ -8,7 +8,7 @@ import { holders, openSeats } from "./delegates.js";
 import { Differences } from "./differences.js";
 import { exact, type Fraction, percent, rounded, times } from "./fraction.js";
 import { label, type Night, type Part, rowOf } from "./night.js";
-import { delegatesOf, type Winners } from "./outcome.js";
+import { decidedDelegates, delegatesOf, type Winners } from "./outcome.js";
 import type { Precincts } from "./precincts.js";
 import { type Json, list, object, type Published, shown } from "./published.js";
 import { type Area, areasOf, columnsOf, type Row, ratios, rowsOf, sumOf } from "./sums.js";
@@ -60,21 +60,15 @@ export class ContestRecount {
     return group === null ? "the room" : (this.part.groups.find(({ id }) => id === group)?.name ?? group);
   }
 
-  /**
-   * `winners` are null unless they were certified. After a correction a file may name no winner. Files of earlier releases
-   * have no outcome.
-   */
-  compareOutcome(winners: Winners | null, isUnchanged: boolean): void {
+  /** `winners` are null unless they were certified, and have not changed. Files of earlier releases have no outcome. */
+  compareOutcome(winners: Winners | null, stage: string): void {
     const stated = object(this.file.json.outcome);
     if (this.file.json.outcome === undefined) return;
-    const namesNobody = shown(stated.elected) === "[]" && stated.passed === null;
-    const mayNameNobody = !isUnchanged || (winners?.isUnsure === true && stated.is_final === false);
-    const named = namesNobody && mayNameNobody ? null : winners;
-    const { elected = [], passed = null } = named ?? {};
+    const { elected = [], passed = null } = winners ?? {};
     const names = elected.map((id) => this.nameOf(id));
-    const isCertified = isUnchanged && named !== null && named.print !== "in doubt";
-    const isFinal = isCertified && named.isSettled && stated.can_change !== true;
-    this.differences.members("the outcome", stated, { elected, elected_names: names, passed, is_final: isFinal });
+    const isCertified = stage === "certified";
+    const isFinal = isCertified && winners?.isSettled === true && stated.can_change !== true;
+    this.differences.members("the outcome", stated, { stage, elected, elected_names: names, passed, is_final: isFinal });
     if (isCertified && passed !== null) this.outcome = passed ? "Passed" : "Failed";
     if (isCertified && names.length > 0) this.outcome = `Elected: ${names.join("; ")}`;
   }
@@ -84,7 +78,9 @@ export class ContestRecount {
     const units = [...this.counted].flatMap(([unit, { [basis]: rows }]) =>
       rows === null || night.isTestLine(unit) ? [] : [{ unit, rows }],
     );
-    const parts = basis === "recomputed" && night.rules.award === null ? null : delegatesOf(night, part, units);
+    const hasBasis = basis !== "recomputed" || night.rules.award !== null;
+    const ofBasis = hasBasis ? delegatesOf(night, part, units) : null;
+    const parts = basis === "reported" ? decidedDelegates(this.precincts, part, units) : ofBasis;
     const expected = (parts ?? []).flatMap(({ name, seats }) =>
       part.groups.map(({ id }) => ({ key: `${name} ${id}`, delegates: seats.get(id) ?? 0n })),
     );
@@ -151,7 +147,7 @@ export class ContestRecount {
   }
 
   private compareHead(unit: Unit, entry: Json, head: Head | undefined): void {
-    const [where, named, standings] = [label(unit), object(entry.head), this.precincts.standings(unit)];
+    const [where, named] = [label(unit), object(entry.head)];
     const [ours, theirs] = [head?.record.index, named.leaf].map((leaf) =>
       leaf === undefined ? "no report" : `leaf ${shown(leaf)}`,
     );
@@ -161,9 +157,7 @@ export class ContestRecount {
       const hash = hex(fromBase64(head.record.hash) ?? new Uint8Array());
       this.differences.members(where, named, { leaf_hash: hash, seq: head.seq });
     }
-    if (!standings.includes(shown(entry.standing))) {
-      this.differences.members(where, entry, { standing: standings.join(" or ") });
-    }
+    this.differences.members(where, entry, { standing: this.precincts.standing(unit) });
   }
 
   private compareFigures(unit: Unit, entry: Json, { source }: Head, ratio: Fraction): void {

@@ -1,9 +1,4 @@
-/**
- * Follows a precinct through its records, and derives which one counts and whether it is confirmed.
- *
- * A chair cannot correct a report that is confirmed. A sheet with a fault in its arithmetic is not confirmed, and the
- * recount does not know every such fault. So a precinct can have several courses, until a later record names its head.
- */
+/** Follows a precinct through its records, and derives which one counts and whether it is confirmed. */
 import { field, type LogRecord, type Signer } from "./records.js";
 import { areOthers, differsFrom, findingsOf, printOf } from "./sheets.js";
 
@@ -19,14 +14,16 @@ export interface Head {
 export interface Surroundings {
   /** Whether the election has safeguards, and this is no test line. */
   isGuarded: boolean;
+  /** Whether figures that reviewers choose settle the records before them. */
+  decisionsSettle: boolean;
   isCertified: boolean;
   isPublished: boolean;
   withHash(hash: string | null): LogRecord | undefined;
   /** The last leaf that revoked one of these keys as stolen; -1 if there is none. */
   doubtedBy(signers: Signer[]): number;
   isSuspended(signer: Signer): boolean;
-  /** True only if the nodes surely find no fault in these figures. */
-  isSound(sheet: LogRecord): boolean;
+  /** The errors of a head's figures, each with the last leaf that has raised it. */
+  errorsOf(head: Head): [code: string, leaf: number][];
   /** Whether a second entry states enough to confirm a report. */
   isWhole(entry: LogRecord): boolean;
   /** Those of a signer's entries that are compared with the head. */
@@ -44,62 +41,51 @@ export class Course {
   private settled = new Map<string, LogRecord>();
   private asked = -1;
   private kept = -1;
-  /** The last record after which the precinct was surely confirmed, and possibly so. */
-  private confirmed = { surely: -1, possibly: -1 };
+  /** Whether the precinct was ever confirmed with this head. */
+  private wasConfirmed = false;
 
-  /** The courses after a record. There is none if the record names another head. */
-  after(record: LogRecord, around: Surroundings): Course[] {
+  /** Returns false if the record names another head. The nodes would not have recorded it then. */
+  follow(record: LogRecord, around: Surroundings): boolean {
     const of = field(record, "of");
-    if (of !== null && of !== this.head?.record.hash) return [];
-    const courses = record.type === "submission" ? this.report(record, around) : [this];
+    if (of !== null && of !== this.head?.record.hash) return false;
+    if (record.type === "submission") this.report(record, around);
     if (record.type === "attest") this.enter(record);
     if (record.type === "review") this.review(record, around);
     if (record.type === "void") this.void(record, around);
-    if (field(record, "adopt") === "yes") this.decide(record, record, record.signedBy);
-    for (const course of courses) course.compare(record.index, around);
-    return courses;
+    if (field(record, "adopt") === "yes") this.decide(record, record, record.signedBy, around);
+    return true;
   }
 
-  /** The standings that the precinct can have, as a results file writes them. */
-  standings(around: Surroundings): string[] {
-    if (this.head === null) return ["silent"];
+  /** The standing, as a results file writes it. */
+  standing(around: Surroundings): string {
+    if (this.head === null) return "silent";
     const { isHeld, isAgreed } = this.judge(this.head, around);
-    if (isHeld) return ["held"];
-    return [isAgreed ? "verified" : "received", ...(around.isSound(this.head.source) ? [] : ["held"])];
+    return isHeld ? "held" : isAgreed ? "verified" : "received";
   }
 
-  private report(record: LogRecord, around: Surroundings): Course[] {
+  private report(record: LogRecord, around: Surroundings): void {
     const { seq = 0n, supersedes = "" } = record.report ?? {};
-    if (this.awaited.delete(record.hash)) {
-      this.supersede(supersedes, around);
-      return [this];
-    }
     const { head } = this;
     const follows = head === null || (seq === head.seq + 1n && supersedes === head.record.hash);
-    const isRival = !follows || record.signedBy.some(around.isSuspended) || this.isSettled(around);
-    const beside = isRival === "perhaps" ? this.copy() : this;
-    if (isRival !== false) beside.rivals.set(record, false);
-    if (isRival === true) return [this];
-    if (head === null) this.supersede(supersedes, around);
-    const seen = this.settled.get("E_rival_differs")?.index ?? -1;
-    this.replace({ record, source: record, seq, signers: record.signedBy }, seen);
-    if (beside === this) return [this];
-    beside.confirmed.surely = beside.confirmed.possibly;
-    return [this, beside];
+    if (this.awaited.delete(record.hash)) {
+      this.supersede(supersedes, around);
+    } else if (!follows || record.signedBy.some(around.isSuspended) || this.isSettled(around)) {
+      this.rivals.set(record, false);
+    } else {
+      if (head === null) this.supersede(supersedes, around);
+      const seen = this.settled.get("E_rival_differs")?.index ?? -1;
+      this.replace({ record, source: record, seq, signers: record.signedBy }, seen);
+    }
   }
 
   /** Whether a new report waits for reviewers. */
-  private isSettled(around: Surroundings): boolean | "perhaps" {
+  private isSettled(around: Surroundings): boolean {
     const { head } = this;
     if (around.isGuarded && around.isCertified) return true;
     if (head === null) return false;
     if (head.record.type !== "submission") return true;
-    if (!around.isGuarded) {
-      const standings = this.standings(around);
-      return around.isPublished && standings.includes("verified") && (standings.length === 1 || "perhaps");
-    }
-    if (this.judge(head, around).isAgreed || this.confirmed.surely >= head.record.index) return true;
-    return this.confirmed.possibly >= head.record.index && "perhaps";
+    if (!around.isGuarded) return around.isPublished && this.standing(around) === "verified";
+    return this.wasConfirmed || this.judge(head, around).isAgreed;
   }
 
   /** A report that the head corrects is no rival, and neither are those that it corrects in turn. */
@@ -116,14 +102,16 @@ export class Course {
   private review(record: LogRecord, around: Surroundings): void {
     const decision = field(record, "decision");
     const taken = around.withHash(field(record, "takes"));
-    if (taken !== undefined) this.decide(record, taken, [...taken.signedBy, ...record.signedBy]);
+    if (taken !== undefined) this.decide(record, taken, [...taken.signedBy, ...record.signedBy], around);
     if (decision === "ask") this.asked = record.index;
     if (decision === "hold") this.kept = record.index;
     if (decision === "accept") for (const code of findingsOf(record)) this.settled.set(code, record);
   }
 
-  private decide(record: LogRecord, source: LogRecord, signers: Signer[]): void {
+  private decide(record: LogRecord, source: LogRecord, signers: Signer[], around: Surroundings): void {
+    const isNew = record === source || printOf(source) !== (this.head && printOf(this.head.source));
     this.replace({ record, source, seq: (this.head?.seq ?? 0n) + 1n, signers }, record.index);
+    if (isNew && around.decisionsSettle) this.settled.set("E_rival_differs", record).set("E_attest_differs", record);
   }
 
   /** The oldest rival of other people takes the place of a voided report. */
@@ -141,21 +129,21 @@ export class Course {
   private replace(head: Head | null, seen: number): void {
     for (const rival of this.rivals.keys()) if (rival.index < seen) this.rivals.set(rival, false);
     if ((this.settled.get("E_held_by_review")?.index ?? -1) > this.kept) this.kept = -1;
-    [this.head, this.settled, this.asked] = [head, new Map(), -1];
+    [this.head, this.settled, this.asked, this.wasConfirmed] = [head, new Map(), -1, false];
   }
 
-  private compare(index: number, around: Surroundings): void {
+  /** Call it after each leaf that can change the standing. */
+  compare(around: Surroundings): void {
     if (this.head === null) return;
     for (const rival of this.rivals.keys())
       if (printOf(rival) !== printOf(this.head.source)) this.rivals.set(rival, true);
-    const standings = this.standings(around);
-    if (!standings.includes("verified")) return;
-    this.confirmed = { surely: standings.length === 1 ? index : this.confirmed.surely, possibly: index };
+    this.wasConfirmed ||= this.standing(around) === "verified";
   }
 
   /** Whether the records keep the precinct under review, and whether another person has agreed with its head. */
   private judge(head: Head, around: Surroundings): { isHeld: boolean; isAgreed: boolean } {
     const raised: [string, number][] = [
+      ...around.errorsOf(head),
       ["E_key_doubted", around.doubtedBy(head.signers)],
       ["E_asked", this.asked],
       ["E_held_by_review", this.kept],
@@ -180,15 +168,5 @@ export class Course {
     };
     const witnesses = agreeing.filter(({ signedBy }) => areOthers(head.signers, signedBy));
     return { isHeld: raised.some(isOpen), isAgreed: [...witnesses, ...reviews].some(isTrusted) };
-  }
-
-  private copy(): Course {
-    return Object.assign(new Course(), this, {
-      rivals: new Map(this.rivals),
-      awaited: new Set(this.awaited),
-      entries: new Map(this.entries),
-      settled: new Map(this.settled),
-      confirmed: { ...this.confirmed },
-    });
   }
 }

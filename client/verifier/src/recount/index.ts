@@ -30,7 +30,7 @@ const MAX_DIFFERENCES = 20;
 const CONFIRMED = [
   "CONFIRMED: these results count the right record of every precinct, and have its figures, their sums and the status.",
   "Only the data of the files named above were compared. Compare a page, a press file or a sentence with them yourself.",
-  "The recount does not check a caucus's arithmetic or award a precinct's delegates; `tally log verify` does that.",
+  "The recount takes `can_change` and a caucus's `recomputed` delegates from the file; `tally statement` derives them.",
   "Only the paper sheets show whether the signed figures are true.",
 ];
 

@@ -45,7 +45,7 @@ export class Night {
     this.ruleLines = records.archive.file(manifest.rules).split("\n");
   }
 
-  has(line: "safeguards" | "embargo" | "rounding up"): boolean {
+  has(line: "safeguards" | "level 4" | "embargo" | "rounding up" | "half up"): boolean {
     return this.ruleLines.includes(line);
   }
 
@@ -75,9 +75,11 @@ export class Night {
     return this.ruleValues("must").map((check) => (lacks(check) ? check.replace(" = ", " <= ") : check));
   }
 
-  /** Whether only some voters of a unit have one of its contests. */
-  isSplit({ sheet }: Unit): boolean {
-    return this.ruleValues("sheet").some((line) => line.startsWith(`${sheet} `) && line.includes("("));
+  /** The contests in each pair of brackets of a unit's sheet. Only some voters have them, and none has two of one pair. */
+  splitsOf({ sheet }: Unit): Part[][] {
+    const line = this.ruleValues("sheet").find((one) => one.startsWith(`${sheet} `)) ?? "";
+    const brackets = [...line.matchAll(/\((.*?)\)/g)].map(([, ids = ""]) => ids.split(" "));
+    return brackets.map((ids) => this.parts.filter(({ id }) => ids.includes(id ?? "")));
   }
 
   /** The contests on a unit's sheet. */

@@ -1,6 +1,6 @@
 /** Derives who is elected and what has passed, from all figures that count. */
 import type { Unit } from "../files.js";
-import { contradictions, isWriteIns } from "./arithmetic.js";
+import { errorsOf, isWriteIns } from "./arithmetic.js";
 import { type DividedPart, divide, holders, openSeats, type Votes } from "./delegates.js";
 import { type Night, type Part, rowOf } from "./night.js";
 import type { Precincts } from "./precincts.js";
@@ -12,11 +12,18 @@ export interface Winners {
   passed: boolean | null;
   /** Whether the count decides its contest, and leaves no seat open. */
   isSettled: boolean;
-  /** Equal for equal outcomes. It has the open seats too. */
+  /** Equal for equal outcomes. It has the open seats, the delegates and the names too. */
   print: string;
-  /** Whether a sheet may be in doubt although the recount cannot tell. The nodes would then name no winner. */
-  isUnsure: boolean;
 }
+
+/** A precinct's rows in one contest. */
+export interface UnitRows {
+  unit: Unit;
+  rows: Row[];
+}
+
+/** The findings of figures that cannot be right. */
+const CONTRADICTIONS = /^E_(must|above_roster|(first|final)_gt_\w+|over_awarded|award_without_votes)$/;
 
 interface Line {
   id: string;
@@ -30,6 +37,7 @@ const ABSTAIN = "abstain|abstencion|abstention|abstentions";
 
 const bare = (id: string): string => id.replace(/^\d*-/, "");
 const isAbstention = (id: string): boolean => ABSTAIN.split("|").includes(bare(id));
+const nameOf = ({ groups }: Part, id: string): string => `“${groups.find((group) => group.id === id)?.name}”`;
 const canLead = ({ id }: { id: string }): boolean => !isWriteIns(id) && !isAbstention(id);
 
 function beginsWith(name: string, answers: string): boolean {
@@ -70,7 +78,7 @@ function votesNeeded(night: Night, part: Part, rows: Row[]): bigint | null {
 }
 
 /** The national delegates that these precincts give. Null if the contest has none. */
-export function delegatesOf(night: Night, part: Part, units: { unit: Unit; rows: Row[] }[]): DividedPart[] | null {
+export function delegatesOf(night: Night, part: Part, units: UnitRows[]): DividedPart[] | null {
   const { rules } = night;
   const lines = rules.award === null ? night.terms(part, "delegates") : night.ruleValues("national");
   const districtOf = (unit: Unit): string | undefined =>
@@ -95,7 +103,7 @@ function decide(
   night: Night,
   part: Part,
   rows: Row[],
-): Omit<Winners, "isUnsure"> & { seats: string; hasWriteIns: boolean } {
+): Winners & { seats: string; hasWriteIns: boolean } {
   const [all, hasDelegates] = [totalsOf(rows), night.terms(part, "delegates").length > 0];
   const ranked = all
     .filter((line) => line.id !== "" && canLead(line))
@@ -108,7 +116,8 @@ function decide(
   const [first = 0n, last = 0n, next = 0n] = [0, seats - 1, seats].map((at) => ranked[at]?.total);
   if (needed !== null && question?.answer != null) {
     const passed = first === 0n ? null : ranked.some(({ id, total }) => id === question.answer && total >= needed);
-    return { elected: [], passed, isSettled: true, print: String(passed), seats: String(passed), hasWriteIns: false };
+    const print = passed ? nameOf(part, question.answer) : String(passed);
+    return { elected: [], passed, isSettled: true, print, seats: String(passed), hasWriteIns: false };
   }
   const seatOf = (total: bigint): Line["seat"] =>
     total < last || total === 0n ? "out" : total < (needed ?? 0n) ? "short" : total > next ? "in" : "tied";
@@ -121,7 +130,7 @@ function decide(
   };
   const printOf = (of: (line: Line) => string): string =>
     lines
-      .flatMap((line) => (["", "out"].includes(of(line)) ? [] : `${line.id} ${of(line)}`))
+      .flatMap((line) => (["", "out"].includes(of(line)) ? [] : `${line.id} ${of(line)} ${nameOf(part, line.id)}`))
       .sort()
       .join();
   const hasWriteIns = writeIns >= (needed ?? 1n) && writeIns >= last;
@@ -137,45 +146,48 @@ function decide(
   };
 }
 
+/** Leaves out the sheets that cannot be right, and that no reviewer has accepted. */
+function soundAmong(precincts: Precincts, part: Part, units: UnitRows[]): UnitRows[] {
+  const { night } = precincts;
+  const ballots = thresholdOf(night, part)?.[4] ?? "";
+  return units.filter(({ unit, rows }) => {
+    const [accepted, cells = []] = [precincts.accepted(unit), precincts.head(unit)?.source.figures?.cells];
+    const hasTooMany = unit.size !== null && (rows.at(-1)?.numbers.get(ballots) ?? 0n) > unit.size;
+    const codes = errorsOf(night, unit, part, cells).filter((code) => CONTRADICTIONS.test(code));
+    return !(hasTooMany && accepted.length === 0) && codes.every((code) => accepted.includes(code));
+  });
+}
+
+/** As `delegatesOf`. If sheets that cannot be right decide them, all are open. */
+export function decidedDelegates(precincts: Precincts, part: Part, units: UnitRows[]): DividedPart[] | null {
+  const divided = (some: UnitRows[]): DividedPart[] | null => delegatesOf(precincts.night, part, some);
+  const all = divided(units);
+  const isSure = all === null || printOfParts(all) === printOfParts(divided(soundAmong(precincts, part, units)) ?? []);
+  return isSure ? all : divided([]);
+}
+
 /** Sheets that cannot be right, and that no reviewer has accepted, must not decide. If they do, there is no winner. */
 export function winnersOf(precincts: Precincts, part: Part): Winners {
   const { night } = precincts;
   const sheets = precincts.sheets();
-  const [ratioOf, ballots] = [ratios(night, sheets), thresholdOf(night, part)?.[4] ?? ""];
+  const ratioOf = ratios(night, sheets);
   const units = night.unitsOf(part).flatMap((unit) => {
     const sheet = sheets.get(unit.id);
-    if (sheet === undefined || night.isTestLine(unit)) return [];
-    const [rows, accepted] = [rowsOf(night.rules, part, sheet, ratioOf(unit)), precincts.accepted(unit)];
-    const codes = contradictions(night, unit, part, sheet.figures?.cells ?? []);
-    const hasTooMany = unit.size !== null && (rows.at(-1)?.numbers.get(ballots) ?? 0n) > unit.size;
-    const isDoubted = (hasTooMany && accepted.length === 0) || codes?.some((code) => !accepted.includes(code));
-    return [{ unit, rows, isDoubted }];
+    return sheet === undefined || night.isTestLine(unit) ? [] : { unit, rows: rowsOf(night.rules, part, sheet, ratioOf(unit)) };
   });
-  const outcomeOf = (some: typeof units): ReturnType<typeof decide> =>
-    decide(
-      night,
-      part,
-      sumOf(
-        night.rules,
-        part,
-        some.map(({ rows }) => rows),
-      ),
-    );
-  const sound = units.filter(({ isDoubted }) => isDoubted !== true);
-  const all = outcomeOf(units);
-  const rest = sound.length < units.length ? outcomeOf(sound) : all;
+  const outcomeOf = (some: UnitRows[]): ReturnType<typeof decide> =>
+    decide(night, part, sumOf(night.rules, part, some.map(({ rows }) => rows)));
+  const [all, rest] = [outcomeOf(units), outcomeOf(soundAmong(precincts, part, units))];
   const isInDoubt = all.seats !== rest.seats || ((all.hasWriteIns || rest.hasWriteIns) && all.print !== rest.print);
-  const isUnsure = units.some(({ isDoubted }) => isDoubted === undefined);
-  if (isInDoubt) return { elected: [], passed: null, isSettled: false, print: "in doubt", isUnsure };
-  const delegates = night.rules.award === null ? delegatesOf(night, part, units) : null;
-  if (delegates === null) return { ...all, isUnsure };
-  const isSure = printOfParts(delegates) === printOfParts(delegatesOf(night, part, sound) ?? []);
-  const hasUnnamed = holders(delegates).some(([id]) => isWriteIns(id) || /^others?$/.test(bare(id)));
+  if (isInDoubt) return { elected: [], passed: null, isSettled: false, print: "in doubt" };
+  const delegates = decidedDelegates(precincts, part, units);
+  if (delegates === null) return all;
+  const ids = holders(delegates).map(([id]) => id);
+  const hasUnnamed = ids.some((id) => isWriteIns(id) || /^others?$/.test(bare(id)));
   return {
     ...all,
-    isSettled: isSure && openSeats(delegates) === 0n && !hasUnnamed,
-    print: `${all.print} ${isSure ? printOfParts(delegates) : "delegates in doubt"}`,
-    isUnsure,
+    isSettled: all.isSettled && openSeats(delegates) === 0n && !hasUnnamed,
+    print: `${all.print} ${printOfParts(delegates)} ${ids.map((id) => nameOf(part, id)).sort()}`,
   };
 }
 

@@ -1,7 +1,7 @@
 /** Follows all precincts through the log up to one size, and tells each what the other leaves say about it. */
 import type { Cell } from "../figures.js";
 import type { Unit } from "../files.js";
-import { isPlain } from "./arithmetic.js";
+import { errorsOf } from "./arithmetic.js";
 import { Course, type Head, type Surroundings } from "./course.js";
 import { label, Night, rowOf } from "./night.js";
 import { EXIT, Problem } from "./problem.js";
@@ -9,18 +9,18 @@ import { field, type LogRecord, type Records } from "./records.js";
 import { findingsOf, hasVotes, statedIn } from "./sheets.js";
 import { columnsOf } from "./sums.js";
 
-/** A precinct with more courses stays undecided. */
-const MOST_COURSES = 32;
+/** The nodes compare a precinct with only so many others that have the same counts. */
+const MOST_DUPLICATES = 8;
 
 export class Precincts {
-  private readonly courses = new Map<string, Course[]>();
+  private readonly courses = new Map<string, Course>();
   /** The leaf that revoked each key as stolen. */
   private readonly doubted = new Map<string | null, number>();
   private readonly usedSpares = new Set<string>();
   /** For each precinct, the leaf in which a spare key has suspended the chair's. */
   private readonly suspended = new Map<string, number>();
-  /** For the votes of a sheet, the precincts that have had them. */
-  private readonly alike = new Map<string, Set<string>>();
+  /** For the counts of a sheet, the precincts whose heads have them. */
+  private readonly alike = new Map<string, Set<Unit>>();
   /** The names, the roster and the publishers' decisions. */
   readonly night: Night;
 
@@ -32,22 +32,12 @@ export class Precincts {
     }
   }
 
-  /** Throws if the log leaves it open. */
-  head(unit: Unit): Head | null {
-    const heads = (this.courses.get(unit.id) ?? [new Course()]).map(({ head }) => head);
-    const [head = null] = heads;
-    if (heads.length > 0 && heads.every((other) => other?.record === head?.record)) return head;
-    throw new Problem(
-      EXIT.incomplete,
-      `the recount cannot decide which record counts in ${label(unit)}`,
-      "that depends on a rule that only the nodes' own program has, such as the check of a sheet's arithmetic",
-      "run `tally log verify --from ARCHIVE`, and compare its totals with the published ones",
-    );
+  head({ id }: Unit): Head | null {
+    return this.courses.get(id)?.head ?? null;
   }
 
-  standings(unit: Unit): string[] {
-    const courses = this.courses.get(unit.id) ?? [new Course()];
-    return [...new Set(courses.flatMap((course) => course.standings(this.around(unit))))];
+  standing(unit: Unit): string {
+    return this.courses.get(unit.id)?.standing(this.around(unit)) ?? "silent";
   }
 
   /** Whether a key of this record is known to be stolen. */
@@ -77,14 +67,26 @@ export class Precincts {
     const key = field(record, "key");
     if (field(record, "earlier") === "doubt" && !this.doubted.has(key)) this.doubted.set(key, record.index);
     const { night } = this;
-    const unit = night.roster.units.get(record.unit ?? "");
+    // A merge changes how many votes or delegates a precinct may have.
+    const unit = night.roster.units.get(record.unit ?? field(record, "merge")?.split(" ")[1] ?? "");
     // With safeguards, votes for the test line count nowhere.
     if (unit === undefined || (night.has("safeguards") && night.isTestLine(unit) && hasVotes(record))) return;
-    const votes = this.votesOf(record);
-    if (votes !== "") this.alike.set(votes, (this.alike.get(votes) ?? new Set()).add(unit.id));
-    const around = this.around(unit);
-    const courses = (this.courses.get(unit.id) ?? [new Course()]).flatMap((course) => course.after(record, around));
-    this.courses.set(unit.id, courses.length > MOST_COURSES ? [] : courses);
+    const [course, before] = [this.courses.get(unit.id) ?? new Course(), this.duplicatesOf(unit)];
+    this.courses.set(unit.id, course);
+    const isUnclear = before.size > MOST_DUPLICATES + 1 && findingsOf(record).includes("E_duplicate_row");
+    if (isUnclear || !course.follow(record, this.around(unit))) {
+      throw new Problem(
+        EXIT.incomplete,
+        `the recount cannot decide which record counts in ${label(unit)}`,
+        `it cannot follow leaf ${record.index}`,
+        "run `tally log verify --from ARCHIVE`, and compare its totals with the published ones",
+      );
+    }
+    before.delete(unit);
+    this.duplicatesOf(unit).add(unit);
+    // Those that had the same counts may have left their review.
+    for (const one of [unit, ...[...before].slice(0, MOST_DUPLICATES + 1)])
+      this.courses.get(one.id)?.compare(this.around(one));
     for (const { key: spare, slot } of record.signedBy) {
       if (slot === "b" && !this.usedSpares.has(spare)) this.suspended.set(unit.id, record.index);
       if (slot === "b") this.usedSpares.add(spare);
@@ -95,12 +97,13 @@ export class Precincts {
     const { night } = this;
     return {
       isGuarded: night.has("safeguards") && !night.isTestLine(unit),
+      decisionsSettle: night.has("level 4"),
       isCertified: night.certification !== null,
       isPublished: night.isPublished(unit),
       withHash: (hash) => [night.records.withHash(hash)].find((record) => record && record.index < night.size),
       doubtedBy: (signers) => Math.max(-1, ...signers.map(({ key }) => this.doubted.get(key) ?? -1)),
       isSuspended: ({ slot, since }) => slot === "a" && since < (this.suspended.get(unit.id) ?? -1),
-      isSound: (sheet) => this.isSound(unit, sheet),
+      errorsOf: (head) => this.errorsOf(unit, head),
       isWhole: (entry) => {
         const stated = statedIn(entry);
         const needed = entry.figures?.cells.filter(({ group }) => group !== "-" || unit.pool !== null) ?? [];
@@ -123,20 +126,32 @@ export class Precincts {
     return entries.slice(other < 0 ? -1 : Math.max(0, other - 1));
   }
 
-  private isSound(unit: Unit, sheet: LogRecord): boolean {
+  private errorsOf(unit: Unit, { record, source }: Head): [string, number][] {
     const { night } = this;
-    const cells = sheet.figures?.cells ?? [];
-    const mayBeCopied = night.parts.length > 1 || columnsOf(night.rules).groups.length > 1;
-    const isCopied = mayBeCopied && (this.alike.get(this.votesOf(sheet))?.size ?? 0) > 1;
-    return !isCopied && this.hasAllRows(unit, cells) && isPlain(night, unit, cells);
+    const cells = source.figures?.cells ?? [];
+    const codes = night.partsOf(unit).flatMap((part) => errorsOf(night, unit, part, cells));
+    const isOfCanary = night.countyOf(unit)?.state === 0n && (unit.id === "canary" || !hasVotes(source));
+    if (!this.hasAllRows(unit, cells) && !isOfCanary) codes.push("E_missing_group");
+    const others = [...this.duplicatesOf(unit)].filter(({ id }) => id !== unit.id).slice(-MOST_DUPLICATES);
+    const copies = others.map((other) => Math.max(record.index, this.head(other)?.record.index ?? -1));
+    return [...codes.map((code): [string, number] => [code, record.index]), ["E_duplicate_row", Math.max(-1, ...copies)]];
   }
 
-  /** The candidates' votes as a text. The nodes may put two precincts under review if theirs are equal. */
-  private votesOf({ figures }: LogRecord): string {
-    const { groups, result } = columnsOf(this.night.rules);
-    const columns = groups.filter((column) => this.night.rules.award === null || !result.includes(column));
-    const votes = figures?.cells.filter(({ column, count }) => count > 0n && columns.includes(column)) ?? [];
-    return votes.map(({ column, group, count }) => `${column} ${group} ${count}`).join();
+  /** The precincts whose heads have the counts of this one's. Few or small counts are equal by chance, and have none. */
+  private duplicatesOf(unit: Unit): Set<Unit> {
+    const { rules, parts } = this.night;
+    const { groups, result } = columnsOf(rules);
+    const columns = groups.filter((column) => rules.award === null || column !== result[0]);
+    const cells = this.head(unit)?.source.figures?.cells ?? [];
+    const filled = cells.filter(({ column, count }) => count > 0n && columns.includes(column));
+    const [first, second] = this.night.partsOf(unit);
+    const isOfFirst = ({ column, group }: Cell): boolean =>
+      parts.length > 1 ? result.includes(column) && group.startsWith(`${first?.id}.`) : column === columns[0];
+    const people = filled.filter(isOfFirst).reduce((sum, { count }) => sum + count, 0n);
+    const isLarge = parts.length === 1 || filled.length >= 6 || people > 100n;
+    if (people <= 10n || !isLarge || (second === undefined && columns.length === 1)) return new Set();
+    const print = filled.map(({ column, group, count }) => `${column} ${group} ${count}`).join();
+    return this.alike.set(print, this.alike.get(print) ?? new Set()).get(print) ?? new Set();
   }
 
   /** A sheet may be older than an added candidate. */
