@@ -13,6 +13,7 @@ import { momentOf } from "../shared/results/headline.ts";
 import { count } from "../shared/results/numbers.ts";
 import { disputeWords } from "../shared/words/disputes.ts";
 import { embargoWords } from "../shared/words/embargo.ts";
+import { toldOf, withFullStops } from "../shared/words/headline.ts";
 import { day, minute, words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
 import { AllEdits, Edits } from "./edits.tsx";
@@ -62,7 +63,7 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
     (name ?? "").split(": ").map(label).join(": ").replace("?: ", "? ");
   return (
     <ul class="changes">
-      {changes.map(({ leaf, time, unit, name, county, kind, recount, first, settled, reason, cells }) => {
+      {changes.map(({ leaf, time, unit, name, county, kind, recount, first, settled, reason, cells, moves }) => {
         const adopted = recount ? "recount" : first ? "counted" : "adopt";
         const [at, what] = [new Date(1000 * time), kind === "adopt" ? adopted : kind];
         const isLate = totals.certified !== null && leaf > totals.certified.leaf;
@@ -80,6 +81,7 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
             </a>{" "}
             {words.change[what] ?? what}. {figures.join(" ")}
             {cells.length > most && ` ${words.moreCells(cells.length - most)}`}{" "}
+            {moves && <b>{withFullStops(toldOf({ headline: [moves] }, totals.groups).sentences)} </b>}
             {reason && (
               <>
                 {words.reasonGiven} <q>{reason}</q>

@@ -21,7 +21,7 @@ const NARROW_COLUMNS = 2;
 
 export function CountyTable({
   totals,
-  counties: { counties, pools },
+  counties: { counties, pools, not_met: notMet },
   set,
   isNarrow,
 }: {
@@ -72,6 +72,7 @@ export function CountyTable({
       {isCut && counties.length > FIRST && (
         <p class="notes on-wall">{words.largestCounties(FIRST, count(counties.length))}</p>
       )}
+      {notMet && <p class="notes">{`${outcomeWords.notMet}: ${notMet.join("; ")}.`}</p>}
       {counties.length > 1 && <CountyNote {...totals} />}
       {isCut && (
         <button class="plain" type="button" onClick={() => setWhole(true)}>
@@ -105,7 +106,7 @@ function County({
   const isWrittenIn = areWriteInsAhead(area);
   const leaders = isWrittenIn ? [] : first;
   const isOpposed = !area.headline?.some(({ kind }) => kind === "unopposed");
-  const sum = sumForShares(totals, rows);
+  const sum = sumForShares(rows);
   const [leader] = leaders;
   const support = set.at === 0 ? area.support : null;
   const answer = rows.find(({ id }) => id === totals.whole.outcome?.threshold?.answer);

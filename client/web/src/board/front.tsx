@@ -11,6 +11,7 @@ import { label } from "../shared/words/labels.ts";
 import { outcomeWords } from "../shared/words/outcome.ts";
 import { NewestChanges } from "./changes.tsx";
 import { CountyTable } from "./counties.tsx";
+import { Districts } from "./districts.tsx";
 import { AllEdits } from "./edits.tsx";
 import { byName } from "./lists.tsx";
 import { Loading } from "./loading.tsx";
@@ -49,6 +50,7 @@ export function Front({ totals, counties, choice }: { totals: Totals; counties: 
         {map !== null && table}
         <NewestChanges totals={totals} />
       </div>
+      <Districts {...counties} totals={totals} />
     </>
   );
 }

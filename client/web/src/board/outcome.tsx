@@ -46,14 +46,9 @@ export const lineUnder = (outcome: Outcome | undefined, at: number): string =>
 export const rowsOfSeats = (outcome: Outcome | undefined): number =>
   outcome === undefined ? 0 : Math.max(outcome.seats + 1, outcome.lines.lastIndexOf("tied") + 1);
 
-/** A share of the threshold's base, as in the headline. Abstentions are not among the votes. */
-export function shareOf(outcome: Outcome | undefined, at: number, value: number, sum: number): string {
-  const threshold = outcome?.threshold;
-  if (threshold == null) return share(value, sum);
-  const isOutside = threshold.of === "votes" && threshold.answer != null && outcome?.lines[at] === "never";
-  const exact = threshold.shares?.[at];
-  return isOutside ? "" : exact === undefined ? share(value, threshold.base) : `${exact}%`;
-}
+/** The share that the nodes print. Other data sets, counties and nodes of earlier releases have none. */
+export const shareOf = (printed: string | null | undefined, value: number, sum: number): string =>
+  printed == null ? share(value, sum) : printed && `${printed}%`;
 
 /** What a correction would change of a certified outcome. */
 export const Correction = ({ sentences }: { sentences: readonly string[] }): JSX.Element | null =>
@@ -98,12 +93,9 @@ export const CountyNote = ({ whole }: Totals): JSX.Element | null =>
 
 export const SplitNote = ({ split }: Totals): JSX.Element | null => (split ? <p>{say.split}</p> : null);
 
-/** The sum of which an area's shares are. A threshold of votes leaves out abstentions in counties too. */
-export function sumForShares({ whole }: Totals, rows: readonly Row[]): number {
-  const threshold = whole.outcome?.threshold;
-  const counted = threshold?.of === "votes" && threshold.answer != null ? rows.filter((row) => row.can_lead) : rows;
-  return counted.reduce((sum, { value }) => sum + value, 0);
-}
+/** The sum of which a county's shares are. It leaves out the same lines as the whole contest. */
+export const sumForShares = (rows: readonly Row[]): number =>
+  rows.reduce((sum, { value, share: printed }) => (printed === "" ? sum : sum + value), 0);
 
 /** A row's share in a county. That of the answer in favour is of the threshold's base, and is never rounded across it. */
 export const shareInCounty = ({ whole }: Totals, support: Area["support"], id: string, value: number, sum: number) =>

@@ -155,7 +155,7 @@ function ContestCard({ totals, contest }: { totals: Totals; contest: Contest }):
             <SeatTag outcome={outcome} at={at} />
           </span>
           <small>{count(row.votes)}</small>
-          <b>{shareOf(outcome, at, row.votes, sum)}</b>
+          <b>{shareOf(row.share, row.votes, sum)}</b>
           <i class={colourOf(row)} style={{ width: `${(100 * row.votes) / full}%` }} />
           <ThresholdMark outcome={outcome} id={row.id} at={at} full={full} />
         </p>

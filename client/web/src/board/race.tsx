@@ -8,6 +8,7 @@ import { colourOf, type DataSet, type Row, rankingOf, setsOf } from "../shared/r
 import { contestWords } from "../shared/words/contests.ts";
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
+import { outcomeWords } from "../shared/words/outcome.ts";
 import {
   lineUnder,
   OutcomeNote,
@@ -16,6 +17,7 @@ import {
   SplitNote,
   seatsToShow,
   shareOf,
+  sumForShares,
   ThresholdMark,
 } from "./outcome.tsx";
 import { CheckedAgainstPaper } from "./paper.tsx";
@@ -62,6 +64,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
               {impossible > 0 && `† ${words.ofThemImpossible(count(part))}`}
             </p>
           ))}
+        {isWhole && totals.not_met && <p>{`${outcomeWords.notMet}: ${count(totals.not_met)}`}</p>}
         {isWhole && <SplitNote {...totals} />}
         {impossible > 0 && (
           <p>
@@ -111,16 +114,17 @@ const ROWS_ON_WALL = 5;
 
 function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area; set: DataSet; hasNational: boolean }) {
   const [isOpen, setOpen] = useState(false);
-  const { rows, sum } = rankingOf(totals.groups, area, set.at);
+  const { rows } = rankingOf(totals.groups, area, set.at);
   const outcome = outcomeIn(area, set);
   const shown = Math.max(LEADERS, rowsOfSeats(area.outcome ?? undefined));
   const others = rows.length > shown + 1 ? rows.slice(shown) : [];
   const most = Math.max(1, outcome?.threshold?.votes ?? 0, ...rows.map(({ value }) => value));
   const added = (number: (row: Row) => number): number => others.reduce((all, row) => all + number(row), 0);
-  const figures = (value: number, national: number, at = -1) => (
+  const sum = outcome?.threshold?.base ?? sumForShares(rows);
+  const figures = (value: number, national: number, printed?: string | null) => (
     <>
       <td class="value">{set.format(value)}</td>
-      <td class="share">{shareOf(outcome, at, value, sum)}</td>
+      <td class="share">{shareOf(printed, value, sum)}</td>
       {hasNational && <td class="wider">{count(national)}</td>}
     </>
   );
@@ -150,7 +154,7 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
               <i class={colourOf(row)} style={{ width: `${(96 * row.value) / most}%` }} />
               <ThresholdMark outcome={outcome} id={row.id} at={at} full={most / 0.96} />
             </th>
-            {figures(row.value, row.national, at)}
+            {figures(row.value, row.national, row.share === "" || (area === totals.whole && set.at === 0) ? row.share : null)}
           </tr>
         ))}
         {others.length > 0 && (

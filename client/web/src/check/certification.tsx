@@ -38,13 +38,19 @@ export function Certified({ keys, totals, index }: Certification): JSX.Element {
   );
 }
 
-/** What a node says has become of the certification in this leaf. Nothing if no node answers. */
-function Since({ index }: { index: bigint }): JSX.Element | null {
+/** A node's totals of one contest, or of the whole election. Null if no node answers. */
+function useTotals(contest?: string): components["schemas"]["PageTotals"] | null {
   const [now, setNow] = useState<components["schemas"]["PageTotals"] | null>(null);
   useEffect(() => {
-    const totals = askAnyNode("/v1/page/totals", { cache: "no-cache" });
+    const totals = askAnyNode(`/v1/page/totals${contest ? `?contest=${contest}` : ""}`, { cache: "no-cache" });
     void totals.then((answer) => (answer.ok ? answer.json() : null)).then(setNow, () => undefined);
-  }, []);
+  }, [contest]);
+  return now;
+}
+
+/** What a node says has become of the certification in this leaf. */
+function Since({ index }: { index: bigint }): JSX.Element | null {
+  const now = useTotals();
   const newest = now?.certified?.leaf ?? now?.revoked_certification;
   if (now === null || newest == null || newest < index) return null;
   const status = newest > index ? "replaced" : now.certified === null ? "revoked" : now.official;
@@ -61,7 +67,7 @@ function VerifiedTotals({ judgement, index }: { judgement: Judgement; index: big
       const rows = totalsIn(leaf);
       return (
         <ByContest rules={rulesAt(judgement.opened, index)} rows={rows.map(({ group }) => group)} as="h3">
-          {(part) => <Table rows={rowsOf(part, rows)} rules={part} />}
+          {(part) => <Table rows={rowsOf(part, rows)} rules={part} index={index} />}
         </ByContest>
       );
     }
@@ -69,28 +75,49 @@ function VerifiedTotals({ judgement, index }: { judgement: Judgement; index: big
   return <Says what="again">{say.certification.unverified}</Says>;
 }
 
-function Table({ rows, rules }: { rows: readonly GroupTotals[]; rules: Rules }): JSX.Element {
+/** The totals are verified. Shares and delegates are a node's, and are shown while these very totals are certified. */
+function Table({ rows, rules, index }: { rows: readonly GroupTotals[]; rules: Rules; index: bigint }): JSX.Element {
   const { form, award, groups } = rules;
   const [only, second] = form.columns.filter(({ id }) => form.result.includes(id));
   const name = only === undefined || second !== undefined ? say.certification.result : label(only.name);
+  const now = useTotals(rules.contest?.id);
+  const lines = rows.map((row) => {
+    const at = now?.groups.findIndex(({ id }) => id === row.group) ?? -1;
+    const total = award === null ? grouped(row.above) : fourDecimals(row);
+    const isSame = now?.whole.values[at]?.[0] === Number(total.replace(/\D/g, ""));
+    return { ...now?.groups[at], id: row.group, total, isSame, place: now?.whole.rankings?.[0]?.order.indexOf(at) ?? 0 };
+  });
+  const stands = now?.official === "certified" && now.certified?.leaf === Number(index) && lines.every((it) => it.isSame);
+  const more = stands ? [say.certification.share, ...(now.national > 0 ? [say.certification.delegates] : [])] : [];
+  const headings = [rules.contest === null ? say.group : words.choice, award === null ? name : say.certification.equivalents];
   return (
-    <table class="numbers">
-      <thead>
-        <tr>
-          <th scope="col">{rules.contest === null ? say.group : words.choice}</th>
-          <th scope="col">{award === null ? name : say.certification.equivalents}</th>
-        </tr>
-      </thead>
-      <tbody>
-        {rows.map((row) => (
-          <tr key={row.group}>
-            <th scope="row" translate={false}>
-              {label(groups.find(({ id }) => id === row.group)?.name ?? row.group)}
-            </th>
-            <td>{award === null ? grouped(row.above) : fourDecimals(row)}</td>
+    <>
+      <table class="numbers">
+        <thead>
+          <tr>
+            {[...headings, ...more].map((heading) => (
+              <th key={heading} scope="col">
+                {heading}
+              </th>
+            ))}
           </tr>
-        ))}
-      </tbody>
-    </table>
+        </thead>
+        <tbody>
+          {lines
+            .sort((one, other) => (stands ? one.place - other.place : 0))
+            .map(({ id, total, share, national }) => (
+              <tr key={id}>
+                <th scope="row" translate={false}>
+                  {label(groups.find((group) => group.id === id)?.name ?? id)}
+                </th>
+                <td>{total}</td>
+                {stands && <td>{share ? `${share}%` : "-"}</td>}
+                {more.length > 1 && <td>{national}</td>}
+              </tr>
+            ))}
+        </tbody>
+      </table>
+      {stands && <p class="soft">{say.certification.derived}</p>}
+    </>
   );
 }

@@ -33,6 +33,9 @@ export const en = {
     totals: "Certified totals",
     equivalents: "State delegate equivalents",
     result: "Total",
+    share: "Share",
+    delegates: "Delegates",
+    derived: "This page has verified the totals. One of the election's computers has worked out the other columns from them.",
     unverified: "The totals could not be verified, so this does not confirm any printed figure. Connect to a network and check again. If the answer stays the same, ask the party.",
     now: {
       certified: "It is the newest certification, and its results stand.",

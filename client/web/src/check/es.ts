@@ -30,6 +30,9 @@ export const es: CheckWords = {
     totals: "Totales certificados",
     equivalents: "Equivalentes de delegados estatales",
     result: "Total",
+    share: "Porcentaje",
+    delegates: "Delegados",
+    derived: "Esta página verificó los totales. Una de las computadoras de la elección calculó con ellos las demás columnas.",
     unverified: "No se pudieron comprobar los totales, así que esto no confirma ninguna cifra impresa. Conéctese a una red y compruebe otra vez. Si la respuesta no cambia, consulte al partido.",
     now: {
       certified: "Es la certificación más reciente, y sus resultados siguen vigentes.",

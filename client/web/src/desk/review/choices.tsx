@@ -1,12 +1,14 @@
 /** The first screen of a review: a reviewer chooses a decision, and a supervisor can only pass it on. */
 import type { JSX } from "preact";
+import { openDisputesIn, upheldIn } from "../../shared/disputes.ts";
 import { ActButton } from "../button.tsx";
 import { hasSignature } from "../current-item.ts";
-import type { Decision } from "../notes.ts";
+import type { Decision, Figures } from "../notes.ts";
 import { say as ofPaper } from "../paper/words.ts";
 import type { Act } from "../session.ts";
 import { SureButton } from "../sure.tsx";
 import { say as atDesk } from "../words.ts";
+import { claimedFigures } from "./disputes.tsx";
 import { choiceLabel, Overview } from "./overview.tsx";
 import { differencesIn, isWhole, type SheetRecord, uncountedIn } from "./records.ts";
 import { Referral } from "./referral.tsx";
@@ -22,9 +24,11 @@ interface Props {
   choose: (choice: Choice, text?: string) => void;
   /** Counts a record of a precinct that has no report. */
   adopt: (record: SheetRecord) => void;
+  /** Corrects the report with a campaign's figures. */
+  uphold: (figures: Figures) => void;
 }
 
-export function Choices({ reviewed, choose, adopt }: Props): JSX.Element {
+export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element {
   const { unit, rules, records, isUnsigned } = reviewed;
   const hasReport = unit.head !== null;
   const [difference] = differencesIn(rules, records);
@@ -42,10 +46,14 @@ export function Choices({ reviewed, choose, adopt }: Props): JSX.Element {
     return button(choiceLabel(records, record), () => (hasReport ? choose({ take: record.leaf }) : adopt(record)));
   };
   const ask = button(atDesk.ask, () => choose("ask", hasTwin ? say.sameCountsQuestion : difference), hasTwin);
+  const disputes = [...openDisputesIn(unit), ...upheldIn(unit)];
+  const claims = disputes.flatMap((dispute) => claimedFigures(unit, rules, dispute) ?? []);
+  const isPlain = !mustChoose && claims.length === 0;
   const footer = (
     <>
       {hasTwin && ask}
-      {hasReport && button(mustChoose ? say.neither : atDesk.correct, () => choose("correct"), !mustChoose && !hasTwin)}
+      {claims.map((figures, at) => button(atDesk.upholdAndCorrect + (claims.length > 1 ? ` (${at + 1})` : ""), () => uphold(figures)))}
+      {hasReport && button(mustChoose ? say.neither : atDesk.correct, () => choose("correct"), isPlain && !hasTwin)}
       {adopted !== undefined && button(headingOf(reviewed, "correct"), () => adopt(adopted), true)}
       {isLate && button(atDesk.decisions.decline ?? "", () => choose("decline"))}
       {isOpen && !mustChoose && button(atDesk.accept, () => choose("accept"))}
@@ -58,7 +66,7 @@ export function Choices({ reviewed, choose, adopt }: Props): JSX.Element {
       {mustChoose && <small>{say.effectFirst}</small>}
     </>
   );
-  const hasNext = hasReport ? !mustChoose : adopted !== undefined;
+  const hasNext = hasReport ? isPlain : adopted !== undefined;
   return <Overview reviewed={reviewed} choiceOf={choiceOf} footer={footer} hasNext={hasNext} />;
 }
 

@@ -89,12 +89,13 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
     setCorrected(startOf(reviewed).figures);
     setReason(text);
   };
-  const adopt = (record: SheetRecord): void => {
+  const correctWith = (figures: Cells, record?: SheetRecord): void => {
     choose("correct");
     setTyping(false);
     setAdopted(record);
-    setCorrected(record.figures);
+    setCorrected(figures);
   };
+  const adopt = (record: SheetRecord): void => correctWith(record.figures, record);
   const type = (): void => {
     tell(null);
     setTyping(true);
@@ -121,7 +122,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
   };
 
   const cancel = (): void => choose(null);
-  if (decision === null) return <Choices reviewed={reviewed} choose={choose} adopt={adopt} />;
+  if (decision === null) return <Choices reviewed={reviewed} choose={choose} adopt={adopt} uphold={correctWith} />;
   if (isTyping)
     return (
       <Correction reviewed={reviewed} shown={shown} change={correct} done={() => setTyping(false)} cancel={cancel} />

@@ -1,35 +1,51 @@
-/** A precinct's disputes that have no answer yet. A reviewer upholds or rejects each. */
+/** A precinct's disputes that have no answer yet: who claims what, which records agree with the report, and what moves. */
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import type { Unit } from "../../shared/api.ts";
 import { nameOf, type Rules } from "../../shared/caucus/rules.ts";
 import { openDisputesIn, upheldIn } from "../../shared/disputes.ts";
+import { listed } from "../../shared/words/forms.ts";
+import { words } from "../../shared/words/index.ts";
+import { useEffectOf } from "../act-effect.ts";
+import { sentenceOf } from "../act-warnings/sentence.ts";
 import { figuresOn } from "../figures.ts";
+import { answerText, type Figures } from "../notes.ts";
 import { SignButton } from "../sign-button.tsx";
 import { TextField } from "../text-field.tsx";
 import { say } from "../words.ts";
+import { recordsOf } from "./records.ts";
+import { say as ofReview } from "./words.ts";
 
-/** Signs and records the answer to the dispute with this hash. */
-type Answer = (dispute: string, isUpheld: boolean, reason: string) => Promise<void>;
+type Dispute = Unit["disputes"][number];
 
-export function OpenDisputes({
-  unit,
-  rules,
-  answer,
-}: {
+/** How a reviewer answers. `sign` signs and records the answer to the dispute with this hash. */
+interface Answer {
+  election: { election: string; genesis: string };
+  sign: (dispute: string, isUpheld: boolean, reason: string) => Promise<void>;
+}
+
+interface Props {
   unit: Unit;
   rules: Rules;
   answer?: Answer | undefined;
-}): JSX.Element {
+}
+
+export function OpenDisputes({ unit, rules, answer }: Props): JSX.Element {
   const named = (claims: readonly string[]): string => claims.map((claim) => withNames(rules, claim)).join("; ");
+  const agreeing = recordsOf(unit).flatMap(({ kind, isEqual, isCurrent }) =>
+    isEqual && !isCurrent ? (ofReview.sources[kind] ?? kind) : [],
+  );
+  const signerOf = (leaf: string): string =>
+    unit.trail.find(({ leaf_hash: hash }) => hash === leaf)?.signers[0]?.replace(/^.*\//, "") ?? "";
   return (
     <>
-      {openDisputesIn(unit).map(({ leaf_hash: leaf, claims, reason }) => (
-        <div key={leaf} class="again">
+      {openDisputesIn(unit).map((dispute) => (
+        <div key={dispute.leaf_hash} class="again">
           <p>
-            {say.openDispute(named(claims))} <q>{reason}</q>
+            {say.openDispute(signerOf(dispute.leaf_hash), named(dispute.claims))} <q>{dispute.reason}</q>
           </p>
-          {answer !== undefined && <AnswerForm dispute={leaf} answer={answer} />}
+          <p>{say.agreeWithReport(listed(agreeing, words.and))}</p>
+          {answer && <AnswerForm dispute={dispute.leaf_hash} answer={answer} isMet={!claimedFigures(unit, rules, dispute)} />}
         </div>
       ))}
       {upheldIn(unit).map(({ leaf_hash: leaf, claims }) => (
@@ -41,17 +57,35 @@ export function OpenDisputes({
   );
 }
 
-function AnswerForm({ dispute, answer }: { dispute: string; answer: Answer }): JSX.Element {
+/** The figures that count, with the dispute's in their place. Null if they are the same, or if none count. */
+export function claimedFigures(unit: Unit, rules: Rules, { claims }: Dispute): Figures | null {
+  const current = recordsOf(unit).find(({ isCurrent }) => isCurrent)?.figures;
+  const changes = figuresOn(rules).flatMap(({ name, cell }) => {
+    const claimed = claims.find((claim) => claim.replace(/ \d+$/, "") === nameOf(cell))?.replace(/^.* /, "");
+    return claimed === undefined || claimed === current?.[name] ? [] : [[name, claimed] as const];
+  });
+  return current === undefined || changes.length === 0 ? null : { ...current, ...Object.fromEntries(changes) };
+}
+
+/** One reviewer rejects a dispute. She upholds it alone only if it `isMet`, so that nothing is left to correct. */
+function AnswerForm({ dispute, answer, isMet }: { dispute: string; answer: Answer; isMet: boolean }): JSX.Element {
   const [reason, setReason] = useState("");
+  const effect = useEffectOf(
+    useMemo(() => answerText(answer.election, dispute, false, "preview"), [dispute]),
+    { isNew: true },
+  );
   return (
     <>
+      {effect?.warnings.map((one) => one.code === "dispute_decides" && <b key={one.text}>{sentenceOf(one)}</b>)}
       <TextField id={`answer-${dispute}`} label={say.disputeAnswer} maxLength={200} value={reason} change={setReason} />
       <p>{say.answerChangesNothing}</p>
       <p>
-        <SignButton kind="second" sign={() => answer(dispute, true, reason)}>
-          {say.uphold}
-        </SignButton>{" "}
-        <SignButton kind="second" sign={() => answer(dispute, false, reason)}>
+        {isMet && (
+          <SignButton kind="second" sign={() => answer.sign(dispute, true, reason)}>
+            {say.uphold}
+          </SignButton>
+        )}{" "}
+        <SignButton kind="second" sign={() => answer.sign(dispute, false, reason)}>
           {say.rejectDispute}
         </SignButton>
       </p>

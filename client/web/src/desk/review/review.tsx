@@ -107,9 +107,8 @@ export function Review({ current }: { current: CurrentItem }) {
     await look();
     const hasOtherWork =
       openDisputesIn(unit).length > 1 || unit.result.standing === "held" || hasSignature(item) || requests.length > 0;
-    // After an upheld dispute, the figures are still to be corrected.
-    if (!isUpheld && !hasOtherWork && (await does({ end: { item: item.id, ending: "settled" } })) !== null)
-      told(say.disputeRejected);
+    if (!hasOtherWork && (await does({ end: { item: item.id, ending: "settled" } })) !== null)
+      told(isUpheld ? say.decisionRecorded : say.disputeRejected);
   };
   const { requests, ...comments } = sortComments(notes?.comments ?? [], unit, item.came);
   const notices = (
@@ -119,7 +118,7 @@ export function Review({ current }: { current: CurrentItem }) {
       )}
       <Remarks item={item} />
       <Comments {...comments} items={notes?.items ?? []} />
-      <OpenDisputes unit={unit} rules={rules} answer={desk.me?.role === "reviewer" ? answer : undefined} />
+      <OpenDisputes unit={unit} rules={rules} answer={desk.me?.role === "reviewer" ? { election: desk, sign: answer } : undefined} />
     </>
   );
   const reviewed: Reviewed = {

@@ -13,7 +13,9 @@ type Headed = Pick<components["schemas"]["PageArea"], "headline" | "outcome" | "
 /** A sentence of an unknown kind stays in English. */
 function inSpanish(sentence: Sentence, groups: readonly Named[], outcome: Headed["outcome"]): string {
   const { kind, groups: ids, number, further: [base, percent, needed] = [], text } = sentence;
-  const named = ids.flatMap((id) => groups.filter((group) => group.id === id));
+  const named = ids.flatMap((id, at) =>
+    groups.flatMap((group) => (group.id === id ? { ...group, name: sentence.names?.[at] ?? group.name } : [])),
+  );
   const names = named.map(({ name, withdrawn }) => (withdrawn ? `${name} (se retiró)` : label(name)));
   const answers = named.map(({ name }) => `«${label(name)}»`);
   const [ahead, behind] = names;

@@ -51,7 +51,12 @@ function ofDelegates({ names, number, further }: Parts): Record<string, string> 
   const all = `${names[0]} se lleva los ${number}, con el ${further[0]}% de los votos`;
   const place = further.length > 0 ? ` en el distrito ${further[0]}` : "";
   const open = `${number === "1" ? "Queda 1 delegado" : `Quedan ${number} delegados`} sin asignar${place}`;
+  const [from, to] = [names.slice(0, Number(further[0])), names.slice(Number(further[0]))].map(
+    (side) => listed(side, "y") || "los no asignados",
+  );
   return {
+    national_move: `${number} ${number === "1" ? "delegado pasa" : "delegados pasan"} de ${from} a ${to}`,
+    national_exchanged: "Hay delegados que cambian de distrito, pero cada candidatura mantiene su número",
     national: `Delegados: ${shared}`,
     national_so_far: `Delegados si se mantienen estos resultados: ${shared}`,
     takes_all: `Delegados: ${all}`,
@@ -121,6 +126,8 @@ const en = {
   againstThreshold: "Against the threshold",
   side: ["below", "enough"],
   soFar: "so far",
+  notMet: "Precincts that did not meet",
+  district: "District",
   partyDecides: "The party's own rules decide who gets its delegates.",
   aboutSupport: "Pale to strong: under 5, 5 to 10, over 10 points from the threshold.",
 };
@@ -135,6 +142,8 @@ const es: typeof en = {
   againstThreshold: "Frente al umbral",
   side: ["no alcanza", "alcanza"],
   soFar: "hasta ahora",
+  notMet: "Precintos que no se reunieron",
+  district: "Distrito",
   partyDecides: "Las reglas del propio partido deciden quién recibe sus delegados.",
   aboutSupport: "De tenue a intenso: a menos de 5, de 5 a 10, a más de 10 puntos del umbral.",
 };
