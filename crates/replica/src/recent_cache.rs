@@ -9,12 +9,12 @@ use crate::mutex::lock;
 /// Two generations of at most `capacity` entries each.
 #[derive(Debug)]
 pub(crate) struct RecentCache<K, V> {
-    capacity: usize,
     generations: Mutex<Generations<K, V>>,
 }
 
 #[derive(Debug)]
 struct Generations<K, V> {
+    capacity: usize,
     young: HashMap<K, V>,
     old: HashMap<K, V>,
 }
@@ -23,13 +23,17 @@ impl<K: Eq + Hash, V: Clone> RecentCache<K, V> {
     /// An empty cache.
     pub(crate) fn new(capacity: usize) -> Self {
         let generations = Generations {
+            capacity,
             young: HashMap::new(),
             old: HashMap::new(),
         };
         Self {
-            capacity,
             generations: Mutex::new(generations),
         }
+    }
+
+    pub(crate) fn set_capacity(&self, capacity: usize) {
+        lock(&self.generations).capacity = capacity;
     }
 
     pub(crate) fn get(&self, key: &K) -> Option<V> {
@@ -40,7 +44,7 @@ impl<K: Eq + Hash, V: Clone> RecentCache<K, V> {
 
     pub(crate) fn put(&self, key: K, value: V) {
         let mut generations = lock(&self.generations);
-        if generations.young.len() >= self.capacity {
+        if generations.young.len() >= generations.capacity {
             generations.old = std::mem::take(&mut generations.young);
         }
         generations.young.insert(key, value);

@@ -170,7 +170,7 @@ impl TableCache {
                 }
             })?;
             cached.last_commit = commit;
-            // A table that was not read to its end is the largest, and is removed at once.
+            // A table that was not read to its end is too large alone, and is removed at once.
             tables.insert(*table, cached);
             evict_to(&mut tables, MAX_BYTES);
         }
@@ -257,10 +257,12 @@ fn apply_changes(tables: &mut Tables, changes: &Changes, commit: u64) {
     evict_to(tables, MAX_BYTES);
 }
 
-/// Removes the largest tables until the others fit.
+/// Removes the largest tables until the others fit. The units' statuses go last, because every results page reads all.
 fn evict_to(tables: &mut Tables, max_bytes: usize) {
     while tables.values().map(|cached| cached.bytes).sum::<usize>() > max_bytes
-        && let Some((&largest, _)) = tables.iter().max_by_key(|(_, cached)| cached.bytes)
+        && let Some((&largest, _)) = tables
+            .iter()
+            .max_by_key(|(table, cached)| (**table != Table::UnitSheet, cached.bytes))
     {
         tables.remove(&largest);
     }

@@ -34,7 +34,7 @@ const REPLICA_TABLE: &str = "replica";
 const APPLIED_KEY: &[u8] = b"applied";
 
 /// How many decoded files and leaves each of two generations keeps: the current reports of a night
-/// of 1,765 units, and those that replace them. Each is a few kilobytes.
+/// of 1,765 units, and those that replace them. Each is a few kilobytes. A larger election keeps as many as it has units.
 const DECODED_CAPACITY: usize = 2_048;
 
 /// With this many unwritten rows, a commit writes them itself. These are some hundred reports.
@@ -288,6 +288,8 @@ impl Tables for TablesSnapshot<'_> {
 
     fn keep_roster(&self, new_roster: &Arc<Roster>) {
         let RocksState { cache, roster, .. } = self.state;
+        let capacity = DECODED_CAPACITY.max(new_roster.unit_count());
+        self.state.decoded.set_capacity(capacity);
         if let Ok(last_change) = cache.last_change(self.commits, ROSTER_TABLES) {
             roster.put(last_change, Arc::clone(new_roster));
         }
