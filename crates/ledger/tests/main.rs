@@ -12,6 +12,8 @@ mod examined;
 mod extremes;
 mod manifests;
 mod nights;
+#[cfg(test)]
+mod outcomes;
 mod preview;
 mod properties;
 mod refusals;

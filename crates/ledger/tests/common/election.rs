@@ -38,7 +38,7 @@ const GROUPS: [&str; 4] = ["biden", "buttigieg", "sanders", "warren"];
 const VOUCHERS: u8 = 2;
 
 /// The files and keys of a made-up election.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct Election {
     pub(crate) id: ElectionId,
     pub(crate) rules: Rules,

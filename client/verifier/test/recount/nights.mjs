@@ -1,0 +1,67 @@
+// Recounts the random nights that `crates/ledger/tests/outcomes.rs` writes to standard input, one on each line.
+import assert from "node:assert/strict";
+import { createInterface } from "node:readline";
+import { nodesEquation } from "../../bin/equation.mjs";
+import { base64, leafHash, openBundle, sha256, useEquation, utf8 } from "../../dist/index.js";
+import { compare } from "../../dist/recount/index.js";
+import { readPublished } from "../../dist/recount/published.js";
+import { Records } from "../../dist/recount/records.js";
+
+const hashOf = (text) => base64(sha256(utf8(text)));
+
+/** Each changes one thing that the recount says it compares, and returns whether the file has it. */
+const FORGERIES = [
+  ({ outcome }) => Object.assign(outcome, { is_final: !outcome.is_final }),
+  ({ outcome }) => Object.assign(outcome, { passed: !outcome.passed }),
+  ({ outcome }) => Object.assign(outcome, { stage: outcome.stage === "certified" ? "corrected" : "certified" }),
+  ({ outcome, groups: [first] }) => {
+    const [elected, names] = outcome.elected.length > 0 ? [[], []] : [[first.group], [first.name]];
+    return Object.assign(outcome, { elected, elected_names: names, is_final: elected.length > 0, can_change: false });
+  },
+  ({ national: { reported: [row] = [] } }) => row && Object.assign(row, { delegates: row.delegates + 1 }),
+  ({ units: [unit] }) => Object.assign(unit, { standing: unit.standing === "held" ? "received" : "held" }),
+  ({ units: [{ head }] }) => head && Object.assign(head, { seq: head.seq + 1 }),
+];
+
+assert.ok(useEquation(nodesEquation));
+const counts = { confirmed: 0, refused: 0, rejected: 0, undecided: 0, deceived: 0 };
+const elections = new Map();
+let turn = 0;
+for await (const line of createInterface({ input: process.stdin })) {
+  const { night, entries: texts, files, states } = JSON.parse(line);
+  if (!elections.has(texts[0])) elections.set(texts[0], openBundle([texts[0], ...files].map(utf8), null));
+  // A bundle has a recovery's manifest only with its receipt. It has the same people as the first.
+  const first = elections.get(texts[0]);
+  const manifests = texts.filter((text) => text.startsWith("precinct-tally/manifest/"));
+  const versions = manifests.map((note) => ({ ...first.versions[0], hash: hashOf(`${note.split("\n\n")[0]}\n`) }));
+  const [entries, byHash] = [texts.map(utf8), new Map(files.map((file) => [hashOf(file), file]))];
+  const archive = { election: { ...first, versions }, entries, hashes: entries.map(leafHash) };
+  const records = new Records({ ...archive, file: (hash) => byHash.get(hash) });
+  const run = (results) => {
+    try {
+      return compare(
+        records,
+        results.map((file) => readPublished("results.json", utf8(JSON.stringify(file)))),
+      );
+    } catch (error) {
+      return { exit: error.exit, lines: [error.stack] };
+    }
+  };
+  const count = (verdict, detail) => {
+    counts[verdict] += 1;
+    if (detail !== undefined && counts[verdict] <= 3) console.log(`${verdict}: ${night}\n${detail}\n`);
+  };
+  for (const state of states) {
+    const { exit, lines } = run(state);
+    if (exit === 0) count("confirmed");
+    else count(exit === 11 ? "undecided" : "rejected", lines.join("\n"));
+    turn += 1;
+    const forged = structuredClone(state[turn % state.length]);
+    const forge = FORGERIES[turn % FORGERIES.length];
+    if (exit !== 0 || !forge(forged)) continue;
+    if (run([forged]).exit === 10) count("refused");
+    else count("deceived", String(forge));
+  }
+}
+console.log(`figures ${JSON.stringify(counts)}`);
+assert.ok(counts.refused > 0 && counts.rejected + counts.undecided + counts.deceived === 0);

@@ -1,0 +1,83 @@
+//! Plays random nights of every kind of contest, and checks after each act what the outputs say about the outcome.
+//!
+//! `TALLY_NIGHTS` is the number of nights, and `TALLY_SEED` chooses them.
+
+mod acts;
+mod checks;
+mod contests;
+mod night;
+mod outputs;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::Write as _;
+use std::process::{Command, Stdio};
+
+use checks::{Check, Memory};
+use night::RandomNight;
+use receipt::LeafKind;
+
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+
+/// The acts that are drawn after the first reports.
+const DRAWN_ACTS: usize = 24;
+
+fn variable(name: &str) -> Option<usize> {
+    std::env::var(name).ok().map(|it| it.parse().unwrap())
+}
+
+#[test]
+fn random_nights_have_one_outcome_in_every_output() {
+    let seed_file = std::fs::read_to_string(format!("{ROOT}/tests/seed.txt")).unwrap();
+    let seed = variable("TALLY_SEED").unwrap_or_else(|| seed_file.trim().parse().unwrap());
+    let elections = contests::elections();
+    let nights = variable("TALLY_NIGHTS").unwrap_or(4 * elections.len());
+    let verifier = Command::new(format!("{ROOT}/ops/dev/verifier.sh"))
+        .arg("build")
+        .status();
+    assert!(verifier.unwrap().success());
+    let mut recount = Command::new("node");
+    recount.arg(format!("{ROOT}/client/verifier/test/recount/nights.mjs"));
+    let mut recount = recount.stdin(Stdio::piped()).spawn().unwrap();
+    let mut recount_input = recount.stdin.take().unwrap();
+
+    let mut broken: BTreeMap<Check, (usize, String)> = BTreeMap::new();
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut kinds = BTreeSet::new();
+    for (number, election) in (0..nights).zip(elections.iter().cycle()) {
+        let mut night = RandomNight::new(election, &format!("{seed} {number}"));
+        let (mut memory, mut files) = (Memory::default(), Vec::new());
+        let mut failed = BTreeSet::new();
+        let opening = acts::OPENING.map(Some).into_iter();
+        for act in opening.chain([None; DRAWN_ACTS]) {
+            let Some(kind) = night.play(act) else {
+                continue;
+            };
+            kinds.insert(kind.as_str());
+            let outputs = outputs::read(&night.view());
+            for (check, detail) in memory.check(&night, &outputs, &mut counts) {
+                let example = format!("night {number}: {}\n{detail}", night.story.join(", "));
+                broken.entry(check).or_insert((0, example)).0 += usize::from(failed.insert(check));
+            }
+            if night.is_recovered_now() {
+                files.clear();
+            }
+            files.push(outputs.into_iter().map(|it| it.json).collect::<Vec<_>>());
+        }
+        writeln!(recount_input, "{}", night.for_recount(number, files)).unwrap();
+    }
+    drop(recount_input);
+    let recount = recount.wait().unwrap();
+    println!(
+        "figures {}",
+        serde_json::json!({ "nights": nights, "checked": counts })
+    );
+    for (check, (count, example)) in &broken {
+        println!("{check:?} fails in {count} nights, first in {example}\n");
+    }
+    assert!(broken.is_empty() && recount.success());
+
+    // An act that is never recorded, or a state that is never reached, would check nothing.
+    let signed_kinds = LeafKind::ALL.iter().filter(|it| **it != LeafKind::Totals);
+    assert_eq!(kinds, signed_kinds.map(|it| it.as_str()).collect());
+    assert_eq!(counts.keys().copied().collect::<Vec<_>>(), checks::STATES);
+}

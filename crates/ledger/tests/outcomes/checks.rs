@@ -1,0 +1,350 @@
+//! What must be true of the outputs after every act.
+
+use std::collections::BTreeMap;
+
+use caucus::{Basis, Cell, Ranking, Results, Standing, UnitId, Winners, Worksheet};
+use export::{Shown, Summary};
+use ledger::{Membership, Memory as State, View};
+use merkle::LeafIndex;
+use receipt::Leaf;
+use receipt::leaf::{Answered, Decision};
+use serde_json::{Value, json};
+
+use super::night::RandomNight;
+use super::outputs::{self, Outputs};
+
+/// The states that a run counts, ascending.
+pub(super) const STATES: [&str; 8] = [
+    "certified",
+    "changed outcome",
+    "delegates in doubt",
+    "final",
+    "safe despite open records",
+    "state",
+    "statement",
+    "unchanged outcome",
+];
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Check {
+    /// Page, JSON, press file and NIST's file have the same outcome.
+    OutputsAgree,
+    DelegatesAgree,
+    StatementAgrees,
+    /// Every later output names the outcome that was certified.
+    CertifiedOutcomeStays,
+    RecoveryEndsCertification,
+    /// If no open precinct can change an outcome, no choice of open records does.
+    OpenRecordsChangeNothing,
+    RemovalSettlesRecords,
+}
+
+/// The outcome of each contest at each certification, by the certification's leaf and time.
+#[derive(Default)]
+pub(super) struct Memory(BTreeMap<(LeafIndex, u64), Vec<Certified>>);
+
+struct Certified {
+    title: String,
+    winners: Winners,
+    names: Vec<String>,
+}
+
+type Claim = (UnitId, Vec<(Cell, u64)>);
+
+impl Memory {
+    /// The checks that fail, each with what it has seen.
+    pub(super) fn check(
+        &mut self,
+        night: &RandomNight,
+        outputs: &[Outputs],
+        counts: &mut BTreeMap<&str, usize>,
+    ) -> Vec<(Check, String)> {
+        let (view, mut failures) = (night.view(), Vec::new());
+        let mut count = |state, applies: bool| {
+            if applies {
+                *counts.entry(state).or_default() += 1;
+            }
+        };
+        let mut expect = |check, one: Value, other: Value| {
+            failures.extend((one != other).then(|| (check, format!("{one} is not {other}"))));
+        };
+        let certification = view
+            .certification()
+            .unwrap()
+            .map(|it| (it.by, it.signed.get()));
+        let mut printed = Vec::new();
+        if let Some((Leaf::Close(close), signed_in)) = &night.newest
+            && close.certified().is_some()
+        {
+            expect(
+                Check::RecoveryEndsCertification,
+                json!(*signed_in < night.recovered_in),
+                json!(false),
+            );
+            self.0
+                .extend(certification.map(|it| (it, certified_now(&view))));
+            printed = outputs::statement(&view);
+        }
+        let (claims, remembered) = (
+            open_claims(&view),
+            certification.and_then(|it| self.0.get(&it)),
+        );
+        for (position, (contest, it)) in view.contests().unwrap().iter().zip(outputs).enumerate() {
+            let (outcome, page) = (&it.json["outcome"], &it.page["whole"]["announcement"]);
+            let title = page["sentences"][0]["text"].as_str().unwrap_or_default();
+            let (stage, groups) = (
+                outcome["stage"].as_str().unwrap(),
+                it.page["groups"].as_array().unwrap(),
+            );
+            count("state", true);
+            count("certified", stage == "certified");
+            count("final", outcome["is_final"] == true);
+            count(
+                "delegates in doubt",
+                outcome["text"]
+                    .as_str()
+                    .unwrap()
+                    .contains("No delegates yet"),
+            );
+            for (check, one, other) in differences(it) {
+                expect(check, one, other);
+            }
+            if let Some(printed) = printed
+                .get(position)
+                .filter(|_| stage == "certified" && !title.is_empty())
+            {
+                count("statement", true);
+                expect(Check::StatementAgrees, json!(printed.title), json!(title));
+                for row in &printed.rows {
+                    let group = groups
+                        .iter()
+                        .find(|it| row[""].replace(" (withdrawn)", "") == it["name"])
+                        .unwrap();
+                    let delegates = row.get("Delegates").map_or(0, |it| it.parse().unwrap());
+                    let is_elected = outcome["elected"]
+                        .as_array()
+                        .unwrap()
+                        .contains(&group["id"]);
+                    let in_statement = json!([
+                        row["Share"].replace(['%', '-'], ""),
+                        delegates,
+                        row["Remark"] == "Elected"
+                    ]);
+                    expect(
+                        Check::StatementAgrees,
+                        in_statement,
+                        json!([group["share"], group["national"], is_elected]),
+                    );
+                }
+            }
+            let ranking = Summary::read(contest, Shown::Released)
+                .unwrap()
+                .unwrap()
+                .ranking()
+                .unwrap();
+            if let Some(then) = remembered
+                .map(|it| &it[position])
+                .filter(|_| stage != "counting" && !title.is_empty())
+            {
+                let stands =
+                    (&then.winners, &then.names) == (&ranking.winners(), &seated_names(&ranking));
+                count(
+                    if stands {
+                        "unchanged outcome"
+                    } else {
+                        "changed outcome"
+                    },
+                    stage == "corrected",
+                );
+                let is_marked = page["correction"].is_array();
+                expect(
+                    Check::CertifiedOutcomeStays,
+                    json!([is_marked, title]),
+                    json!([!stands, title]),
+                );
+                if !stands {
+                    let said = json!([
+                        title,
+                        outcome["elected"],
+                        outcome["passed"],
+                        outcome["is_final"]
+                    ]);
+                    expect(
+                        Check::CertifiedOutcomeStays,
+                        said,
+                        json!([then.title, [], null, false]),
+                    );
+                }
+            }
+            if outcome["can_change"] == false && it.page["whole"]["progress"]["unpublished"] == 0 {
+                count("safe despite open records", !claims.is_empty());
+                let now = winners_with(contest, &[]);
+                for choice in 1..1_usize << claims.len().min(5) {
+                    let chosen = claims
+                        .iter()
+                        .enumerate()
+                        .filter(|(at, _)| choice >> at & 1 == 1);
+                    let chosen: Vec<&Claim> = chosen.map(|(_, it)| it).collect();
+                    let changing =
+                        (winners_with(contest, &chosen) != now).then(|| format!("{chosen:?}"));
+                    expect(
+                        Check::OpenRecordsChangeNothing,
+                        json!(changing),
+                        Value::Null,
+                    );
+                }
+            }
+        }
+        for record in view.contrary_records().unwrap() {
+            if let Membership::Closed { by } | Membership::Merged { by, .. } =
+                view.unit(&record.unit.id).unwrap().unwrap().membership
+            {
+                let is_left_open = record.leaf < by && record.settled_by.is_none();
+                expect(
+                    Check::RemovalSettlesRecords,
+                    json!(is_left_open),
+                    json!(false),
+                );
+            }
+        }
+        failures
+    }
+}
+
+/// Pairs of values that two outputs must have alike.
+fn differences(it: &Outputs) -> Vec<(Check, Value, Value)> {
+    let (outcome, page) = (&it.json["outcome"], &it.page["whole"]["announcement"]);
+    let mut names: Vec<&str> = outcome["elected_names"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .flat_map(Value::as_str)
+        .collect();
+    let in_press = json!([
+        it.press["Outcome"],
+        it.press["Elected"],
+        it.press["Final"] == "Yes"
+    ]);
+    let mut pairs = vec![(
+        Check::OutputsAgree,
+        in_press,
+        json!([outcome["text"], names.join("; "), outcome["is_final"]]),
+    )];
+    // NIST's file has the order of the paper.
+    let mut in_nist = it.nist_winners.clone();
+    names.sort_unstable();
+    in_nist.sort();
+    pairs.push((Check::OutputsAgree, json!(in_nist), json!(names)));
+    // The page says nothing while no precinct is published.
+    for field in ["stage", "elected", "passed", "is_final", "can_change"]
+        .into_iter()
+        .filter(|_| !page.is_null())
+    {
+        pairs.push((
+            Check::OutputsAgree,
+            page[field].clone(),
+            outcome[field].clone(),
+        ));
+    }
+    for group in it.page["groups"].as_array().unwrap() {
+        let rows = it.json["national"]["reported"]
+            .as_array()
+            .into_iter()
+            .flatten();
+        let rows = rows.filter(|row| row["group"] == group["id"]);
+        let in_json: u64 = rows.map(|row| row["delegates"].as_u64().unwrap()).sum();
+        let in_press = it.press.get(&format!(
+            "{}, National delegates",
+            group["name"].as_str().unwrap()
+        ));
+        let in_press = in_press.map_or(in_json, |it| it.parse().unwrap_or(0));
+        pairs.push((
+            Check::DelegatesAgree,
+            json!([in_json, in_press]),
+            json!([group["national"], group["national"]]),
+        ));
+    }
+    pairs
+}
+
+fn certified_now(view: &View<'_, State>) -> Vec<Certified> {
+    let summaries = Summary::of_contests(view, Shown::Everything).unwrap();
+    let rankings = summaries.iter().map(|it| it.ranking().unwrap());
+    let certified = rankings.map(|it| Certified {
+        title: it.certified_title()[0].to_string(),
+        winners: it.winners(),
+        names: seated_names(&it),
+    });
+    certified.collect()
+}
+
+/// The names of those who have a seat or a delegate.
+fn seated_names(ranking: &Ranking) -> Vec<String> {
+    let (delegates, is_in_doubt) = (ranking.delegates(), ranking.winners().is_in_doubt);
+    let lines = ranking.lines().iter().filter(|line| {
+        let has_delegate = delegates
+            .as_ref()
+            .is_some_and(|it| it.of(&line.group).get() > 0);
+        !is_in_doubt && (has_delegate || ["in", "tied"].contains(&line.seat.as_str()))
+    });
+    let mut names: Vec<String> = lines.map(|it| it.name.clone()).collect();
+    names.sort();
+    names
+}
+
+/// The outcome if these claims were right, from the sheets alone.
+fn winners_with(view: &View<'_, State>, claims: &[&Claim]) -> Winners {
+    let (rules, whole_view) = (view.rules().unwrap().unwrap(), view.of_contest(None));
+    let roster = whole_view.roster().unwrap().unwrap();
+    let units = ["A", "B", "C", "D", "E"].into_iter();
+    let units = units.filter_map(|id| whole_view.unit(&id.parse().unwrap()).unwrap());
+    let sheets = units.filter_map(|it| {
+        let own = claims.iter().filter(|(id, _)| *id == it.unit.id);
+        let sheet = it
+            .worksheet
+            .unwrap_or_else(|| Worksheet::new([], Vec::new()));
+        let sheet = sheet.with(own.flat_map(|(_, cells)| cells.clone()));
+        let sheet = sheet.part(&rules).filter(|it| !it.cells().is_empty())?;
+        Some((it.unit, sheet.completed(&rules)))
+    });
+    let sheets: Vec<_> = sheets.collect();
+    let sheets = sheets
+        .iter()
+        .map(|(unit, sheet)| (unit, sheet, Standing::Received));
+    let results = Results::of(Basis::Reported, &rules, &roster, sheets).unwrap();
+    let ranking = Ranking::of_contest((&rules, &roster), &results, &[], std::iter::empty());
+    ranking.unwrap().winners()
+}
+
+/// The records that the ledger calls open, and those that no later leaf can have settled.
+fn open_claims(view: &View<'_, State>) -> Vec<Claim> {
+    let mut records = view.contrary_records().unwrap();
+    records.retain(|record| {
+        let unit = view.unit(&record.unit.id).unwrap().unwrap();
+        let leaf = |index| Leaf::parse_entry(&view.leaf(index).unwrap().unwrap()).unwrap().0;
+        let figures = |head: Option<ledger::Head>| view.figures_of(&head?).unwrap();
+        let may_settle = |change: &ledger::LeafChange| match leaf(change.leaf.index) {
+            Leaf::Review(review) if matches!(review.decision, Decision::Take(_)) => {
+                let [before, after] = [change.units[0].before, change.units[0].after].map(|it| figures(it.head).unwrap());
+                record.cells.iter().any(|(cell, _)| before.get(cell) != after.get(cell))
+                    || matches!(leaf(record.leaf), Leaf::Dispute(it) if it.cells.iter().any(|it| before.get(&it.cell) != after.get(&it.cell)))
+                    || leaf(record.leaf).worksheet().is_some_and(|it| it.cells().iter().any(|(cell, claim)| {
+                        before.get(cell) != Some(claim) && before.get(cell) != after.get(cell)
+                    }))
+            }
+            later => matches!(later, Leaf::Recanvass(_) | Leaf::Recount(_)),
+        };
+        let is_upheld = |it: &ledger::DisputeView| it.leaf.index == record.leaf && it.answer.is_some_and(|it| it.1 == Answered::Yes);
+        let is_not_adopted = |it: &ledger::CountAgainView| it.leaf.index == record.leaf && it.adopted == Answered::No;
+        let trail = view.own_trail(&record.unit.id).unwrap();
+        record.settled_by.is_none()
+            || (unit.disputes.iter().any(is_upheld) || unit.counts_again.iter().any(is_not_adopted))
+                && unit.head.is_some()
+                && !record.settled_by.is_some_and(|it| matches!(leaf(it), Leaf::Revoke(_)))
+                && !trail.iter().filter(|it| it.leaf.index > record.leaf).any(may_settle)
+    });
+    records
+        .into_iter()
+        .map(|it| (it.unit.id, it.cells))
+        .collect()
+}

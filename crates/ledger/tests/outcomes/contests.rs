@@ -1,0 +1,138 @@
+//! An election for every kind of contest. They are small, so that one precinct often decides.
+
+use caucus::Rules;
+
+use crate::common::election::Election;
+
+const FORM: &str =
+    "room ballots Ballots\ncolumn votes Votes\nresult votes\nmust votes <= ballots\n";
+
+const CANDIDATES: &str = "group ash Ash\ngroup elm Elm\ngroup yew Yew\n";
+
+const CONTESTS: &str = "\
+room ballots Ballots
+each rejected Blank
+column votes Votes
+result votes
+must votes + rejected = ballots
+contest gov Governor
+delegates at-large 5
+delegates rounding largest-fraction
+group ash Ash
+group elm Elm
+contest east East
+without rejected
+partial
+group fir Fir
+group oak Oak
+contest west West
+seats 2
+group bay Bay
+group box Box
+group ivy Ivy
+sheet one gov east
+sheet two gov (east west)
+";
+
+const STEPS: &str =
+    "viability 1 whole-room\nviability 2 1/4\nviability 3 1/6\nviability 4 15/100\n";
+
+const NEVADA: &str = "\
+room present Present
+column first First
+column final Final
+column delegates Delegates
+result delegates
+award nevada-2020
+uses attendees present
+uses first first
+uses final final
+";
+
+const NATIONAL: &str = "national district 1 3\nnational district 2 2\nnational at-large 4\nnational leaders 0\nnational share 15/100\n";
+
+/// `SHEET` stands for the sheets `/one` and `/two`.
+const COUNT: &str = "\
+precinct-tally/roster/v1
+county C1 - - 1 Alder
+county C2 - - 2 Birch
+county canary - 0 - Test line
+unit A precinct C1ONE 40 Library
+unit B precinct C1ONE 40 Mill
+unit C precinct C2TWO 40 Depot
+unit D precinct C2TWO 20 Hall
+unit canary precinct canaryONE - Test line
+";
+
+const CAUCUS: &str = "\
+precinct-tally/roster/v1
+county C1 7 3 1 Alder
+county C2 5 2 2 Birch
+unit A precinct C1 4 Library
+unit B precinct C1 3 Mill
+unit C precinct C2 2 Depot
+unit D precinct C2 1 Hall
+";
+
+/// Each kind as a new election has it, with the safeguards of release 1.2, and without any.
+pub(super) fn elections() -> Vec<Election> {
+    let with_sheets = COUNT.replace("ONE", "/one").replace("TWO", "/two");
+    let count = COUNT.replace("ONE", "").replace("TWO", "");
+    let with_satellite = CAUCUS.replace("D precinct C2 1", "D satellite P");
+    let districts = "delegates district 1 3\ndelegates district 2 2\ndelegates at-large 4\n";
+    let kinds = [
+        (
+            format!("{FORM}{CANDIDATES}")
+                .replace("group yew", "group write-ins Write-ins\ngroup yew"),
+            &*count,
+        ),
+        (format!("{FORM}seats 2\n{CANDIDATES}"), &count),
+        (
+            format!(
+                "{FORM}needs at-least 3/5 of votes\ngroup abstain Abstain\ngroup no No\ngroup yes Yes\n"
+            ),
+            &count,
+        ),
+        (
+            format!("{FORM}needs more-than 1/3 of ballots\n{CANDIDATES}"),
+            &count,
+        ),
+        (
+            format!(
+                "{FORM}{districts}delegates qualify at-least 15/100\ndelegates all more-than 1/2\n\
+                 delegates rounding largest-fraction\ngroup abstain Abstain\n{CANDIDATES}"
+            ),
+            &count,
+        ),
+        (
+            format!("{FORM}delegates at-large 7\ndelegates rounding up-from-top\n{CANDIDATES}"),
+            &count,
+        ),
+        (CONTESTS.to_owned(), &with_sheets),
+        (
+            format!(
+                "{STEPS}rounding up\nhalf up\nsatellite 1 4\nsatellite 21 5\npool P 2 2 Satellites\n{CANDIDATES}{NATIONAL}"
+            ),
+            &with_satellite,
+        ),
+        (
+            format!("{STEPS}rounding down\nhalf down\nsatellite 1 4\n{CANDIDATES}group zed Zed\n"),
+            CAUCUS,
+        ),
+        (
+            format!("{NEVADA}{STEPS}rounding up\nhalf up\n{CANDIDATES}{NATIONAL}"),
+            CAUCUS,
+        ),
+    ];
+    let guards = ["safeguards\nlevel 4\n", "safeguards\n", ""];
+    let all = guards
+        .iter()
+        .flat_map(|guards| kinds.iter().map(move |it| (guards, it)));
+    let election = |(guards, (rules, roster)): (&&str, &(String, &str))| {
+        let rules = Rules::parse(&format!(
+            "precinct-tally/rules/v1\ntitle Night\n{guards}{rules}"
+        ));
+        Election::with_rules("random", rules.unwrap(), roster)
+    };
+    all.map(election).collect()
+}

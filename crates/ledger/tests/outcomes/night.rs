@@ -1,0 +1,236 @@
+//! One random night: its state, the copies from which it can be recovered, and the notes that anybody can send again.
+
+use caucus::{Cell, ColumnId, Rules, Unit, Worksheet};
+use ledger::{Command, Memory, RuleLevel, UnixMillis, View, apply, raise_rule_level};
+use merkle::{Hash, LeafIndex, sha256};
+use note::{Origin, SignedNote, UnixSeconds};
+use receipt::{Header, Leaf, LeafKind, Policy, Recovered};
+use serde_json::{Value, json};
+
+use super::acts::Act;
+use crate::common::election::{Election, node_line};
+
+pub(super) struct RandomNight {
+    pub(super) election: Election,
+    /// The acts so far, for the message of a failure.
+    pub(super) story: Vec<String>,
+    /// The newest note that was recorded, and the step in which it was signed.
+    pub(super) newest: Option<(Leaf, u64)>,
+    /// The step of the newest recovery.
+    pub(super) recovered_in: u64,
+    state: Memory,
+    copies: Vec<Memory>,
+    /// Every recorded note, also of a lost log, with its step.
+    notes: Vec<(SignedNote, u64)>,
+    step: u64,
+    dice: Hash,
+}
+
+impl RandomNight {
+    pub(super) fn new(election: &Election, seed: &str) -> Self {
+        let mut state = Memory::new();
+        state.absorb(apply(&state, &election.begin()).unwrap().1);
+        state.absorb(raise_rule_level(&state, RuleLevel::NEWEST).unwrap());
+        Self {
+            election: election.clone(),
+            story: Vec::new(),
+            newest: None,
+            recovered_in: 0,
+            copies: Vec::new(),
+            notes: Vec::new(),
+            step: 0,
+            dice: sha256(seed.as_bytes()),
+            state,
+        }
+    }
+
+    pub(super) const fn view(&self) -> View<'_, Memory> {
+        View::new(&self.state)
+    }
+
+    pub(super) fn rules(&self) -> Rules {
+        self.view().rules().unwrap().unwrap()
+    }
+
+    pub(super) fn below(&mut self, limit: u64) -> u64 {
+        self.dice = sha256(self.dice.as_bytes());
+        u64::from_be_bytes(*self.dice.as_bytes().first_chunk().unwrap()) % limit
+    }
+
+    pub(super) fn choose<T: Clone>(&mut self, items: &[T]) -> Option<T> {
+        let index = self.below(u64::try_from(items.len().max(1)).unwrap());
+        items.get(usize::try_from(index).unwrap()).cloned()
+    }
+
+    pub(super) fn header(&self) -> Header {
+        let mut header = self.election.header(&format!("step {}", self.step));
+        header.time = UnixSeconds::new(header.time.get() + 10 * self.step);
+        header
+    }
+
+    pub(super) const fn is_recovered_now(&self) -> bool {
+        self.recovered_in == self.step
+    }
+
+    /// Plays this act or a drawn one. Returns the kind of its leaf, if it was recorded.
+    pub(super) fn play(&mut self, act: Option<Act>) -> Option<LeafKind> {
+        let act = act.or_else(|| self.choose(&Act::all())).unwrap();
+        self.step += 1;
+        if self.below(4) == 0 || matches!(self.newest, Some((Leaf::Close(_), _))) {
+            self.copies.push(self.state.clone());
+        }
+        let (note, signed_in) = match act {
+            Act::Recover => (self.recovery()?, self.step),
+            Act::SendLostNote => self.lost_note()?,
+            _ => (self.sign(act)?, self.step),
+        };
+        let leaf = Leaf::parse_text(note.text()).unwrap();
+        if act == Act::Certify && leaf.reason().is_some_and(|it| it.as_str() == "test") {
+            self.send(&note, signed_in)?;
+            return self.play(Some(act));
+        }
+        self.send(&note, signed_in)?;
+        let unit = leaf.unit().map(|it| format!(" {it}")).unwrap_or_default();
+        self.story.push(format!("{act:?}{unit}"));
+        Some(leaf.kind())
+    }
+
+    fn sign(&mut self, act: Act) -> Option<SignedNote> {
+        let (leaf, signers) = act.make(self)?;
+        let seen = self.view().leaf_to_name(&leaf, &[]).unwrap();
+        let signers: Vec<&str> = signers.split(' ').collect();
+        Some(self.election.sign(&leaf.naming(&seen.hash), &signers))
+    }
+
+    fn send(&mut self, note: &SignedNote, signed_in: u64) -> Option<()> {
+        let leaf = Leaf::parse_text(note.text()).unwrap();
+        let now = UnixMillis::new(1_000 * self.header().time.get() + 500);
+        let files = self.election.files.values().cloned();
+        let command = match leaf.manifest() {
+            Some(_) => Command::manifest(now, note.bytes(), files.collect()),
+            None => Command::note(now, note.bytes()),
+        };
+        let size = self.view().tree_size().unwrap();
+        let (_, changes) = apply(&self.state, &command).unwrap();
+        self.state.absorb(changes);
+        (self.view().tree_size().unwrap() > size).then(|| {
+            self.notes.push((note.clone(), signed_in));
+            self.newest = Some((leaf, signed_in));
+        })
+    }
+
+    /// Goes back to a copy, and returns the manifest that continues it.
+    fn recovery(&mut self) -> Option<SignedNote> {
+        let indices: Vec<usize> =
+            (self.copies.len().saturating_sub(3)..self.copies.len()).collect();
+        let index = self.choose(&indices)?;
+        self.state = self.copies.drain(index..).next()?;
+        self.recovered_in = self.step;
+        let view = View::new(&self.state);
+        let (size, root) = (view.tree_size().unwrap(), view.root().unwrap());
+        let mut manifest = view.manifest_at(size).unwrap().unwrap();
+        manifest.previous = Some(sha256(manifest.text().as_bytes()));
+        (manifest.version, manifest.header) = (manifest.version + 1, self.header());
+        let new_origin = Origin::parse_election(&format!("tally.example/random/r{}", self.step));
+        let origin = std::mem::replace(&mut manifest.origin, new_origin.unwrap());
+        manifest.recovered = Some(Recovered { origin, size, root });
+        manifest.nodes = (1..=3).map(|it| node_line(&manifest.origin, it)).collect();
+        manifest.spares = Vec::new();
+        let policies = [
+            Policy::receipt_for(&manifest).to_string(),
+            Policy::final_file(&manifest),
+        ];
+        [manifest.receipt_policy, manifest.final_policy] = policies.map(|text| {
+            let hash = sha256(text.as_bytes());
+            self.election.files.insert(hash, text.into_bytes());
+            hash
+        });
+        Some(
+            self.election
+                .sign(&Leaf::parse_text(&manifest.text()).unwrap(), &["A1", "A2"]),
+        )
+    }
+
+    fn lost_note(&mut self) -> Option<(SignedNote, u64)> {
+        let mut lost = self.notes.clone();
+        lost.retain(|(note, _)| {
+            let is_manifest = Leaf::parse_text(note.text()).unwrap().manifest().is_some();
+            !is_manifest
+                && self
+                    .view()
+                    .leaf_by_hash(&note.leaf_hash())
+                    .unwrap()
+                    .is_none()
+        });
+        lost.truncate(2);
+        self.choose(&lost)
+    }
+
+    /// A sheet that is mostly right. Now and then it has a typing error, or too many voters.
+    pub(super) fn sheet(&mut self, unit: &Unit) -> Worksheet {
+        let rules = self.rules();
+        let rules = rules.of_unit(unit);
+        let most = if self.below(8) == 0 { 30 } else { 6 };
+        let cells: Vec<Cell> = rules.cells().collect();
+        let mut sheet = Worksheet::new(
+            cells.iter().map(|it| (it.clone(), self.below(most))),
+            Vec::new(),
+        );
+        let (room, result) = (rules.form().room()[0].id, rules.form().result());
+        if rules.award().is_some() {
+            let people = sheet.column(ColumnId::FINAL).to_vec();
+            let first = people.iter().map(|(cell, it)| {
+                (
+                    Cell {
+                        column: ColumnId::FIRST,
+                        ..cell.clone()
+                    },
+                    *it,
+                )
+            });
+            sheet =
+                sheet.with(first.chain([(Cell::total(room), people.iter().map(|it| it.1).sum())]));
+            if self.below(6) > 0 {
+                let award = caucus::recomputed(rules, unit, &sheet);
+                let ids = rules.groups().iter().map(|it| &it.id);
+                sheet = sheet.with(
+                    ids.map(|id| (Cell::of(ColumnId::DELEGATES, id), award.by.get(id).get())),
+                );
+            }
+        } else {
+            let parts = rules.parts().map(|it| (it, sheet.part(it).unwrap()));
+            let votes: Vec<(&Rules, u64)> =
+                parts.map(|(part, it)| (part, it.total(result))).collect();
+            let ballots =
+                votes.iter().map(|it| it.1).max().unwrap() + self.below(2) * self.below(12);
+            let blanks = cells
+                .iter()
+                .filter(|it| it.column.as_str() == "rejected")
+                .map(|cell| {
+                    let own = votes
+                        .iter()
+                        .find(|(part, _)| part.part_cell(cell).is_some());
+                    (cell.clone(), ballots - own.unwrap().1)
+                });
+            sheet = sheet.with(blanks.chain([(Cell::total(room), ballots)]));
+        }
+        let slip = self.choose(&cells).filter(|_| self.below(8) == 0);
+        let slip = slip.map(|cell| (cell, self.below(2) * self.below(5 * most)));
+        sheet.with(slip)
+    }
+
+    /// The log and the results files of its last states, as `nights.mjs` reads them.
+    pub(super) fn for_recount(&mut self, number: usize, mut files: Vec<Vec<Value>>) -> Value {
+        let last = files.pop().unwrap();
+        let states: Vec<_> = self.choose(&files).into_iter().chain([last]).collect();
+        let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).unwrap();
+        let view = self.view();
+        let leaves = (0..view.tree_size().unwrap().get()).map(LeafIndex::new);
+        json!({
+            "night": format!("night {number}: {}", self.story.join(", ")),
+            "entries": leaves.map(|it| text(&view.leaf(it).unwrap().unwrap())).collect::<Vec<_>>(),
+            "files": self.election.files.values().map(|it| text(it)).collect::<Vec<_>>(),
+            "states": states,
+        })
+    }
+}

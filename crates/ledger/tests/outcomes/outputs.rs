@@ -1,0 +1,112 @@
+//! Reads what each output says about a contest's outcome.
+
+use std::collections::BTreeMap;
+
+use export::page::{Colours, Totals};
+use export::{Download, Edition, Format, Issuer, Moment, OutcomesAndFips, Publication};
+use jiff::tz::TimeZone;
+use ledger::{Memory, View};
+use pdf::Paper;
+use pdf::statement::{Block, Column};
+use serde_json::Value;
+use statement::{CoveredLog, Document};
+
+/// The outputs of one contest.
+pub(super) struct Outputs {
+    pub(super) json: Value,
+    pub(super) page: Value,
+    /// The row of the total, by heading.
+    pub(super) press: BTreeMap<String, String>,
+    /// The names of the winners in NIST's file.
+    pub(super) nist_winners: Vec<String>,
+}
+
+/// What a statement prints about one contest.
+#[derive(Debug)]
+pub(super) struct Printed {
+    pub(super) title: String,
+    /// The table of the totals: each row by heading, and its name under the empty heading.
+    pub(super) rows: Vec<BTreeMap<String, String>>,
+}
+
+/// One for each contest.
+pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
+    let supplement = OutcomesAndFips::read(view).unwrap();
+    let write =
+        |download: Download, it: &Publication| download.write_checked(it, &supplement).unwrap();
+    let parsed = |format, it: &Publication| -> Value {
+        serde_json::from_slice(&write(Download::Data(format), it)).unwrap()
+    };
+    let read = |view: &View<'_, Memory>| {
+        let publication = Publication::of(view, edition()).unwrap().unwrap();
+        let press = write(Download::Press, &publication);
+        let nist = parsed(Format::Nist, &publication);
+        let candidates = nist["Election"][0]["Candidate"]
+            .as_array()
+            .into_iter()
+            .flatten();
+        let winners = candidates.filter(|it| it["PostElectionStatus"] == "winner");
+        let names = winners.map(|it| {
+            it["BallotName"]["Text"][0]["Content"]
+                .as_str()
+                .unwrap()
+                .to_owned()
+        });
+        Outputs {
+            json: parsed(Format::Json, &publication),
+            page: serde_json::to_value(Totals::read(view, &Colours::default()).unwrap()).unwrap(),
+            press: csv::Reader::from_reader(&*press)
+                .deserialize()
+                .next()
+                .unwrap()
+                .unwrap(),
+            nist_winners: names.collect(),
+        }
+    };
+    view.contests().unwrap().iter().map(read).collect()
+}
+
+/// The statement of a log that ends with its certification, one entry for each contest.
+pub(super) fn statement(view: &View<'_, Memory>) -> Vec<Printed> {
+    let (covered, zone) = (CoveredLog::read(view).unwrap(), TimeZone::UTC);
+    let document = Document::read(view, &covered, &zone).unwrap().unwrap();
+    let (mut titles, mut tables) = (None, Vec::new());
+    for block in document.statement(Paper::Letter).unwrap().blocks {
+        if let Block::LabelledRows(rows) = &block {
+            titles
+                .get_or_insert_with(|| rows.iter().map(|it| it.title.clone()).collect::<Vec<_>>());
+        }
+        if let Block::TableWithBold { columns, rows } = block
+            && matches!(&columns[0], Column::Text(name, _) if ["Candidate", "Answer"].contains(&name.as_str()))
+        {
+            let headings = columns.iter().map(|it| match it {
+                Column::Numbers(heading) if heading.is_empty() => "Remark".to_owned(),
+                Column::Numbers(heading) => heading.clone(),
+                Column::Text(..) => String::new(),
+            });
+            tables.push(
+                rows.into_iter()
+                    .map(|(_, cells)| headings.clone().zip(cells).collect())
+                    .collect(),
+            );
+        }
+    }
+    let contests = titles.unwrap().into_iter().zip(tables);
+    contests
+        .map(|(title, rows)| Printed { title, rows })
+        .collect()
+}
+
+fn edition() -> Edition {
+    let generated = Moment::from_unix(0).unwrap();
+    Edition {
+        issuer: Issuer {
+            name: "Party".into(),
+            abbreviation: "P".into(),
+            state: "State".into(),
+        },
+        day: generated.day(),
+        generated,
+        build: "test".into(),
+    }
+}
