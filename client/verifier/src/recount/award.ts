@@ -46,7 +46,8 @@ export function awardErrors(night: Night, award: Award, unit: Unit, [whole, ...r
   const shrunk = final > 0n && (isNevada || locked.length <= seats) ? locked.filter((it) => it.final < it.first) : [];
   const rewarded = groups.filter((group) => group.given > 0n && group.final < needed);
   const isUnrewarded = given > 0n && viable.length <= seats && viable.some((group) => group.given === 0n);
-  const isWrong = given > 0n && (present === 0n || rewarded.length > 0 || !isAward(night, viable, { present, elects, seats }));
+  const isWrong =
+    given > 0n && (present === 0n || rewarded.length > 0 || !isAward(night, viable, { present, elects, seats }));
   const ofGroups = codesOf({
     column_swap: locked.some((it) => it.final === 0n && groups.some((to) => to.first === 0n && to.final >= it.first)),
     viable_lost_votes: shrunk.length > 0,
@@ -65,7 +66,11 @@ export function awardErrors(night: Night, award: Award, unit: Unit, [whole, ...r
 }
 
 /** Whether the viable groups have the delegates of the rules, with some outcome of each game of chance. */
-function isAward(night: Night, viable: Group[], { present, elects, seats }: Record<"present" | "elects" | "seats", bigint>): boolean {
+function isAward(
+  night: Night,
+  viable: Group[],
+  { present, elects, seats }: Record<"present" | "elects" | "seats", bigint>,
+): boolean {
   const hasTooMany = viable.length > seats;
   const shares = viable.map((group) => {
     const rounded = (2n * group.final * elects + present - (night.has("half up") ? 0n : 1n)) / (2n * present);

@@ -34,7 +34,7 @@ export function compareCertified(now: Precincts, contests: ContestRecount[]): Ou
       certified_at: time?.toISOString().replace(".000Z", "Z"),
     });
     const winners = isOfficial ? winnersOf(now, contest.part) : null;
-    const stands = change === null || winners?.print === printAt(change.certified, contest.part);
+    const stands = change === null || winners?.print === printAt(change.certified, contest.part, change.night);
     contest.compareOutcome(stands ? winners : null, !isOfficial ? "counting" : change ? "corrected" : "certified");
   }
   if (isRevoked) return { result: "not_checked", sentence: "A key of the certification was revoked as stolen." };
@@ -61,8 +61,9 @@ function correctionOf(certification: Certification, then: Precincts, now: Precin
   const recorded = new Precincts(now.night.records, certification.by.index);
   what ??= changedOutcome(recorded, now);
   if (what === null) return null;
-  // Reviews count up to the certification. Without safeguards, figures can have changed since its totals.
-  return { what, certified: changeSince(certification, then, recorded) === null ? recorded : then };
+  // Reviews and names count up to the certification. Without safeguards, figures can have changed since its totals.
+  const certified = changeSince(certification, then, recorded) === null ? recorded : then;
+  return { what, certified, night: recorded.night };
 }
 
 function changeSince({ by }: Certification, then: Precincts, now: Precincts): string | null {
@@ -91,9 +92,9 @@ function changedOutcome(then: Precincts, now: Precincts): string | null {
 }
 
 /** The outcome that a contest had at an earlier time. */
-function printAt(then: Precincts, { id }: Part): string | undefined {
-  const part = then.night.parts.find((one) => one.id === id);
-  return part && winnersOf(then, part).print;
+function printAt(then: Precincts, { id }: Part, night = then.night): string | undefined {
+  const part = night.parts.find((one) => one.id === id);
+  return part && winnersOf(then, part, night).print;
 }
 
 const changesNames = ({ type, edits }: LogRecord): boolean =>

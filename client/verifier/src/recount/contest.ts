@@ -68,7 +68,13 @@ export class ContestRecount {
     const names = elected.map((id) => this.nameOf(id));
     const isCertified = stage === "certified";
     const isFinal = isCertified && winners?.isSettled === true && stated.can_change !== true;
-    this.differences.members("the outcome", stated, { stage, elected, elected_names: names, passed, is_final: isFinal });
+    this.differences.members("the outcome", stated, {
+      stage,
+      elected,
+      elected_names: names,
+      passed,
+      is_final: isFinal,
+    });
     if (isCertified && passed !== null) this.outcome = passed ? "Passed" : "Failed";
     if (isCertified && names.length > 0) this.outcome = `Elected: ${names.join("; ")}`;
   }

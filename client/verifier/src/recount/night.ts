@@ -100,7 +100,7 @@ export class Night {
 
   /** The units that have this contest on their sheet. */
   unitsOf(part: Part): Unit[] {
-    return [...this.roster.units.values()].filter((unit) => this.partsOf(unit).includes(part));
+    return [...this.roster.units.values()].filter((unit) => this.partsOf(unit).some(({ id }) => id === part.id));
   }
 
   countyOf(unit: Unit): County | undefined {

@@ -99,11 +99,7 @@ function totalsOf(rows: Row[]): Omit<Line, "seat">[] {
 }
 
 /** The outcome of these sums, and the seats that it follows from. */
-function decide(
-  night: Night,
-  part: Part,
-  rows: Row[],
-): Winners & { seats: string; hasWriteIns: boolean } {
+function decide(night: Night, part: Part, rows: Row[]): Winners & { seats: string; hasWriteIns: boolean } {
   const [all, hasDelegates] = [totalsOf(rows), night.terms(part, "delegates").length > 0];
   const ranked = all
     .filter((line) => line.id !== "" && canLead(line))
@@ -166,17 +162,29 @@ export function decidedDelegates(precincts: Precincts, part: Part, units: UnitRo
   return isSure ? all : divided([]);
 }
 
-/** Sheets that cannot be right, and that no reviewer has accepted, must not decide. If they do, there is no winner. */
-export function winnersOf(precincts: Precincts, part: Part): Winners {
-  const { night } = precincts;
+/**
+ * Sheets that cannot be right, and that no reviewer has accepted, must not decide. If they do, there is no winner.
+ * The candidates are those of `night`.
+ */
+export function winnersOf(precincts: Precincts, part: Part, night = precincts.night): Winners {
   const sheets = precincts.sheets();
-  const ratioOf = ratios(night, sheets);
-  const units = night.unitsOf(part).flatMap((unit) => {
+  const ratioOf = ratios(precincts.night, sheets);
+  const units = precincts.night.unitsOf(part).flatMap((unit) => {
     const sheet = sheets.get(unit.id);
-    return sheet === undefined || night.isTestLine(unit) ? [] : { unit, rows: rowsOf(night.rules, part, sheet, ratioOf(unit)) };
+    return sheet === undefined || night.isTestLine(unit)
+      ? []
+      : { unit, rows: rowsOf(night.rules, part, sheet, ratioOf(unit)) };
   });
   const outcomeOf = (some: UnitRows[]): ReturnType<typeof decide> =>
-    decide(night, part, sumOf(night.rules, part, some.map(({ rows }) => rows)));
+    decide(
+      night,
+      part,
+      sumOf(
+        night.rules,
+        part,
+        some.map(({ rows }) => rows),
+      ),
+    );
   const [all, rest] = [outcomeOf(units), outcomeOf(soundAmong(precincts, part, units))];
   const isInDoubt = all.seats !== rest.seats || ((all.hasWriteIns || rest.hasWriteIns) && all.print !== rest.print);
   if (isInDoubt) return { elected: [], passed: null, isSettled: false, print: "in doubt" };

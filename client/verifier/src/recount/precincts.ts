@@ -134,7 +134,10 @@ export class Precincts {
     if (!this.hasAllRows(unit, cells) && !isOfCanary) codes.push("E_missing_group");
     const others = [...this.duplicatesOf(unit)].filter(({ id }) => id !== unit.id).slice(-MOST_DUPLICATES);
     const copies = others.map((other) => Math.max(record.index, this.head(other)?.record.index ?? -1));
-    return [...codes.map((code): [string, number] => [code, record.index]), ["E_duplicate_row", Math.max(-1, ...copies)]];
+    return [
+      ...codes.map((code): [string, number] => [code, record.index]),
+      ["E_duplicate_row", Math.max(-1, ...copies)],
+    ];
   }
 
   /** The precincts whose heads have the counts of this one's. Few or small counts are equal by chance, and have none. */
