@@ -121,7 +121,7 @@ async function review(rita, ruth) {
     "dispute P-1 --cell 'east.oak votes 21' --cell 'east rejected 1' --reason copy --yes --key night/keys/observer/observer-1.key",
   );
   await button(rita, "North").click();
-  await rita.getByText(say.openDispute("East ward: Rejected 1; East ward: Oak, Votes 21")).waitFor();
+  await rita.getByText(say.openDispute("observer-1", "East ward: Rejected 1; East ward: Oak, Votes 21")).waitFor();
   await rita.locator(".again li", { hasText: /^East ward: / }).waitFor();
   assert.deepEqual(await rita.locator(".side-by-side .marked").allTextContents(), ["! 51 of 50"]);
   await picture(rita, "contests-review");

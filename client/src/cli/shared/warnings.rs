@@ -91,7 +91,9 @@ const fn remedy(code: Code) -> Option<&'static str> {
         Code::BeforePlannedTime => "sign only if you mean to release earlier",
         Code::ClosesNight => "later reports are marked as late",
         Code::TotalsGuessable => "if that matters, wait until the release",
-        Code::BreaksRule | Code::ChangesLeader => "compare the figures with the paper once more",
+        Code::BreaksRule | Code::ChangesLeader | Code::DisputeDecides => {
+            "compare the figures with the paper once more"
+        }
         Code::ChangesCertified | Code::EndsCertification => {
             "publishers must then close and certify again"
         }
@@ -103,7 +105,7 @@ const fn remedy(code: Code) -> Option<&'static str> {
         Code::Unreported | Code::UnderReview => "`tally outlook` shows whether they matter",
         Code::OutcomesOpen => "`tally outlook` says which precincts",
         Code::ContraryRecords => {
-            "the statement will list them; to settle one, reviewers adopt the right figures with `tally recanvass --adopt`"
+            "the statement will list them; reviewers settle one with `tally recanvass`, as \"Contrary records\" in docs/results.md says"
         }
         Code::Withheld => {
             "the results page says \"certified\" only once `tally publish` shows them"

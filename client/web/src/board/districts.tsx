@@ -6,19 +6,25 @@ import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
 import { outcomeWords } from "../shared/words/outcome.ts";
 
-export const Districts = ({ totals, districts = [] }: Pick<Counties, "districts"> & { totals: Totals }): JSX.Element => (
+export const Districts = ({
+  totals,
+  districts = [],
+}: Pick<Counties, "districts"> & { totals: Totals }): JSX.Element => (
   <div class="districts">
     {districts.map(({ id, seats, lines }) => (
       <table key={id} class="counties open">
         <thead>
           <tr>
-            {[`${outcomeWords.district} ${id}`, setsOf(totals)[0]?.name, words.share, `${words.national} (${seats})`].map(
-              (heading) => (
-                <th key={heading} scope="col">
-                  {heading}
-                </th>
-              ),
-            )}
+            {[
+              `${outcomeWords.district} ${id}`,
+              setsOf(totals)[0]?.name,
+              words.share,
+              `${words.national} (${seats})`,
+            ].map((heading) => (
+              <th key={heading} scope="col">
+                {heading}
+              </th>
+            ))}
           </tr>
         </thead>
         <tbody>

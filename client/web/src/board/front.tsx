@@ -46,11 +46,11 @@ export function Front({ totals, counties, choice }: { totals: Totals; counties: 
           <MapOfCounties totals={totals} map={map} areas={counties.counties} set={choice.set} />
         )}
       </div>
+      <Districts {...counties} totals={totals} />
       <div class={counties === null ? "lower pending" : "lower"}>
         {map !== null && table}
         <NewestChanges totals={totals} />
       </div>
-      <Districts {...counties} totals={totals} />
     </>
   );
 }

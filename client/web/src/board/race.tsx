@@ -154,7 +154,11 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
               <i class={colourOf(row)} style={{ width: `${(96 * row.value) / most}%` }} />
               <ThresholdMark outcome={outcome} id={row.id} at={at} full={most / 0.96} />
             </th>
-            {figures(row.value, row.national, row.share === "" || (area === totals.whole && set.at === 0) ? row.share : null)}
+            {figures(
+              row.value,
+              row.national,
+              row.share === "" || (area === totals.whole && set.at === 0) ? row.share : null,
+            )}
           </tr>
         ))}
         {others.length > 0 && (

@@ -85,11 +85,21 @@ function Table({ rows, rules, index }: { rows: readonly GroupTotals[]; rules: Ru
     const at = now?.groups.findIndex(({ id }) => id === row.group) ?? -1;
     const total = award === null ? grouped(row.above) : fourDecimals(row);
     const isSame = now?.whole.values[at]?.[0] === Number(total.replace(/\D/g, ""));
-    return { ...now?.groups[at], id: row.group, total, isSame, place: now?.whole.rankings?.[0]?.order.indexOf(at) ?? 0 };
+    return {
+      ...now?.groups[at],
+      id: row.group,
+      total,
+      isSame,
+      place: now?.whole.rankings?.[0]?.order.indexOf(at) ?? 0,
+    };
   });
-  const stands = now?.official === "certified" && now.certified?.leaf === Number(index) && lines.every((it) => it.isSame);
+  const stands =
+    now?.official === "certified" && now.certified?.leaf === Number(index) && lines.every((it) => it.isSame);
   const more = stands ? [say.certification.share, ...(now.national > 0 ? [say.certification.delegates] : [])] : [];
-  const headings = [rules.contest === null ? say.group : words.choice, award === null ? name : say.certification.equivalents];
+  const headings = [
+    rules.contest === null ? say.group : words.choice,
+    award === null ? name : say.certification.equivalents,
+  ];
   return (
     <>
       <table class="numbers">

@@ -492,8 +492,10 @@ export const en = {
   overtakenReason: "A new record came after the first signature. Decide again.",
   ofOtherUnit: "of another precinct that had the same counts",
   decideAgain: "Return it for a new decision",
-  openDispute: (signer: string, claims: string) => `The observer “${signer}” disputes the figures, and claims: ${claims}.`,
-  agreeWithReport: (records: string) => (records === "" ? "No second record agrees with the report." : `Agreeing with the report: ${records}.`),
+  openDispute: (signer: string, claims: string) =>
+    `The observer “${signer}” disputes the figures, and claims: ${claims}.`,
+  agreeWithReport: (records: string) =>
+    records === "" ? "No second record agrees with the report." : `Agreeing with the report: ${records}.`,
   upholdAndCorrect: "Uphold and correct",
   disputeAnswer: "Your answer, which the public reads",
   uphold: "Uphold",

@@ -491,7 +491,8 @@ export const es: DeskWords = {
   ofOtherUnit: "de otro precinto que tenía los mismos conteos",
   decideAgain: "Devolver para decidir otra vez",
   openDispute: (signer, claims) => `El observador «${signer}» impugna las cifras y afirma: ${claims}.`,
-  agreeWithReport: (records) => (records === "" ? "Ningún segundo registro coincide con el reporte." : `Coincide con el reporte: ${records}.`),
+  agreeWithReport: (records) =>
+    records === "" ? "Ningún segundo registro coincide con el reporte." : `Coincide con el reporte: ${records}.`,
   upholdAndCorrect: "Darle la razón y corregir",
   disputeAnswer: "Su respuesta, que lee el público",
   uphold: "Darle la razón",

@@ -4,7 +4,6 @@
 export const ARCHIVE_CHECK = "/index.html#check";
 
 export const isArchiveHere = (): Promise<boolean> =>
-  fetch("/results/totals.json", { cache: "no-cache" }).then(
-    ({ ok }) => ok,
-    () => false,
-  );
+  fetch("/results/totals.json", { cache: "no-cache" })
+    .then(async (answer) => answer.ok && (await answer.json()) !== null)
+    .catch(() => false);

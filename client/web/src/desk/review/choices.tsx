@@ -47,12 +47,14 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
   };
   const ask = button(atDesk.ask, () => choose("ask", hasTwin ? say.sameCountsQuestion : difference), hasTwin);
   const disputes = [...openDisputesIn(unit), ...upheldIn(unit)];
-  const claims = disputes.flatMap((dispute) => claimedFigures(unit, rules, dispute) ?? []);
+  const claims = disputes.map((dispute) => claimedFigures(unit, rules, dispute)).filter((one) => one !== null);
   const isPlain = !mustChoose && claims.length === 0;
   const footer = (
     <>
       {hasTwin && ask}
-      {claims.map((figures, at) => button(atDesk.upholdAndCorrect + (claims.length > 1 ? ` (${at + 1})` : ""), () => uphold(figures)))}
+      {claims.map((figures, at) =>
+        button(atDesk.upholdAndCorrect + (claims.length > 1 ? ` (${at + 1})` : ""), () => uphold(figures)),
+      )}
       {hasReport && button(mustChoose ? say.neither : atDesk.correct, () => choose("correct"), isPlain && !hasTwin)}
       {adopted !== undefined && button(headingOf(reviewed, "correct"), () => adopt(adopted), true)}
       {isLate && button(atDesk.decisions.decline ?? "", () => choose("decline"))}
@@ -67,7 +69,8 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
     </>
   );
   const hasNext = hasReport ? isPlain : adopted !== undefined;
-  return <Overview reviewed={reviewed} choiceOf={choiceOf} footer={footer} hasNext={hasNext} />;
+  const first = { ...reviewed, notices: reviewed.firstNotices };
+  return <Overview reviewed={first} choiceOf={choiceOf} footer={footer} hasNext={hasNext} />;
 }
 
 export function Supervise({ reviewed }: { reviewed: Reviewed }): JSX.Element {

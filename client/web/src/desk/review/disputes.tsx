@@ -45,7 +45,9 @@ export function OpenDisputes({ unit, rules, answer }: Props): JSX.Element {
             {say.openDispute(signerOf(dispute.leaf_hash), named(dispute.claims))} <q>{dispute.reason}</q>
           </p>
           <p>{say.agreeWithReport(listed(agreeing, words.and))}</p>
-          {answer && <AnswerForm dispute={dispute.leaf_hash} answer={answer} isMet={!claimedFigures(unit, rules, dispute)} />}
+          {answer && (
+            <AnswerForm dispute={dispute.leaf_hash} answer={answer} isMet={!claimedFigures(unit, rules, dispute)} />
+          )}
         </div>
       ))}
       {upheldIn(unit).map(({ leaf_hash: leaf, claims }) => (
@@ -74,9 +76,14 @@ function AnswerForm({ dispute, answer, isMet }: { dispute: string; answer: Answe
     useMemo(() => answerText(answer.election, dispute, false, "preview"), [dispute]),
     { isNew: true },
   );
+  const moves = effect?.warnings.filter(({ code }) => code === "dispute_decides");
   return (
     <>
-      {effect?.warnings.map((one) => one.code === "dispute_decides" && <b key={one.text}>{sentenceOf(one)}</b>)}
+      {moves?.map((one) => (
+        <p key={one.text}>
+          <b>{sentenceOf(one)}</b>
+        </p>
+      ))}
       <TextField id={`answer-${dispute}`} label={say.disputeAnswer} maxLength={200} value={reason} change={setReason} />
       <p>{say.answerChangesNothing}</p>
       <p>

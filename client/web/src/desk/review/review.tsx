@@ -111,14 +111,18 @@ export function Review({ current }: { current: CurrentItem }) {
       told(isUpheld ? say.decisionRecorded : say.disputeRejected);
   };
   const { requests, ...comments } = sortComments(notes?.comments ?? [], unit, item.came);
-  const notices = (
+  const notices = (isFirstStep: boolean) => (
     <>
       {first.current !== newestRecordOf(unit) && note === null && (
         <Problem key={newestRecordOf(unit)} what="again" text={say.newFigures} />
       )}
       <Remarks item={item} />
       <Comments {...comments} items={notes?.items ?? []} />
-      <OpenDisputes unit={unit} rules={rules} answer={desk.me?.role === "reviewer" ? { election: desk, sign: answer } : undefined} />
+      <OpenDisputes
+        unit={unit}
+        rules={rules}
+        answer={isFirstStep && desk.me?.role === "reviewer" ? { election: desk, sign: answer } : undefined}
+      />
     </>
   );
   const reviewed: Reviewed = {
@@ -134,7 +138,8 @@ export function Review({ current }: { current: CurrentItem }) {
     settle,
     tell,
     problem,
-    notices,
+    notices: notices(false),
+    firstNotices: notices(true),
     twins,
     hasPicture,
     see,

@@ -38,6 +38,8 @@ export interface Reviewed {
   problem: string | null;
   /** Comments, disputes and news, which every step shows. */
   notices: ComponentChildren;
+  /** The same with the form that answers a dispute, before a decision is chosen. */
+  firstNotices: ComponentChildren;
   twins: readonly Twin[];
   hasPicture: boolean;
   /** Shows a figure in the photograph. */

@@ -1,0 +1,105 @@
+// A vote for national delegates in two districts: a dispute moves one, and every page says the same.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { after, before, test } from "node:test";
+import { hold, launch, open } from "./browser.mjs";
+import { button, next, say, signIn } from "./desks.mjs";
+import { NewElection } from "./new-election.mjs";
+
+const RULES = `precinct-tally/rules/v1
+title Alder County caucuses
+safeguards
+level 4
+column votes Votes
+result votes
+delegates district 1 3
+delegates district 2 3
+delegates at-large 4
+delegates qualify at-least 15/100
+delegates rounding largest-fraction
+group ash Di Ash
+group elm Bo Elm
+group yew Cy Yew
+`;
+const ROSTER = `precinct-tally/roster/v1
+county alder - - 1 Alder
+county birch - - 2 Birch
+county canary - 0 - Test line
+unit P-1 precinct alder 9000 North
+unit P-2 precinct birch 9000 South
+unit P-3 precinct birch 900 Ferry
+unit canary precinct canary - Test line
+`;
+const MOVE = "2 delegates move from Bo Elm to Di Ash";
+const TRUSTING = { ignoreHTTPSErrors: true };
+
+const night = new NewElection();
+const tally = night.tally.bind(night);
+let browser;
+
+before(async () => {
+  [browser] = await Promise.all([launch(), night.start(RULES, ROSTER)]);
+});
+after(() => Promise.all([browser?.close(), night.remove()]));
+
+const sees = (page, text) => page.getByText(text).first().waitFor();
+const rowsOf = async (table) => (await table.locator("tbody tr").allInnerTexts()).map((row) => row.split("\t"));
+
+async function upholdAndCorrect() {
+  const desks = [];
+  for (const card of night.printCards("name,role\nRita,reviewer\nRuth,reviewer\n")) {
+    desks.push(await signIn(browser, `${night.pages}/desk#card=${card}`, "table", TRUSTING));
+  }
+  const [rita, ruth] = desks;
+  await next(rita, "review");
+  for (const text of ["The observer “observer-1” disputes", "Agreeing with the report", MOVE]) await sees(rita, text);
+  await hold(rita, "delegates-dispute");
+  await button(rita, say.upholdAndCorrect).click();
+  await rita.getByLabel(say.reason).fill("the paper says so");
+  await sees(rita.locator(".effect"), "Di Ash");
+  await hold(rita, "delegates-uphold");
+  await button(rita, say.propose).click();
+  await sees(rita, say.waitsForReviewer);
+  await next(ruth, "review");
+  await sees(ruth, "The observer “observer-1” disputes");
+  await hold(ruth, "delegates-second-reviewer");
+  await button(ruth, say.agree).click();
+  await sees(ruth, say.decisionRecorded);
+  await Promise.all(desks.map((page) => page.context().close()));
+}
+
+test("a correction upholds its dispute, and page, statement and /check have one table", async () => {
+  tally(`publish --all --reason open ${night.both("publisher")}`);
+  night.send("submit", "P-1", [2000, 2400, 698]);
+  night.send("attest --channel paper", "P-1", [2000, 2400, 698], night.key("operator", 0));
+  night.send("submit", "P-2", [3002, 1100, 800]);
+  tally(`roster close P-3 --reason flooded ${night.both("registrar")}`);
+  const claims = "--cell 'ash votes 2800' --cell 'elm votes 1600'";
+  tally(`dispute P-1 ${claims} --reason captain ${night.key("observer", 0)} --yes`);
+  await upholdAndCorrect();
+  const unit = JSON.parse(tally("trace P-1 --json"));
+  assert.match(JSON.stringify(unit), /"standing":"verified"/);
+  assert.match(tally("outlook"), /Di Ash 7, Bo Elm 3\. No question is open/);
+
+  tally(`close --reason done ${night.both("publisher")}`);
+  tally(`certify ${night.both("publisher")}`);
+  const board = await open(browser, night.pages, TRUSTING);
+  for (const text of ["14.98%", "Birch: Ferry"]) await sees(board, text);
+  assert.deepEqual(await rowsOf(board.locator(".districts table").first()), [
+    ["Di Ash", "2,800", "54.9%", "2"],
+    ["Bo Elm", "1,600", "31.4%", "1"],
+    ["Cy Yew", "698", "13.7%", "0"],
+  ]);
+  await hold(board, "delegates-board");
+
+  tally("statement --out statement.pdf");
+  const first = execFileSync("pdftotext", ["-layout", "-l", "1", night.path("statement.pdf"), "-"], {
+    encoding: "utf8",
+  });
+  const check = await open(browser, `${night.pages}/check#code=${/Certification (\S+)\./.exec(first)[1]}`, TRUSTING);
+  await sees(check, "14.98%");
+  const rows = await rowsOf(check.locator("table.numbers"));
+  assert.deepEqual(rows[0], ["Di Ash", "5,802", "58.0%", "7"]);
+  for (const row of rows) assert.match(first, new RegExp(row.join(" +")));
+  await hold(check, "delegates-check");
+});
