@@ -101,7 +101,7 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
 }
 
 #[test]
-fn statement_changes_only_by_a_correction_and_names_the_one_that_it_replaces() {
+fn statement_says_what_came_later_and_names_the_one_that_it_replaces() {
     let (fixture, bundle) = election(9);
     let mut log = Log::new(&fixture, &bundle);
     log.report(0, [1, 2, 3]);
@@ -120,7 +120,9 @@ fn statement_changes_only_by_a_correction_and_names_the_one_that_it_replaces() {
         exit == 0 && said.contains("Now:\n1 of 9 precincts"),
         "{said}"
     );
-    assert!(pdf_of(&later) == pdf_of(&first));
+    let reprint = text_of(&later);
+    assert!(reprint.contains("Recorded since, and not in this statement: second entry for"));
+    assert!(!reprint.contains("CORRECTED SINCE"));
 
     log.report(1, [4, 9, 6]);
     let changed = log.copy(&[1, 3]);

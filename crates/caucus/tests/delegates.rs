@@ -365,3 +365,41 @@ fn delegates_can_change_ignores_a_line_without_votes_that_cannot_win_one() {
     };
     assert!(!delegates_can_change((&rules, &roster), &now, &[open]));
 }
+
+#[test]
+fn share_has_the_base_of_the_rule_and_is_not_rounded_across_it() {
+    let rule = "|delegates qualify at-least 15/100|delegates all more-than 1/2|";
+    for (votes, expected) in [
+        ("ash 8502 elm 1498", [Some("85.0"), Some("14.98")]),
+        ("ash 5001 elm 4999", [Some("50.01"), Some("49.99")]),
+        ("ash 9999 elm 1", [Some("99.99"), Some("0.01")]),
+        ("abstain 100 ash 52 elm 48", [Some("52.0"), Some("48.0")]),
+    ] {
+        let ranking = ranking(&TEN.replace('|', rule), &[votes], &[]);
+        let share = |id| ranking.share_of(&GroupId::parse(id).unwrap());
+        assert_eq!(
+            ["ash", "elm"].map(share),
+            expected.map(|it| it.map(str::to_owned))
+        );
+        assert_eq!(share("abstain"), None);
+    }
+}
+
+#[test]
+fn delegate_moves_names_who_loses_and_who_gains() {
+    let before = ranking(TEN, &["ash 60 elm 30 yew 10"], &[]);
+    for (votes, expected) in [
+        ("ash 61 elm 29 yew 10", None),
+        (
+            "ash 50 elm 40 yew 10",
+            Some("1 delegate moves from ash to elm"),
+        ),
+        (
+            "ash 30 elm 50 yew 20",
+            Some("3 delegates move from ash to elm (2) and yew (1)"),
+        ),
+    ] {
+        let moves = ranking(TEN, &[votes], &[]).delegate_moves(&before);
+        assert_eq!(moves.map(|it| it.to_string()).as_deref(), expected);
+    }
+}

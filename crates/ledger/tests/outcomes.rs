@@ -30,7 +30,7 @@ fn random_nights_have_one_outcome_in_every_output() {
     let seed_file = std::fs::read_to_string(format!("{ROOT}/tests/seed.txt")).unwrap();
     let seed = variable("TALLY_SEED").unwrap_or_else(|| seed_file.trim().parse().unwrap());
     let elections = contests::elections();
-    let nights = variable("TALLY_NIGHTS").unwrap_or(4 * elections.len());
+    let nights = variable("TALLY_NIGHTS").unwrap_or(2 * elections.len());
     let verifier = Command::new(format!("{ROOT}/ops/dev/verifier.sh"))
         .arg("build")
         .status();

@@ -1,23 +1,18 @@
 //! The words and the data of an outcome through the stages of a night, on the page and in the files.
 
 use caucus::{FindingCode, Roster, Rules, Worksheet};
-use export::canvass::Canvass;
 use export::page::Counties;
 use export::{Announcement, Download, Format, Shown};
-use ledger::{Command, UnixMillis};
 use receipt::Leaf;
-use receipt::leaf::{
-    Amendment, Answer, Answered, ClaimedCell, Close, CountAgain, Decision, Dispute, Earlier,
-    Figures, Revoke, Role, RosterChange, Scope,
-};
+use receipt::leaf::{Close, Decision, Earlier, Revoke, Role, Scope};
 use serde_json::{Value, json};
 use testkit::Person;
 
 use crate::poll::{Poll, id, reason};
 
-const FORM: &str = "precinct-tally/rules/v1\ntitle Poll\nroom ballots Ballots\nroom rejected Blank\n\
+pub(crate) const FORM: &str = "precinct-tally/rules/v1\ntitle Poll\nroom ballots Ballots\nroom rejected Blank\n\
     column votes Votes\nresult votes\nmust votes + rejected = ballots\n";
-const RACE: &str = "group park Jo Park\ngroup ruiz Ana Ruiz\n";
+pub(crate) const RACE: &str = "group park Jo Park\ngroup ruiz Ana Ruiz\n";
 const LEVY: &str = "needs at-least 2/3 of votes\ngroup no No\ngroup yes Yes\n";
 
 const ROSTER: &str = "\
@@ -31,15 +26,18 @@ unit hall precinct yuma 50 Hall
 unit library precinct gila 1000 Library
 ";
 
-fn published(count: &str) -> Poll {
-    let rules = Rules::parse(&format!("{FORM}{count}")).unwrap();
+pub(crate) fn published(count: &str) -> Poll {
+    published_with(Rules::parse(&format!("{FORM}{count}")).unwrap())
+}
+
+pub(crate) fn published_with(rules: Rules) -> Poll {
     let mut poll = Poll::empty(rules, Roster::parse(ROSTER).unwrap());
     poll.decide(Leaf::Publish, Scope::All);
     poll
 }
 
 /// The ballots, the blank ones, and the votes.
-fn sheet(poll: &Poll, numbers: &[u64]) -> Worksheet {
+pub(crate) fn sheet(poll: &Poll, numbers: &[u64]) -> Worksheet {
     Worksheet::new(
         poll.fixture
             .night
@@ -50,7 +48,7 @@ fn sheet(poll: &Poll, numbers: &[u64]) -> Worksheet {
     )
 }
 
-fn report(poll: &mut Poll, unit: &str, [first, second]: [u64; 2]) {
+pub(crate) fn report(poll: &mut Poll, unit: &str, [first, second]: [u64; 2]) {
     poll.submit(unit, sheet(poll, &[first + second, 0, first, second]));
 }
 
@@ -77,7 +75,7 @@ fn revoke(poll: &mut Poll, role: Role) {
     poll.sign(&Leaf::Revoke(revoke), Role::Registrar);
 }
 
-fn words(poll: &Poll) -> String {
+pub(crate) fn words(poll: &Poll) -> String {
     Announcement::of_contests(&poll.view(), Shown::Released).unwrap()[0].text()
 }
 
@@ -86,7 +84,7 @@ fn file(poll: &Poll, format: Format) -> Value {
 }
 
 /// The status, the elected, whether it has passed, whether that is final, and whether it can change.
-fn facts(poll: &Poll) -> Value {
+pub(crate) fn facts(poll: &Poll) -> Value {
     let file = file(poll, Format::Json);
     let it = &file["outcome"];
     assert_eq!(it["text"], words(poll));
@@ -295,92 +293,4 @@ fn impossible_ballots_move_no_threshold() {
         poll.review("depot", Decision::Accept, &held);
         assert!(words(&poll).contains("ing so far"), "{}", words(&poll));
     }
-}
-
-/// A dispute of Library is upheld, and a recount of Depot is not adopted.
-fn contradict(poll: &mut Poll) {
-    let cell = poll.fixture.night.rules.cells().nth(2).unwrap();
-    let dispute = Dispute {
-        header: poll.header(),
-        unit: id("library"),
-        of: poll.head("library"),
-        cells: vec![ClaimedCell { cell, claimed: 80 }],
-        reason: reason("we counted more"),
-    };
-    let to = poll.sign_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)]);
-    let answer = Answer {
-        header: poll.header(),
-        to,
-        upheld: Answered::Yes,
-        reason: reason("it is so"),
-    };
-    poll.sign(&Leaf::Answer(answer), Role::Reviewer);
-    let count = CountAgain {
-        header: poll.header(),
-        unit: id("depot"),
-        figures: Figures {
-            worksheet: sheet(poll, &[41, 0, 41, 0]),
-            evidence: Vec::new(),
-        },
-        adopt: Answered::No,
-        reason: reason("cards counted"),
-    };
-    poll.sign(&Leaf::Recount(Box::new(count)), Role::Reviewer);
-}
-
-#[test]
-fn contrary_records_keep_an_outcome_open_until_they_are_settled() {
-    let mut poll = published(RACE);
-    report(&mut poll, "library", [45, 50]);
-    report(&mut poll, "library", [40, 60]);
-    report(&mut poll, "depot", [20, 21]);
-    let close = RosterChange {
-        header: poll.header(),
-        amendment: Amendment::Close(id("hall")),
-        reason: reason("flooded"),
-    };
-    poll.sign(&Leaf::Roster(close), Role::Registrar);
-    assert_eq!(facts(&poll)[4], false);
-    let records = |poll: &Poll| -> Vec<String> {
-        let all = poll.view().contrary_records().unwrap().into_iter();
-        all.map(|it| format!("{} {} {}", it.unit.id, it.kind, it.settled_by.is_some()))
-            .collect()
-    };
-
-    contradict(&mut poll);
-    let open = [
-        "depot recount false",
-        "library report true",
-        "library upheld dispute false",
-    ];
-    assert_eq!(records(&poll), open);
-    assert!(words(&poll).ends_with("The 2 precincts with other signed figures can change this."));
-    let canvass = Canvass::read(&poll.view(), Shown::Everything)
-        .unwrap()
-        .unwrap();
-    assert!(
-        canvass
-            .lead
-            .outlook
-            .ends_with("precincts with other signed figures could change the outcome.")
-    );
-
-    poll.adopt("depot", sheet(&poll, &[41, 0, 20, 21]));
-    poll.adopt("library", sheet(&poll, &[100, 0, 40, 60]));
-    assert_eq!(records(&poll), open.map(|it| it.replace("false", "true")));
-    assert_eq!(facts(&poll)[4], false);
-    report(&mut poll, "hall", [0, 5]);
-    assert_eq!(facts(&poll)[4], false, "5 votes cannot close a gap of 21");
-    let note = poll.fixture.report(
-        &id("hall"),
-        sheet(&poll, &[50, 0, 45, 5]),
-        2,
-        Some(poll.head("depot")),
-    );
-    poll.apply(&Command::note(UnixMillis::new(2), note.bytes()));
-    assert_eq!(
-        records(&poll)[1..3],
-        ["hall report of a closed precinct false"; 2]
-    );
-    assert_eq!(facts(&poll)[4], true);
 }

@@ -11,6 +11,7 @@ mod canvass;
 mod changed;
 mod common;
 mod contests;
+mod contrary_records;
 mod disputes;
 mod feed;
 mod formats;

@@ -112,7 +112,12 @@ impl Poll {
     }
 
     pub(crate) fn sign_by(&mut self, leaf: &Leaf, signers: &[Person]) -> LeafHash {
-        let note = self.fixture.sign(leaf, signers);
+        let mut leaf = leaf.clone();
+        if self.view().has_safeguards().unwrap() {
+            let seen = self.view().leaf_to_name(&leaf, &[]).unwrap();
+            leaf = leaf.naming(&seen.hash);
+        }
+        let note = self.fixture.sign(&leaf, signers);
         self.apply(&Command::note(UnixMillis::new(2), note.bytes()));
         merkle::leaf_hash(note.bytes())
     }
