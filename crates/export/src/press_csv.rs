@@ -378,33 +378,33 @@ fn check_sums(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault>
             return Err(PressFault::Differs(CONTEST_HEADING.to_owned()));
         }
     }
-    let sheets = publication
-        .precincts()
-        .filter_map(|(_, row)| row.report.figures());
-    let sheets: Vec<_> = sheets.map(|figures| &figures.worksheet).collect();
-    let columns = figure_columns(publication);
-    for FigureColumn {
-        heading,
-        column,
-        group,
-    } in columns.iter().filter(|it| it.column != TOTAL_COLUMN)
-    {
-        let differs = || PressFault::Differs(heading.clone());
-        let index = headings.iter().position(|it| it == heading);
-        let index = index.ok_or_else(differs)?;
-        let expected: u128 = sheets
-            .iter()
-            .map(|sheet| u128::from(sheet.number(*column, *group)))
-            .sum();
-        let has_sums = group.is_some() || publication.rules.has_total_of(*column);
-        let sum_levels = ["Total", "County"].into_iter().filter(|_| has_sums);
-        for level in ["Precinct"].into_iter().chain(sum_levels) {
-            let rows = records.iter().filter(|record| record.get(0) == Some(level));
-            let cells = rows
-                .filter_map(|record| record.get(index))
-                .filter(|cell| !cell.is_empty());
-            if cells.map(str::parse::<u128>).sum::<Result<u128, _>>() != Ok(expected) {
-                return Err(differs());
+    let mut columns = figure_columns(publication);
+    columns.retain(|it| it.column != TOTAL_COLUMN);
+    let differs = |it: &FigureColumn<'_>| PressFault::Differs(it.heading.clone());
+    // It goes row by row, because the rows of a large state do not fit into the processor's cache.
+    let mut expected = vec![0; columns.len()];
+    let reports = publication.precincts();
+    for figures in reports.filter_map(|(_, row)| row.report.figures()) {
+        for (sum, it) in expected.iter_mut().zip(&columns) {
+            *sum += u128::from(figures.worksheet.number(it.column, it.group));
+        }
+    }
+    let position = |it: &FigureColumn<'_>| headings.iter().position(|one| one == it.heading);
+    let positions: Vec<Option<usize>> = columns.iter().map(position).collect();
+    for level in ["Precinct", "Total", "County"] {
+        let mut sums = vec![Some(0); columns.len()];
+        for record in records.iter().filter(|it| it.get(0) == Some(level)) {
+            for (sum, position) in sums.iter_mut().zip(&positions) {
+                let cell = position.and_then(|it| record.get(it));
+                if cell != Some("") {
+                    *sum = sum.and_then(|it| u128::checked_add(it, cell?.parse().ok()?));
+                }
+            }
+        }
+        for ((sum, expected), it) in sums.into_iter().zip(&expected).zip(&columns) {
+            let has_sums = it.group.is_some() || publication.rules.has_total_of(it.column);
+            if sum != Some(*expected) && (has_sums || level == "Precinct") {
+                return Err(differs(it));
             }
         }
     }
