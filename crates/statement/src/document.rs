@@ -148,7 +148,7 @@ impl<'v> Document<'v> {
         } else {
             blocks.extend(signed_part.chain(tables));
         }
-        blocks.extend(contests.flat_map(totals::delegate_section));
+        blocks.extend(contests.flat_map(|it| totals::delegate_section(source, it)));
         let contradicted_units = differing.units();
         blocks.extend(totals::area_tables(
             source,

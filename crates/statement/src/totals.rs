@@ -106,7 +106,7 @@ pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<
 }
 
 /// The rule, the table of the parts if there are several, and the figures of each district. Empty without delegates.
-pub(crate) fn delegate_section(contest: &Contest<'_>) -> Vec<Block> {
+pub(crate) fn delegate_section(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> {
     let Some(rule) = contest.summary.rules().national_rule() else {
         return Vec::new();
     };
@@ -130,7 +130,19 @@ pub(crate) fn delegate_section(contest: &Contest<'_>) -> Vec<Block> {
         .rules()
         .award()
         .map_or("Votes", |_| "State delegate equivalents");
-    for district in District::all(&contest.summary) {
+    let districts = District::all(&contest.summary);
+    let rules = contest.summary.rules();
+    let roster = source.night.roster.part(&source.night.rules, rules);
+    let outside = roster.precincts();
+    let outside = outside.filter(|it| roster.district_of(rules, it).is_none());
+    let outside: Vec<String> = outside.map(|it| source.unit_name(it)).collect();
+    if !districts.is_empty() && !outside.is_empty() {
+        let names = outside.join("; ");
+        blocks.push(Block::SmallPrint(format!(
+            "These precincts count in no district: {names}."
+        )));
+    }
+    for district in districts {
         let rows = district.lines.into_iter().map(|it| {
             let numbers = [
                 Some(it.total),
