@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use caucus::{Basis, Cell, Ranking, Results, Standing, UnitId, Winners, Worksheet};
 use export::{Shown, Summary};
-use ledger::{Membership, Memory as State, View};
+use ledger::{ContraryRecord, Membership, Memory as State, View};
 use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::{Answered, Decision};
@@ -37,6 +37,8 @@ pub(super) enum Check {
     /// If no open precinct can change an outcome, no choice of open records does.
     OpenRecordsChangeNothing,
     RemovalSettlesRecords,
+    /// Only a new count, or a review that changes one of its cells, settles an upheld dispute or a recount.
+    OtherActSettlesNothing,
 }
 
 /// The outcome of each contest at each certification, by the certification's leaf and time.
@@ -85,10 +87,13 @@ impl Memory {
                 .extend(certification.map(|it| (it, certified_now(&view))));
             printed = outputs::statement(&view);
         }
-        let (claims, remembered) = (
-            open_claims(&view),
-            certification.and_then(|it| self.0.get(&it)),
-        );
+        let records = open_records(&view);
+        let settlement = records.iter().find_map(|it| it.settled_by);
+        let settlement = json!(settlement.map(LeafIndex::get));
+        expect(Check::OtherActSettlesNothing, settlement, Value::Null);
+        let claims = records.into_iter().map(|it| (it.unit.id, it.cells));
+        let claims: Vec<Claim> = claims.collect();
+        let remembered = certification.and_then(|it| self.0.get(&it));
         for (position, (contest, it)) in view.contests().unwrap().iter().zip(outputs).enumerate() {
             let (outcome, page) = (&it.json["outcome"], &it.page["whole"]["announcement"]);
             let title = page["sentences"][0]["text"].as_str().unwrap_or_default();
@@ -317,7 +322,7 @@ fn winners_with(view: &View<'_, State>, claims: &[&Claim]) -> Winners {
 }
 
 /// The records that the ledger calls open, and those that no later leaf can have settled.
-fn open_claims(view: &View<'_, State>) -> Vec<Claim> {
+fn open_records(view: &View<'_, State>) -> Vec<ContraryRecord> {
     let mut records = view.contrary_records().unwrap();
     records.retain(|record| {
         let unit = view.unit(&record.unit.id).unwrap().unwrap();
@@ -344,7 +349,4 @@ fn open_claims(view: &View<'_, State>) -> Vec<Claim> {
                 && !trail.iter().filter(|it| it.leaf.index > record.leaf).any(may_settle)
     });
     records
-        .into_iter()
-        .map(|it| (it.unit.id, it.cells))
-        .collect()
 }
