@@ -98,8 +98,8 @@ codes! {
     BreaksRule = "breaks_rule", Confirm;
     /// The candidates in `names` lead afterwards, and did not before.
     ChangesLeader = "changes_leader", Confirm;
-    /// The figures of the dispute that is answered would change the outcome.
-    DisputeDecides = "dispute_decides", Note;
+    /// The figures of a dispute that is answered, or of a count that is not adopted, would change the outcome.
+    ClaimDecides = "claim_decides", Confirm;
     /// The results will be marked as corrected since their certification.
     ChangesCertified = "changes_certified", Confirm;
     /// A hold makes certified results unofficial.

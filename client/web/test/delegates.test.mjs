@@ -102,4 +102,10 @@ test("a correction upholds its dispute, and page, statement and /check have one 
   assert.deepEqual(rows[0], ["Di Ash", "5,802", "58.0%", "7"]);
   for (const row of rows) assert.match(first, new RegExp(row.join(" +")));
   await hold(check, "delegates-check");
+
+  night.send("recount --reason cards", "P-1", [2000, 2400, 698], night.both("reviewer").replace(" --yes", ""));
+  const preview = tally(`recount sheet.toml --reason again --dry-run ${night.both("reviewer")}`);
+  assert.match(preview, /warning: the other figures would change the outcome: 2 delegates move from Di Ash/i);
+  await check.reload();
+  await sees(check, "could still change the outcome");
 });

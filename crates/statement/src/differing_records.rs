@@ -20,8 +20,8 @@ pub(crate) struct DifferingRecords {
     records: Vec<(ContraryRecord, Changes)>,
     /// What the unsettled records would change together, or else alone.
     changed_by_unsettled: Changes,
-    /// The same for all records.
-    changed_by_any: Changes,
+    /// The contests that all records would change together, or one alone.
+    changed_by_any: BTreeSet<usize>,
 }
 
 impl DifferingRecords {
@@ -29,19 +29,15 @@ impl DifferingRecords {
         let contrary = source.view.contrary_records()?;
         let mut changed_by_unsettled =
             changed_contests(source, contrary.iter().filter(|it| it.settled_by.is_none()))?;
-        let (mut changed_by_any, mut records) =
-            (changed_contests(source, contrary.iter())?, Vec::new());
+        let together = changed_contests(source, contrary.iter())?.into_keys();
+        let (mut changed_by_any, mut records) = (BTreeSet::from_iter(together), Vec::new());
         for record in contrary {
             let changed = changed_contests(source, std::iter::once(&record))?;
-            for (contest, moves) in &changed {
-                changed_by_any
+            changed_by_any.extend(changed.keys());
+            for (contest, moves) in changed.iter().filter(|_| record.settled_by.is_none()) {
+                changed_by_unsettled
                     .entry(*contest)
                     .or_insert_with(|| moves.clone());
-                if record.settled_by.is_none() {
-                    changed_by_unsettled
-                        .entry(*contest)
-                        .or_insert_with(|| moves.clone());
-                }
             }
             records.push((record, changed));
         }
@@ -78,7 +74,11 @@ impl DifferingRecords {
         } else if open_count > 0 && source.contests.iter().any(|it| it.announcement.can_change) {
             "The result above says what can still change".to_owned()
         } else if !self.changed_by_any.is_empty() {
-            let outcome = source.change_phrase(&self.changed_by_any);
+            let contests = self
+                .changed_by_any
+                .iter()
+                .filter_map(|it| source.contests.get(*it));
+            let outcome = source.outcome_phrase(&contests.collect::<Vec<_>>());
             format!("Figures that were corrected or overruled would have changed {outcome}")
         } else {
             "No outcome above would change if those figures were right".to_owned()
@@ -97,7 +97,7 @@ impl DifferingRecords {
             };
             if !changed.is_empty() {
                 let outcome = source.change_phrase(changed);
-                settled = format!("{settled}\nIts figures would change {outcome}.");
+                settled = format!("{settled}\nThe record's figures would change {outcome}.");
             }
             let kind = capitalise(&record.kind.to_string());
             rows.push(vec![

@@ -201,7 +201,13 @@ fn undo_and_describe(
         if units.contains(&change.unit) && !matches!(leaf, Leaf::Roster(_)) {
             sentences.push(describe_change(&change, &name()?));
         }
-        if change.deeds.contains(&UnitEvent::Disputed) {
+        if matches!(leaf, Leaf::Recanvass(it) | Leaf::Recount(it) if it.adopt == Answered::No && it.unit == change.unit)
+        {
+            sentences.push(format!(
+                "Reviewers recorded a count of {} without adopting it.",
+                name()?
+            ));
+        } else if change.deeds.contains(&UnitEvent::Disputed) {
             sentences.push(format!("A campaign disputed the figures of {}.", name()?));
         } else if change.deeds.contains(&UnitEvent::Answered) {
             let is_rejected = matches!(leaf, Leaf::Answer(it) if it.upheld == Answered::No);

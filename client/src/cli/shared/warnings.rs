@@ -91,7 +91,7 @@ const fn remedy(code: Code) -> Option<&'static str> {
         Code::BeforePlannedTime => "sign only if you mean to release earlier",
         Code::ClosesNight => "later reports are marked as late",
         Code::TotalsGuessable => "if that matters, wait until the release",
-        Code::BreaksRule | Code::ChangesLeader | Code::DisputeDecides => {
+        Code::BreaksRule | Code::ChangesLeader | Code::ClaimDecides => {
             "compare the figures with the paper once more"
         }
         Code::ChangesCertified | Code::EndsCertification => {

@@ -53,7 +53,9 @@ function Since({ index }: { index: bigint }): JSX.Element | null {
   const now = useTotals();
   const newest = now?.certified?.leaf ?? now?.revoked_certification;
   if (now === null || newest == null || newest < index) return null;
-  const status = newest > index ? "replaced" : now.certified === null ? "revoked" : now.official;
+  const canChange = [now.whole, ...(now.contests ?? [])].some((it) => it.announcement?.can_change);
+  const official = now.official === "certified" && canChange ? "open" : now.official;
+  const status = newest > index ? "replaced" : now.certified === null ? "revoked" : official;
   const since = say.certification.now[status];
   if (since === undefined) return null;
   return status === "certified" ? <p>{since}</p> : <Says what="again">{since}</Says>;

@@ -39,6 +39,7 @@ export const en = {
     unverified: "The totals could not be verified, so this does not confirm any printed figure. Connect to a network and check again. If the answer stays the same, ask the party.",
     now: {
       certified: "It is the newest certification, and its results stand.",
+      open: "It is the newest certification. But missing precincts, or signed figures that are not settled, could still change the outcome.",
       corrected: "Corrected since certification: the totals below are no longer the current ones, or a name or an outcome has changed.",
       revoked: "This certification has ended, because one of its keys was revoked as stolen.",
       withheld: "Unofficial while results are withheld: the totals below include precincts that are not published.",

@@ -36,6 +36,7 @@ export const es: CheckWords = {
     unverified: "No se pudieron comprobar los totales, así que esto no confirma ninguna cifra impresa. Conéctese a una red y compruebe otra vez. Si la respuesta no cambia, consulte al partido.",
     now: {
       certified: "Es la certificación más reciente, y sus resultados siguen vigentes.",
+      open: "Es la certificación más reciente. Pero precintos que faltan, o cifras firmadas sin resolver, aún podrían cambiar el desenlace.",
       corrected: "Corregido desde la certificación: los totales de abajo ya no son los actuales, o cambió un nombre o un desenlace.",
       revoked: "Esta certificación terminó, porque una de sus claves se revocó por robo.",
       withheld: "No oficial mientras haya resultados retenidos: los totales de abajo incluyen precintos sin publicar.",

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{GroupId, Ranking, ResultRow, Rules, Sde, Standing, UnitId, Worksheet};
+use caucus::{FindingCode, GroupId, Ranking, ResultRow, Rules, Sde, Standing, UnitId, Worksheet};
 use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
 use receipt::leaf::Scope;
 use serde::Serialize;
@@ -298,7 +298,7 @@ impl PageSheet {
                 .collect(),
             by_rules: by_rules.collect(),
             marks: unit_view.marks.names().collect(),
-            findings: unit_view.findings.iter().map(Finding::new).collect(),
+            findings: findings(unit_view),
             figures_leaf: source.figures.get(),
             agreeing: unit_view.witnesses.iter().map(|leaf| leaf.get()).collect(),
             notes: notes(view, &unit_view.unit.id)?,
@@ -323,6 +323,16 @@ impl Finding {
             },
         }
     }
+}
+
+/// Leaves out the differences from records that the current figures were chosen to replace. The story has those.
+fn findings(unit: &UnitView) -> Vec<Finding> {
+    let choice = unit.head.map(|it| FindingState::Settled(it.index));
+    let differences = [FindingCode::RivalDiffers, FindingCode::AttestDiffers];
+    let findings = unit.findings.iter();
+    let findings =
+        findings.filter(|it| Some(it.state) != choice || !differences.contains(&it.finding.code));
+    findings.map(Finding::new).collect()
 }
 
 fn notes<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Vec<Note>, Fault> {

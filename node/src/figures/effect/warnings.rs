@@ -8,7 +8,7 @@ use merkle::LeafIndex;
 use proto::v1::{ActEffect, NightState, Warning};
 use proto::warning::Code;
 use receipt::Leaf;
-use receipt::leaf::{Amendment, CertifiedTotals, Decision, Gate, Role, Scope};
+use receipt::leaf::{Amendment, Answered, CertifiedTotals, Decision, Gate, Role, Scope};
 
 use super::{NodeFacts, PreviewDetails, certified_totals, release_decision, scope_name};
 use crate::figures::{early_reports, trace};
@@ -52,7 +52,7 @@ impl<T: Tables> WarningList<'_, T> {
             self.check_times()?;
             self.check_embargo()?;
             self.check_results();
-            self.check_dispute()?;
+            self.check_claim()?;
             self.check_open_work()?;
             self.check_keys();
         }
@@ -271,35 +271,50 @@ impl<T: Tables> WarningList<'_, T> {
         }
     }
 
-    /// Tells the reviewer who answers a dispute what depends on its figures.
-    fn check_dispute(&mut self) -> Result<(), Fault> {
-        let (view, Leaf::Answer(answer)) = (View::new(self.tables), self.leaf) else {
+    /// Says what depends on the figures of a dispute that is answered, or of a count that is not adopted.
+    fn check_claim(&mut self) -> Result<(), Fault> {
+        let view = View::new(self.tables);
+        let (id, cells) = match self.leaf {
+            Leaf::Recanvass(it) | Leaf::Recount(it) if it.adopt == Answered::No => {
+                (it.unit.clone(), it.figures.worksheet.cells().to_vec())
+            }
+            Leaf::Answer(answer) => {
+                let index = view.leaf_by_hash(&answer.to)?;
+                let entry = index.map_or(Ok(None), |it| view.leaf(it))?;
+                let Ok((Leaf::Dispute(it), _)) = Leaf::parse_entry(&entry.unwrap_or_default())
+                else {
+                    return Ok(());
+                };
+                (
+                    it.unit,
+                    it.cells
+                        .into_iter()
+                        .map(|it| (it.cell, it.claimed))
+                        .collect(),
+                )
+            }
+            _ => return Ok(()),
+        };
+        let Some((unit, sheet)) = view
+            .unit(&id)?
+            .and_then(|it| Some((it.unit, it.worksheet?)))
+        else {
             return Ok(());
         };
-        let (dispute, mut records) = (view.leaf_by_hash(&answer.to)?, Vec::new());
-        for change in dispute
-            .map(|it| view.unit_changes(it))
-            .transpose()?
-            .unwrap_or_default()
-        {
-            let unit = view.unit(&change.unit)?;
-            records.extend(
-                unit.map(|it| view.open_records_of(&it.unit))
-                    .transpose()?
-                    .unwrap_or_default(),
-            );
-        }
-        records.retain(|it| Some(it.leaf) == dispute);
+        let claimed = sheet.clone().with(cells);
         for contest in view.contests()? {
-            if let Some(scenario) = contest.scenario()?
-                && let Some((now, then)) = scenario.ranking().zip(scenario.ranking_with(&records)?)
-                && now.winners() != then.winners()
+            if let Some(mut scenario) = contest.scenario()?
+                && let Some(now) = scenario.ranking()
+                && scenario.replace_sheet(&unit, Some(&sheet), Some(&claimed))?
+                && let Some(then) = scenario
+                    .ranking()
+                    .filter(|it| it.winners() != now.winners())
             {
                 let moves = then.delegate_moves(&now).map(|it| it.to_string());
                 let change =
                     moves.unwrap_or_else(|| then.headline_text().trim_end_matches('.').to_owned());
-                let text = format!("the campaign's figures would change the outcome: {change}");
-                self.add_names(Code::DisputeDecides, vec![change], text);
+                let text = format!("the other figures would change the outcome: {change}");
+                self.add_names(Code::ClaimDecides, vec![change], text);
             }
         }
         Ok(())

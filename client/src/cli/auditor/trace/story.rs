@@ -54,7 +54,7 @@ fn sentence(event: &v1::StoryEvent, wording: &Wording) -> String {
         "entered" if is_sheet => "was typed in",
         "entered" => "sent a second entry",
         "uncounted" => "sent a report that did not count",
-        "not_adopted" => "recorded numbers that do not count",
+        "not_adopted" => "recorded numbers without adopting them",
         "accepted" => "accepted the numbers",
         "kept" => "kept the numbers that counted, and not the other ones",
         "asked" => "asked a question",

@@ -34,7 +34,7 @@ export const en = {
       "This puts a hash of the totals into the log. With few candidates and counties the totals can be guessed from it, despite the embargo.",
     breaks_rule: ({ count }: Values) => `Rules that the new figures break: ${count}.`,
     changes_leader: ({ names }: Values) => `This changes the outcome.${names === "" ? "" : ` New: ${names}.`}`,
-    dispute_decides: ({ names }: Values) => `The campaign's figures would change the outcome: ${names}.`,
+    claim_decides: ({ names }: Values) => `The other figures would change the outcome: ${names}.`,
     changes_certified: (_: Values) =>
       "The results were certified. The results page will call them corrected, until the publishers certify again.",
     hides_certified: (_: Values) =>

@@ -26,7 +26,7 @@ export const es: typeof en = {
       "Esto escribe un hash de los totales en el registro. Con pocos candidatos y condados permite adivinar los totales, a pesar del embargo.",
     breaks_rule: ({ count }) => `Reglas que incumplen las cifras nuevas: ${count}.`,
     changes_leader: ({ names }) => `Esto cambia el desenlace.${names === "" ? "" : ` Nuevo: ${names}.`}`,
-    dispute_decides: ({ names }) => `Las cifras de la campaña cambiarían el desenlace. En inglés: ${names}.`,
+    claim_decides: ({ names }) => `Las otras cifras cambiarían el desenlace. En inglés: ${names}.`,
     changes_certified: () =>
       "Los resultados están certificados. La página de resultados los llamará corregidos hasta que los publicadores certifiquen de nuevo.",
     hides_certified: () =>

@@ -76,7 +76,7 @@ function AnswerForm({ dispute, answer, isMet }: { dispute: string; answer: Answe
     useMemo(() => answerText(answer.election, dispute, false, "preview"), [dispute]),
     { isNew: true },
   );
-  const moves = effect?.warnings.filter(({ code }) => code === "dispute_decides");
+  const moves = effect?.warnings.filter(({ code }) => code === "claim_decides");
   return (
     <>
       {moves?.map((one) => (

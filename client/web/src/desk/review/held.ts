@@ -16,3 +16,10 @@ export async function heldUnits(): Promise<{ held: readonly HeldUnit[]; isRanked
   const units = await get<UnitRow[]>("/v1/units?standing=held");
   return { held: units.map(({ unit, name }) => ({ unit, name, effect: null })), isRanked: false };
 }
+
+/** These precincts in the order of the outlook, which lists those first that matter most. */
+export async function byEffect(units: HeldUnit[]): Promise<HeldUnit[]> {
+  const listed = units.length > 1 ? ((await get<Outlook>("/v1/outlook")).contests[0]?.units ?? []) : [];
+  const place = ({ unit }: HeldUnit): number => [...listed, { unit }].findIndex((one) => one.unit === unit);
+  return units.sort((one, other) => place(one) - place(other));
+}

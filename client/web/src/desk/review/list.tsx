@@ -5,7 +5,7 @@ import type { Does } from "../current-item.ts";
 import { useFollowed } from "../reader.ts";
 import { type Desk, type OpenItem, read } from "../session.ts";
 import { say } from "../words.ts";
-import { type HeldUnit, heldUnits } from "./held.ts";
+import { byEffect, type HeldUnit, heldUnits } from "./held.ts";
 
 export interface ListedReview extends HeldUnit {
   state: keyof typeof say.reviewStates;
@@ -39,7 +39,7 @@ async function listed({
   ]);
   const named = (units: Record<string, string>): HeldUnit[] =>
     Object.entries(units).map(([unit, name]) => ({ unit, name, effect: null }));
-  const waiting = [...named(uncounted), ...inReview, ...named(disputed)];
+  const waiting = [...named(uncounted), ...inReview, ...(await byEffect(named(disputed)))];
   const held = waiting.filter(({ unit }, at) => waiting.findIndex((other) => other.unit === unit) === at);
   const others = items.flatMap(({ unit, name }) =>
     unit === null || held.some((one) => one.unit === unit) ? [] : [{ unit, name: name ?? unit, effect: null }],
