@@ -39,6 +39,8 @@ struct CachedValue<T> {
     next_allowed: Instant,
     /// The size of the tree that it was computed from.
     size: u64,
+    /// Whether a second caller has got it.
+    is_shared: bool,
     value: Arc<T>,
 }
 
@@ -53,9 +55,9 @@ impl<K, T> ResponseCache<K, T> {
 }
 
 impl<K: Ord, T> ResponseCache<K, T> {
-    /// A response from a tree of at least `size` leaves, or one that is younger than `max_age`. This is the last
-    /// response, or one that is being computed for another caller, or the result of `compute`. `compute` runs only in the
-    /// last case, and also returns the size of the tree that it read.
+    /// A response from a tree of at least `size` leaves, or one that is younger than `max_age` if several callers want
+    /// it. This is the last response, or one that is being computed for another caller, or the result of `compute`.
+    /// `compute` runs only in the last case, and also returns the size of the tree that it read.
     pub(crate) async fn get<E>(
         &self,
         key: K,
@@ -66,8 +68,10 @@ impl<K: Ord, T> ResponseCache<K, T> {
         let slot = self.slot(key);
         // The caller that computes a response keeps this lock. Callers that wait for it then find the result.
         let mut entry = slot.lock().await;
-        if let Some(entry) = entry.as_ref() {
-            if entry.size >= size || entry.computed_at.elapsed() < max_age {
+        if let Some(entry) = entry.as_mut() {
+            let is_in_demand = entry.is_shared || Instant::now() < entry.next_allowed;
+            if entry.size >= size || is_in_demand && entry.computed_at.elapsed() < max_age {
+                entry.is_shared = true;
                 return Ok(Arc::clone(&entry.value));
             }
             sleep_until(entry.next_allowed).await;
@@ -80,6 +84,7 @@ impl<K: Ord, T> ResponseCache<K, T> {
             computed_at,
             next_allowed: computed_at.checked_add(pause).unwrap_or(computed_at),
             size,
+            is_shared: false,
             value: Arc::clone(&value),
         });
         Ok(value)
@@ -220,5 +225,7 @@ mod tests {
         assert_eq!((get(5).await, get(5).await, get(6).await), (5, 5, 5));
         tokio::time::advance(Duration::from_secs(1)).await;
         assert_eq!((get(5).await, get(6).await, computations.get()), (5, 6, 2));
+        tokio::time::advance(MIN_GAP).await;
+        assert_eq!(get(7).await, 7, "a lone caller gets no old response");
     }
 }

@@ -22,10 +22,9 @@ use crate::figures::timeline_reader::TimelineReader;
 use crate::figures::{CACHED_SNAPSHOTS, Detail};
 use crate::front::access::Access;
 use crate::front::problem::Problem;
-use crate::http::results_page;
 
-/// The largest age of the outlook, the canvass and the timeline. A cache adds up to three seconds, and a hold must be
-/// visible within five. The results are as fresh as their page, so that both name one outcome.
+/// The largest age of the complete results, the outlook and the timeline. A cache adds up to three seconds, and a hold
+/// must be visible within five.
 const MAX_AGE: Duration = Duration::from_secs(1);
 
 /// The number of units listed for each area.
@@ -79,7 +78,7 @@ pub(super) async fn results(
     });
     let size = core.applied_size().get();
     let key = (detail, visibility, contest);
-    let newest = cache.results.get(key, size, results_page::MAX_AGE, compute);
+    let newest = cache.results.get(key, size, MAX_AGE, compute);
     let answer = newest.await?.respond(&headers);
     Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
 }

@@ -26,7 +26,7 @@ use crate::{Core, ReadPriority};
 
 /// The largest age of a document that was made for another reader. A cache adds up to three seconds, and a hold must
 /// be visible within five.
-pub(super) const MAX_AGE: Duration = Duration::from_millis(500);
+const MAX_AGE: Duration = Duration::from_millis(500);
 
 /// The number of corrections on the front page.
 const NEWEST_CORRECTIONS: usize = 4;
