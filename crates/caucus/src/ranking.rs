@@ -159,7 +159,9 @@ impl Ranking {
             for (unit, votes, _) in doubtful_sheets.clone() {
                 without_doubtful.remove(roster.district_of(part, unit), votes);
             }
-            if without_doubtful != apportionment
+            // Releases before rule level 4 gave a caucus's delegates by all sheets.
+            if (part.award().is_none() || part.level() > 0)
+                && without_doubtful != apportionment
                 && without_doubtful.delegates().seats_by_allocation()
                     != apportionment.delegates().seats_by_allocation()
             {

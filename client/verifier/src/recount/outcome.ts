@@ -154,10 +154,11 @@ function soundAmong(precincts: Precincts, part: Part, units: UnitRows[]): UnitRo
   });
 }
 
-/** As `delegatesOf`. If sheets that cannot be right decide them, all are open. */
+/** As `delegatesOf`. If sheets that cannot be right decide them, all are open; in a caucus, only with `level 4`. */
 export function decidedDelegates(precincts: Precincts, part: Part, units: UnitRows[]): DividedPart[] | null {
   const divided = (some: UnitRows[]): DividedPart[] | null => delegatesOf(precincts.night, part, some);
   const all = divided(units);
+  if (precincts.night.rules.award !== null && !precincts.night.has("level 4")) return all;
   const isSure = all === null || printOfParts(all) === printOfParts(divided(soundAmong(precincts, part, units)) ?? []);
   return isSure ? all : divided([]);
 }
