@@ -88,7 +88,11 @@ export function useEquation(faster: Equation): boolean {
   return platform !== null;
 }
 
+/** The check takes milliseconds, and every version of a manifest lists the same keys. */
+const soundKeys = new Set<string>();
+
 /** Whether a key may be used: canonical, not of small order, and in the prime-order group. */
 export function keyIsSound(key: Uint8Array): boolean {
-  return key.length === 32 && (sound(key)?.isTorsionFree() ?? false);
+  if (!soundKeys.has(hex(key)) && key.length === 32 && sound(key)?.isTorsionFree()) soundKeys.add(hex(key));
+  return soundKeys.has(hex(key));
 }
