@@ -5,18 +5,24 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before } from "node:test";
-import { DESK, PHONE, hold, launch, open } from "./browser.mjs";
+import { DESK, hold, launch, open, PHONE } from "./browser.mjs";
 import { cluster, kept, isolatedTest as test } from "./fixture.mjs";
 
 const [, election] = /^\. (.+)\/tally\.env$/.exec(kept.commands[0]);
 const [program] = kept.commands[1].split(" ");
 const folder = mkdtempSync(join(tmpdir(), "tally-results-"));
-const tally = (...words) => execFileSync("sh", ["-c", '. "$0/tally.env" && exec "$@"', election, program, ...words], { encoding: "utf8", cwd: folder });
+const tally = (...words) =>
+  execFileSync("sh", ["-c", '. "$0/tally.env" && exec "$@"', election, program, ...words], {
+    encoding: "utf8",
+    cwd: folder,
+  });
 const key = (role, number) => ["--key", join(election, "keys", role, `${role}-${number}.key`)];
 const publishers = [...key("publisher", 1), ...key("publisher", 2)];
 let browser;
 
-before(async () => { browser = await launch(); });
+before(async () => {
+  browser = await launch();
+});
 after(async () => {
   await browser?.close();
   rmSync(folder, { recursive: true });
@@ -36,7 +42,9 @@ async function picture(name, text) {
 /** The code on the statement shows the statement's keys and totals, unless a node sends another entry as the totals. */
 async function checkStatement() {
   tally("statement", "--out", "statement.pdf");
-  const printed = execFileSync("pdftotext", ["-layout", join(folder, "statement.pdf"), "-"], { encoding: "utf8" }).replace(/ +/g, " ");
+  const printed = execFileSync("pdftotext", ["-layout", join(folder, "statement.pdf"), "-"], {
+    encoding: "utf8",
+  }).replace(/ +/g, " ");
   const [, code] = /Certification ([\w-]{22})/.exec(printed);
   const page = await open(browser, board(`/check#code=${code}`), { size: DESK });
   await page.getByRole("table").waitFor();
@@ -45,6 +53,7 @@ async function checkStatement() {
   assert.ok(rows.length > 1);
   // The statement has both alignments between a name and its result.
   for (const [name, result] of rows) assert.match(printed, new RegExp(`^ ?${name} [\\d,]+ [\\d,]+ ${result}\\s`, "m"));
+  assert.match(printed.split("\f")[0], /We certify this result/, "twelve groups leave room for the signatures");
   await hold(page, "check-certification");
   const body = await (await fetch(board(`/v1/receipts/${code}`))).text();
   await page.route(/receipts\/[0-9a-f]{64}$/, (route) => route.fulfill({ body }));
@@ -54,7 +63,10 @@ async function checkStatement() {
 
 test("results are certified when two publishers have signed the totals", async () => {
   tally("close", "--reason", "all sites have reported", ...publishers, "--yes");
-  for (const [name, options] of Object.entries({ "board-final": { size: PHONE }, "board-final-es": { size: DESK, language: "es-US", dark: true } })) {
+  for (const [name, options] of Object.entries({
+    "board-final": { size: PHONE },
+    "board-final-es": { size: DESK, language: "es-US", dark: true },
+  })) {
     const page = await open(browser, board(), options);
     await page.getByText(/not certified|no están certificados/).waitFor();
     await hold(page, name);
@@ -62,9 +74,16 @@ test("results are certified when two publishers have signed the totals", async (
   }
   tally("certify", ...publishers, "--yes");
   await checkStatement();
-  for (const [name, options] of Object.entries({ "board-certified": { size: PHONE }, "board-certified-es": { size: DESK, language: "es-US", dark: true } })) {
+  for (const [name, options] of Object.entries({
+    "board-certified": { size: PHONE },
+    "board-certified-es": { size: DESK, language: "es-US", dark: true },
+  })) {
     const page = await open(browser, board(), options);
-    await page.getByText(/(under review could still change this|en revisión)\. (Certified as of|Resultados certificados al) .+ \d{4} \(.+\)\./).waitFor();
+    await page
+      .getByText(
+        /(under review could still change this|en revisión)\. (Certified as of|Resultados certificados al) .+ \d{4} \(.+\)\./,
+      )
+      .waitFor();
     await page.getByRole("heading", { name: /^(Bernie Sanders wins|Gana Bernie Sanders)$/ }).waitFor();
     assert.doesNotMatch(await page.locator("body").innerText(), /not certified|no están certificados/);
     await hold(page, name);
@@ -90,7 +109,10 @@ test("a paper sheet is shown once two people have released a copy, and vanishes 
   tally("certify", ...publishers, "--yes");
   const units = await (await fetch(board("/v1/units?standing=received"))).json();
   const [{ unit }] = units;
-  const [photograph, copy] = [await picture("photo.png", "Ana Lopez, chair"), await picture("covered.png", "██████████, chair")];
+  const [photograph, copy] = [
+    await picture("photo.png", "Ana Lopez, chair"),
+    await picture("covered.png", "██████████, chair"),
+  ];
   const blank = JSON.parse(tally("sheet", unit, "--json")).toml;
   // This person could read none of the figures, but has seen the photograph.
   writeFileSync(join(folder, "sheet.toml"), blank.replaceAll("= 0", '= "-"'));
@@ -102,9 +124,19 @@ test("a paper sheet is shown once two people have released a copy, and vanishes 
   const { scans } = await (await fetch(board(`/v1/units/${unit}`))).json();
   const hex = (hash) => Buffer.from(hash, "base64").toString("hex");
   const shown = await fetch(board(`/v1/scans/${hex(scans[0].copy)}`));
-  assert.deepEqual([shown.status, shown.headers.get("content-type"), shown.headers.get("cache-control")], [200, "image/jpeg", "public, max-age=1, must-revalidate, stale-if-error=0"]);
-  assert.equal((await fetch(board(`/v1/scans/${hex(scans[0].original)}`))).status, 404, "the photograph must not be public");
-  for (const [name, options] of Object.entries({ "unit-scan": { size: PHONE }, "unit-scan-es": { size: DESK, language: "es-US", dark: true } })) {
+  assert.deepEqual(
+    [shown.status, shown.headers.get("content-type"), shown.headers.get("cache-control")],
+    [200, "image/jpeg", "public, max-age=1, must-revalidate, stale-if-error=0"],
+  );
+  assert.equal(
+    (await fetch(board(`/v1/scans/${hex(scans[0].original)}`))).status,
+    404,
+    "the photograph must not be public",
+  );
+  for (const [name, options] of Object.entries({
+    "unit-scan": { size: PHONE },
+    "unit-scan-es": { size: DESK, language: "es-US", dark: true },
+  })) {
     const page = await open(browser, board(`/#unit=${unit}`), options);
     await page.getByRole("img", { name: /Paper sheet|Hoja de papel/ }).waitFor();
     await page.waitForFunction(() => document.querySelector(".scan img").naturalWidth > 0);

@@ -141,7 +141,11 @@ export class Screens {
    * The statement and /check show the result as it was certified. The command ends with 1 after a correction.
    * /check also says how official the results are `now`.
    */
-  async certified(outcome, exit = 0, now = exit === 0 ? "its results stand" : "Corrected since certification") {
+  async certified(
+    outcome,
+    exit = 0,
+    now = exit === 0 ? "It is the newest certification" : "Corrected since certification",
+  ) {
     let said;
     const print = () => {
       rmSync(this.night.path("statement.pdf"), { force: true });
@@ -156,7 +160,7 @@ export class Screens {
       await page.getByText(now).waitFor();
       return page.getByRole("main").innerText();
     };
-    await this.compareText("/check", outcome, check, ["inPaperOrder"]);
+    await this.compareText("/check", outcome, check, [now.includes("newest") ? "ranked" : "inPaperOrder"]);
     await page.context().close();
   }
 

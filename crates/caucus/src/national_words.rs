@@ -36,7 +36,12 @@ impl Ranking {
         let Some(delegates) = self.delegates() else {
             let number = with_commas(&self.doubtful_sheet_count);
             let subject = counted_as(&number, "precinct is", "precincts are");
-            let text = format!("No delegates yet: {subject} being checked");
+            let kind = if self.is_vote_for_delegates() {
+                ""
+            } else {
+                "national "
+            };
+            let text = format!("No {kind}delegates yet: {subject} being checked");
             return vec![Sentence::new("national_being_checked", [], number, text)];
         };
         if !is_final && !self.is_vote_for_delegates() {

@@ -97,14 +97,16 @@ function Table({ rows, rules, index }: { rows: readonly GroupTotals[]; rules: Ru
   });
   const stands =
     now?.official === "certified" && now.certified?.leaf === Number(index) && lines.every((it) => it.isSame);
-  const more = stands ? [say.certification.share, ...(now.national > 0 ? [say.certification.delegates] : [])] : [];
+  const more = stands
+    ? [say.certification.share, ...(lines.some((it) => it.national) ? [say.certification.delegates] : [])]
+    : [];
   const headings = [
     rules.contest === null ? say.group : words.choice,
     award === null ? name : say.certification.equivalents,
   ];
   return (
     <>
-      <table class="numbers">
+      <table class={stands && award !== null ? "numbers many" : "numbers"}>
         <thead>
           <tr>
             {[...headings, ...more].map((heading) => (
@@ -122,9 +124,9 @@ function Table({ rows, rules, index }: { rows: readonly GroupTotals[]; rules: Ru
                 <th scope="row" translate={false}>
                   {label(groups.find((group) => group.id === id)?.name ?? id)}
                 </th>
-                <td>{total}</td>
-                {stands && <td>{share ? `${share}%` : "-"}</td>}
-                {more.length > 1 && <td>{national}</td>}
+                <td data-column={headings[1]}>{total}</td>
+                {stands && <td data-column={more[0]}>{share ? `${share}%` : "-"}</td>}
+                {more.length > 1 && <td data-column={more[1]}>{national}</td>}
               </tr>
             ))}
         </tbody>

@@ -65,7 +65,7 @@ function ofDelegates({ names, number, further }: Parts): Record<string, string> 
     national_unqualified: `${open}: nadie alcanza el umbral`,
     national_no_votes: `${open}: aún no hay votos en las sumas`,
     national_unnamed: `«${names[0]}» reúne votos de varias personas. No se cuentan por nombre; el partido debe decidir`,
-    national_being_checked: `Aún no hay delegados: ${number === "1" ? "se comprueba 1 precinto" : `se comprueban ${number} precintos`}`,
+    national_being_checked: `Aún no hay delegados nacionales: ${number === "1" ? "se comprueba 1 precinto" : `se comprueban ${number} precintos`}`,
     national_can_change: "Los delegados todavía pueden cambiar",
     lead_and_national_can_change: "El primer lugar y los delegados todavía pueden cambiar",
   };
@@ -128,6 +128,7 @@ const en = {
   soFar: "so far",
   notMet: "Precincts that did not meet",
   district: "District",
+  delegates: "Delegates",
   partyDecides: "The party's own rules decide who gets its delegates.",
   aboutSupport: "Pale to strong: under 5, 5 to 10, over 10 points from the threshold.",
 };
@@ -144,6 +145,7 @@ const es: typeof en = {
   soFar: "hasta ahora",
   notMet: "Precintos que no se reunieron",
   district: "Distrito",
+  delegates: "Delegados",
   partyDecides: "Las reglas del propio partido deciden quién recibe sus delegados.",
   aboutSupport: "De tenue a intenso: a menos de 5, de 5 a 10, a más de 10 puntos del umbral.",
 };
