@@ -94,7 +94,7 @@ test("recount does not let a file call open delegates final, and reads a contest
   check(run("delegates", [{ ...president, outcome: { ...president.outcome, is_final: true } }]), 10, "`is_final`");
 });
 
-test("recount lists withheld precincts, and reports that neither count nor were corrected", () => {
+test("recount lists withheld precincts, and reports that do not count", () => {
   const uncounted = /says why:\n +leaf \d+ of precinct hall .*\n.* mill \(Old Mill\)\n.* shed .*\n–/;
   check(run("caucus", [caucus("withheld")]), 0, /Withheld, and in no sum:\n +precinct plant \(Plant\)\n–/, uncounted);
 });
@@ -131,7 +131,7 @@ function caucusRecords() {
   return new Records(openArchive(folder("caucus"), parseFingerprint(fingerprint("caucus"))));
 }
 
-test("Precincts does not decide about a correction of a sheet whose arithmetic it cannot judge", () => {
+test("Precincts counts a later correction if the arithmetic kept the sheet from being confirmed", () => {
   const records = caucusRecords();
   const head = () => {
     const precincts = new Precincts(records, records.all.length);
@@ -141,7 +141,7 @@ test("Precincts does not decide about a correction of a sheet whose arithmetic i
   assert.equal(seq, 2n);
   // One delegate too many, in the report and in the secretary's entry.
   for (const { figures } of records.all.slice(source.index, source.index + 2)) figures.cells.at(-1).count += 1n;
-  assert.throws(head, { exit: 11, message: /cannot decide which record counts in precinct mill/ });
+  assert.equal(head().seq, 3n);
 });
 
 test("recount takes the results from the archive, and only those of its whole log", () => {

@@ -1,7 +1,9 @@
 // A vote for national delegates in two districts: a dispute moves one, and every page says the same.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
+import { fileURLToPath } from "node:url";
 import { hold, launch, open } from "./browser.mjs";
 import { button, next, say, signIn } from "./desks.mjs";
 import { NewElection } from "./new-election.mjs";
@@ -42,6 +44,7 @@ before(async () => {
 });
 after(() => Promise.all([browser?.close(), night.remove()]));
 
+const fromRoot = (path) => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 const sees = (page, text) => page.getByText(text).first().waitFor();
 const rowsOf = async (table) => (await table.locator("tbody tr").allInnerTexts()).map((row) => row.split("\t"));
 
@@ -66,6 +69,25 @@ async function upholdAndCorrect() {
   await button(ruth, say.agree).click();
   await sees(ruth, say.decisionRecorded);
   await Promise.all(desks.map((page) => page.context().close()));
+}
+
+/** A recount that was not adopted would move delegates. */
+function recountRefusesFalseFinal() {
+  execFileSync(fromRoot("ops/dev/verifier.sh"), ["build"]);
+  tally("log archive copy");
+  const file = JSON.parse(night.text("copy/results/results.json"));
+  const words = [
+    fromRoot("client/verifier/bin/recount.mjs"),
+    "copy",
+    "file.json",
+    "--fingerprint",
+    night.env.TALLY_FINGERPRINT,
+  ];
+  const exits = [{}, { is_final: true, can_change: false }].map((change) => {
+    writeFileSync(night.path("file.json"), JSON.stringify({ ...file, outcome: { ...file.outcome, ...change } }));
+    return spawnSync(process.execPath, words, { cwd: night.folder }).status;
+  });
+  assert.deepEqual(exits, [0, 10]);
 }
 
 test("a correction upholds its dispute, and page, statement and /check have one table", async () => {
@@ -108,4 +130,5 @@ test("a correction upholds its dispute, and page, statement and /check have one 
   assert.match(preview, /warning: the other figures would change the outcome: 2 delegates move from Di Ash/i);
   await check.reload();
   await sees(check, "could still change the outcome");
+  recountRefusesFalseFinal();
 });

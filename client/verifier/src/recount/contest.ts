@@ -3,12 +3,13 @@ import { fromBase64, hex } from "../bytes.js";
 import { latest } from "../election.js";
 import type { Unit } from "../files.js";
 import { number } from "../lines.js";
+import { type Claim, openClaims } from "./claims.js";
 import type { Head } from "./course.js";
 import { holders, openSeats } from "./delegates.js";
 import { Differences } from "./differences.js";
 import { exact, type Fraction, percent, rounded, times } from "./fraction.js";
 import { label, type Night, type Part, rowOf } from "./night.js";
-import { decidedDelegates, delegatesOf, type Winners } from "./outcome.js";
+import { decidedDelegates, delegatesOf, type Winners, winnersOf } from "./outcome.js";
 import type { Precincts } from "./precincts.js";
 import { type Json, list, object, type Published, shown } from "./published.js";
 import { type Area, areasOf, columnsOf, type Row, ratios, rowsOf, sumOf } from "./sums.js";
@@ -67,7 +68,10 @@ export class ContestRecount {
     const { elected = [], passed = null } = winners ?? {};
     const names = elected.map((id) => this.nameOf(id));
     const isCertified = stage === "certified";
-    const isFinal = isCertified && winners?.isSettled === true && stated.can_change !== true;
+    const { precincts, night, part } = this;
+    const decides = (claim: Claim): boolean => winnersOf(precincts, part, night, claim).print !== winners?.print;
+    const isSettled = isCertified && winners?.isSettled === true && stated.can_change !== true;
+    const isFinal = isSettled && !openClaims(precincts, night.unitsOf(part)).some(decides);
     this.differences.members("the outcome", stated, {
       stage,
       elected,

@@ -6,6 +6,7 @@ import type { Unit } from "../files.js";
 import { rootOf } from "../merkle.js";
 import { type Archive, type Folder, openArchive } from "./archive.js";
 import { compareCertified } from "./certified.js";
+import { openClaims } from "./claims.js";
 import { ContestRecount } from "./contest.js";
 import type { Head } from "./course.js";
 import { rounded } from "./fraction.js";
@@ -29,8 +30,9 @@ const MAX_DIFFERENCES = 20;
 
 const CONFIRMED = [
   "CONFIRMED: these results count the right record of every precinct, and have its figures, their sums and the status.",
-  "Only the data of the files named above were compared. Compare a page, a press file or a sentence with them yourself.",
-  "The recount takes `can_change` and a caucus's `recomputed` delegates from the file; `tally statement` derives them.",
+  "Only the data of the files named above were compared, and none of their sentences. Compare a page or a press file yourself.",
+  "The recount takes `can_change` from the file, unless one open dispute or count alone changes a final outcome.",
+  "It does not check a caucus's `recomputed` delegates. `tally statement` derives both.",
   "Only the paper sheets show whether the signed figures are true.",
 ];
 
@@ -85,7 +87,7 @@ export function compare(records: Records, published: Published[]): Report {
     lines.push(...contests.flatMap(aboutContest), "");
     // The sentence is about the log, and must not seem to be about a false file.
     if (found === 0 || result !== "passed") lines.push(`${MARKS[result]} ${sentence}`);
-    lines.push(...remarks(night, contests).map((remark) => `${MARKS.not_checked} ${remark}`));
+    lines.push(...remarks(precincts, contests).map((remark) => `${MARKS.not_checked} ${remark}`));
     differences += found + Number(result === "failed");
   }
   if (differences === 0) return { lines: [...lines, "", ...CONFIRMED], exit: EXIT.done };
@@ -158,7 +160,8 @@ function aboutContest(contest: ContestRecount): string[] {
 }
 
 /** What a reader must know, although it is no difference. */
-function remarks(night: Night, contests: ContestRecount[]): string[] {
+function remarks(precincts: Precincts, contests: ContestRecount[]): string[] {
+  const { night } = precincts;
   const heads = new Map<Unit, Head>(contests.flatMap((contest) => [...contest.heads]));
   const units = [...new Set(contests.flatMap(({ part }) => night.unitsOf(part)))];
   const real = units.filter((unit) => !night.isTestLine(unit));
@@ -175,7 +178,14 @@ function remarks(night: Night, contests: ContestRecount[]): string[] {
   const newer = `The archive has ${counted(later.length, "newer leaf", "newer leaves")} than these results.`;
   return [
     ...listed("Withheld, and in no sum", withheld.map(label)),
-    ...listed("Reports that neither count nor were corrected; `tally trace PRECINCT` says why", others),
+    ...listed(
+      "Reports that do not count, and that their chair has not corrected; `tally trace PRECINCT` says why",
+      others,
+    ),
+    ...listed(
+      "Among the disputes and counts that are open",
+      openClaims(precincts, real).map(({ index, unit }) => `leaf ${index} of ${label(unit)}`),
+    ),
     ...listed(
       "Contests that were not recounted, because no file of them was given",
       missing.map(({ id, name }) => `${id} (${name})`),

@@ -1,6 +1,7 @@
 /** Derives who is elected and what has passed, from all figures that count. */
 import type { Unit } from "../files.js";
 import { errorsOf, isWriteIns } from "./arithmetic.js";
+import type { Claim } from "./claims.js";
 import { type DividedPart, divide, holders, openSeats, type Votes } from "./delegates.js";
 import { type Night, type Part, rowOf } from "./night.js";
 import type { Precincts } from "./precincts.js";
@@ -165,10 +166,11 @@ export function decidedDelegates(precincts: Precincts, part: Part, units: UnitRo
 
 /**
  * Sheets that cannot be right, and that no reviewer has accepted, must not decide. If they do, there is no winner.
- * The candidates are those of `night`.
+ * The candidates are those of `night`. With a `claim`, it is taken as right, and so are all other sheets.
  */
-export function winnersOf(precincts: Precincts, part: Part, night = precincts.night): Winners {
-  const sheets = precincts.sheets();
+export function winnersOf(precincts: Precincts, part: Part, night = precincts.night, claim?: Claim): Winners {
+  const sheets = new Map(precincts.sheets());
+  if (claim) sheets.set(claim.unit.id, claim.sheet);
   const ratioOf = ratios(precincts.night, sheets);
   const units = precincts.night.unitsOf(part).flatMap((unit) => {
     const sheet = sheets.get(unit.id);
@@ -186,10 +188,10 @@ export function winnersOf(precincts: Precincts, part: Part, night = precincts.ni
         some.map(({ rows }) => rows),
       ),
     );
-  const [all, rest] = [outcomeOf(units), outcomeOf(soundAmong(precincts, part, units))];
+  const [all, rest] = [outcomeOf(units), outcomeOf(claim ? units : soundAmong(precincts, part, units))];
   const isInDoubt = all.seats !== rest.seats || ((all.hasWriteIns || rest.hasWriteIns) && all.print !== rest.print);
   if (isInDoubt) return { elected: [], passed: null, isSettled: false, print: "in doubt" };
-  const delegates = decidedDelegates(precincts, part, units);
+  const delegates = claim ? delegatesOf(night, part, units) : decidedDelegates(precincts, part, units);
   if (delegates === null) return all;
   const ids = holders(delegates).map(([id]) => id);
   const hasUnnamed = ids.some((id) => isWriteIns(id) || /^others?$/.test(bare(id)));
