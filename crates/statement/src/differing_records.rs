@@ -69,7 +69,7 @@ impl DifferingRecords {
             count => counted_as(with_commas(&count), "is", "are") + " not settled",
         };
         let consequence = if !self.changed_by_unsettled.is_empty() {
-            let outcome = source.change_phrase(&self.changed_by_unsettled);
+            let outcome = source.change_phrase(&self.changed_by_unsettled, "");
             format!("If the unsettled figures are right, they change {outcome}")
         } else if open_count > 0 && source.contests.iter().any(|it| it.announcement.can_change) {
             "The result above says what can still change".to_owned()
@@ -96,7 +96,7 @@ impl DifferingRecords {
                 None => format!("NOT SETTLED. {}", unsettled_text(source, record)?),
             };
             if !changed.is_empty() {
-                let outcome = source.change_phrase(changed);
+                let outcome = source.change_phrase(changed, "");
                 settled = format!("{settled}\nThe record's figures would change {outcome}.");
             }
             let kind = capitalise(&record.kind.to_string());

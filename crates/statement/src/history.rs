@@ -154,7 +154,7 @@ impl History {
             let consequence = if changes.is_empty() {
                 "No outcome has changed".to_owned()
             } else {
-                capitalise(&source.change_phrase(&changes)) + " has changed since"
+                capitalise(&source.change_phrase(&changes, " has changed since"))
             };
             self.predecessor_text = match view.revoked_certification()? {
                 Some(_) => format!(
@@ -216,7 +216,10 @@ fn undo_and_describe(
         }
     }
     if !changed.is_empty() {
-        sentences.push(format!("This changed {}.", source.change_phrase(&changed)));
+        sentences.push(format!(
+            "This changed {}.",
+            source.change_phrase(&changed, "")
+        ));
     } else if !units.is_empty() {
         sentences.push("No outcome changed.".to_owned());
     }

@@ -111,16 +111,12 @@ impl<'v> Source<'v> {
         }
     }
 
-    /// `the outcome (1 delegate moves from Ash to Elm)`.
-    pub(crate) fn change_phrase(&self, changes: &Changes) -> String {
+    /// `the outcome has changed (1 delegate moves from Ash to Elm)`, with the `verb` ` has changed`.
+    pub(crate) fn change_phrase(&self, changes: &Changes, verb: &str) -> String {
         let contests = changes.keys().filter_map(|it| self.contests.get(*it));
-        let outcome = self.outcome_phrase(&contests.collect::<Vec<_>>());
-        let moves: Vec<String> = changes
-            .values()
-            .flatten()
-            .map(ToString::to_string)
-            .collect();
-        match moves.as_slice() {
+        let outcome = self.outcome_phrase(&contests.collect::<Vec<_>>()) + verb;
+        let moves = changes.values().flatten().map(ToString::to_string);
+        match moves.collect::<Vec<_>>().as_slice() {
             [] => outcome,
             moves => format!("{outcome} ({})", moves.join("; ")),
         }

@@ -91,7 +91,13 @@ impl PrintStatement {
         output.result("tally.statement/v1", &value, || {
             let status_text = status_text(official, &document);
             let canvass = summary_text(&document.canvass);
-            format!("{status_text}\n{canvass}\nwrote `{file}`, SHA-256 {hash}")
+            let is_old = !log.later_records.is_empty();
+            let heading = if is_old {
+                "At the certification:\n"
+            } else {
+                ""
+            };
+            format!("{status_text}\n{heading}{canvass}\nwrote `{file}`, SHA-256 {hash}")
         })?;
         if let Some(latest) = log.canvass.as_ref().filter(|latest| {
             let certified = &document.canvass;

@@ -147,11 +147,13 @@ function OnTotals({ rules, unit, effect, hasNewFigures }: OnTotalsProps) {
     <section class="effect">
       <h3>{say.onTotals}</h3>
       {totals.length === 0 && <p>{say.noTotalChanges}</p>}
-      {totals.map(({ name, before, after }) => (
-        <p key={name}>
-          {say.totalChanges(titled(...apart(rules, [name])), shown(before), shown(after), after.includes("."))}
-        </p>
-      ))}
+      {totals
+        .filter(({ before, after }) => before !== after)
+        .map(({ name, before, after }) => (
+          <p key={name}>
+            {say.totalChanges(titled(...apart(rules, [name])), shown(before), shown(after), after.includes("."))}
+          </p>
+        ))}
       {totals
         .filter((one) => one.national_before !== one.national_after)
         .map(({ name, national_before: before, national_after: after }) => (
