@@ -148,10 +148,6 @@ impl Announcement {
         ];
         let not_final = not_final.into_iter().filter(|(applies, _)| *applies);
         let not_final: Vec<&str> = not_final.map(|(_, reason)| reason).collect();
-        let mut sentences: Vec<Sentence> = wording.sentences.into_iter().map(Into::into).collect();
-        if let Some(title) = sentences.first_mut() {
-            title.names = wording.certified_names;
-        }
         Ok(Some(Self {
             stage: wording.stage,
             elected: elected().map(|it| it.group.to_string()).collect(),
@@ -161,7 +157,7 @@ impl Announcement {
             not_final,
             is_certified,
             can_change,
-            sentences,
+            sentences: with_names(wording.sentences, wording.certified_names),
             correction: wording.correction.into_iter().map(Into::into).collect(),
             outlook: outlook.map(Into::into),
             contest: summary.rules().contest().map(|it| it.id),
@@ -293,6 +289,15 @@ impl Wording {
         }
         Ok(wording)
     }
+}
+
+/// `names` are those of the first sentence.
+fn with_names(sentences: Vec<caucus::Sentence>, names: Vec<String>) -> Vec<Sentence> {
+    let mut sentences: Vec<Sentence> = sentences.into_iter().map(Into::into).collect();
+    if let Some(title) = sentences.first_mut() {
+        title.names = names;
+    }
+    sentences
 }
 
 fn join_sentences<'s>(sentences: impl Iterator<Item = &'s Sentence>) -> String {

@@ -1,6 +1,6 @@
 //! The districts that divide national delegates, as the statement and the results page print them.
 
-use caucus::{Allocation, with_commas};
+use caucus::{Allocation, NationalDelegates, with_commas};
 use serde::Serialize;
 
 use crate::decimal::SDE_DECIMALS;
@@ -50,8 +50,10 @@ impl District {
         let districts = districts.enumerate().filter(|(_, (id, _))| !id.is_state());
         let districts = districts.filter_map(|(index, (id, seats))| {
             let ranking = summary.of_district(&id)?;
-            let allocation: Option<&Allocation> =
-                national.iter().flat_map(|it| it.allocations()).nth(index);
+            let allocation: Option<&Allocation> = national
+                .iter()
+                .flat_map(NationalDelegates::allocations)
+                .nth(index);
             let lines = ranking.lines().iter().map(|line| DistrictLine {
                 name: line.name.clone(),
                 total: with_commas(&line.total.decimal(decimals)),

@@ -132,7 +132,7 @@ impl OpenPrecincts {
         summary: &Summary,
         other_units: impl Iterator<Item = UnitState<'a>>,
     ) -> Result<Vec<Prospect>, Fault> {
-        let (mut units, mut claims) = (Vec::from_iter(self.states()), self.claims.clone());
+        let (mut units, mut claims): (Vec<_>, _) = (self.states().collect(), self.claims.clone());
         for state in other_units {
             if let Some(claims) = claims.get_mut(&state.unit.id) {
                 claims.is_complete &= state.dispute == Dispute::Settled;

@@ -86,18 +86,9 @@ fn write(publication: &Publication, supplement: &OutcomesAndFips) -> Result<Vec<
     let headings = FIRST_HEADINGS.into_iter().chain(headings);
     let contest = publication.rules.contest().map(|_| CONTEST_HEADING);
     let headings = headings.chain(LAST_HEADINGS).chain(contest);
-    let (rules, national_rule) = (&publication.rules, publication.rules.national_rule());
-    let holders = rules
-        .groups()
-        .iter()
-        .map(|it| as_text(&format!("{}, National delegates", it.name)));
-    let holders = holders.chain(["Open national delegates".to_owned()]);
-    let holders: Vec<String> = holders.filter(|_| national_rule.is_some()).collect();
-    table.write_record(
-        headings
-            .chain(EXTRA_HEADINGS)
-            .chain(holders.iter().map(String::as_str)),
-    )?;
+    let (rules, holders) = (&publication.rules, delegate_headings(&publication.rules));
+    let headings = headings.chain(EXTRA_HEADINGS);
+    table.write_record(headings.chain(holders.iter().map(String::as_str)))?;
     let national = supplement
         .outcome(rules)
         .and_then(|it| it.ranking.delegates());
@@ -111,11 +102,9 @@ fn write(publication: &Publication, supplement: &OutcomesAndFips) -> Result<Vec<
     let repeated_cells: Vec<String> = repeated_cells(publication).collect();
     let mut write_row = |cells: Vec<String>, place: PlaceId<'_>, units: &[UnitWithRow<'_>]| {
         let mut extra = extra_cells(publication, supplement, place, units);
-        extra.extend(
-            national
-                .iter()
-                .flat_map(|it| delegate_cells(rules, it, place)),
-        );
+        if let Some(national) = &national {
+            extra.extend(delegate_cells(rules, national, place));
+        }
         extra.resize(EXTRA_HEADINGS.len() + holders.len(), String::new());
         table.write_record(cells.iter().chain(&repeated_cells).chain(&extra))
     };
@@ -130,30 +119,31 @@ fn write(publication: &Publication, supplement: &OutcomesAndFips) -> Result<Vec<
             write_row(row, *place, &[*unit])?;
         }
     }
-    for (id, _) in national_rule
-        .iter()
-        .flat_map(|it| &it.districts)
-        .filter(|(id, _)| !id.is_state())
-    {
-        let (name, place) = (
-            format!("District {id}"),
-            PlaceId {
-                level: Level::District,
-                id: id.as_str(),
-            },
-        );
+    let districts = rules
+        .national_rule()
+        .into_iter()
+        .flat_map(|it| it.districts);
+    for (district, _) in districts.filter(|(id, _)| !id.is_state()) {
+        let (level, id) = (Level::District, district.as_str());
+        let (name, place) = (format!("District {id}"), PlaceId { level, id });
         let mut units = units.clone();
-        units.retain(|(unit, _)| publication.roster.district_of(rules, unit) == Some(id));
-        write_row(
-            area_row(publication, &columns, (&name, place), &units),
-            place,
-            &units,
-        )?;
+        units.retain(|(unit, _)| publication.roster.district_of(rules, unit) == Some(&district));
+        let row = area_row(publication, &columns, (&name, place), &units);
+        write_row(row, place, &units)?;
     }
     let table = table
         .into_inner()
         .map_err(csv::IntoInnerError::into_error)?;
     Ok([BYTE_ORDER_MARK, &table].concat())
+}
+
+/// Empty without national delegates.
+fn delegate_headings(rules: &Rules) -> Vec<String> {
+    let names = rules.groups().iter().map(|it| &it.name);
+    let headings = names.map(|it| as_text(&format!("{it}, National delegates")));
+    let headings = headings.chain(["Open national delegates".to_owned()]);
+    let has_delegates = rules.national_rule().is_some();
+    headings.filter(|_| has_delegates).collect()
 }
 
 /// Each group's delegates in the state or a district, and the open ones. Empty for another place.

@@ -2,6 +2,11 @@
 //!
 //! `TALLY_NIGHTS` is the number of nights, and `TALLY_SEED` chooses them.
 
+#![expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "each match is about a few of the many acts"
+)]
+
 mod acts;
 mod checks;
 mod contests;

@@ -99,17 +99,7 @@ impl PrintStatement {
             };
             format!("{status_text}\n{heading}{canvass}\nwrote `{file}`, SHA-256 {hash}")
         })?;
-        if let Some(latest) = log.canvass.as_ref().filter(|latest| {
-            let certified = &document.canvass;
-            !log.later_records.is_empty()
-                || latest.lead != certified.lead
-                || latest.contests != certified.contests
-        }) {
-            warn(&format!(
-                "the statement lacks what was recorded after the certification; `tally outlook` names it; certify again to include it. Now:\n{}",
-                summary_text(latest)
-            ));
-        }
+        warn_of_later_records(&log, &document);
         if log.is_embargoed {
             warn(
                 "the statement has figures that are under embargo: only you can read the file; keep it off web servers",
@@ -151,6 +141,20 @@ impl PrintStatement {
             warn("the election's time zone is unknown, so times are in UTC: give --time-zone");
             TimeZone::UTC
         })
+    }
+}
+
+fn warn_of_later_records(log: &CoveredLog, document: &Document<'_>) {
+    if let Some(latest) = log.canvass.as_ref().filter(|latest| {
+        let certified = &document.canvass;
+        !log.later_records.is_empty()
+            || latest.lead != certified.lead
+            || latest.contests != certified.contests
+    }) {
+        warn(&format!(
+            "the statement lacks what was recorded after the certification; `tally outlook` names it; certify again to include it. Now:\n{}",
+            summary_text(latest)
+        ));
     }
 }
 

@@ -208,7 +208,7 @@ impl<T: Tables> View<'_, T> {
             match &change.amendment {
                 Amendment::Add(unit) => sizes.push((index, unit.size())),
                 Amendment::Merge { delegates, .. } => {
-                    sizes.push((index, Some(delegates.get()).filter(|it| *it > 0)))
+                    sizes.push((index, Some(delegates.get()).filter(|it| *it > 0)));
                 }
                 Amendment::Close(_) | Amendment::Withdraw(_) => {}
             }

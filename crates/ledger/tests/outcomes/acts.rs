@@ -127,6 +127,7 @@ impl Act {
         Some((Leaf::parse_text(&text).unwrap(), signers.to_owned()))
     }
 
+    #[expect(clippy::too_many_lines, reason = "a table of acts")]
     fn with_figures(self, night: &mut RandomNight, view: &UnitView) -> Option<(Leaf, String)> {
         let (header, unit, reason) = (
             night.header(),
@@ -217,6 +218,7 @@ impl Act {
     }
 
     /// The kind, the lines after the header, and the signers of an act without figures.
+    #[expect(clippy::too_many_lines, reason = "a table of acts")]
     fn text(
         self,
         night: &mut RandomNight,

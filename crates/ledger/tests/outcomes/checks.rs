@@ -55,6 +55,7 @@ type Claim = (UnitId, Vec<(Cell, u64)>);
 
 impl Memory {
     /// The checks that fail, each with what it has seen.
+    #[expect(clippy::too_many_lines, reason = "one list of all checks")]
     pub(super) fn check(
         &mut self,
         night: &RandomNight,
@@ -223,7 +224,7 @@ fn differences(it: &Outputs) -> Vec<(Check, Value, Value)> {
         .as_array()
         .unwrap()
         .iter()
-        .flat_map(Value::as_str)
+        .filter_map(Value::as_str)
         .collect();
     let in_press = json!([
         it.press["Outcome"],

@@ -274,26 +274,19 @@ impl<T: Tables> WarningList<'_, T> {
     /// Says what depends on the figures of a dispute that is answered, or of a count that is not adopted.
     fn check_claim(&mut self) -> Result<(), Fault> {
         let view = View::new(self.tables);
-        let (id, cells) = match self.leaf {
-            Leaf::Recanvass(it) | Leaf::Recount(it) if it.adopt == Answered::No => {
-                (it.unit.clone(), it.figures.worksheet.cells().to_vec())
-            }
-            Leaf::Answer(answer) => {
-                let index = view.leaf_by_hash(&answer.to)?;
-                let entry = index.map_or(Ok(None), |it| view.leaf(it))?;
-                let Ok((Leaf::Dispute(it), _)) = Leaf::parse_entry(&entry.unwrap_or_default())
-                else {
-                    return Ok(());
-                };
-                (
-                    it.unit,
-                    it.cells
-                        .into_iter()
-                        .map(|it| (it.cell, it.claimed))
-                        .collect(),
-                )
-            }
-            _ => return Ok(()),
+        let (id, cells) = if let Leaf::Recanvass(it) | Leaf::Recount(it) = self.leaf
+            && it.adopt == Answered::No
+        {
+            (it.unit.clone(), it.figures.worksheet.cells().to_vec())
+        } else if let Leaf::Answer(answer) = self.leaf
+            && let Some(index) = view.leaf_by_hash(&answer.to)?
+            && let Some(entry) = view.leaf(index)?
+            && let Ok((Leaf::Dispute(it), _)) = Leaf::parse_entry(&entry)
+        {
+            let cells = it.cells.into_iter().map(|it| (it.cell, it.claimed));
+            (it.unit, cells.collect())
+        } else {
+            return Ok(());
         };
         let Some((unit, sheet)) = view
             .unit(&id)?
