@@ -26,10 +26,6 @@ pub struct Comparison<'a> {
     pub lead: Lead,
     /// The lead if all of the campaign's differing figures counted.
     pub claimed_lead: Lead,
-    /// The headline of the published sheets, and the one if all of the campaign's differing figures counted.
-    pub headlines: [String; 2],
-    /// The national delegates that would then move, as a sentence.
-    pub delegate_moves: Option<String>,
 }
 
 /// A unit in which the campaign has other figures.
@@ -67,21 +63,29 @@ impl<'a> Comparison<'a> {
             let largest_difference = it.cells.iter().map(difference_size).max();
             Reverse((at_last_seat, it.effect.size.clone(), largest_difference))
         });
-        let [before, after] = rankings.each_ref().map(Option::as_ref);
-        let moves = after
-            .zip(before)
-            .and_then(|(it, before)| it.delegate_moves(before));
+        let [lead, claimed_lead] = rankings.map(|it| Lead::from_ranking(it.as_ref()));
         Ok(Self {
             units: cell_counts.len(),
             cells: cell_counts.iter().sum(),
-            lead: Lead::from_ranking(before),
-            claimed_lead: Lead::from_ranking(after),
-            headlines: [before, after].map(|it| it.map(Ranking::headline_text).unwrap_or_default()),
-            delegate_moves: moves.map(|it| it.to_string()),
+            lead,
+            claimed_lead,
             differing,
             withheld,
             unreported,
         })
+    }
+
+    /// The headline of the published sheets, and the one if all of the campaign's differing figures counted.
+    pub fn headlines(&self, published: &PublishedSheets) -> [String; 2] {
+        let rankings = rankings(published, &self.differing).unwrap_or_default();
+        rankings.map(|it| it.map(|it| it.headline_text()).unwrap_or_default())
+    }
+
+    /// The national delegates that the campaign's figures would move, as a sentence.
+    pub(crate) fn delegate_moves(&self, published: &PublishedSheets) -> Option<String> {
+        published.rules.national_rule()?;
+        let [before, after] = rankings(published, &self.differing).ok()?;
+        Some(after?.delegate_moves(&before?)?.to_string())
     }
 }
 

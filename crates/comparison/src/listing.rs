@@ -208,7 +208,10 @@ impl<'a> ContestListing<'a> {
             ("measure", json!(self.measure_name())),
             ("lead", lead(&comparison.lead)),
             ("claimed_lead", lead(&comparison.claimed_lead)),
-            ("delegate_moves", json!(comparison.delegate_moves)),
+            (
+                "delegate_moves",
+                json!(comparison.delegate_moves(self.published)),
+            ),
             ("differences", differences.collect()),
             ("withheld", ids(&comparison.withheld)),
             ("unreported", ids(&comparison.unreported)),
@@ -295,19 +298,15 @@ impl<'a> ContestListing<'a> {
         let different = figures_text(differing_cells, differing.len());
         let top_remark = (self.listed_units.len() < differing.len())
             .then(|| format!("; --top lists {}", self.listed_units.len()));
-        let [published, claimed] = &comparison.headlines;
+        let [published, claimed] = comparison.headlines(self.published);
         let mut lines = vec![
             compared_line,
             format!("Different: {different}{}.", top_remark.unwrap_or_default()),
             format!("Published: {published}"),
             format!("With your figures: {claimed}"),
         ];
-        lines.extend(
-            comparison
-                .delegate_moves
-                .iter()
-                .map(|it| format!("With them, {it}.")),
-        );
+        let moves = comparison.delegate_moves(self.published);
+        lines.extend(moves.map(|it| format!("With them, {it}.")));
         lines
     }
 
