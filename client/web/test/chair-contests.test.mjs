@@ -156,12 +156,18 @@ async function checkReceipts(code) {
   const { code: certification } = JSON.parse(tally(`certify --json ${night.both("publisher")} 2>/dev/null`));
   await page.goto(`${night.pages}/check#code=${certification.replaceAll(/\W/g, "")}`);
   await page.getByRole("heading", { name: "House district 2" }).waitFor();
+  for (const share of ["50.0%", "83.3%", "53.2%", "77.8%"]) await page.getByText(share).waitFor();
   const totals = await page
     .locator("section:has(h3)")
     .evaluateAll((all) =>
       all.map((one) => [...one.querySelectorAll("tbody :is(th, td)")].map((cell) => cell.textContent).join(" ")),
     );
-  assert.deepEqual(totals, ["Ash 29 Zoë Box 4 Elm 25", "No 8 Yes 40", "Fir 22 Oak 25", "Ash 2 Yew 7"]);
+  assert.deepEqual(totals, [
+    "Ash 29 50.0% Elm 25 43.1% Zoë Box 4 6.9%",
+    "Yes 40 83.3% No 8 16.7%",
+    "Oak 25 53.2% Fir 22 46.8%",
+    "Yew 7 77.8% Ash 2 22.2%",
+  ]);
   await hold(page, "contests-certified");
 }
 

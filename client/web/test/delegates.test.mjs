@@ -50,10 +50,10 @@ const rowsOf = async (table) => (await table.locator("tbody tr").allInnerTexts()
 
 async function upholdAndCorrect() {
   const desks = [];
-  for (const card of night.printCards("name,role\nRita,reviewer\nRuth,reviewer\n")) {
+  for (const card of night.printCards("name,role\nRita,reviewer\nRuth,reviewer\nPaul,publisher\n")) {
     desks.push(await signIn(browser, `${night.pages}/desk#card=${card}`, "table", TRUSTING));
   }
-  const [rita, ruth] = desks;
+  const [rita, ruth, paul] = desks;
   await next(rita, "review");
   for (const text of ["The observer “observer-1” disputes", "Agreeing with the report", MOVE]) await sees(rita, text);
   await hold(rita, "delegates-dispute");
@@ -68,6 +68,9 @@ async function upholdAndCorrect() {
   await hold(ruth, "delegates-second-reviewer");
   await button(ruth, say.agree).click();
   await sees(ruth, say.decisionRecorded);
+  await sees(paul, "Di Ash 7");
+  await button(paul, "Withhold everything").click();
+  await sees(paul, /National delegates afterwards: .*Di Ash 0 \(now 7\)/);
   await Promise.all(desks.map((page) => page.context().close()));
 }
 

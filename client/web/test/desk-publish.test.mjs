@@ -135,10 +135,8 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     await openProposal(pedro, say.does[kind](say.everything));
     await pedro.getByText(say.alsoByName(say.countyOf(county.name))).waitFor();
     await afterwards(pedro);
-    assert.match(
-      await pedro.getByText(say.nationalAfterwards).innerText(),
-      kind === "hold" ? / 0 \(now [1-9]/ : / [1-9]\d* \(now 0\)/,
-    );
+    // Sheets that cannot be right decide this night's national delegates, so the preview names none.
+    assert.equal(await pedro.getByText(say.nationalAfterwards).count(), 0);
     if (kind === "hold") await hold(pedro, "desk-publish-hold-all");
     await signSecond(pedro);
     await pedro

@@ -320,9 +320,7 @@ fn effect_of_a_correction_has_the_totals_and_the_broken_rules() {
         .iter()
         .find(|it| it.name == "Andrew Yang")
         .unwrap();
-    assert_ne!(yang.before, yang.after);
-    // A sheet that cannot be right now decides the national delegates.
-    assert!(effect.totals.iter().all(|it| it.national_after == 0));
+    assert!(yang.before != yang.after && yang.national_after > yang.national_before);
     assert_eq!(effect.leads[0].after, ["Andrew Yang"]);
     let is_over = |rule: &String| rule.starts_with("E_over_awarded");
     assert!(effect.broken_rules.iter().any(is_over), "{effect:?}");
