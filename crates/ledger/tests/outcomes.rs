@@ -26,6 +26,10 @@ const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 /// The acts that are drawn after the first reports.
 const DRAWN_ACTS: usize = 24;
 
+/// The seed and the number of a night that has found a fault: a dispute ended a caucus's tie by lowering its second line.
+/// Other acts or elections give this pair another night.
+const FOUND: [(usize, usize); 1] = [(42, 458)];
+
 fn variable(name: &str) -> Option<usize> {
     std::env::var(name).ok().map(|it| it.parse().unwrap())
 }
@@ -48,7 +52,8 @@ fn random_nights_have_one_outcome_in_every_output() {
     let mut broken: BTreeMap<Check, (usize, String)> = BTreeMap::new();
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     let mut kinds = BTreeSet::new();
-    for (number, election) in (0..nights).zip(elections.iter().cycle()) {
+    for (seed, number) in (0..nights).map(|it| (seed, it)).chain(FOUND) {
+        let election = &elections[number % elections.len()];
         let mut night = RandomNight::new(election, &format!("{seed} {number}"));
         let (mut memory, mut files) = (Memory::default(), Vec::new());
         let mut failed = BTreeSet::new();

@@ -110,6 +110,8 @@ impl OutlookInput<'_> {
             crate::national(self.rules, results).filter(|_| area == OutlookArea::Statewide);
         let delegates_can_change = national.is_some()
             && delegate_bounds::can_change((self.rules, self.roster), results, &open);
+        let can_end_tie = !outlook.tied().is_empty()
+            && (ranking.as_ref()).is_some_and(|it| self.can_overtake(&area, it));
         let Some(ranking) = ranking.filter(|_| self.rules.award().is_none()) else {
             let is_open = |it: &super::Rival| {
                 it.decision != Decision::Decided && it.open.total() > Sde::zero()
@@ -117,6 +119,7 @@ impl OutlookInput<'_> {
             let is_decided = outlook.decision == Decision::Decided && !delegates_can_change;
             return Prospect {
                 can_change: delegates_can_change
+                    || can_end_tie
                     || outlook.unbounded > 0
                     || outlook.rivals.iter().any(is_open),
                 outcome: national
@@ -162,7 +165,10 @@ impl OutlookInput<'_> {
         self.count_unbounded(area) > 0
             || trailing.iter().any(|line| {
                 let open = self.open_sizes(area, top.place, line.place).total();
-                open > Sde::zero() && top.total <= line.total.plus(&open)
+                // A tie also ends if the first of the tied gains, or another of them loses.
+                let ends_tie = top.total == line.total
+                    && self.open_sizes(area, line.place, top.place).total() > Sde::zero();
+                ends_tie || open > Sde::zero() && top.total <= line.total.plus(&open)
             })
     }
 
