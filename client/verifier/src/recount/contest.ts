@@ -9,7 +9,7 @@ import { holders, openSeats } from "./delegates.js";
 import { Differences } from "./differences.js";
 import { exact, type Fraction, percent, rounded, times } from "./fraction.js";
 import { label, type Night, type Part, rowOf } from "./night.js";
-import { decidedDelegates, delegatesOf, type Winners, winnersOf } from "./outcome.js";
+import { decidedDelegates, soundAmong, type Winners, winnersOf } from "./outcome.js";
 import type { Precincts } from "./precincts.js";
 import { type Json, list, object, type Published, shown } from "./published.js";
 import { type Area, areasOf, columnsOf, type Row, ratios, rowsOf, sumOf } from "./sums.js";
@@ -89,8 +89,8 @@ export class ContestRecount {
       rows === null || night.isTestLine(unit) ? [] : [{ unit, rows }],
     );
     const hasBasis = basis !== "recomputed" || night.rules.award !== null;
-    const ofBasis = hasBasis ? delegatesOf(night, part, units) : null;
-    const parts = basis === "reported" ? decidedDelegates(this.precincts, part, units) : ofBasis;
+    const sound = basis === "reported" ? soundAmong(this.precincts, part, units) : units;
+    const parts = hasBasis ? decidedDelegates(night, part, units, sound) : null;
     const expected = (parts ?? []).flatMap(({ name, seats }) =>
       part.groups.map(({ id }) => ({ key: `${name} ${id}`, delegates: seats.get(id) ?? 0n })),
     );

@@ -144,7 +144,7 @@ function decide(night: Night, part: Part, rows: Row[]): Winners & { seats: strin
 }
 
 /** Leaves out the sheets that cannot be right, and that no reviewer has accepted. */
-function soundAmong(precincts: Precincts, part: Part, units: UnitRows[]): UnitRows[] {
+export function soundAmong(precincts: Precincts, part: Part, units: UnitRows[]): UnitRows[] {
   const { night } = precincts;
   const ballots = thresholdOf(night, part)?.[4] ?? "";
   return units.filter(({ unit, rows }) => {
@@ -156,12 +156,11 @@ function soundAmong(precincts: Precincts, part: Part, units: UnitRows[]): UnitRo
 }
 
 /** As `delegatesOf`. If sheets that cannot be right decide them, all are open; in a caucus, only with `level 4`. */
-export function decidedDelegates(precincts: Precincts, part: Part, units: UnitRows[]): DividedPart[] | null {
-  const divided = (some: UnitRows[]): DividedPart[] | null => delegatesOf(precincts.night, part, some);
+export function decidedDelegates(night: Night, part: Part, units: UnitRows[], sound: UnitRows[]): DividedPart[] | null {
+  const divided = (some: UnitRows[]): DividedPart[] | null => delegatesOf(night, part, some);
   const all = divided(units);
-  if (precincts.night.rules.award !== null && !precincts.night.has("level 4")) return all;
-  const isSure = all === null || printOfParts(all) === printOfParts(divided(soundAmong(precincts, part, units)) ?? []);
-  return isSure ? all : divided([]);
+  if (all === null || (night.rules.award !== null && !night.has("level 4"))) return all;
+  return printOfParts(all) === printOfParts(divided(sound) ?? []) ? all : divided([]);
 }
 
 /**
@@ -188,10 +187,11 @@ export function winnersOf(precincts: Precincts, part: Part, night = precincts.ni
         some.map(({ rows }) => rows),
       ),
     );
-  const [all, rest] = [outcomeOf(units), outcomeOf(claim ? units : soundAmong(precincts, part, units))];
+  const sound = claim ? units : soundAmong(precincts, part, units);
+  const [all, rest] = [outcomeOf(units), outcomeOf(sound)];
   const isInDoubt = all.seats !== rest.seats || ((all.hasWriteIns || rest.hasWriteIns) && all.print !== rest.print);
   if (isInDoubt) return { elected: [], passed: null, isSettled: false, print: "in doubt" };
-  const delegates = claim ? delegatesOf(night, part, units) : decidedDelegates(precincts, part, units);
+  const delegates = decidedDelegates(precincts.night, part, units, sound);
   if (delegates === null) return all;
   const ids = holders(delegates).map(([id]) => id);
   const hasUnnamed = ids.some((id) => isWriteIns(id) || /^others?$/.test(bare(id)));
