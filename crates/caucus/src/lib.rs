@@ -103,7 +103,7 @@ pub use line_reader::{LineError, parse_name};
 pub use local_time::LocalTime;
 pub use national_delegates::{Allocation, NationalDelegates, OpenSeats, national};
 #[doc(hidden)]
-pub use outlook::{Claims, prospects_with_claims, what_can_change};
+pub use outlook::{Claims, lead_and_delegates_can_change, prospects_with_claims};
 pub use outlook::{
     Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Prospect, Rival,
     UnitState, can_change, delegates_can_change, outlook, prospects,

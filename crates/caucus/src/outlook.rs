@@ -43,7 +43,7 @@ use crate::totals::Totals;
 use crate::worksheet::Worksheet;
 pub use open_questions::Claims;
 use open_questions::{ClaimsByUnit, OpenPool, OpenUnit, max_pool_worth};
-pub use prospect::{Prospect, can_change, delegates_can_change, what_can_change};
+pub use prospect::{Prospect, can_change, delegates_can_change, lead_and_delegates_can_change};
 
 /// A unit of the roster and its current state.
 #[derive(Debug, Clone, Copy)]

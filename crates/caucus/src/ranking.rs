@@ -401,7 +401,7 @@ impl Ranking {
         winners
     }
 
-    /// Whether this is a count that divides national delegates. It elects nobody, unlike a caucus.
+    /// Whether this is a count that divides national delegates. Unlike a caucus, it elects no candidate.
     pub(crate) fn is_vote_for_delegates(&self) -> bool {
         self.apportionment.is_some() && self.measure != Measure::Delegates
     }

@@ -16,6 +16,9 @@ use crate::summary::{Summary, current_sheet};
 /// The reasons with which only the figures of open records can replace those that count.
 const ONLY_CLAIMS: [OpenReason; 2] = [OpenReason::Disputed, OpenReason::Contradicted];
 
+/// The reasons with which every figure may change, whatever open records claim.
+const OPEN_IN_ANY_CASE: [OpenReason; 2] = [OpenReason::Missing, OpenReason::UnderReview];
+
 /// The open precincts of one contest. A closed precinct that has reported all the same is among them.
 #[derive(Debug, Clone)]
 pub struct OpenPrecincts {
@@ -37,11 +40,7 @@ impl OpenPrecincts {
     /// Reads them from the view of the summary's contest.
     pub fn read<T: Tables>(view: &View<'_, T>, summary: &Summary) -> Result<Self, Fault> {
         let mut open = Self::read_briefly(view, summary)?;
-        open.read_claims(
-            view,
-            summary,
-            &[OpenReason::Missing, OpenReason::UnderReview],
-        )?;
+        open.read_claims(view, summary, &OPEN_IN_ANY_CASE)?;
         Ok(open)
     }
 
@@ -170,7 +169,7 @@ impl OpenPrecincts {
                 dispute: Dispute::Settled,
             });
             let states: Vec<UnitState<'_>> = open.states().chain(others).collect();
-            caucus::what_can_change(
+            caucus::lead_and_delegates_can_change(
                 (rules, &open.roster),
                 (ranking, results),
                 &states,
@@ -179,14 +178,13 @@ impl OpenPrecincts {
             .map_err(overflow_fault)
         };
         let (lead, delegates) = can_change(self, &[])?;
-        if lead && (delegates || rules.national_rule().is_none()) {
+        let mut reasons = self.precincts.values().map(|it| it.reason);
+        let has_unread =
+            rules.award().is_some() || reasons.any(|it| OPEN_IN_ANY_CASE.contains(&it));
+        if !has_unread || lead && (delegates || rules.national_rule().is_none()) {
             return Ok((lead, delegates));
         }
-        self.read_claims(
-            view,
-            summary,
-            &[OpenReason::Missing, OpenReason::UnderReview],
-        )?;
+        self.read_claims(view, summary, &OPEN_IN_ANY_CASE)?;
         // In a caucus any other sheet may lack a game of chance.
         let mut others = Vec::new();
         for unit in summary.roster.precincts() {

@@ -45,7 +45,7 @@ pub fn can_change(
     results: (&Ranking, &Results),
     units: &[UnitState<'_>],
 ) -> Result<bool, TotalsError> {
-    Ok(what_can_change(contest, results, units, &ClaimsByUnit::new())?.0)
+    Ok(lead_and_delegates_can_change(contest, results, units, &ClaimsByUnit::new())?.0)
 }
 
 /// Whether these units can change the national delegates of a contest with these results.
@@ -60,7 +60,7 @@ pub fn delegates_can_change(
 
 /// [`can_change`] and [`delegates_can_change`], with the claims of open records.
 #[doc(hidden)]
-pub fn what_can_change(
+pub fn lead_and_delegates_can_change(
     (rules, roster): (&Rules, &Roster),
     (ranking, results): (&Ranking, &Results),
     units: &[UnitState<'_>],

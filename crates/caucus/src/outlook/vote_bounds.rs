@@ -16,7 +16,7 @@ struct VoteBounds<'b> {
     open: &'b [&'b OpenUnit<'b>],
     max_votes: u64,
     /// The votes that are enough if all who may still vote do, with the lowest and the highest claims about the base.
-    /// Whoever cannot reach them with all of these votes cannot reach the threshold of a smaller base either.
+    /// A candidate who misses them with all of these votes also misses the threshold of a smaller base.
     needed: [u64; 2],
 }
 
