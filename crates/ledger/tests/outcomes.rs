@@ -15,13 +15,12 @@ mod outputs;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write as _;
-use std::process::{Command, Stdio};
 
 use checks::{Check, Memory};
 use night::RandomNight;
 use receipt::LeafKind;
 
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+use crate::common::recount::{self, ROOT};
 
 /// The acts that are drawn after the first reports.
 const DRAWN_ACTS: usize = 24;
@@ -40,13 +39,7 @@ fn random_nights_have_one_outcome_in_every_output() {
     let seed = variable("TALLY_SEED").unwrap_or_else(|| seed_file.trim().parse().unwrap());
     let elections = contests::elections();
     let nights = variable("TALLY_NIGHTS").unwrap_or(2 * elections.len());
-    let verifier = Command::new(format!("{ROOT}/ops/dev/verifier.sh"))
-        .arg("build")
-        .status();
-    assert!(verifier.unwrap().success());
-    let mut recount = Command::new("node");
-    recount.arg(format!("{ROOT}/client/verifier/test/recount/nights.mjs"));
-    let mut recount = recount.stdin(Stdio::piped()).spawn().unwrap();
+    let mut recount = recount::start("nights.mjs");
     let mut recount_input = recount.stdin.take().unwrap();
 
     let mut broken: BTreeMap<Check, (usize, String)> = BTreeMap::new();

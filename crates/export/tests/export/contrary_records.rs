@@ -8,8 +8,7 @@ use ledger::{Command, UnixMillis};
 use merkle::LeafHash;
 use receipt::Leaf;
 use receipt::leaf::{
-    Amendment, Answer, Answered, Attest, Channel, ClaimedCell, CountAgain, Decision, Dispute,
-    Figures, Role, RosterChange,
+    Amendment, Answer, Answered, Attest, Channel, CountAgain, Decision, Figures, Role, RosterChange,
 };
 use testkit::Person;
 
@@ -32,14 +31,7 @@ fn figures(poll: &Poll, [park, ruiz]: [u64; 2]) -> Figures {
 /// An observer claims this number for Jo Park.
 fn dispute(poll: &mut Poll, unit: &str, claimed: u64) -> LeafHash {
     let cell = poll.fixture.night.rules.cells().nth(2).unwrap();
-    let dispute = Dispute {
-        header: poll.header(),
-        unit: id(unit),
-        of: poll.head(unit),
-        cells: vec![ClaimedCell { cell, claimed }],
-        reason: reason("we counted more"),
-    };
-    poll.sign_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)])
+    poll.dispute(unit, cell, claimed)
 }
 
 fn uphold(poll: &mut Poll, to: LeafHash) {

@@ -4,25 +4,18 @@ use caucus::{Cell, ColumnId, GroupId};
 use export::Shown;
 use export::page::DisputeLog;
 use receipt::Leaf;
-use receipt::leaf::{Answer, Answered, ClaimedCell, Decision, Dispute, Role, Scope};
+use receipt::leaf::{Answer, Answered, Decision, Role, Scope};
 use serde_json::{Value, json};
 use testkit::Person;
 
-use crate::poll::{Poll, id, reason};
+use crate::poll::{Poll, reason};
 
 fn dispute(poll: &mut Poll, unit: &str, claimed: u64, upheld: Option<Answered>) {
     let cell = Cell::of(
         ColumnId::parse("votes").unwrap(),
         &GroupId::parse("ames").unwrap(),
     );
-    let dispute = Dispute {
-        header: poll.header(),
-        unit: id(unit),
-        of: poll.head(unit),
-        cells: vec![ClaimedCell { cell, claimed }],
-        reason: reason("we counted more"),
-    };
-    let to = poll.sign_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)]);
+    let to = poll.dispute(unit, cell, claimed);
     if let Some(upheld) = upheld {
         let answer = Answer {
             header: poll.header(),

@@ -8,8 +8,8 @@ use export::{Download, Edition, Issuer, Moment, Publication};
 use ledger::{Command, Memory, Outcome, UnixMillis, View};
 use merkle::LeafHash;
 use receipt::leaf::{
-    Answered, CountAgain, Decision, Figures, FindingName, Gate, Review, Role, Scope, StatedReason,
-    Void,
+    Answered, ClaimedCell, CountAgain, Decision, Dispute, Figures, FindingName, Gate, Review, Role,
+    Scope, StatedReason, Void,
 };
 use receipt::{Header, Leaf};
 use serde_json::{Value, json};
@@ -114,8 +114,8 @@ impl Poll {
     pub(crate) fn sign_by(&mut self, leaf: &Leaf, signers: &[Person]) -> LeafHash {
         let mut leaf = leaf.clone();
         if self.view().has_safeguards().unwrap() {
-            let seen = self.view().leaf_to_name(&leaf, &[]).unwrap();
-            leaf = leaf.naming(&seen.hash);
+            let newest_leaf = self.view().leaf_to_name(&leaf, &[]).unwrap();
+            leaf = leaf.naming(&newest_leaf.hash);
         }
         let note = self.fixture.sign(&leaf, signers);
         self.apply(&Command::note(UnixMillis::new(2), note.bytes()));
@@ -164,6 +164,18 @@ impl Poll {
             reason: reason("as on paper"),
         };
         self.sign(&Leaf::Recanvass(Box::new(count)), Role::Reviewer);
+    }
+
+    /// An observer claims another number for one cell.
+    pub(crate) fn dispute(&mut self, unit: &str, cell: Cell, claimed: u64) -> LeafHash {
+        let dispute = Dispute {
+            header: self.header(),
+            unit: id(unit),
+            of: self.head(unit),
+            cells: vec![ClaimedCell { cell, claimed }],
+            reason: reason("we counted more"),
+        };
+        self.sign_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)])
     }
 
     pub(crate) fn void(&mut self, unit: &str) {

@@ -2,6 +2,7 @@
 
 pub(crate) mod cast;
 pub(crate) mod election;
+pub(crate) mod recount;
 pub(crate) mod script;
 
 use ledger::{

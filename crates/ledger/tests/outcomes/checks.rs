@@ -169,7 +169,7 @@ impl Memory {
                     json!([!stands, title]),
                 );
                 if !stands {
-                    let said = json!([
+                    let announced = json!([
                         title,
                         outcome["elected"],
                         outcome["passed"],
@@ -177,7 +177,7 @@ impl Memory {
                     ]);
                     expect(
                         Check::CertifiedOutcomeStays,
-                        said,
+                        announced,
                         json!([then.title, [], null, false]),
                     );
                 }

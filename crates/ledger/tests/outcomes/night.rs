@@ -97,9 +97,12 @@ impl RandomNight {
 
     fn sign(&mut self, act: Act) -> Option<SignedNote> {
         let (leaf, signers) = act.make(self)?;
-        let seen = self.view().leaf_to_name(&leaf, &[]).unwrap();
+        let newest_leaf = self.view().leaf_to_name(&leaf, &[]).unwrap();
         let signers: Vec<&str> = signers.split(' ').collect();
-        Some(self.election.sign(&leaf.naming(&seen.hash), &signers))
+        Some(
+            self.election
+                .sign(&leaf.naming(&newest_leaf.hash), &signers),
+        )
     }
 
     fn send(&mut self, note: &SignedNote, signed_in: u64) -> Option<()> {

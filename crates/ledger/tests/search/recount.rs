@@ -1,7 +1,6 @@
 //! Gives the second verifier the states of the search, each with the results that the nodes would publish.
 
 use std::io::Write as _;
-use std::process::{Command, Stdio};
 
 use export::{Download, Edition, Format, Issuer, Moment, OutcomesAndFips, Publication};
 use ledger::RuleLevel;
@@ -11,8 +10,6 @@ use serde_json::{Value, json};
 use super::Search;
 use super::acts::Act;
 use super::stage::{Guards, Ids, STARTS, SearchStage};
-
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
 fn state_of(search: &Search<'_>) -> Value {
     let view = search.points.last().unwrap().state.view();
@@ -72,13 +69,7 @@ fn elections() -> Vec<Value> {
 
 #[test]
 fn recount_confirms_every_state_and_refuses_every_changed_one() {
-    let built = Command::new(format!("{ROOT}/ops/dev/verifier.sh"))
-        .arg("build")
-        .status();
-    assert!(built.unwrap().success());
-    let mut node = Command::new("node");
-    node.arg(format!("{ROOT}/client/verifier/test/recount/states.mjs"));
-    let mut node = node.stdin(Stdio::piped()).spawn().unwrap();
+    let mut node = crate::common::recount::start("states.mjs");
     let elections = serde_json::to_vec(&elections()).unwrap();
     node.stdin.take().unwrap().write_all(&elections).unwrap();
     assert!(node.wait().unwrap().success());
