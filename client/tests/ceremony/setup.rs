@@ -276,3 +276,42 @@ fn setup_changes_the_sheet_of_an_earlier_folder_and_keeps_its_precincts() {
         stage.text("caucus/roster.txt")
     );
 }
+
+#[test]
+fn setup_checks_host_names_before_signing_and_lets_them_change_afterwards() {
+    let stage = stage(&["here/ana", "here/ben", "here/machines"]);
+    assert!(
+        stage
+            .refused(&format!("{FIRST} --ssh-user admin"))
+            .contains("127.0.9.1 is an address")
+    );
+    assert!(!stage.path("live").exists());
+
+    next(&stage, FIRST);
+    let signed = || {
+        shell(
+            &stage,
+            "sha256sum live/bundle/* live/machines/n4/cosigner.key",
+        )
+    };
+    let before = signed();
+    stage.tally(&format!("{AGAIN} --spare Spare.example."));
+    assert_eq!(signed(), before);
+    assert!(
+        stage
+            .text("live/machines/n4/machine.toml")
+            .contains("host = \"Spare.example\"")
+    );
+    stage.tally(
+        "node install n4 --host Spare.example --from live/machines/n4 --bundle live/machines/n4/bundle --root root \
+         --passphrase-file here/machines",
+    );
+
+    stage.write("live/.done/headquarters", "");
+    let renamed = format!("{AGAIN} --machines 127.0.9.1,127.0.9.7,127.0.9.3");
+    assert!(
+        stage
+            .refused(&renamed)
+            .contains("n2 is installed as 127.0.9.2")
+    );
+}

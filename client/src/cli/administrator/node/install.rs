@@ -135,6 +135,8 @@ impl InstallNode {
 
 /// Parses a name or an address without a port.
 pub(crate) fn parse_host(text: &str) -> Result<String, String> {
+    // DNS panels show names with a final dot, which no certificate has.
+    let text = text.strip_suffix('.').unwrap_or(text);
     rustls_pki_types::ServerName::try_from(text)
         .map(|_| text.to_owned())
         .map_err(|_| "write a name such as n1.example, or an address, without a port".to_owned())

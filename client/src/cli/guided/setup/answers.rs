@@ -56,6 +56,16 @@ impl Answers {
         }
     }
 
+    /// Whether the other answers differ at most in the machines' host names, which nothing signed or printed has.
+    pub(super) fn has_same_manifest(&self, other: &Self) -> bool {
+        let without_hosts = |it: &Self| Self {
+            machines: vec![String::new(); it.machines.len()],
+            spare: it.spare.as_ref().map(|_| String::new()),
+            ..it.clone()
+        };
+        without_hosts(self) == without_hosts(other)
+    }
+
     /// The host names on the cards.
     pub(super) fn page_hosts(&self) -> Vec<String> {
         self.page_addresses()

@@ -13,7 +13,7 @@ use note::{CosignerKey, Origin, VerifierKey};
 use receipt::Fingerprint;
 use serde::{Deserialize, Serialize};
 
-use super::answers::{Answers, MACHINES};
+use super::answers::{ANSWERS_FILE, Answers, MACHINES};
 use super::next_step::{NextStep, SETUP_COMPUTER, Stage};
 use super::{Setup, SetupRun};
 use crate::cli::administrator::etc_folder::EtcFolder;
@@ -157,6 +157,25 @@ impl SetupRun<'_> {
         passphrase: &Passphrase,
     ) -> Outcome<String> {
         let (Machine { ordinal, id, .. }, dir) = (machine, self.folder_for(machine));
+        self.write_certificates(machine, ca, passphrase)?;
+        let origin =
+            Origin::parse(log_key.public.name().as_str()).or_fail(Exit::Usage, BAD_NAME)?;
+        let name = origin.cosigner(id).or_fail(Exit::Usage, BAD_NAME)?;
+        let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
+        dir.write("log.key", &log_key.sealed)?;
+        dir.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
+        let keyword = if machine.is_spare { "spare" } else { "node" };
+        let (log, cosigner) = (&log_key.public, cosigner.verifier());
+        Ok(format!("{keyword} {ordinal} {id} {log} {cosigner}\n"))
+    }
+
+    fn write_certificates(
+        &self,
+        machine: &Machine<'_>,
+        ca: &Authority,
+        passphrase: &Passphrase,
+    ) -> Outcome<()> {
+        let (Machine { ordinal, id, .. }, dir) = (machine, self.folder_for(machine));
         let node = NodeName {
             election: &self.election_id()?,
             id,
@@ -167,16 +186,52 @@ impl SetupRun<'_> {
         let now = SystemClock::start().unix();
         write_pair(&dir, "api", &ca.api(&node, &hosts, now)?, passphrase)?;
         write_pair(&dir, "peer", &ca.peer(&node, now)?, passphrase)?;
-        dir.write("ca.crt", &ca.pair().certificate)?;
-        let origin =
-            Origin::parse(log_key.public.name().as_str()).or_fail(Exit::Usage, BAD_NAME)?;
-        let name = origin.cosigner(id).or_fail(Exit::Usage, BAD_NAME)?;
-        let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
-        dir.write("log.key", &log_key.sealed)?;
-        dir.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
-        let keyword = if machine.is_spare { "spare" } else { "node" };
-        let (log, cosigner) = (&log_key.public, cosigner.verifier());
-        Ok(format!("{keyword} {ordinal} {id} {log} {cosigner}\n"))
+        dir.write("ca.crt", &ca.pair().certificate)
+    }
+
+    /// Gives the machines whose host names were corrected after signing new certificates, and saves the names.
+    pub(super) fn rename_machines(&self) -> Outcome<()> {
+        let saved: Answers = self.folder.read_toml(ANSWERS_FILE)?;
+        let machines = self
+            .machines()
+            .zip(saved.machines.iter().chain(&saved.spare));
+        let renamed: Vec<_> = machines
+            .filter(|(it, old_host)| it.host != *old_host)
+            .collect();
+        if renamed.is_empty() {
+            return Ok(());
+        }
+        for (machine, old_host) in &renamed {
+            if self.is_installed(&machine.id, machine.is_spare)? {
+                let what = format!(
+                    "{} is installed as {old_host}, so its name cannot change; nothing was changed",
+                    machine.id
+                );
+                return Err(Failure::usage(what)
+                    .advise("keep that name, and point it at the machine in the DNS"));
+            }
+        }
+        let (passphrase, ca) = self.unlock_machines_ca()?;
+        let passphrase = Passphrase::parse(&passphrase)
+            .or_fail(Exit::Usage, "the machines' passphrase cannot be used")?;
+        for (machine, old_host) in &renamed {
+            self.write_certificates(machine, &ca, &passphrase)?;
+            let (dir, host) = (self.folder_for(machine), machine.host.to_owned());
+            if dir.has(MARKER_FILE) {
+                dir.write_toml(
+                    MARKER_FILE,
+                    &MachineMarker {
+                        host,
+                        ..dir.read_toml(MARKER_FILE)?
+                    },
+                )?;
+            }
+            self.output.say(&format!(
+                "{} is now {}, and no longer {old_host}; signatures and cards stay valid",
+                machine.id, machine.host
+            ));
+        }
+        self.folder.write_toml(ANSWERS_FILE, &self.answers)
     }
 
     fn election_id(&self) -> Outcome<ElectionId> {

@@ -40,6 +40,7 @@ use crate::cli::shared::{Exit, Failure, Outcome, Output, Passphrases};
 The command asks for everything that no option gives. It does what it can, then says which step is
 next, who does it, and on which machine. Stop it at any time, and run it on its folder to continue.
 Until the manifest is signed, a list or an option that you give again replaces the earlier answer.
+A machine's host name can change until that machine is installed.
 
 It writes one folder for each key holder and each machine. Run the same command on such a folder
 to do that person's or machine's part. Holders' keys are encrypted with their passphrases.
@@ -161,6 +162,7 @@ impl SetupRun<'_> {
                 return Ok(next);
             }
         }
+        self.rename_machines()?;
         self.folder.run_if_changed("print", "", || {
             Stage::Cards.announce(self.output);
             let (card_addresses, paper) = (self.answers.addresses(), self.answers.paper);

@@ -33,6 +33,7 @@ impl Setup {
             self.answers.expect_complete(output)?;
         }
         let answers = self.answers.answers(output, previous.as_ref())?;
+        self.hosting.check(&answers)?;
         // The time of the release is read in the election's zone, so it follows the answers.
         let (opens, zone) = opening_time(&answers)?;
         let opening = OpeningTime::new(Some(opens), zone);
@@ -47,7 +48,9 @@ impl Setup {
                 }
                 Some(_) | None => (roster, rules),
             });
-            if previous.as_ref() != Some(&answers)
+            if !previous
+                .as_ref()
+                .is_some_and(|it| it.has_same_manifest(&answers))
                 || imported.is_some_and(|imported| imported != signed_files)
             {
                 return Err(already_signed_failure(folder));

@@ -54,10 +54,10 @@ impl DnsName {
         let name = &self.text;
         match self.ipv4.len() {
             _ if name.parse::<IpAddr>().is_ok() => Some(format!(
-                "{name} is no name, so it gets no certificate; install by hand"
+                "{name} is no name, so it gets no certificate; give the machines' names with --machines, or install by hand"
             )),
             0 => Some(format!(
-                "{name} leads nowhere; add an A record with the machine's IPv4 address to the DNS"
+                "{name} leads nowhere; add an A record with the machine's IPv4 address to the DNS, or correct the name with --machines"
             )),
             1 => None,
             _ => Some(format!(

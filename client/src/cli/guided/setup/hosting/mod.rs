@@ -22,7 +22,7 @@ use self::dns::DnsName;
 use self::inspection::{Inspection, Inspector, Server};
 pub(super) use self::settings::HostingOptions;
 use self::settings::{HOSTING_FILE, HostingSettings, Package};
-use super::answers::MACHINES;
+use super::answers::{Answers, MACHINES};
 use super::machines::read_host;
 use super::next_step::{NextStep, Stage};
 use super::questions::ask_or_parse;
@@ -43,7 +43,44 @@ struct Installer<'r> {
     cluster: Cluster,
 }
 
+impl HostingOptions {
+    /// Refuses answers with which setup could not install the machines, if it is to install them.
+    pub(super) fn check(&self, answers: &Answers) -> Outcome<()> {
+        let hosts = answers
+            .machines
+            .iter()
+            .chain(&answers.spare)
+            .cloned()
+            .chain(answers.page_hosts());
+        let mut addresses = hosts.filter(|it| it.parse::<std::net::IpAddr>().is_ok());
+        let fault = addresses
+            .next()
+            .map(|it| format!("{it} is an address, and only a name gets a certificate"));
+        let fault = fault.or_else(|| {
+            answers
+                .page_with_port()
+                .map(|it| format!("{it} has a port, and setup opens only 443"))
+        });
+        fault.filter(|_| self.ssh_user.is_some()).map_or(Ok(()), |why| {
+            let advice = "give names such as n1.example.org; for an installation by hand, leave out --ssh-user";
+            Err(Failure::usage("an answer cannot be used; nothing was changed").why(why).advise(advice))
+        })
+    }
+}
+
 impl SetupRun<'_> {
+    /// Whether the machine with this id has its node. Of machines that are installed by hand, only a start shows that.
+    pub(super) fn is_installed(&self, id: &str, is_spare: bool) -> Outcome<bool> {
+        let hosting = self
+            .folder
+            .has(HOSTING_FILE)
+            .then(|| self.folder.read_toml::<HostingSettings>(HOSTING_FILE));
+        let is_listed = hosting
+            .transpose()?
+            .is_some_and(|it| it.installed.iter().any(|it| it == id));
+        Ok(is_listed || !is_spare && self.folder.is_done(CLUSTER_START_STEP))
+    }
+
     /// The settings, unless the machines are installed by hand.
     pub(super) fn hosting(&self) -> Outcome<Option<HostingSettings>> {
         let options = &self.options.hosting;
@@ -150,7 +187,7 @@ impl<'r> Installer<'r> {
         let exports = self.cluster.environment(&setup.answers.addresses())?;
         let text = format!("{exports}ssh_user={}\n", self.hosting.ssh_user);
         setup.folder.write("tally.env", text)?;
-        let package = Package::copy_into(self.options().package.as_deref(), &setup.folder)?;
+        let package = Package::copy_into(self.options().package.as_deref(), &setup.folder, output)?;
         let mut inspection = self.inspect_machines(&package, full_fingerprint)?;
         self.install(&mut inspection, &package)?;
         if !self.has_cluster_started() {

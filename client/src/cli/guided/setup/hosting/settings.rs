@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::cli::administrator::node::install::{parse_host, parse_network};
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 
 pub(in crate::cli::guided::setup) const HOSTING_FILE: &str = "hosting.toml";
 
@@ -134,21 +134,51 @@ pub(super) struct Package {
 
 impl Package {
     /// Copies a given or found package into the election's folder, and describes the one that is there.
-    pub(super) fn copy_into(file_option: Option<&Path>, folder: &Folder) -> Outcome<Self> {
+    pub(super) fn copy_into(
+        file_option: Option<&Path>,
+        folder: &Folder,
+        output: Output,
+    ) -> Outcome<Self> {
         let names = Folder::at(".").list("").into_iter();
-        let mut local_package = names.filter(|it| {
+        let local_packages = names.filter(|it| {
             it.starts_with("tally_") && Path::new(it).extension() == Some("deb".as_ref())
         });
-        let local_package = local_package.next_back().filter(|_| !folder.has(PACKAGE));
+        let local_packages =
+            local_packages.filter(|_| file_option.is_none() && !folder.has(PACKAGE));
+        let local_package = local_packages.reduce(|newest, it| {
+            if Self::is_older(&it, &newest) {
+                newest
+            } else {
+                it
+            }
+        });
         match file_option.or_else(|| local_package.as_deref().map(Path::new)) {
             Some(file) => {
                 let package = Self::read(file)?;
+                output.say(&format!(
+                    "the machines get Tally {}, from `{}`",
+                    package.version,
+                    file.display()
+                ));
                 folder.write(PACKAGE, files::read(file)?).map(|()| package)
             }
             None if folder.has(PACKAGE) => Self::read(&folder.path(PACKAGE)),
             None => Err(Failure::usage("Tally's Debian package is missing")
                 .advise("put it into the current folder, or give --package FILE")),
         }
+    }
+
+    /// By Debian's order of versions. A file that is no package is older than all.
+    fn is_older(file: &str, other: &str) -> bool {
+        let [one, other] = [file, other].map(|it| {
+            Self::read(it.as_ref())
+                .map(|it| it.version)
+                .unwrap_or_default()
+        });
+        let comparison = Command::new("dpkg")
+            .args(["--compare-versions", "--", &one, "lt", &other])
+            .status();
+        comparison.is_ok_and(|it| it.success())
     }
 
     fn read(file: &Path) -> Outcome<Self> {
