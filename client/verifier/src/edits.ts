@@ -2,7 +2,7 @@
 import { type Lines, placeName, token, VISIBLE } from "./lines.js";
 import { telephone } from "./rules.js";
 
-/** `kind` is `add`, `county`, `group` or `unit` with an id, or `telephone` or `title` with an empty one. */
+/** `kind` is `add`, `county`, `group`, `unit` or a unit's `district` with an id, or `telephone` or `title` with an empty one. */
 export interface Edit {
   kind: string;
   id: string;
@@ -15,17 +15,24 @@ const MAX_EDITS = 16;
 export const MAX_AMENDMENTS = 256;
 
 export function readEdits(lines: Lines): Edit[] {
-  const edits = lines.list("edit", readEdit, ({ kind, id }) => `${kind} ${id}`, MAX_EDITS);
+  const edits = lines.list(
+    "edit",
+    readEdit,
+    ({ kind, id }) => `${kind === "district" ? "unit" : kind} ${id}`,
+    MAX_EDITS,
+  );
   if (edits.length === 0) throw lines.fault("expected `edit …`");
   return edits;
 }
 
 function readEdit(line: string): Edit | null {
-  const named = /^(add|county|group|unit) (\S+) (.+)$/.exec(line);
+  const named = /^(add|county|district|group|unit) (\S+) (.+)$/.exec(line);
   const [, kind = "", id = "", escaped = ""] = named ?? /^(telephone|title)() (.+)$/.exec(line) ?? [];
   const text = unescaped(escaped);
   if (text === null || !VISIBLE.test(text) || (named !== null && token(id) === null)) return null;
-  return (kind === "telephone" ? telephone : placeName)(text) === null ? null : { kind, id, text };
+  return (kind === "telephone" ? telephone : kind === "district" ? token : placeName)(text) === null
+    ? null
+    : { kind, id, text };
 }
 
 /** Only `%` and the bytes outside ASCII are escaped, so that a name has one form. */

@@ -94,7 +94,7 @@ export function parseRules(text: string): Rules {
     throw lines.fault("`each` lines need contests, and a count");
   if (form !== null && award === null && contests.length === 0) readMethod(lines, form);
   if (award !== null) lines.flag("partial");
-  const groups = contests.length === 0 ? readGroups(lines, form) : [];
+  const groups = contests.length === 0 ? readGroups(lines, form, award === null) : [];
   if (award !== null) national(lines, pools);
   lines.end();
   return {
@@ -110,8 +110,11 @@ export function parseRules(text: string): Rules {
   };
 }
 
-function readGroups(lines: Lines, form: Form | null): Column[] {
+function readGroups(lines: Lines, form: Form | null, isCount = true): Column[] {
+  const marked = lines.list("line", (text) => /^(\S+) (several|never)$/.exec(text)?.[1] ?? null, String, MAX_LINES);
   const groups = lines.list("group", named(token), ({ id }) => id, MAX_LINES);
+  if (marked.some((line) => !isCount || !groups.some(({ id }) => id === line)))
+    throw lines.fault("a `line` must name a group of its count");
   if (groups.length === 0 || twice(groups.map(({ name }) => name)))
     throw lines.fault("expected groups, each with a name of its own");
   if (form !== null) {
@@ -157,7 +160,7 @@ function readDelegates(lines: Lines): void {
   lines.optional("delegates leaders", elected);
   lines.optional("delegates qualify", bound);
   lines.optional("delegates all", bound);
-  lines.value("delegates rounding", oneOf("largest-fraction", "up-from-top"));
+  lines.value("delegates rounding", oneOf("largest-fraction", "up-from-top", "most-votes", "most-votes-by-part"));
 }
 
 /** `omitted` is the `each` number that it does not have. */

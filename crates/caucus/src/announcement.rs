@@ -137,8 +137,8 @@ impl Ranking {
     #[doc(hidden)]
     pub fn has_open_delegates(&self) -> bool {
         self.delegates().is_some_and(|it| {
-            let mut holders = it.allocations().flat_map(|allocation| allocation.by.keys());
-            it.open() > Delegates::ZERO || holders.any(GroupId::has_several_people)
+            let mut unnamed = self.lines().iter().filter(|line| line.has_several_people());
+            it.open() > Delegates::ZERO || unnamed.any(|line| it.of(&line.group) > Delegates::ZERO)
         })
     }
 
@@ -149,7 +149,7 @@ impl Ranking {
             return self.interim_sentences();
         }
         let (leaders, _margin) = self.first();
-        if leaders.is_empty() && self.write_ins() == 0 {
+        if leaders.is_empty() && self.write_ins() == 0 && self.never_wins_sentence().is_none() {
             return vec![Sentence::plain("none_reported", "No votes were reported")];
         }
         if let Some(yes_line) = self.in_favour() {
@@ -216,6 +216,7 @@ impl Ranking {
                 .margin_sentence()
                 .filter(|_| self.method().seats() == 1);
             sentences.splice(..1, once(title).chain(margin));
+            sentences.dedup();
         }
         sentences
     }
@@ -235,9 +236,12 @@ impl Ranking {
         first.map(|_| Sentence::new(kind, leaders, String::new(), text))
     }
 
-    /// The distance between the last seat and the next candidate.
+    /// The distance between the last seat and the next candidate. It never says that a line has the most votes which has not.
     fn margin_sentence(&self) -> Option<Sentence> {
         let seats = usize::from(self.method().seats());
+        if let Some(sentence) = self.never_wins_sentence().filter(|_| seats == 1) {
+            return Some(sentence);
+        }
         let Some(pair @ [last, next]) = self.candidates().get(seats.saturating_sub(1)..=seats)
         else {
             return (seats == 1 && self.candidates().len() == 1).then(|| self.lead_sentence());
@@ -289,11 +293,11 @@ impl Ranking {
     /// The tie, the withdrawals and the write-ins that leave a seat open.
     fn vacancy_causes(&self, winners: &Winners) -> Vec<Sentence> {
         let mut causes = Vec::new();
-        let mut add = |kind, ids: &BTreeSet<GroupId>, number: String, text: String| {
+        let mut add = |kind, ids: &BTreeSet<GroupId>, text: String| {
             causes.push(Sentence::new(
                 kind,
                 self.candidates_among(ids),
-                number,
+                String::new(),
                 text,
             ));
         };
@@ -301,13 +305,13 @@ impl Ranking {
         if !winners.tied.is_empty() {
             let names = names(&winners.tied, "and");
             let text = format!("{names} are tied. The party must break the tie");
-            add("tie_to_break", &winners.tied, String::new(), text);
+            add("tie_to_break", &winners.tied, text);
         }
         if !winners.withdrawn.is_empty() {
             let names = names(&winners.withdrawn, "and");
             let text =
                 format!("{names} would be elected. The party must settle who is elected instead");
-            add("withdrawn_winner", &winners.withdrawn, String::new(), text);
+            add("withdrawn_winner", &winners.withdrawn, text);
         }
         if winners.write_ins_could_win {
             let losers = match names(&winners.challenged, "or") {
@@ -315,11 +319,16 @@ impl Ranking {
                 names => format!(" from {}", names.trim_end_matches('.')),
             };
             let votes = with_commas(&self.write_ins());
+            let (subject, lines) = self.unnamed_people();
             let text = format!(
-                "Write-ins have {}, and could take a seat{losers}. The party must count them by name",
+                "{subject} have {}, and could take a seat{losers}. The party must count them by name",
                 counted(&votes, "vote")
             );
-            add("write_ins_to_count", &winners.challenged, votes, text);
+            let challenged = self.candidates_among(&winners.challenged);
+            causes.push(
+                Sentence::new("write_ins_to_count", challenged, votes, text)
+                    .with_template_args(lines),
+            );
         }
         causes
     }

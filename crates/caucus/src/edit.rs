@@ -1,14 +1,14 @@
-//! What the authority may change after it has signed an election: names, the title, the telephone number, and one more
-//! group. Ids, the form and the arithmetic never change.
+//! What the authority may change after it has signed an election: names, the title, the telephone number, one more
+//! group, and a precinct's district. Ids, the form and the arithmetic never change.
 //!
-//! The ledger decides when a group may still be added.
+//! The ledger decides when a group may still be added, and a precinct moved.
 
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::id::{ContestId, CountyId, GroupId, UnitId};
+use crate::id::{ContestId, CountyId, DistrictId, GroupId, UnitId};
 use crate::line_reader::parse_name;
 use crate::roster::Roster;
 use crate::rules::Rules;
@@ -18,8 +18,10 @@ use crate::telephone::Telephone;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Edit {
     subject: EditSubject,
-    // INVARIANT: a telephone number if that is the subject, otherwise a name.
+    // INVARIANT: a telephone number if that is the subject, otherwise a name or the district.
     text: String,
+    /// The district that the unit moves to. It keeps its name then.
+    district: Option<DistrictId>,
 }
 
 /// What an edit changes.
@@ -56,7 +58,37 @@ impl Edit {
         } else {
             parse_name(text)?
         };
-        Some(Self { subject, text })
+        Some(Self {
+            subject,
+            text,
+            district: None,
+        })
+    }
+
+    /// Moves a precinct to another district. It needs the rule line `level 4`.
+    #[doc(hidden)]
+    pub fn to_district(unit: UnitId, district: DistrictId) -> Self {
+        Self {
+            subject: EditSubject::Unit(unit),
+            text: district.to_string(),
+            district: Some(district),
+        }
+    }
+
+    /// The precinct that it moves to another district.
+    #[doc(hidden)]
+    pub const fn moved_unit(&self) -> Option<&UnitId> {
+        match (&self.subject, &self.district) {
+            (EditSubject::Unit(id), Some(_)) => Some(id),
+            _ => None,
+        }
+    }
+
+    /// Its word in leaves and in JSON.
+    #[doc(hidden)]
+    pub fn word(&self) -> &'static str {
+        self.moved_unit()
+            .map_or_else(|| self.subject.word(), |_| "district")
     }
 
     /// What it changes.
@@ -87,7 +119,11 @@ impl Edit {
             EditSubject::Group(id) => Some(rules.rename_group(id, text)?),
             EditSubject::Telephone => rules.replace_telephone(Telephone::parse(text)),
             EditSubject::Title => Some(rules.replace_title(text)),
-            EditSubject::Unit(id) => Some(roster.rename_unit(id, text)?),
+            EditSubject::Unit(id) => match &self.district {
+                Some(district) if rules.level() > 0 => roster.move_unit(id, district)?,
+                Some(_) => return Err("a precinct can move only in an election that this release has made with safeguards".into()),
+                None => Some(roster.rename_unit(id, text)?),
+            },
         };
         if before.as_deref() == Some(text) {
             return Err(format!("{} is `{text}` already", self.subject));
@@ -191,10 +227,15 @@ impl fmt::Display for EditSubject {
 impl AppliedEdit {
     /// A sentence for people. The rules say whether a renamed row is a candidate or a contest.
     pub fn words(&self, rules: &Rules) -> String {
-        let Edit { subject, text } = &self.edit;
+        let Edit {
+            subject,
+            text,
+            district,
+        } = &self.edit;
         let is_contest = |row| rules.group(row).is_none() && rules.row_name(row).is_some();
         let subject = match subject.group() {
             Some(row) if is_contest(row) => format!("contest {row}"),
+            None if district.is_some() => format!("the district of {subject}"),
             Some(_) | None => subject.to_string(),
         };
         match &self.before {

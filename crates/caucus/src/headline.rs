@@ -10,6 +10,7 @@ use crate::phrases::{counted, counted_as, listed, with_commas, with_full_stops};
 use crate::ranking::{Line, Measure, Ranking, Seat, take_prefix};
 use crate::rules::Needs;
 use crate::sde::Sde;
+use crate::special_groups::LineKind;
 
 /// One statement of a headline. It prints in English, without a last full stop.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -42,8 +43,7 @@ impl Ranking {
         threshold_sentences: impl Fn(&Line) -> Vec<Sentence>,
     ) -> Vec<Sentence> {
         let (first, _) = self.first();
-        let write_ins = self.lines().iter().find(|it| it.group.is_write_ins());
-        let write_ins = write_ins.map(|it| it.total.clone()).unwrap_or_default();
+        let write_ins: Sde = self.unnamed_lines().map(|it| it.total.clone()).sum();
         if !self.being_checked().is_empty() {
             let number = with_commas(&self.being_checked().len());
             let subject = counted_as(&number, "precinct is", "precincts are");
@@ -51,14 +51,7 @@ impl Ranking {
             return vec![Sentence::new("being_checked", &[], number, text)];
         }
         if first.is_empty() {
-            let (kind, text) = if write_ins > Sde::zero() {
-                ("only_write_ins", "All votes so far are write-ins")
-            } else if self.omits_reports {
-                ("not_published", "No votes are published")
-            } else {
-                ("no_votes", "No votes have been reported yet")
-            };
-            return vec![Sentence::new(kind, &[], String::new(), text.into())];
+            return vec![self.no_leader_sentence()];
         }
         if let Some(yes_line) = self.in_favour() {
             return threshold_sentences(yes_line);
@@ -70,14 +63,17 @@ impl Ranking {
             let names = self.join_names(trailing, "or");
             // A name such as `Al Elm, Jr.` brings its own full stop.
             let names = names.trim_end_matches('.');
+            let (subject, lines) = self.unnamed_people();
             let text =
-                format!("Write-ins have more votes than {names}. They are not counted by name");
+                format!("{subject} have more votes than {names}. They are not counted by name");
             Sentence::new("write_ins_ahead", trailing, String::new(), text)
+                .with_template_args(lines)
         });
         let mut sentences = match self.method().seats() {
             1 => vec![self.lead_sentence()],
             seats => self.seat_sentences(seats.into(), seated),
         };
+        sentences.extend(self.never_wins_sentence());
         sentences.extend(
             self.threshold_line()
                 .into_iter()
@@ -85,6 +81,47 @@ impl Ranking {
         );
         sentences.extend(write_ins);
         sentences
+    }
+
+    fn no_leader_sentence(&self) -> Sentence {
+        let (kind, text) = match (self.never_wins_sentence(), self.write_ins()) {
+            (Some(sentence), _) => return sentence,
+            (None, 0) if self.omits_reports => ("not_published", "No votes are published"),
+            (None, 0) => ("no_votes", "No votes have been reported yet"),
+            (None, _) if self.unnamed_people().1.is_empty() => {
+                ("only_write_ins", "All votes so far are write-ins")
+            }
+            (None, _) => ("only_unnamed", "No named candidate has a vote so far"),
+        };
+        Sentence::plain(kind, text)
+    }
+
+    /// What sentences call the lines for several people. Unless only write-ins have votes, it gives their names too.
+    pub(crate) fn unnamed_people(&self) -> (String, Vec<String>) {
+        let lines = self.unnamed_lines().filter(|it| it.total > Sde::zero());
+        if lines.clone().all(|it| it.group.is_write_ins()) {
+            return ("Write-ins".into(), Vec::new());
+        }
+        let quoted: Vec<String> = lines.clone().map(|it| format!("“{}”", it.name)).collect();
+        (
+            format!("The people under {}", listed(&quoted, "and")),
+            lines.map(|it| it.name.clone()).collect(),
+        )
+    }
+
+    /// Says that a line which never wins has more votes than any candidate.
+    pub(crate) fn never_wins_sentence(&self) -> Option<Sentence> {
+        let line = self
+            .lines()
+            .iter()
+            .find(|it| it.kind == LineKind::NeverWins)?;
+        let most = self.candidates().first().map(|it| it.total.clone());
+        let text = format!(
+            "“{}” has more votes than any candidate, but cannot win",
+            line.name
+        );
+        (line.total > most.unwrap_or_default())
+            .then(|| Sentence::new("cannot_win", [line], String::new(), text))
     }
 
     /// The line of a race whose distance to the threshold matters most: the first that misses it, or the last with a seat.
@@ -100,7 +137,7 @@ impl Ranking {
     pub fn share_of_base(&self, line: &Line) -> Option<String> {
         let (threshold, needed) = (self.method().needs()?, self.threshold()?);
         let yes_line = self.in_favour();
-        let threshold_applies = yes_line.map_or_else(|| line.group.can_lead(), |it| it == line);
+        let threshold_applies = yes_line.map_or_else(|| line.can_lead(), |it| it == line);
         let thresholds = Vec::from_iter(threshold_applies.then_some(threshold));
         let share = Needs::percent(&thresholds, &line.total, &Sde::of_number(needed.base));
         Some(share.unwrap_or_else(|| "0.0".to_string()))

@@ -129,6 +129,8 @@ pub use rules::{
 };
 pub use scale::{Ratio, Scale, Scaled};
 pub use sde::{Sde, percent};
+#[doc(hidden)]
+pub use special_groups::LineKind;
 pub use special_groups::is_answer;
 pub use standing::Standing;
 pub use telephone::Telephone;

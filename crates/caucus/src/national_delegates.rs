@@ -2,7 +2,7 @@
 //! (R11), and a count by its votes.
 //!
 //! A group with the winner's share of the whole takes all. Otherwise each part is divided separately, among the groups
-//! that have the threshold's share there. Abstentions are no votes. A seat for which groups are tied stays open.
+//! that have the threshold's share there, or goes to the first of them. Abstentions are no votes. A seat for which groups are tied stays open.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -16,6 +16,7 @@ use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
 use crate::rules::{Base, DelegateRounding, DelegateRule, Needs, Rules};
 use crate::sde::Sde;
+use crate::special_groups::LineKind;
 
 /// The votes or equivalents of each group in one area.
 pub(crate) type Votes = BTreeMap<GroupId, Sde>;
@@ -126,7 +127,14 @@ impl Rules {
             threshold: Needs::new(true, it.share, Base::Votes),
             ..DelegateRule::default()
         });
-        from_award.or_else(|| self.delegate_rule().cloned())
+        let ids = self.groups().iter().map(|it| it.id.clone());
+        let never_winning = ids.filter(|id| self.line_kind(id) == LineKind::NeverWins);
+        from_award.or_else(|| {
+            Some(DelegateRule {
+                never_winning: never_winning.collect(),
+                ..self.delegate_rule()?.clone()
+            })
+        })
     }
 }
 
@@ -142,7 +150,8 @@ impl Apportionment {
             ids.map(|id| (id.clone(), total(id))).collect()
         };
         let ids = rule.districts.iter().map(|(id, _)| id);
-        let ids = ids.filter(|id| is_award || !id.is_state());
+        let goes_by_state = rule.rounding == DelegateRounding::MostVotes;
+        let ids = ids.filter(|id| is_award || !id.is_state() && !goes_by_state);
         let districts = ids.map(|id| (id.clone(), votes(results.districts.get(id))));
         Some(Self {
             statewide: votes(Some(&results.statewide)),
@@ -184,9 +193,10 @@ impl DelegateRule {
     /// The group that takes all delegates with these votes of the whole state.
     pub(crate) fn winner<'v>(&self, votes: &'v Votes) -> Option<&'v GroupId> {
         let (rule, total) = (self.takes_all?, votes.values().cloned().sum());
-        votes
+        let mut lines = votes
             .iter()
-            .find_map(|(group, count)| rule.is_reached(count, &total).then_some(group))
+            .filter(|(id, _)| !self.never_winning.contains(id));
+        lines.find_map(|(group, count)| rule.is_reached(count, &total).then_some(group))
     }
 
     /// The groups that share a part, the most votes first.
@@ -196,12 +206,19 @@ impl DelegateRule {
             *count > Sde::zero() && self.threshold.is_none_or(|it| it.is_reached(count, &total))
         };
         let mut qualified: Vec<_> = votes.iter().filter(|(_, it)| has_enough(it)).collect();
+        qualified.retain(|(id, _)| !self.never_winning.contains(id));
         qualified.sort_by(|one, other| other.1.cmp(one.1));
         qualified
     }
 
     pub(crate) fn allocate(&self, votes: &Votes, seats: Delegates) -> Allocation {
-        let qualified = self.qualified(votes);
+        let mut qualified = self.qualified(votes);
+        if let Some(&(_, most)) = qualified
+            .first()
+            .filter(|_| !self.rounding.is_proportional())
+        {
+            qualified.retain(|(_, count)| *count == most);
+        }
         let total: Sde = qualified.iter().map(|(_, count)| (*count).clone()).sum();
         let shares = qualified.iter().map(|(group, count)| {
             let (whole, remainder) = count.share_of(&total, seats);
@@ -211,6 +228,11 @@ impl DelegateRule {
         let open = match self.rounding {
             _ if seats == Delegates::ZERO => OpenSeats::None,
             _ if qualified.is_empty() => OpenSeats::NobodyQualifies,
+            DelegateRounding::MostVotes | DelegateRounding::MostVotesByPart if shares.len() > 1 => {
+                let groups = shares.drain(..).map(|(group, ..)| group.clone()).collect();
+                OpenSeats::Tied { groups, seats }
+            }
+            DelegateRounding::MostVotes | DelegateRounding::MostVotesByPart => OpenSeats::None,
             DelegateRounding::UpFromTop => round_up(&mut shares, seats),
             DelegateRounding::LargestFraction => {
                 shares.sort();

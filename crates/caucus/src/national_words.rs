@@ -11,7 +11,7 @@ use crate::id::{DistrictId, GroupId};
 use crate::national_delegates::{Apportionment, NationalDelegates, OpenSeats, Votes};
 use crate::phrases::{counted_as, listed, with_commas};
 use crate::ranking::{Line, Ranking};
-use crate::rules::Needs;
+use crate::rules::{DelegateRounding, Needs};
 use crate::sde::Sde;
 
 /// Why seats are open.
@@ -53,7 +53,7 @@ impl Ranking {
         let mut sentences =
             Vec::from_iter(self.holders_sentence(apportionment, &delegates, &holders, is_final));
         sentences.extend(self.open_sentences(apportionment, &delegates));
-        sentences.extend(holders.into_iter().filter(|it| it.group.has_several_people()).map(|line| {
+        sentences.extend(holders.into_iter().filter(|it| it.has_several_people()).map(|line| {
             let text = format!(
                 "“{}” has the votes of several people. They are not counted by name; the party must decide",
                 line.name
@@ -117,7 +117,9 @@ impl Ranking {
             (start, "national_so_far", "takes_all_so_far")
         };
         let total = rule.total().to_string();
-        let (kind, args, text) = if rule.winner(&apportionment.statewide).is_some() {
+        let takes_all = rule.rounding == DelegateRounding::MostVotes
+            || rule.winner(&apportionment.statewide).is_some();
+        let (kind, args, text) = if takes_all {
             let (share, name) = (self.share_of(&leader.group)?, self.join_names([leader], ""));
             let text = format!("{name} takes all {total}, with {share}% of the votes");
             (takes_all_kind, vec![share], text)

@@ -11,6 +11,7 @@ use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
 use crate::rules::{Base, Method, Needs, Rules};
 use crate::sde::Sde;
+use crate::special_groups::LineKind;
 use crate::worksheet::Worksheet;
 
 /// The groups of one count in one area, the best first.
@@ -61,6 +62,18 @@ pub struct Line {
     pub seat: Seat,
     /// Whether it has withdrawn. It keeps its place.
     pub withdrawn: bool,
+    pub(crate) kind: LineKind,
+}
+
+impl Line {
+    pub(crate) fn can_lead(&self) -> bool {
+        self.kind == LineKind::Candidate && self.group.can_lead()
+    }
+
+    /// For delegates, the id `other` says so too: it is the only sign in an award and in an earlier release's rules.
+    pub(crate) fn has_several_people(&self) -> bool {
+        self.kind == LineKind::SeveralPeople || self.group.has_several_people()
+    }
 }
 
 /// Whether a line has a seat. In a question with a threshold, only the answer in favour can have one.
@@ -75,7 +88,7 @@ pub enum Seat {
     Short,
     /// It is behind, or has no vote.
     Out,
-    /// Write-ins and abstentions never lead.
+    /// Write-ins, abstentions and the lines that are marked as no candidates never lead.
     Never,
 }
 
@@ -210,6 +223,7 @@ impl Ranking {
                 total: row.map(&total).unwrap_or_default(),
                 seat: Seat::Never,
                 withdrawn: withdrawn.contains(&group.id),
+                kind: part.line_kind(&group.id),
             }
         });
         let measure = match part.award() {
@@ -406,21 +420,30 @@ impl Ranking {
         self.apportionment.is_some() && self.measure != Measure::Delegates
     }
 
+    /// The write-ins, and the other lines for several people. One person may have all their votes.
+    pub(crate) fn unnamed_lines(&self) -> impl Iterator<Item = &Line> + Clone {
+        self.lines
+            .iter()
+            .filter(|it| it.kind == LineKind::SeveralPeople)
+    }
+
+    /// The votes of the [`Self::unnamed_lines`].
     pub(crate) fn write_ins(&self) -> u64 {
-        let line = self.lines.iter().find(|it| it.group.is_write_ins());
-        line.map_or(0, |it| it.total.floor())
+        self.unnamed_lines()
+            .map(|it| it.total.floor())
+            .fold(0, u64::saturating_add)
     }
 
     /// Sorts the lines, and gives them their seats.
     fn assign_seats(&mut self) {
         self.lines.sort_by(|one, other| {
-            let by_role = other.group.can_lead().cmp(&one.group.can_lead());
+            let by_role = other.can_lead().cmp(&one.can_lead());
             let by_total = by_role.then_with(|| other.total.cmp(&one.total));
             by_total.then(one.place.cmp(&other.place))
         });
         let seats = usize::from(self.method.seats());
         let total = |index: usize| {
-            let line = self.lines.get(index).filter(|it| it.group.can_lead());
+            let line = self.lines.get(index).filter(|it| it.can_lead());
             line.map(|it| it.total.clone()).unwrap_or_default()
         };
         let (last, next) = (total(seats.saturating_sub(1)), total(seats));
@@ -433,7 +456,7 @@ impl Ranking {
                 Seat::Short
             };
             line.seat = match self.in_favour {
-                _ if !line.group.can_lead() => Seat::Never,
+                _ if !line.can_lead() => Seat::Never,
                 Some(place) if place == line.place && has_votes => seat,
                 None if line.total > next => seat,
                 None if line.total < last || last == Sde::zero() => Seat::Out,

@@ -90,6 +90,24 @@ impl Results {
         self
     }
 
+    /// The rows of several counties added up. `None` if none of them has a counted precinct.
+    #[doc(hidden)]
+    pub fn sum_of_counties<'c>(
+        &self,
+        ids: impl Iterator<Item = &'c CountyId>,
+    ) -> Option<Vec<ResultRow>> {
+        let mut counties = ids.filter_map(|id| self.counties.get(id));
+        let mut sums = counties.next()?.clone();
+        for row in counties.flatten() {
+            let sum = sums.iter_mut().find(|it| it.group == row.group)?;
+            sum.sde = sum.sde.plus(&row.sde);
+            for (sum, number) in sum.numbers.iter_mut().zip(&row.numbers) {
+                *sum = sum.saturating_add(*number);
+            }
+        }
+        Some(sums)
+    }
+
     /// The rows of several contests in one list for each area, with the ids of reports and without the room. An area
     /// has the rows of those contests that count one of its units.
     pub fn of_parts<'p>(basis: Basis, parts: impl IntoIterator<Item = (&'p Rules, Self)>) -> Self {

@@ -209,6 +209,56 @@ impl Roster {
         Ok(core::mem::replace(&mut unit.name, name.into()))
     }
 
+    /// Puts a precinct into its county's part in another district, and returns the district before. If the county has no
+    /// such part, it gets one with the id `COUNTY.DISTRICT`.
+    pub(crate) fn move_unit(
+        &mut self,
+        id: &UnitId,
+        district: &DistrictId,
+    ) -> Result<Option<String>, String> {
+        let old = self
+            .unit(id)
+            .filter(|it| !self.is_test_line(it))
+            .and_then(|it| self.county(it.county()?));
+        let old = old
+            .ok_or_else(|| alloc::format!("there is no precinct `{id}`"))?
+            .clone();
+        let parts = || {
+            self.counties()
+                .filter(|it| it.district.as_ref() == Some(district))
+        };
+        if parts().next().is_none() || old.district.as_ref() == Some(district) {
+            return Err(alloc::format!(
+                "`{district}` is not another district of this election"
+            ));
+        }
+        let part = parts()
+            .find(|it| it.whole_name() == old.whole_name())
+            .map(|it| it.id.clone());
+        let new_id = CountyId::parse(&alloc::format!("{}.{district}", old.id)).ok();
+        let part = part.or_else(|| new_id.filter(|id| self.county(id).is_none()));
+        let part = part
+            .ok_or_else(|| alloc::format!("no id is free for this part of county `{}`", old.id))?;
+        let name = parse_name(&alloc::format!(
+            "{} (district {district})",
+            old.whole_name()
+        ));
+        self.counties.entry(part.clone()).or_insert(County {
+            id: part.clone(),
+            worth: old.worth,
+            district: Some(district.clone()),
+            name: name.ok_or("the county's name is too long; shorten it first")?,
+        });
+        if let Some(Unit {
+            kind: Kind::Precinct { county, .. },
+            ..
+        }) = self.units.get_mut(id)
+        {
+            *county = part;
+        }
+        Ok(old.district.map(|it| it.to_string()))
+    }
+
     /// The precincts that have the contest `part` of these rules, and their counties.
     #[must_use]
     pub fn part(&self, rules: &Rules, part: &Rules) -> Self {

@@ -29,7 +29,9 @@
 //!             [*(%s"delegates district " token SP number LF)            ; only without those four lines; see below
 //!              %s"delegates at-large " number LF [%s"delegates leaders " number LF]
 //!              [%s"delegates qualify " bound LF] [%s"delegates all " bound LF]
-//!              %s"delegates rounding " (%s"largest-fraction" / %s"up-from-top") LF]
+//!              %s"delegates rounding " division LF]
+//!             *(%s"line " token SP (%s"several" / %s"never") LF)        ; ascending; a group that is no candidate
+//! division  = %s"largest-fraction" / %s"up-from-top" / %s"most-votes" / %s"most-votes-by-part"
 //! bound     = (%s"more-than" / %s"at-least") SP share
 //! base      = %s"votes" / column-id [%s" - " column-id]                 ; `room` or `each` numbers
 //! contests  = 2*128(%s"contest " column LF                              ; in the order of the paper
@@ -63,7 +65,7 @@
 //! A contest in brackets is *split*: only some voters of that sheet have it, and none has two contests of one pair of
 //! brackets. Its threshold must be a share of the votes, and a threshold with several marks must not be. Releases up to
 //! 2055c55a cannot read a method or brackets, and those up to 53a3c86d cannot read `partial`, `without` or
-//! `delegates`.
+//! `delegates`. Those up to cc25e8dc cannot read `line` or `most-votes`.
 //!
 //! In a contest `without` a number, a check that adds it on the left has `<=`. A count with `delegates` divides 1 to 10000
 //! of them, and is no question. Its districts are those of the roster, or only `state`. The share that takes `all` must
@@ -85,6 +87,7 @@ use crate::count::{Delegates, People};
 use crate::form::Form;
 use crate::id::{DistrictId, GroupId, PoolId};
 use crate::local_time::LocalTime;
+use crate::special_groups::{LineKind, LineKinds};
 use crate::telephone::Telephone;
 pub use award::{
     AwardRules, Half, Pool, Reads, Rounding, SatelliteStep, Share, Variant, ViabilityRule,
@@ -121,6 +124,7 @@ pub struct Rules {
     award: Option<AwardRules>,
     method: Method,
     delegate_rule: Option<DelegateRule>,
+    line_kinds: LineKinds,
     groups: Vec<Group>,
     national: Option<National>,
     coverage: ContestCoverage,
@@ -257,11 +261,36 @@ impl Rules {
         Self::parse(&rules.to_string()).map_err(|error| error.what)
     }
 
+    /// What a line of this count means. With contests, ask each part.
+    #[doc(hidden)]
+    pub fn line_kind(&self, id: &GroupId) -> LineKind {
+        let by_id = id.is_write_ins().then_some(LineKind::SeveralPeople);
+        let kind = by_id.or_else(|| self.line_kinds.get(id).copied());
+        kind.unwrap_or(LineKind::Candidate)
+    }
+
+    /// The same rules, in which the lines of each count mean this. Write-ins, abstentions and an award's groups stay.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_line_kinds(self, kind_of: impl Fn(&Group) -> LineKind) -> Self {
+        self.with_settings(|part, settings| {
+            let groups = part
+                .groups
+                .iter()
+                .filter(|it| it.id.can_lead() && part.award.is_none());
+            settings.line_kinds = groups.map(|it| (it.id.clone(), kind_of(it))).collect();
+            settings
+                .line_kinds
+                .retain(|_, kind| *kind != LineKind::Candidate);
+        })
+    }
+
     fn with_settings(mut self, change: impl Fn(&Self, &mut ContestSettings)) -> Self {
         if !self.has_contests() {
             let mut settings = self.settings();
             change(&self, &mut settings);
             (self.method, self.delegate_rule) = (settings.method, settings.delegate_rule);
+            self.line_kinds = settings.line_kinds;
             return self;
         }
         let mut outline = self.outline();
@@ -276,6 +305,7 @@ impl Rules {
             omitted: self.omitted_column(),
             method: self.method,
             delegate_rule: self.delegate_rule.clone(),
+            line_kinds: self.line_kinds.clone(),
         }
     }
 

@@ -1,5 +1,7 @@
-//! The lines of a ballot that are not candidates: write-ins, abstentions, and the answers to a question.
+//! The lines of a ballot that are not candidates: write-ins, abstentions, the answers to a question, and the lines that
+//! the organiser has marked.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -11,6 +13,23 @@ const ABSTENTIONS: [&str; 4] = ["abstain", "abstencion", "abstention", "abstenti
 const IN_FAVOUR: [&str; 5] = ["yes", "si", "for", "approve", "a favor"];
 
 const OPPOSED: [&str; 4] = ["no", "against", "reject", "en contra"];
+
+crate::words! {
+    /// What a line of a count means. The votes of every kind are in the base of a threshold.
+    #[doc(hidden)]
+    #[non_exhaustive]
+    pub LineKind {
+        /// One candidate, or one answer.
+        Candidate "candidate",
+        /// Several people, whose votes are not counted by name. It takes no seat, but can leave one open.
+        SeveralPeople "several",
+        /// It wins no seat and no delegate.
+        NeverWins "never",
+    }
+}
+
+/// The lines of one count that are marked as no candidates.
+pub(crate) type LineKinds = BTreeMap<GroupId, LineKind>;
 
 impl GroupId {
     /// Whether this group collects the votes for names that are not on the sheet.
@@ -28,7 +47,8 @@ impl GroupId {
         self.is_write_ins() || ["other", "others"].contains(&self.without_number())
     }
 
-    /// Write-ins are not one person, and an abstention is no choice, so neither ever leads.
+    /// Write-ins are not one person, and an abstention is no choice, so neither ever leads. Nor does a line that its
+    /// rules mark, which an id does not show.
     pub fn can_lead(&self) -> bool {
         !self.is_write_ins() && !self.is_abstention()
     }
@@ -42,9 +62,15 @@ impl GroupId {
 }
 
 impl Rules {
+    /// Whether this line of a count can lead.
+    #[doc(hidden)]
+    pub fn can_lead(&self, id: &GroupId) -> bool {
+        id.can_lead() && self.line_kind(id) == LineKind::Candidate
+    }
+
     /// Whether this count is a question: all lines that can lead are answers, by their ids or by their names.
     pub fn is_question(&self) -> bool {
-        let mut lines = self.groups().iter().filter(|it| it.id.can_lead());
+        let mut lines = self.groups().iter().filter(|it| self.can_lead(&it.id));
         (self.award().is_none() && !self.has_contests() && lines.clone().count() > 1)
             && self.method().seats() == 1
             && lines.all(|it| is_answer(it.id.without_number()) || is_answer(&it.name))

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Basis, Cell, ColumnId, DelegateRule, Dispute, DistrictId, GroupId, Ranking, Results, Roster,
-    Rules, Standing, Totals, UnitState, Worksheet, delegates_can_change, national, unit_sdes,
-    with_full_stops,
+    Basis, Cell, ColumnId, DelegateRounding, DelegateRule, Dispute, DistrictId, GroupId, Ranking,
+    Results, Roster, Rules, Standing, Totals, UnitState, Worksheet, delegates_can_change, national,
+    unit_sdes, with_full_stops,
 };
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
@@ -210,10 +210,44 @@ fn ranking(lines: &str, votes: &[&str], withdrawn: &[GroupId]) -> Ranking {
 }
 
 #[test]
+#[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn final_words_name_the_delegates_and_what_is_left_to_settle() {
     let takes_all = TEN.replace('|', "|delegates all more-than 1/2|");
     let districts = format!("delegates district 1 2|delegates district 2 2|{TEN}");
+    let most_votes = TEN.replace("largest-fraction", "most-votes");
+    let by_state = districts.replace("largest-fraction", "most-votes");
+    let [never, several] = ["never", "several"].map(|it| format!("{takes_all}|line elm {it}"));
     for (lines, votes, is_settled, start) in [
+        (
+            &*most_votes,
+            &["ash 40 elm 35 fir 25"][..],
+            true,
+            "Delegates: ash takes all 10, with 40.0% of the votes.",
+        ),
+        (
+            &most_votes,
+            &["ash 40 elm 40 fir 20"],
+            false,
+            "10 delegates are open: ash and elm are tied for them.",
+        ),
+        (
+            &by_state,
+            &["ash 9 elm 1"],
+            true,
+            "Delegates: ash takes all 14,",
+        ),
+        (
+            &never,
+            &["ash 16 elm 80 fir 4"],
+            true,
+            "Delegates: ash 8, fir 2. “elm” has more votes",
+        ),
+        (
+            &several,
+            &["ash 50 elm 30 fir 20"],
+            false,
+            "Delegates: ash 5, elm 3, fir 2. “elm” has the votes of several",
+        ),
         (
             TEN,
             &["ash 30 elm 70 abstain 900"][..],
@@ -271,6 +305,31 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
 }
 
 #[test]
+fn most_votes_by_part_gives_each_district_to_its_first() {
+    let lines = "delegates district 1 2|delegates district 2 3|delegates at-large 10|delegates rounding most-votes-by-part";
+    let (rules, roster) = (
+        parse(lines, "ash elm").unwrap(),
+        roster(&[("1", 99), ("2", 99)]),
+    );
+    let sheets = ["ash 30 elm 10", "ash 20 elm 21"].map(|it| sheet(pairs(it)));
+    let delegates = national(&rules, &results(&rules, &roster, &sheets)).unwrap();
+    let seats = ["ash", "elm"].map(|it| delegates.of(&GroupId::parse(it).unwrap()).get());
+    assert_eq!(seats, [12, 3]);
+}
+
+#[test]
+fn parse_refuses_a_mark_for_a_line_that_cannot_have_one() {
+    for line in [
+        "line fir never",
+        "line write-ins never",
+        "line ash candidate",
+    ] {
+        let why = parse(line, "ash elm write-ins").unwrap_err();
+        assert!(why.starts_with("line 5: `line`"), "{why}");
+    }
+}
+
+#[test]
 fn headline_names_no_delegates_without_votes() {
     assert_eq!(
         ranking(TEN, &["ash 0 elm 0"], &[]).headline_text(),
@@ -310,7 +369,10 @@ fn all_sheets(rules: &Rules, limit: u64) -> Vec<Worksheet> {
 #[test]
 fn delegates_can_change_is_never_too_sure() {
     let settings = (
-        any::<[bool; 4]>(),
+        (
+            any::<[bool; 4]>(),
+            prop::sample::select(&DelegateRounding::ALL[..]),
+        ),
         1..9_u64,
         1..5_u64,
         prop::array::uniform6(0..40_u64),
@@ -322,13 +384,14 @@ fn delegates_can_change_is_never_too_sure() {
         ..Config::default()
     };
     let decided = std::cell::Cell::new(0);
-    proptest!(config, |(([has_districts, has_threshold, has_winner, is_up], seats, limit, votes) in settings)| {
+    proptest!(config, |((([has_districts, has_threshold, has_winner, has_never], rounding), seats, limit, votes) in settings)| {
         let lines = [
             has_districts.then(|| "delegates district 1 2|delegates district 2 3".to_owned()),
             Some(format!("delegates at-large {seats}")),
             has_threshold.then(|| "delegates qualify at-least 15/100".to_owned()),
             has_winner.then(|| "delegates all more-than 1/2".to_owned()),
-            Some(format!("delegates rounding {}", if is_up { "up-from-top" } else { "largest-fraction" })),
+            Some(format!("delegates rounding {rounding}")),
+            has_never.then(|| "line elm never".to_owned()),
         ];
         let rules = parse(&lines.into_iter().flatten().collect::<Vec<_>>().join("|"), "ash elm fir").unwrap();
         let roster = roster(&[("1", 999), ("2", 999), ("2", limit)]);

@@ -13,7 +13,12 @@ const FORM: &str = "precinct-tally/rules/v1\ntitle Poll\nroom ballots Ballots\nr
     column votes Votes\nresult votes\n";
 
 /// Methods with their lines.
-const KINDS: [(&str, &str); 12] = [
+const KINDS: [(&str, &str); 14] = [
+    ("line fir several\n", "ash elm fir write-ins"),
+    (
+        "seats 2\nline fir never\nline oak several\n",
+        "ash elm fir oak write-ins",
+    ),
     ("", "ash elm fir write-ins"),
     ("", "ash write-ins"),
     ("seats 2\n", "ash elm fir oak write-ins"),
@@ -172,6 +177,34 @@ fn final_words_elect_nobody_where_the_party_must_settle() {
     );
     let two_thirds = "needs at-least 2/3 of votes\n";
     for (method, lines, votes, withdrawn, words) in [
+        (
+            "line fir several\n",
+            race,
+            &[9, 5, 4, 4][..],
+            "",
+            "ash wins. ash has the most votes, 4 more than elm.",
+        ),
+        (
+            "line fir several\n",
+            race,
+            &[9, 5, 5, 4],
+            "",
+            "Nobody is elected. The people under “fir” and “write-ins” have 9 votes, and could take a seat from ash. The party must count them by name.",
+        ),
+        (
+            "line fir never\n",
+            race,
+            &[9, 5, 30, 0],
+            "",
+            "ash wins. “fir” has more votes than any candidate, but cannot win.",
+        ),
+        (
+            "line fir never\n",
+            race,
+            &[0, 0, 30, 0],
+            "",
+            "Nobody is elected. No other candidate has a vote. The party must settle how to fill the open seat.",
+        ),
         (
             "",
             race,

@@ -243,7 +243,12 @@ impl<'a> ContestListing<'a> {
         let area = area_name(&self.published.roster, self.rules(), unit);
         let contest = self.rules().contest().map(|it| format!(": {}", it.name));
         let contest = contest.unwrap_or_default();
-        let mut lines = vec![format!("{}, {area} ({}){contest}", unit.name, unit.id)];
+        let area = if area == unit.name {
+            String::new()
+        } else {
+            format!(", {area}")
+        };
+        let mut lines = vec![format!("{}{area} ({}){contest}", unit.name, unit.id)];
         for Difference { cell, head, other } in &differing.cells {
             let name = cell_name(self.rules(), cell);
             lines.push(format!("  {name}: published {head}, yours {other}"));

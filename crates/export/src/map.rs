@@ -65,7 +65,7 @@ pub enum NoMap {
     /// The names of these states.
     #[error("{} each have counties of these names", .0.join(" and "))]
     SeveralStates(Vec<&'static str>),
-    /// The roster has this county twice, for example once for each of its districts.
+    /// No map fails for this any more: the parts of a county share its code.
     #[error("{0} is only a part of a county, and the map has whole counties")]
     Divided(String),
 }
@@ -79,7 +79,10 @@ impl Map {
             .iter()
             .filter_map(|id| roster.county(id))
             .collect();
-        if counties.len() < 2 {
+        if counties
+            .iter()
+            .all(|it| Some(it.whole_name()) == counties.first().map(|it| it.whole_name()))
+        {
             return Err(NoMap::OneCounty);
         }
         let keys: Vec<CountyKey> = counties.iter().map(|it| CountyKey::new(it)).collect();
@@ -101,9 +104,6 @@ impl Map {
         for (county, county_key) in counties.iter().zip(&keys) {
             match state.fips_code(county_key) {
                 None => names.push(county.name.clone()),
-                Some(code) if fips_codes.values().any(|other| *other == code) => {
-                    return Err(NoMap::Divided(county.name.clone()));
-                }
                 Some(code) => fips_codes.extend([(county.id.clone(), code)]),
             }
         }
@@ -166,12 +166,13 @@ impl State {
     }
 }
 
-/// A name without what lists write differently: case, accents, spaces, punctuation and `Saint`.
+/// A name without what lists write differently: case, accents, spaces, punctuation, `Saint` and `and`.
 fn name_key(name: &str) -> String {
     let words = text::words(name);
     let words = words.iter().map(|word| match word.as_str() {
         "saint" => "st",
         "sainte" => "ste",
+        "and" => "",
         other => other,
     });
     words.collect()

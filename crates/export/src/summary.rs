@@ -155,7 +155,7 @@ impl Summary {
         self.rank(self.results()?.pools.get(id), is_inside)
     }
 
-    fn rank(
+    pub(crate) fn rank(
         &self,
         rows: Option<&Vec<ResultRow>>,
         is_inside: impl Fn(&Unit) -> bool,

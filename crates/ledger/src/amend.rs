@@ -1,4 +1,5 @@
-//! The authority's amendments: corrected names at any time, and added groups while no precinct has a report.
+//! The authority's amendments: corrected names at any time, added groups while no precinct has a report, and
+//! another district for a precinct without one.
 //!
 //! An amendment replaces the rule file in force. Manifests keep naming the first one, so versions that were signed
 //! earlier still apply.
@@ -17,7 +18,7 @@ use crate::codec::RawBytes;
 use crate::examined::Examined;
 use crate::intake::{self, Admission, AuthenticAct};
 use crate::outcome::Outcome;
-use crate::roster::bad_amendment;
+use crate::roster::{adjust_unit_count, bad_amendment};
 use crate::rows;
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
@@ -45,6 +46,18 @@ pub(crate) fn record<T: Tables>(
         old_texts.push(applied_edit.before.clone());
         edits.push(applied_edit);
     }
+    for id in amend.edits.iter().filter_map(Edit::moved_unit) {
+        if rows::FIRST_CLOSE.get(txn)?.is_some() {
+            return Err(bad_amendment(
+                "the night is closed, so no precinct can move",
+            ));
+        }
+        if rows::status(txn, id)?.head.is_some() {
+            return Err(bad_amendment(format!(
+                "precinct `{id}` has reported, so it cannot move; void its report first with `tally void`"
+            )));
+        }
+    }
     if rules.groups().len() != old_rules.groups().len() {
         widen_sums(txn, &roster, &old_rules, &rules)?;
     }
@@ -55,7 +68,7 @@ pub(crate) fn record<T: Tables>(
     txn.put(rows::FILES, &hash, RawBytes(file));
     txn.set(rows::RULES, hash);
     for edit in &amend.edits {
-        write_renamed_row(txn, &roster, edit);
+        write_edited_rows(txn, &roster, edit)?;
     }
     amendments.push((leaf.index, old_texts));
     txn.set(rows::AMENDMENTS, amendments);
@@ -81,8 +94,12 @@ pub(crate) fn restore<T: Tables>(
     Ok(())
 }
 
-/// Writes the row of the county or unit that an edit has renamed.
-fn write_renamed_row<T: Tables>(txn: &mut Transaction<'_, T>, roster: &Roster, edit: &Edit) {
+/// Writes the rows of the county or unit that an edit has changed.
+fn write_edited_rows<T: Tables>(
+    txn: &mut Transaction<'_, T>,
+    roster: &Roster,
+    edit: &Edit,
+) -> Result<(), Fault> {
     if let EditSubject::County(id) = edit.subject()
         && let Some(county) = roster.county(id)
     {
@@ -91,8 +108,17 @@ fn write_renamed_row<T: Tables>(txn: &mut Transaction<'_, T>, roster: &Roster, e
     if let EditSubject::Unit(id) = edit.subject()
         && let Some(unit) = roster.unit(id)
     {
+        let county = edit
+            .moved_unit()
+            .and_then(|_| roster.county(unit.county()?));
+        if let Some((county, before)) = county.zip(rows::UNITS.get(txn, id)?) {
+            txn.put(rows::COUNTIES, &county.id, county.clone());
+            adjust_unit_count(txn, &before, |count| count.checked_sub(1))?;
+            adjust_unit_count(txn, unit, |count| count.checked_add(1))?;
+        }
         txn.put(rows::UNITS, id, unit.clone());
     }
+    Ok(())
 }
 
 /// Makes room for added groups in the sums, which have their rows by position. Refuses unless the night is open and

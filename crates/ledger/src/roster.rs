@@ -212,7 +212,7 @@ fn remove<T: Tables>(
 }
 
 /// Updates the number of units in the unit's county or pool.
-fn adjust_unit_count<T: Tables>(
+pub(crate) fn adjust_unit_count<T: Tables>(
     txn: &mut Transaction<'_, T>,
     unit: &Unit,
     adjust: impl Fn(u64) -> Option<u64>,

@@ -256,3 +256,46 @@ fn successor_that_was_signed_before_an_amendment_applies_and_keeps_it() {
         "Ann Ames"
     );
 }
+
+#[test]
+fn precinct_moves_to_another_district_until_it_reports() {
+    const DISTRICTS: &str = "precinct-tally/roster/v1\ncounty C1 - - 1 Alder\ncounty C2 - - 2 Birch\n\
+        unit A precinct C1 40 Library\nunit B precinct C1 40 Mill\nunit C precinct C2 40 Depot\n";
+    let stage_with = |level: &str| {
+        let rules = format!(
+            "precinct-tally/rules/v1\ntitle Night\nsafeguards\n{level}column votes Votes\nresult votes\n\
+             delegates district 1 3\ndelegates district 2 3\ndelegates at-large 0\ndelegates rounding most-votes-by-part\n\
+             group ash Ash\ngroup elm Elm\n"
+        );
+        let election =
+            Election::with_rules("moved", caucus::Rules::parse(&rules).unwrap(), DISTRICTS);
+        let mut night = CheckedNight::of(&election);
+        night.judge_by(RuleLevel::NEWEST);
+        AmendmentStage { election, night }
+    };
+    assert_eq!(stage_with("").amend("edit district B 2"), "bad_amendment");
+
+    let mut stage = stage_with("level 4\n");
+    for impossible in ["B 1", "B 3", "Z 2"] {
+        assert_eq!(
+            stage.amend(&format!("edit district {impossible}")),
+            "bad_amendment"
+        );
+    }
+    assert_eq!(stage.amend("edit district B 2"), "applied");
+    let roster = stage.view().roster().unwrap().unwrap().to_string();
+    assert!(
+        roster.contains("county C1.2 - - 2 Alder (district 2)\n"),
+        "{roster}"
+    );
+    assert!(
+        roster.contains("unit B precinct C1.2 40 Mill\n"),
+        "{roster}"
+    );
+    let mut report = stage.draft("B", &[]);
+    let rules = stage.view().rules().unwrap().unwrap();
+    report.figures.worksheet = caucus::Worksheet::new(rules.cells().zip([9, 1]), Vec::new());
+    stage.report(report);
+    assert!(stage.unit("B").head.is_some());
+    assert_eq!(stage.amend("edit district B 1"), "bad_amendment");
+}

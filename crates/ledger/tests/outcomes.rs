@@ -25,9 +25,9 @@ use crate::common::recount::{self, ROOT};
 /// The acts that are drawn after the first reports.
 const DRAWN_ACTS: usize = 24;
 
-/// The seed and the number of a night that has found a fault: a dispute ended a caucus's tie by lowering its second line.
-/// Other acts or elections give this pair another night.
-const FOUND: [(usize, usize); 1] = [(42, 458)];
+/// The seed, the number and the election of a night that has found a fault: a dispute ended a caucus's tie by lowering its second line.
+/// Other acts or elections give these another night.
+const FOUND: [(usize, usize, usize); 1] = [(42, 458, 8)];
 
 fn variable(name: &str) -> Option<usize> {
     std::env::var(name).ok().map(|it| it.parse().unwrap())
@@ -45,8 +45,11 @@ fn random_nights_have_one_outcome_in_every_output() {
     let mut broken: BTreeMap<Check, (usize, String)> = BTreeMap::new();
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     let mut kinds = BTreeSet::new();
-    for (seed, number) in (0..nights).map(|it| (seed, it)).chain(FOUND) {
-        let election = &elections[number % elections.len()];
+    for (seed, number, election) in (0..nights)
+        .map(|it| (seed, it, it % elections.len()))
+        .chain(FOUND)
+    {
+        let election = &elections[election];
         let mut night = RandomNight::new(election, &format!("{seed} {number}"));
         let (mut memory, mut files) = (Memory::default(), Vec::new());
         let mut failed = BTreeSet::new();

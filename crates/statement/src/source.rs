@@ -95,7 +95,7 @@ impl<'v> Source<'v> {
     /// A precinct's name, after that of its county if there are several.
     pub(crate) fn unit_name(&self, unit: &Unit) -> String {
         match area_name(&self.night.roster, &self.night.rules, unit) {
-            area if self.is_multi_area => format!("{area}: {}", unit.name),
+            area if self.is_multi_area && area != unit.name => format!("{area}: {}", unit.name),
             _ => unit.name.clone(),
         }
     }

@@ -40,26 +40,36 @@ function upFromTop(votes: [string, bigint][], seats: bigint): [string, bigint][]
   });
 }
 
+/** Lines that are tied for first place get nothing. */
+const allToFirst = (votes: [string, bigint][], seats: bigint): [string, bigint][] =>
+  votes.map(([id, own]) => [id, votes.every(([other, theirs]) => other === id || theirs < own) ? seats : 0n]);
+
 /**
  * `lines` are the rule file's lines about delegates, without their first word. `votesIn` gives the votes of a district, or
- * with null those of the state.
+ * with null those of the state. The `excluded` lines have votes, but win nothing.
  */
-export function divide(lines: string[], votesIn: (district: string | null) => Votes): DividedPart[] {
+export function divide(
+  lines: string[],
+  votesIn: (district: string | null) => Votes,
+  excluded: string[] = [],
+): DividedPart[] {
   const rule = lines.map((line) => line.split(" "));
   const wordsAfter = (keyword: string): string[] | undefined => rule.find(([first]) => first === keyword)?.slice(1);
   const [state, share, takesAll] = [votesIn(null), wordsAfter("share"), wordsAfter("all")];
   const threshold = share === undefined ? wordsAfter("qualify") : ["at-least", ...share];
-  const winner = [...state].filter(([, own]) => takesAll && reaches(own, sum(state.values()), takesAll));
-  const round = wordsAfter("rounding")?.[0] === "up-from-top" ? upFromTop : byLargestFraction;
+  const eligible = (votes: Votes): [string, bigint][] => [...votes].filter(([id]) => !excluded.includes(id));
+  const winner = eligible(state).filter(([, own]) => takesAll && reaches(own, sum(state.values()), takesAll));
+  const [way = ""] = wordsAfter("rounding") ?? [];
+  const round = way.startsWith("most-votes") ? allToFirst : way === "up-from-top" ? upFromTop : byLargestFraction;
   const part = (name: string, count: string, votes: Votes): DividedPart => {
-    const qualified = [...votes].filter(([, own]) => reaches(own, sum(votes.values()), threshold));
+    const qualified = eligible(votes).filter(([, own]) => reaches(own, sum(votes.values()), threshold));
     const shares = round(winner.length > 0 ? winner : qualified, BigInt(count));
     const seats = new Map(shares.filter(([, own]) => own > 0n).sort(([, a], [, b]) => descending(a, b)));
     return { name, seats, open: BigInt(count) - sum(seats.values()) };
   };
   const districts = rule.filter(([first]) => first === "district");
   return [
-    ...districts.map(([, id = "", count = "0"]) => part(id, count, votesIn(id))),
+    ...districts.map(([, id = "", count = "0"]) => part(id, count, way === "most-votes" ? state : votesIn(id))),
     ...["at-large", "leaders"].map((name) => part(name, wordsAfter(name)?.[0] ?? "0", state)),
   ];
 }

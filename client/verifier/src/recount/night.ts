@@ -142,6 +142,7 @@ export class Night {
     if (kind === "title") this.rules.title = text;
     if (kind === "county") rename(this.roster.counties.get(id));
     if (kind === "unit") rename(this.roster.units.get(id));
+    if (kind === "district") this.move(this.roster.units.get(id), text);
     for (const part of this.parts) {
       const prefix = rowOf(part, "");
       if (kind === "group") rename(id === part.id ? part : part.groups.find((group) => prefix + group.id === id));
@@ -150,6 +151,23 @@ export class Night {
         part.groups.sort(byId);
       }
     }
+  }
+
+  /** A county that has no part in the district gets one. */
+  private move(unit: Unit | undefined, district: string): void {
+    const old = unit && this.countyOf(unit);
+    if (unit === undefined || old === undefined) return;
+    const whole = ({ name }: County): string | undefined => name.split(" (district ")[0];
+    const counties = [...this.roster.counties.values()].sort(byId);
+    const added = { ...old, id: `${old.id}.${district}`, district, name: `${whole(old)} (district ${district})` };
+    const part = counties.find((one) => one.district === district && whole(one) === whole(old)) ?? added;
+    this.roster.counties.set(part.id, part);
+    unit.county = part.id;
+  }
+
+  /** The ids of the lines that the rule file marks so. */
+  marked(part: Part, kind: "several" | "never"): string[] {
+    return this.terms(part, "line").flatMap((line) => (line.endsWith(` ${kind}`) ? (line.split(" ")[0] ?? []) : []));
   }
 
   private changeRoster(record: LogRecord): void {

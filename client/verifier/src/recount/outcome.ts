@@ -39,7 +39,10 @@ const ABSTAIN = "abstain|abstencion|abstention|abstentions";
 const bare = (id: string): string => id.replace(/^\d*-/, "");
 const isAbstention = (id: string): boolean => ABSTAIN.split("|").includes(bare(id));
 const nameOf = ({ groups }: Part, id: string): string => `“${groups.find((group) => group.id === id)?.name}”`;
-const canLead = ({ id }: { id: string }): boolean => !isWriteIns(id) && !isAbstention(id);
+const isUnnamed = (night: Night, part: Part, id: string): boolean =>
+  isWriteIns(id) || night.marked(part, "several").includes(id);
+const canLead = (night: Night, part: Part, id: string): boolean =>
+  !isUnnamed(night, part, id) && !isAbstention(id) && !night.marked(part, "never").includes(id);
 
 function beginsWith(name: string, answers: string): boolean {
   const words =
@@ -54,7 +57,7 @@ function beginsWith(name: string, answers: string): boolean {
 /** Null in a race. `answer` is the one that must reach the threshold, if there is exactly one in favour. */
 function questionOf(night: Night, part: Part): { answer: string | null } | null {
   const isAnswer = (name: string): boolean => beginsWith(name, `${IN_FAVOUR}|${OPPOSED}|${ABSTAIN}`);
-  const lines = part.groups.filter(canLead);
+  const lines = part.groups.filter(({ id }) => canLead(night, part, id));
   if (night.rules.award !== null || lines.length < 2 || night.method(part, "seats") !== null) return null;
   if (!lines.every(({ id, name }) => isAnswer(bare(id)) || isAnswer(name))) return null;
   const [first, second] = part.groups.filter(({ id, name }) =>
@@ -91,7 +94,7 @@ export function delegatesOf(night: Night, part: Part, units: UnitRows[]): Divide
     const votes = all.filter(({ id }) => id !== "" && (rules.award !== null || !isAbstention(id)));
     return new Map(votes.map(({ id, total }) => [id, total]));
   };
-  return lines.length === 0 ? null : divide(lines, votesIn);
+  return lines.length === 0 ? null : divide(lines, votesIn, night.marked(part, "never"));
 }
 
 function totalsOf(rows: Row[]): Omit<Line, "seat">[] {
@@ -103,7 +106,7 @@ function totalsOf(rows: Row[]): Omit<Line, "seat">[] {
 function decide(night: Night, part: Part, rows: Row[]): Winners & { seats: string; hasWriteIns: boolean } {
   const [all, hasDelegates] = [totalsOf(rows), night.terms(part, "delegates").length > 0];
   const ranked = all
-    .filter((line) => line.id !== "" && canLead(line))
+    .filter((line) => line.id !== "" && canLead(night, part, line.id))
     .sort((a, b) => Number(b.total > a.total) - Number(b.total < a.total));
   const [seats, needed, question] = [
     Number(night.method(part, "seats") ?? 1),
@@ -119,7 +122,7 @@ function decide(night: Night, part: Part, rows: Row[]): Winners & { seats: strin
   const seatOf = (total: bigint): Line["seat"] =>
     total < last || total === 0n ? "out" : total < (needed ?? 0n) ? "short" : total > next ? "in" : "tied";
   const lines = ranked.map((line): Line => ({ ...line, seat: seatOf(line.total) }));
-  const writeIns = all.find(({ id }) => isWriteIns(id))?.total ?? 0n;
+  const writeIns = all.reduce((sum, { id, total }) => (isUnnamed(night, part, id) ? sum + total : sum), 0n);
   const fateOf = ({ id, total, seat }: Line): string => {
     if (seat !== "in") return seat === "tied" ? seat : "";
     if (BigInt(lines.filter((other) => other.total >= total).length) + writeIns / total > seats) return "challenged";
@@ -194,7 +197,7 @@ export function winnersOf(precincts: Precincts, part: Part, night = precincts.ni
   const delegates = decidedDelegates(precincts.night, part, units, sound);
   if (delegates === null) return all;
   const ids = holders(delegates).map(([id]) => id);
-  const hasUnnamed = ids.some((id) => isWriteIns(id) || /^others?$/.test(bare(id)));
+  const hasUnnamed = ids.some((id) => isUnnamed(night, part, id) || /^others?$/.test(bare(id)));
   return {
     ...all,
     isSettled: all.isSettled && openSeats(delegates) === 0n && !hasUnnamed,

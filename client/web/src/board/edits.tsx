@@ -14,10 +14,10 @@ export function Edits({ edits = [] }: { edits: Corrections["edits"] | undefined 
     <>
       <h2>{words.edits}</h2>
       <ul class="changes">
-        {edits.map(({ leaf, time, kind, id, contest_name: contest, before, after, reason }) => (
+        {edits.map(({ leaf, time, kind, id, contest_name: contest, unit_name: unit, before, after, reason }) => (
           <li key={`${leaf} ${kind} ${id}`}>
             <small>{`${minute(new Date(1000 * time))}, ${day(new Date(1000 * time))}`}</small>
-            {contest != null && <span translate={false}>{contest} – </span>}
+            {(contest ?? unit) != null && <span translate={false}>{contest ?? unit} – </span>}
             {words.edit[kind] ?? kind}: <b translate={false}>{after}</b>
             {before !== null && (
               <>

@@ -43,7 +43,7 @@ export function Front({ totals, counties, choice }: { totals: Totals; counties: 
         ) : map === null ? (
           table
         ) : (
-          <MapOfCounties totals={totals} map={map} areas={counties.counties} set={choice.set} />
+          <MapOfCounties totals={totals} map={map} counties={counties} set={choice.set} />
         )}
       </div>
       <Districts {...counties} totals={totals} />

@@ -38,4 +38,4 @@ export function lookOfSupport({ reaches, points }: NonNullable<Area["support"]>,
 
 /** Whether the node's headline says that write-ins have more votes than the first candidate. */
 export const areWriteInsAhead = ({ headline }: Area): boolean =>
-  (headline ?? []).some(({ kind }) => kind === "write_ins_ahead" || kind === "only_write_ins");
+  (headline ?? []).some(({ kind }) => ["write_ins_ahead", "only_write_ins", "only_unnamed"].includes(kind));

@@ -2,7 +2,7 @@
 import type { CountyMap } from "counties:all";
 import { useState } from "preact/hooks";
 import { addressOfArea } from "../shared/results/addresses.ts";
-import { type Area, publishedIn, type Totals } from "../shared/results/documents.ts";
+import { type Area, type Counties, publishedIn, type Totals } from "../shared/results/documents.ts";
 import { count } from "../shared/results/numbers.ts";
 import { colourOf, type DataSet, type Ranking, rankingOf } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";
@@ -23,7 +23,7 @@ const SHADES = [0, 1, 2] as const;
 interface Props {
   totals: Totals;
   map: CountyMap;
-  areas: readonly Area[];
+  counties: Counties;
   set: DataSet;
 }
 
@@ -33,7 +33,8 @@ interface RankedArea {
   look: Look;
 }
 
-export function MapOfCounties({ totals, map, areas, set }: Props) {
+export function MapOfCounties({ totals, map, counties: { counties, whole_counties: wholes = [] }, set }: Props) {
+  const areas = [...counties.filter((part) => wholes.every(({ outline }) => outline !== part.outline)), ...wholes];
   const [selected, select] = useState<string | null>(null);
   const question = set.at === 0 ? questionOf(totals) : null;
   const ranked = areas.map((area): RankedArea => {

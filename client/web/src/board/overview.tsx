@@ -94,7 +94,7 @@ function FirstMap({ totals, contests, areas }: Props): JSX.Element | null {
       <p class="contest-name" translate={false}>
         {first?.name}
       </p>
-      <MapOfCounties totals={own} map={map} areas={counties.counties} set={set} />
+      <MapOfCounties totals={own} map={map} counties={counties} set={set} />
     </div>
   );
 }

@@ -70,10 +70,15 @@ impl VoteBounds<'_> {
             };
             return is_same && ranges.iter().any(|(min, _)| *min > 0);
         }
-        let lines = self.ranking.lines();
-        let write_ins = lines.iter().find(|it| it.group.is_write_ins());
-        let (min_write_ins, max_write_ins) =
-            write_ins.map_or((0, 0), |it| self.range(it, method.marks()));
+        // A ballot's marks are shared among these lines, so the first gets them all.
+        let unnamed = self
+            .ranking
+            .unnamed_lines()
+            .zip([method.marks()].into_iter().chain(core::iter::repeat(0)));
+        let unnamed = unnamed.map(|(line, marks)| self.range(line, marks));
+        let (min_write_ins, max_write_ins) = unnamed.fold((0_u64, 0_u64), |sum, it| {
+            (sum.0.saturating_add(it.0), sum.1.saturating_add(it.1))
+        });
         let seats = usize::from(method.seats());
         let count = |is_wanted: &dyn Fn(u64, u64) -> bool| {
             ranges.iter().filter(|it| is_wanted(it.0, it.1)).count()

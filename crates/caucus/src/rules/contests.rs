@@ -18,6 +18,7 @@ use core::fmt;
 use super::{DelegateRule, Group, Method, Rules};
 use crate::column::{Cell, Column, ColumnId};
 use crate::id::{ContestId, GroupId, SheetId};
+use crate::special_groups::LineKinds;
 
 /// The most contests of an election.
 pub const MAX_CONTESTS: usize = 128;
@@ -83,6 +84,7 @@ pub(super) struct ContestSettings {
     pub(super) omitted: Option<ColumnId>,
     pub(super) method: Method,
     pub(super) delegate_rule: Option<DelegateRule>,
+    pub(super) line_kinds: LineKinds,
 }
 
 impl Rules {
@@ -382,6 +384,7 @@ impl Rules {
             form: self.form.for_contest(settings.omitted),
             method: settings.method,
             delegate_rule: settings.delegate_rule,
+            line_kinds: settings.line_kinds,
             groups,
             coverage: ContestCoverage::Part {
                 row: heading.id.row(),
@@ -433,6 +436,9 @@ impl Rules {
             write!(f, "{}", part.method)?;
             if let Some(delegate_rule) = &part.delegate_rule {
                 write!(f, "{delegate_rule}")?;
+            }
+            for (id, kind) in &part.line_kinds {
+                writeln!(f, "line {id} {kind}")?;
             }
             for group in &part.groups {
                 writeln!(f, "group {} {}", group.id, group.name)?;

@@ -10,7 +10,7 @@ use core::fmt;
 
 use super::Needs;
 use crate::count::Delegates;
-use crate::id::DistrictId;
+use crate::id::{DistrictId, GroupId};
 use crate::phrases::{counted, listed, with_full_stops};
 
 /// The national delegates of a count, and the rule that divides them. Both shares are of the votes.
@@ -29,6 +29,8 @@ pub struct DelegateRule {
     pub takes_all: Option<Needs>,
     /// How shares become whole delegates.
     pub rounding: DelegateRounding,
+    /// The lines whose votes count, but win no delegate. [`Rules::national_rule`](super::Rules::national_rule) fills it.
+    pub(crate) never_winning: Vec<GroupId>,
 }
 
 crate::words! {
@@ -41,10 +43,50 @@ crate::words! {
         LargestFraction "largest-fraction",
         /// Shares are rounded up in the order of the votes, until no delegate is left.
         UpFromTop "up-from-top",
+        /// The candidate with the most votes in the whole state takes the delegates of every part.
+        MostVotes "most-votes",
+        /// In each part, the candidate with the most votes there takes its delegates.
+        MostVotesByPart "most-votes-by-part",
+    }
+}
+
+impl DelegateRounding {
+    /// Whether the delegates of a part are shared in proportion, and do not all go to one candidate.
+    #[doc(hidden)]
+    pub const fn is_proportional(self) -> bool {
+        matches!(self, Self::LargestFraction | Self::UpFromTop)
     }
 }
 
 impl DistrictId {
+    /// The district that a word names: `12` for `012`, `hd12` and `12th`. `12a` and `b` stay.
+    #[doc(hidden)]
+    pub fn number_in(word: &str) -> Option<&str> {
+        let Some(start) = word.find(|character: char| character.is_ascii_digit()) else {
+            return (word.len() == 1).then_some(word);
+        };
+        let digits = word.get(start..)?.trim_start_matches('0');
+        let mut suffixes = ["st", "nd", "rd", "th"].into_iter();
+        Some(
+            suffixes
+                .find_map(|it| digits.strip_suffix(it))
+                .unwrap_or(digits),
+        )
+    }
+
+    /// The one of these districts that a word names, by its id or else by its number.
+    #[doc(hidden)]
+    pub fn find<'d>(word: &str, districts: &[&'d Self]) -> Option<&'d Self> {
+        let (all, number) = (districts.iter().copied(), Self::number_in(word));
+        let mut same_number = all
+            .clone()
+            .filter(|id| number.is_some() && Self::number_in(id.as_str()) == number);
+        let same_id = all
+            .clone()
+            .find(|id| id.as_str().eq_ignore_ascii_case(word));
+        same_id.or_else(|| same_number.next().filter(|_| same_number.next().is_none()))
+    }
+
     /// Whether this district of a [`DelegateRule`] has all precincts.
     pub fn is_state(&self) -> bool {
         self.as_str() == "state"
@@ -75,38 +117,54 @@ impl DelegateRule {
         let extras = extras.iter().filter(|(seats, _)| *seats > Delegates::ZERO);
         parts.extend(extras.map(|(seats, name)| format!("{seats} {name}")));
         let total = counted(self.total(), "national delegate");
-        let (total, location) = if self.total() == self.at_large {
-            (total, "")
+        let total = if self.total() == self.at_large {
+            total
         } else {
-            let parts = listed(&parts, "and");
-            let total = format!("{total}: {parts}. Each part is divided separately");
-            (total, " there")
+            format!("{total}: {}", listed(&parts, "and"))
         };
-        let takes_all = self.takes_all.map(|it| {
-            let owner = if location.is_empty() {
-                "the"
-            } else {
-                "the whole state's"
-            };
-            let share = it.in_words();
-            format!("A candidate with {share} of {owner} votes takes all")
-        });
-        let sharers = match self.threshold {
-            Some(it) => format!("candidates with {} of the votes{location}", it.in_words()),
-            None => "candidates".into(),
+        with_full_stops([total].into_iter().chain(self.division_in_words()))
+    }
+
+    fn division_in_words(&self) -> Vec<String> {
+        let has_parts = self.total() != self.at_large;
+        let is_separate = has_parts && self.rounding != DelegateRounding::MostVotes;
+        let owner = if has_parts {
+            "the whole state's"
+        } else {
+            "the"
         };
-        let start = takes_all.as_ref().map_or("The", |_| "Otherwise the");
-        let sharing = format!("{start} {sharers} share them in proportion to their votes");
-        let rounding = match self.rounding {
-            DelegateRounding::LargestFraction => {
-                "Each gets her whole delegates, and the largest fractions get the rest"
-            }
-            DelegateRounding::UpFromTop => {
-                "Shares are rounded up, from first place down, until none is left"
-            }
+        let location = if is_separate { " there" } else { "" };
+        let start = self.takes_all.map_or("The", |_| "Otherwise the");
+        let [takes_all, threshold] =
+            [self.takes_all, self.threshold].map(|it| it.map(Needs::in_words));
+        let condition = threshold.map(|it| format!(" with {it} of the votes{location}"));
+        let (who, proportion) = (
+            condition.unwrap_or_default(),
+            "share them in proportion to their votes",
+        );
+        let division = match self.rounding {
+            DelegateRounding::LargestFraction => format!(
+                "{start} candidates{who} {proportion}. Each gets her whole delegates, and the largest fractions get the rest"
+            ),
+            DelegateRounding::UpFromTop => format!(
+                "{start} candidates{who} {proportion}. Shares are rounded up, from first place down, until none is left"
+            ),
+            DelegateRounding::MostVotesByPart if has_parts => format!(
+                "{start} candidate{who} who has the most votes in a part takes all its delegates"
+            ),
+            DelegateRounding::MostVotes | DelegateRounding::MostVotesByPart => format!(
+                "{start} candidate{who} who has the most votes in the whole state takes all"
+            ),
         };
-        let sentences = [Some(total), takes_all, Some(sharing), Some(rounding.into())];
-        with_full_stops(sentences.into_iter().flatten())
+        let lacks = |share: Option<Needs>| share.is_none() && self.rounding.is_proportional();
+        let sentences = [
+            is_separate.then(|| "Each part is divided separately".into()),
+            takes_all.map(|it| format!("A candidate with {it} of {owner} votes takes all")),
+            Some(division),
+            lacks(self.threshold).then(|| "There is no threshold".into()),
+            lacks(self.takes_all).then(|| "No share of the votes takes all".into()),
+        ];
+        sentences.into_iter().flatten().collect()
     }
 }
 

@@ -214,6 +214,13 @@ impl Needs {
             (2, 3) => format!("{bound} two thirds"),
             (3, 4) => format!("{bound} three quarters"),
             (percent, 100) => format!("{bound} {percent}%"),
+            (numer, denom @ (1_000 | 10_000 | 100_000 | 1_000_000)) => {
+                let percent = percent(numer, denom, 4).unwrap_or_default();
+                format!(
+                    "{bound} {}%",
+                    percent.trim_end_matches('0').trim_end_matches('.')
+                )
+            }
             _ => format!("{bound} {}", self.share),
         }
     }

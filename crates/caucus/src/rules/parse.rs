@@ -19,6 +19,7 @@ use crate::form::Form;
 use crate::id::{DistrictId, GroupId, PoolId};
 use crate::line_reader::{LineError, Lines, field, parse_name};
 use crate::local_time::LocalTime;
+use crate::special_groups::{LineKind, LineKinds};
 use crate::telephone::Telephone;
 
 /// The most lines of one kind: as many as there may be groups, and far more than any contest has
@@ -43,8 +44,13 @@ impl Rules {
         let (form, award, first_pool_line) = read_form_and_award(&mut lines)?;
         let method = method::read_top_level(&mut lines, &form, award.is_some())?;
         let delegate_rule = delegate_rule::read(&mut lines)?;
-        if delegate_rule.is_some() && lines.peek_after("contest").is_some() {
-            return Err(lines.error("write the `delegates` lines below their `contest` line"));
+        let line_kinds = read_line_kinds(&mut lines)?;
+        if (delegate_rule.is_some() || !line_kinds.is_empty())
+            && lines.peek_after("contest").is_some()
+        {
+            return Err(
+                lines.error("write the `delegates` and `line` lines below their `contest` line")
+            );
         }
         let (groups, outline) = read_groups_or_contests(&mut lines, &form, award.as_ref())?;
         let national = match award {
@@ -66,6 +72,7 @@ impl Rules {
             award,
             method,
             delegate_rule,
+            line_kinds,
             groups,
             national,
             coverage: ContestCoverage::Single,
@@ -74,16 +81,47 @@ impl Rules {
             Some(outline) => rules.with_outline(outline),
             None => rules,
         };
-        // Each count with delegates has one such line.
-        let at_large = (1..)
-            .zip(text.lines())
-            .filter(|(_, it)| it.starts_with("delegates at-large "));
-        let parts = rules.parts().filter(|it| it.delegate_rule.is_some());
-        let error = at_large.zip(parts).find_map(|((line, _), part)| {
-            Some(LineError::new(line, delegate_rule::why_invalid(part)?))
-        });
-        error.map_or(Ok(rules), Err)
+        check_counts(&rules, text).map(|()| rules)
     }
+}
+
+/// Checks each count's `line` and `delegates` lines against its groups.
+fn check_counts(rules: &Rules, text: &str) -> Result<(), LineError> {
+    let numbers = |start| {
+        (1..)
+            .zip(text.lines())
+            .filter_map(move |(line, it)| it.starts_with(start).then_some(line))
+    };
+    let mut marked = numbers("line ").zip(
+        rules
+            .parts()
+            .flat_map(|part| part.line_kinds.keys().map(move |id| (part, id))),
+    );
+    if let Some((line, _)) = marked
+        .find(|(_, (part, id))| part.group(id).is_none() || !id.can_lead() || part.award.is_some())
+    {
+        let what = "`line`: name a `group` of this count, and not its write-ins or abstentions; an award has no such lines";
+        return Err(LineError::new(line, what));
+    }
+    // Each count with delegates has one such line.
+    let mut counts =
+        numbers("delegates at-large ").zip(rules.parts().filter(|it| it.delegate_rule.is_some()));
+    let error = counts
+        .find_map(|(line, part)| Some(LineError::new(line, delegate_rule::why_invalid(part)?)));
+    error.map_or(Ok(()), Err)
+}
+
+/// Reads the lines that mark a group as no candidate.
+fn read_line_kinds(lines: &mut Lines<'_>) -> Result<LineKinds, LineError> {
+    let parse_line = |rest: &str| {
+        let mut words = rest.splitn(2, ' ');
+        let id = field(words.next(), "a group's id", GroupId::parse)?;
+        let parse_kind = |word| LineKind::parse(word).filter(|it| *it != LineKind::Candidate);
+        Ok((id, field(words.next(), "`several` or `never`", parse_kind)?))
+    };
+    Ok(repeated(lines, "line", parse_line, |(id, _)| id.clone())?
+        .into_iter()
+        .collect())
 }
 
 /// Reads the form with its award, and returns the line of the first pool.

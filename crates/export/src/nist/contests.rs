@@ -91,7 +91,7 @@ impl<'a> Contest<'a> {
             id: format!("cand-{}", self.row_id(group)),
             ballot_name: text(&group.name),
             // These groups are not people, so they are no party's candidates.
-            party_id: (group.id.can_lead()
+            party_id: (self.rules.can_lead(&group.id)
                 && !matches!(group.id.as_str(), "other" | "uncommitted"))
             .then_some(PARTY_ID),
             pre_election_status: withdrawn

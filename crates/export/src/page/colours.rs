@@ -86,7 +86,7 @@ impl Palette {
     fn add_sheet(&mut self, rules: &Rules, sheet: &Worksheet) {
         let final_columns = rules.award().map(|award| &award.reads().last);
         let columns = final_columns.unwrap_or_else(|| rules.form().result());
-        for group in rules.groups().iter().filter(|it| it.id.can_lead()) {
+        for group in rules.groups().iter().filter(|it| rules.can_lead(&it.id)) {
             let votes = self.votes.entry(group.id.clone()).or_default();
             *votes = votes.saturating_add(sheet.of_group(columns, &group.id));
         }

@@ -13,14 +13,17 @@ pub(super) struct ListedEdit {
     leaf: u64,
     /// When it was signed, in Unix seconds.
     time: u64,
-    /// `add` or `withdraw` for a candidate, or what was corrected: `group`, `contest`, `county`, `unit`, `title` or
-    /// `telephone`.
+    /// `add` or `withdraw` for a candidate, or what was corrected: `group`, `contest`, `county`, `unit`, `title`,
+    /// `telephone`, or a unit's `district`.
     kind: &'static str,
     /// The id of the candidate, contest, county or unit.
     id: Option<String>,
     /// The name of the candidate's contest, if the election has several.
     #[serde(skip_serializing_if = "Option::is_none")]
     contest_name: Option<String>,
+    /// The name of the precinct that has moved to another district.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unit_name: Option<String>,
     /// The text before, if there was one.
     before: Option<String>,
     after: String,
@@ -33,6 +36,7 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
     let Some(rules) = view.of_contest(None).shared_rules()? else {
         return Ok(listed);
     };
+    let roster = view.of_contest(None).shared_roster()?;
     for amend in view.amendments()?.into_iter().rev() {
         for AppliedEdit { edit, before } in amend.edits {
             let (contest, renames_contest) = contest_of(&rules, edit.subject()).unzip();
@@ -47,12 +51,15 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
                 kind: if renames_contest {
                     "contest"
                 } else {
-                    edit.subject().word()
+                    edit.word()
                 },
                 id: edit.subject().id().map(str::to_owned),
                 contest_name: heading
                     .filter(|_| !renames_contest)
                     .map(|it| it.name.clone()),
+                unit_name: edit
+                    .moved_unit()
+                    .and_then(|id| Some(roster.as_ref()?.unit(id)?.name.clone())),
                 before,
                 after: edit.text().to_owned(),
                 reason: amend.reason.to_string(),
@@ -76,6 +83,7 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
             kind: "withdraw",
             id: Some(row_id.to_string()),
             contest_name: contest_rules.contest().map(|it| it.name.clone()),
+            unit_name: None,
             before: None,
             after: group.name.clone(),
             reason: reason.map(|it| it.to_string()).unwrap_or_default(),

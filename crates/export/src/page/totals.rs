@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 
-use caucus::{ColumnId, DelegateRule, Ranking, ResultRow, Results, Rules, Standing};
+use caucus::{
+    ColumnId, County, DelegateRule, Ranking, ResultRow, Results, Roster, Rules, Standing, Unit,
+};
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 use merkle::LeafIndex;
 use receipt::ElectionKind;
@@ -101,6 +103,9 @@ pub struct Counties {
     #[serde(rename = "counties")]
     areas: Vec<Area>,
     pools: Vec<Area>,
+    /// For the map: the sum of each county that is listed in parts, with the id of its first part; absent if none is.
+    #[serde(rename = "whole_counties", skip_serializing_if = "Vec::is_empty")]
+    wholes: Vec<Area>,
     /// The districts that have national delegates; absent if there are none, and while nothing is published.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     districts: Vec<District>,
@@ -128,7 +133,7 @@ struct Group {
     /// The number of its colour, from 0. It never changes. Null for a group that was never among the leaders.
     colour: Option<usize>,
     withdrawn: bool,
-    /// False for write-ins and abstentions.
+    /// False for write-ins, abstentions, and the lines that are marked as no candidates.
     can_lead: bool,
     /// Its national delegates, by these results.
     national: u64,
@@ -273,12 +278,12 @@ impl Counties {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
-        let mut units: BTreeMap<(&str, &str), Vec<UnitSummary<'_>>> = BTreeMap::new();
+        let mut units: BTreeMap<(&str, &str), Vec<&UnitSummary<'_>>> = BTreeMap::new();
         let unit_summaries = precincts(view, &roster)?;
         let Some(summary) = Summary::of(view, Shown::Released, &unit_summaries)? else {
             return Ok(None);
         };
-        for unit_summary in unit_summaries {
+        for unit_summary in &unit_summaries {
             let kind = &unit_summary.unit.kind;
             let area = units.entry((kind.as_str(), kind.area())).or_default();
             area.push(unit_summary);
@@ -291,7 +296,7 @@ impl Counties {
                 .flat_map(contests::ids);
             Some(Area {
                 contests: ids.map(|id| id.to_string()).collect(),
-                ..Area::new(&rules, (id, name), units, rows)
+                ..Area::new(&rules, (id, name), units.iter().copied(), rows)
             })
         };
         // A contest of a few counties is drawn on the map of the whole election.
@@ -314,10 +319,8 @@ impl Counties {
             area("satellite", it.id.as_str(), &it.name, ranked_rows)
         });
         let closed_units = view.closed_units()?;
-        let closed_units = closed_units.iter().zip(whole_roster.iter().cycle());
-        let not_met = closed_units.map(|(unit, roster)| {
-            format!("{}: {}", super::area_name(roster, &rules, unit), unit.name)
-        });
+        let not_met = closed_units.iter().zip(whole_roster.iter().cycle());
+        let not_met = not_met.map(|(unit, roster)| name_with_area(roster, &rules, unit));
         let is_shown = summary.progress().included() > 0;
         Ok(Some(Self {
             districts: if is_shown {
@@ -328,17 +331,63 @@ impl Counties {
             not_met: not_met.collect(),
             tree_size: view.tree_size()?.get(),
             areas: counties.collect(),
+            wholes: whole_counties(&summary, &roster, map.as_ref(), &unit_summaries),
             pools: pools.collect(),
         }))
     }
 }
 
+fn name_with_area(roster: &Roster, rules: &Rules, unit: &Unit) -> String {
+    match super::area_name(roster, rules, unit) {
+        area if area == unit.name => unit.name.clone(),
+        area => format!("{area}: {}", unit.name),
+    }
+}
+
+/// The counties that lie in several districts, each as one area.
+fn whole_counties(
+    summary: &Summary,
+    roster: &Roster,
+    map: Option<&Map>,
+    units: &[UnitSummary<'_>],
+) -> Vec<Area> {
+    let mut parts: BTreeMap<&'static str, Vec<&County>> = BTreeMap::new();
+    for (outline, county) in roster
+        .counties()
+        .filter_map(|it| Some((map?.outline(&it.id)?, it)))
+    {
+        parts.entry(outline).or_default().push(county);
+    }
+    let areas = parts.into_iter().filter_map(|(outline, parts)| {
+        let first = parts.first().filter(|_| parts.len() > 1)?;
+        let is_inside = |unit: &Unit| parts.iter().any(|it| unit.county() == Some(&it.id));
+        let rows = summary
+            .results()
+            .and_then(|it| it.sum_of_counties(parts.iter().map(|it| &it.id)));
+        let ranked_rows = rows.as_ref().zip(summary.rank(rows.as_ref(), is_inside));
+        let units = units.iter().filter(|it| is_inside(it.unit));
+        Some(Area {
+            outline: Some(outline),
+            support: rows
+                .as_ref()
+                .and_then(|rows| CountySupport::new(summary.rules(), rows)),
+            ..Area::new(
+                summary.rules(),
+                (first.id.as_str(), first.whole_name()),
+                units,
+                ranked_rows,
+            )
+        })
+    });
+    areas.collect()
+}
+
 impl Area {
     /// Until a precinct is published, it has only `progress`.
-    fn new(
+    fn new<'u>(
         rules: &Rules,
         (id, name): (&str, &str),
-        units: &[UnitSummary<'_>],
+        units: impl IntoIterator<Item = &'u UnitSummary<'u>>,
         ranked_rows: Option<(&Vec<ResultRow>, Ranking)>,
     ) -> Self {
         let mut area = Self {
@@ -389,7 +438,7 @@ fn groups<T: Tables>(
         name: group.name.clone(),
         colour: colours.and_then(|colours| colours.of(&rules.whole_group(&group.id))),
         withdrawn: withdrawn.contains(&group.id),
-        can_lead: group.id.can_lead(),
+        can_lead: rules.can_lead(&group.id),
         national: national.as_ref().map_or(0, |it| it.of(&group.id).get()),
         share: ranking
             .as_ref()

@@ -28,6 +28,11 @@ fn map_recognises_counties_as_lists_write_them() {
         ("Fairfax, Fairfax City", "Virginia 51059 51600"),
         ("Alexandria, City of Richmond", "Virginia 51510 51760"),
         ("James City, Charles City County", "Virginia 51095 51036"),
+        (
+            "Washoe, Clark (district 1), Clark (district 3)",
+            "Nevada 32031 32003 32003",
+        ),
+        ("Lewis & Clark, Gallatin", "Montana 30049 30031"),
         ("1001, 01003", "Alabama 01001 01003"),
         ("Adair 19001, Union 19175", "Iowa 19001 19175"),
     ] {
@@ -46,8 +51,8 @@ fn map_gives_the_reason_if_there_is_none() {
             "Iowa and Kentucky each have counties of these names",
         ),
         (
-            "Washoe, Clark (district 1), Clark (district 3)",
-            "Clark (district 3) is only a part of a county, and the map has whole counties",
+            "Clark (district 1), Clark (district 3)",
+            "a map needs at least two counties",
         ),
     ] {
         assert_eq!(map(counties), expected);

@@ -74,7 +74,9 @@ unit C precinct C2 2 Depot
 unit D precinct C2 1 Hall
 ";
 
-/// Each kind as a new election has it, with the safeguards of release 1.2, and without any.
+/// Each kind as a new election has it, with the safeguards of release 1.2, and without any. The kinds that
+/// release 1.2 lacks come last.
+#[expect(clippy::too_many_lines, reason = "a table of cases")]
 pub(super) fn elections() -> Vec<Election> {
     let with_sheets = COUNT.replace("ONE", "/one").replace("TWO", "/two");
     let count = COUNT.replace("ONE", "").replace("TWO", "");
@@ -134,5 +136,16 @@ pub(super) fn elections() -> Vec<Election> {
         ));
         Election::with_rules("random", rules.unwrap(), roster)
     };
-    all.map(election).collect()
+    let marked = "line elm several\nline yew never\n";
+    let later_kinds = [
+        format!("{FORM}{marked}{CANDIDATES}group zed Zed\n"),
+        format!("{FORM}{districts}delegates rounding most-votes\n{CANDIDATES}"),
+        format!(
+            "{FORM}{districts}delegates qualify at-least 1/5\ndelegates rounding most-votes-by-part\n{marked}{CANDIDATES}"
+        ),
+    ];
+    let later_kinds = later_kinds.map(|rules| (rules, &*count));
+    all.chain(later_kinds.iter().map(|it| (&guards[0], it)))
+        .map(election)
+        .collect()
 }

@@ -15,6 +15,7 @@ use crate::lines::{Lines, Malformed};
 ///
 /// ```text
 /// edit <add|county|group|unit> <id> <name> | edit title <name> | edit telephone <number>     one or more
+///   | edit district <unit> <district>                                                        sorted as `unit`
 /// reason <text>
 /// ```
 /// Notes are ASCII, so `%` and every other byte of a name's UTF-8 are written as in a URL: `Pe%C3%B1a`.
@@ -57,7 +58,7 @@ impl Field for Vec<Edit> {
 
     fn write(&self, _keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for edit in self {
-            write!(f, "edit {} ", edit.subject().word())?;
+            write!(f, "edit {} ", edit.word())?;
             if let Some(id) = edit.subject().id() {
                 write!(f, "{id} ")?;
             }
@@ -80,6 +81,12 @@ fn read_edit(line: &str) -> Option<Edit> {
         ("county", Some((id, name))) => (EditSubject::County(CountyId::parse(id).ok()?), name),
         ("group", Some((id, name))) => (EditSubject::Group(GroupId::parse(id).ok()?), name),
         ("unit", Some((id, name))) => (EditSubject::Unit(UnitId::parse(id).ok()?), name),
+        ("district", Some((id, district))) => {
+            return Some(Edit::to_district(
+                UnitId::parse(id).ok()?,
+                district.parse().ok()?,
+            ));
+        }
         ("telephone", _) => (EditSubject::Telephone, rest),
         ("title", _) => (EditSubject::Title, rest),
         _ => return None,

@@ -121,6 +121,7 @@ export const en = {
     contest: "Contest’s name",
     county: "County’s name",
     unit: "Precinct’s name",
+    district: "Precinct’s district",
     title: "Title",
     telephone: "Telephone number",
   } as Record<string, string>,

@@ -120,6 +120,7 @@ export const es: Words = {
     contest: "Nombre de contienda",
     county: "Nombre de condado",
     unit: "Nombre de precinto",
+    district: "Distrito del precinto",
     title: "Título",
     telephone: "Número de teléfono",
   },

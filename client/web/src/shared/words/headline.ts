@@ -4,7 +4,7 @@ import { listed } from "./forms.ts";
 import { label } from "./labels.ts";
 import { language } from "./language.ts";
 import { baseInWords, shareInWords } from "./method.ts";
-import { outcomesInSpanish } from "./outcome.ts";
+import { outcomesInSpanish, unnamedInSpanish } from "./outcome.ts";
 
 export type Sentence = components["schemas"]["PageSentence"];
 export type Named = Pick<components["schemas"]["PageGroup"], "id" | "name" | "withdrawn">;
@@ -50,7 +50,9 @@ function inSpanish(sentence: Sentence, groups: readonly Named[], outcome: Headed
     tied: `Hay un empate entre ${listed(names, "y")}`,
     answer_leads: `${answers[0]} va primero por ${votes}`,
     answers_tied: `Hay un empate entre ${listed(answers, "y")}`,
-    write_ins_ahead: `Los candidatos no registrados tienen más votos que ${listed(names, "o").replace(/\.$/, "")}. No se cuentan por nombre`,
+    only_unnamed: "Ninguna candidatura con nombre tiene votos hasta ahora",
+    cannot_win: `${answers[0]} tiene más votos que cualquier candidatura, pero no puede ganar`,
+    write_ins_ahead: `${unnamedInSpanish(sentence.further ?? [])} tienen más votos que ${listed(names, "o").replace(/\.$/, "")}. No se cuentan por nombre`,
   };
   return (named.length === ids.length ? sentences[kind] : undefined) ?? text;
 }

@@ -16,7 +16,7 @@ const BASES: Record<string, string> = isSpanish
 /** `at least two thirds`. */
 export function shareInWords({ inclusive, share }: Threshold): string {
   const bound = (isSpanish ? ["más de", "al menos"] : ["more than", "at least"])[Number(inclusive)];
-  return `${bound} ${SHARES[share] ?? share.replace(/\/100$/, "%")}`;
+  return `${bound} ${SHARES[share] ?? share.replace(/^(\d+)\/100(0*)$/, (_, above, zeros) => `${Number(`${above}e-${zeros.length}`)}%`)}`;
 }
 
 /** `votes`, or `ballots`. */

@@ -101,7 +101,7 @@ export function outcomesInSpanish(parts: Parts): Record<string, string> {
     unfilled: `${isOne ? "Queda" : "Quedan"} sin cubrir ${number} de ${further[0]} puestos`,
     tie_to_break: `${all} empatan. El partido debe resolver el empate`,
     withdrawn_winner: `Se elegiría a ${all}. El partido debe decidir a quién se elige en su lugar`,
-    write_ins_to_count: `Los candidatos no registrados tienen ${votes}, y podrían obtener un puesto${names.length > 0 ? ` en lugar de ${listed(names, "o")}` : ""}. El partido debe contarlos por nombre`,
+    write_ins_to_count: `${unnamedInSpanish(further)} tienen ${votes}, y podrían obtener un puesto${names.length > 0 ? ` en lugar de ${listed(names, "o")}` : ""}. El partido debe contarlos por nombre`,
     no_other_candidate: "Ninguna otra candidatura tiene votos",
     seats_to_fill: `El partido debe decidir cómo cubrir ${isOne ? "el puesto vacante" : "los puestos vacantes"}`,
     cannot_be_right: `Las cifras de ${listed(further, "y")} no pueden ser correctas, y deciden el desenlace`,
@@ -151,3 +151,7 @@ const es: typeof en = {
 };
 
 export const outcomeWords = language === "es" ? es : en;
+
+/** The people on these lines. Without any, they are the write-ins. */
+export const unnamedInSpanish = (lines: readonly string[]): string =>
+  lines.length === 0 ? "Los candidatos no registrados" : `Los candidatos de «${lines.join("» y «")}»`;

@@ -44,14 +44,13 @@ impl DelegateRule {
                 ["district"] => assign(&DistrictId::parse("state").map_err(|_| unknown())?),
                 ["each" | "per", "district"] | ["district", _] if districts.is_empty() => {
                     return Err(format!(
-                        "`{part}` needs districts, and the precincts have none; give their list a column `district`"
+                        "`{part}` needs districts, and the precincts have none; give their list a column `district`, or \
+                         name its column with --column district=HEADER"
                     ));
                 }
                 ["each" | "per", "district"] => districts.iter().any(|id| assign(id)),
                 ["district", name] => {
-                    let id = districts
-                        .iter()
-                        .find(|id| id.as_str().eq_ignore_ascii_case(name));
+                    let id = DistrictId::find(name, districts);
                     assign(id.ok_or_else(|| {
                         format!("no precinct is in district `{name}`; correct `{part}` or the list")
                     })?)

@@ -78,18 +78,26 @@ impl Needs {
     }
 }
 
-/// `2/3`, `60%`, or `0.6` as a spreadsheet stores a percentage. A rounded third is refused, because it is no third.
+/// `2/3`, `60%`, `12.5%`, or `0.125` as a spreadsheet stores a percentage. A rounded third is refused, because it is no
+/// third.
 fn parse_share(word: &str) -> Option<Share> {
     if let Some((numer, denom)) = word.split_once('/') {
         return Share::new(numer.parse().ok()?, denom.parse().ok()?);
     }
-    let percent = match (word.strip_suffix('%'), word.strip_prefix("0.")) {
-        (Some(percent), _) => percent.parse().ok()?,
-        (None, Some(digits)) if digits.len() == 1 => digits.parse::<u64>().ok()?.checked_mul(10)?,
-        (None, Some(digits)) if digits.len() == 2 && !["33", "66", "67"].contains(&digits) => {
-            digits.parse().ok()?
-        }
-        (None, _) => return None,
+    let (number, shift) = word.strip_suffix('%').map_or((word, 0), |it| (it, 2));
+    let parts = number.split_once(['.', ',']);
+    let (whole, decimals) = parts.or_else(|| (shift > 0).then_some((number, "")))?;
+    let decimals = decimals.trim_end_matches('0');
+    let places = decimals.len().saturating_add(shift);
+    let zeros = "0".repeat(2_usize.saturating_sub(places));
+    let numer: u64 = [whole, decimals, &zeros].concat().parse().ok()?;
+    let denom = 10_u64.checked_pow(u32::try_from(places.max(2)).ok().filter(|it| *it <= 6)?)?;
+    let is_near = |thirds: u64| {
+        numer
+            .saturating_mul(3)
+            .abs_diff(denom.saturating_mul(thirds))
+            < 3
     };
-    Share::new(percent, 100)
+    let is_rounded_third = (is_near(1) || is_near(2)) && (shift == 0 || places > 2);
+    Share::new(numer, denom).filter(|_| !is_rounded_third && (shift > 0 || numer < denom))
 }

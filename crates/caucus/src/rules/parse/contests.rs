@@ -30,6 +30,7 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<ContestOutline,
             omitted,
             method,
             delegate_rule: delegate_rule::read(lines)?,
+            line_kinds: super::read_line_kinds(lines)?,
         };
         outline.settings.insert(heading.id, settings);
         let groups = read_groups(lines, form, heading.id, &outline)?;

@@ -1,5 +1,7 @@
 //! Reading the lines that say how a count divides national delegates.
 
+use alloc::vec::Vec;
+
 use super::{method, optional, parse_delegate_count, read_districts, required};
 use crate::count::{Delegates, MAX_DELEGATES};
 use crate::line_reader::{LineError, Lines};
@@ -15,7 +17,7 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineEr
     let share = "`more-than` or `at-least`, and a share";
     let parse_seats = |text: &str| parse_delegate_count(Some(text)).ok();
     let parse_share = |text: &str| method::parse_bound(text, Base::Votes);
-    let what = "`largest-fraction` or `up-from-top`";
+    let what = "`largest-fraction`, `up-from-top`, `most-votes` or `most-votes-by-part`";
     Ok(Some(DelegateRule {
         districts: read_districts(lines, "delegates district")?,
         at_large: required(lines, "delegates at-large", count, Delegates::parse)?,
@@ -24,6 +26,7 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineEr
         threshold: optional(lines, "delegates qualify", share, parse_share)?,
         takes_all: optional(lines, "delegates all", share, parse_share)?,
         rounding: required(lines, "delegates rounding", what, DelegateRounding::parse)?,
+        never_winning: Vec::new(),
     }))
 }
 
