@@ -241,7 +241,10 @@ group write-ins Write-in
     let said = folder
         .import(list, "plain", &format!("--night vote {names}"))
         .unwrap();
-    assert!(said.contains("give --write-ins"), "{said}");
+    assert!(
+        said.contains("“Write-in” stands for several people"),
+        "{said}"
+    );
     let said = folder
         .import(list, "caucus", &format!("--night nevada-2020 {all}"))
         .unwrap_err();
@@ -270,7 +273,7 @@ group write-ins Write-in
 #[cfg(target_os = "linux")]
 fn import_dialogue_waits_for_enter_and_recommends_a_whole_sheet() {
     assert!(!check_dialogue("y", "\r").contains("delegates"));
-    let rules = check_dialogue("", "40\rn\r\r15%\rmajority\r\ry\r");
+    let rules = check_dialogue("", "40\r\rmajority\r\rn\r\r15%\r\r\ry\r");
     let lines =
         "delegates at-large 40\ndelegates qualify at-least 15/100\ndelegates all more-than 1/2\n";
     assert!(rules.contains(lines), "{rules}");
@@ -361,4 +364,90 @@ fn import_reads_each_ballot_or_raises_its_doubt() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+}
+
+const TWO_DISTRICTS: &str =
+    "County,Precinct,Voters,CD\nAsh,Hill,950,1\nAsh,Dale,800,1\nElm,Pond,70,2\nElm,Mail,30,-\n";
+
+#[test]
+fn import_shows_the_delegate_plan_and_applies_most_votes() {
+    let folder = Folder::new();
+    let plan = format!("{VOTE} --delegates '5 at large, 3 in each district'");
+    let said = folder
+        .import(
+            TWO_DISTRICTS,
+            "shares",
+            &format!("{plan} --delegate-threshold 3.33%"),
+        )
+        .unwrap();
+    let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
+    for words in [
+        "district 1 2 1750 3 district 2 1 70 3 in no district 1 30 0 at large 4 1850 5 total 4 1850 11",
+        "at least 3.33% of the votes there",
+        "No share of the votes takes all",
+        "district 2 is far smaller",
+        "Tally cannot apply",
+    ] {
+        assert!(said.contains(words), "{words}: {said}");
+    }
+    for (answer, line) in [
+        ("plurality", "most-votes"),
+        ("Most votes in each district", "most-votes-by-part"),
+        ("never", "largest-fraction"),
+    ] {
+        folder
+            .import(
+                TWO_DISTRICTS,
+                line,
+                &format!("{plan} --winner-takes-all '{answer}'"),
+            )
+            .unwrap();
+        assert!(
+            folder
+                .text(&format!("{line}/rules.txt"))
+                .contains(&format!("at-large 5\ndelegates rounding {line}\n"))
+        );
+    }
+    for answer in ["yes", "majority in each district", "40%"] {
+        assert!(
+            folder
+                .import(
+                    TWO_DISTRICTS,
+                    "none",
+                    &format!("{plan} --winner-takes-all '{answer}'")
+                )
+                .is_err()
+        );
+    }
+}
+
+#[test]
+fn import_proposes_what_a_line_means_and_the_organiser_decides() {
+    let folder = Folder::new();
+    let ballot = format!("{VOTE} --candidate 'All others' --candidate 'None of the above'");
+    let said = folder.import(TWO_DISTRICTS, "proposed", &ballot).unwrap();
+    assert!(
+        said.contains("give --line 'All others=candidate'"),
+        "{said}"
+    );
+    assert!(
+        folder
+            .text("proposed/rules.txt")
+            .contains("\nline above never\nline others several\ngroup")
+    );
+    let choices = "--line 'none of the above=candidate' --line Elm=never";
+    folder
+        .import(TWO_DISTRICTS, "chosen", &format!("{ballot} {choices}"))
+        .unwrap();
+    assert!(
+        folder
+            .text("chosen/rules.txt")
+            .contains("ballots\nline elm never\nline others several\ngroup")
+    );
+    let why = folder.import(
+        TWO_DISTRICTS,
+        "unknown",
+        &format!("{ballot} --line Fir=never"),
+    );
+    assert!(why.unwrap_err().contains("no line `Fir`"));
 }

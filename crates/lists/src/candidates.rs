@@ -1,9 +1,9 @@
 //! Reads the candidates' names, and makes the rules with them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use caucus::Rules;
+use caucus::{LineKind, Rules};
 use client_core::cause::causes;
 use spreadsheet::{Likeness, Table};
 use text::NotText;
@@ -11,7 +11,7 @@ use text::NotText;
 use crate::error::{ListError, Result};
 use crate::import::{
     Ballot, CandidateColumns, Contest, ContestColumns, DelegateSettings, Night, Sheets, Winning,
-    doubtful_line_warnings, heading, is_no_candidate, is_question,
+    doubtful_line_warnings, heading, is_no_candidate, is_question, proposed_kind,
 };
 use crate::{Warn, names};
 
@@ -41,13 +41,13 @@ pub fn rules_of_contests(
     night: Night,
     contests: &[Contest],
     sheets: &Sheets,
-    ballot: &Ballot,
+    (ballot, kinds): (&Ballot, &LineKinds),
     warn: Warn,
 ) -> Result<Rules> {
     let name_lists: Vec<&[String]> = contests.iter().map(|it| it.candidates.as_slice()).collect();
-    warn_of_non_candidates(&name_lists, warn);
+    warn_of_non_candidates(&name_lists, kinds, warn);
     let rules = night.rules_of_contests(contests, sheets, ballot);
-    rules.map_err(|why| {
+    rules.map(|it| with_kinds(it, kinds)).map_err(|why| {
         let mentions_threshold = why.contains("threshold");
         let failure = ListError::new("cannot make a rule file").why([why]);
         if mentions_threshold {
@@ -64,21 +64,42 @@ pub fn rules_of_contests(
 pub fn rules_of_one_contest(
     night: Night,
     names: &[String],
-    ballot: &Ballot,
+    (ballot, kinds): (&Ballot, &LineKinds),
     winning: Winning,
     warn: Warn,
 ) -> Result<Rules> {
-    warn_of_non_candidates(&[names], warn);
+    warn_of_non_candidates(&[names], kinds, warn);
     let rules_error = |why| ListError::new("cannot make a rule file").why([why]);
     let rules = night.rules_won_by(names, ballot, winning);
     let rules = rules.map_err(rules_error)?;
     names::parse_rules(&rules.to_string()).map_err(|error| rules_error(error.what))?;
-    Ok(rules)
+    Ok(with_kinds(rules, kinds))
+}
+
+/// What the organiser has said about lines, by their names.
+pub type LineKinds = BTreeMap<String, LineKind>;
+
+fn with_kinds(rules: Rules, kinds: &LineKinds) -> Rules {
+    rules.with_line_kinds(|it| {
+        kinds
+            .get(&it.name)
+            .copied()
+            .unwrap_or_else(|| proposed_kind(&it.name))
+    })
 }
 
 /// Names the lines that do not become candidates, and those that perhaps should not.
-fn warn_of_non_candidates(contests: &[&[String]], warn: Warn) {
-    for warning in doubtful_line_warnings(contests) {
+fn warn_of_non_candidates(contests: &[&[String]], kinds: &LineKinds, warn: Warn) {
+    let unsettled = contests.iter().map(|names| {
+        names
+            .iter()
+            .filter(|it| !kinds.contains_key(*it))
+            .cloned()
+            .collect()
+    });
+    let unsettled: Vec<Vec<String>> = unsettled.collect();
+    let unsettled: Vec<&[String]> = unsettled.iter().map(Vec::as_slice).collect();
+    for warning in doubtful_line_warnings(&unsettled) {
         warn(&warning);
     }
     let names = contests.iter().copied().flatten().map(String::as_str);

@@ -69,6 +69,20 @@ impl<'a> PrecinctFile<'a> {
         })
     }
 
+    /// Finds the congressional districts under a heading such as `CONGDIST`. They divide counties, so they are read only
+    /// if `are_needed`; otherwise the column's name is returned.
+    pub fn find_districts(&mut self, are_needed: bool) -> Option<String> {
+        let is_chosen = self
+            .choices
+            .iter()
+            .any(|it| it.kind() == ColumnKind::District);
+        let index = Columns::congressional_column(&self.table).filter(|_| !is_chosen)?;
+        if are_needed {
+            self.columns.set(ColumnKind::District, vec![index]);
+        }
+        (!self.columns.uses(index)).then(|| Columns::label(&self.table, index))
+    }
+
     /// The guess, for a person to confirm.
     pub fn guessed_columns(&self) -> GuessedColumns {
         let mut kinds = self.night.columns().to_vec();
@@ -142,6 +156,10 @@ fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Result<Colu
     let columns = Columns::guess(table, night, choices)
         .map_err(|what| column_error(&what, "correct --column WHAT=HEADER or leave it out"))?;
     match columns.missing(night) {
+        Some(what) if table.sheet().is_some() => Err(column_error(
+            what,
+            "if another sheet has the list, give --sheet NAME; otherwise add the column, or name it with --column WHAT=HEADER",
+        )),
         Some(what) => Err(column_error(
             what,
             "add the column to the list, or name it with --column WHAT=HEADER",

@@ -60,6 +60,13 @@ pub fn is_sum_label(words: &[String], is_county_word: impl Fn(&str) -> bool) -> 
     words.iter().any(is_sum_word) && words.iter().all(|it| is_sum_word(it) || is_optional(it))
 }
 
+/// Whether these words name an area and then its sum, or the other way round: `ward 3 total`, `total for york county`.
+pub fn is_sum_of_area(words: &[String]) -> bool {
+    let is_area = |word: &String| ["county", "parish", "condado"].contains(&word.as_str());
+    words.last().is_some_and(is_sum_word)
+        || words.iter().any(is_sum_word) && words.iter().any(is_area)
+}
+
 /// Whether only a sum has this word.
 pub fn is_sum_word(word: impl AsRef<str>) -> bool {
     SUM_WORDS.contains(&word.as_ref())

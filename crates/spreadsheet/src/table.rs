@@ -37,7 +37,7 @@ use source::Source;
 /// The endings of tables in a folder.
 const EXTENSIONS: [&str; 4] = ["csv", "xlsx", "xls", "ods"];
 
-/// A file whose header has every required column, and whose rows are as long as the header.
+/// A file whose header has every required column. If any is required, the rows are as long as the header.
 #[derive(Debug)]
 pub struct Table {
     file: String,
@@ -48,6 +48,8 @@ pub struct Table {
     columns: Vec<String>,
     rows: Vec<Record>,
     decimal_mark: DecimalMark,
+    /// The lines that ended before the last named column.
+    short_lines: Vec<u64>,
     /// Lines above the header.
     pub skipped: Option<SkippedLines>,
 }
@@ -140,13 +142,14 @@ impl Table {
         let width = widths.fold(header.filled_width(), usize::max);
         let names = header.cells.iter().take(width);
         let names: Vec<String> = names.map(|name| one_line(name)).collect();
-        let table = Self {
+        let mut table = Self {
             file: file.to_owned(),
             source,
             columns: names.iter().map(|name| normalize(name)).collect(),
             header: names,
             rows,
             decimal_mark: DecimalMark::Point,
+            short_lines: Vec::new(),
             skipped: body.skipped.map(|(first, last)| SkippedLines {
                 file: file.to_owned(),
                 first,
@@ -159,6 +162,12 @@ impl Table {
                 0 => return Err(table.field_error(header.line, name, FieldError::NoColumn)),
                 _ => return Err(table.field_error(header.line, name, FieldError::ColumnTwice)),
             }
+        }
+        let is_short =
+            |row: &&mut Record| spec.columns.is_empty() && row.cells.len() < header.filled_width();
+        for row in table.rows.iter_mut().filter(is_short) {
+            row.cells.resize(header.filled_width(), String::new());
+            table.short_lines.push(row.line);
         }
         for row in &table.rows {
             table.check_length(row, &header)?;
@@ -186,8 +195,20 @@ impl Table {
     /// What was left out of the file: other sheets, and lines above the header. Also what is read differently from how a
     /// spreadsheet shows it: hidden rows and columns, formulas without a value, and numbers without their format.
     pub fn warnings(&self) -> impl Iterator<Item = String> {
-        let source_warnings = self.source.warnings().iter();
+        const MAX_LISTED: usize = 8;
+        let lines: Vec<String> = self
+            .short_lines
+            .iter()
+            .take(MAX_LISTED)
+            .map(u64::to_string)
+            .collect();
+        let short_rows = (!lines.is_empty()).then(|| {
+            let (count, lines) = (caucus::counted(self.short_lines.len(), "line"), lines.join(", "));
+            format!("the last cells are missing in {count}, and are read as empty; check that none is missing further left, first in line {lines}")
+        });
+        let source_warnings = self.source.warnings().iter().cloned();
         source_warnings
+            .chain(short_rows)
             .map(|warning| format!("`{}`: {warning}", self.file))
             .chain(self.skipped.as_ref().map(ToString::to_string))
     }

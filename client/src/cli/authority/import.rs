@@ -4,6 +4,7 @@
 mod ballot;
 mod change_sheet;
 mod delegates;
+mod line_kinds;
 mod partial_count;
 mod precincts;
 mod questions;
@@ -12,7 +13,7 @@ mod winning_rule;
 
 use std::path::{Path, PathBuf};
 
-use caucus::{Rules, Telephone};
+use caucus::{Roster, Rules, Telephone};
 use ceremony::size;
 use clap::Args;
 use jiff::tz::TimeZone;
@@ -23,6 +24,7 @@ use lists::import::{self, DelegateSettings, Night, Winning};
 use self::ballot::BallotOptions;
 pub(crate) use self::ballot::Defaults;
 use self::delegates::DelegateOptions;
+use self::line_kinds::LineOptions;
 use self::partial_count::PartialOptions;
 use self::precincts::PrecinctOptions;
 pub(crate) use self::result::ImportResult;
@@ -116,6 +118,8 @@ pub(crate) struct ImportOptions {
     winning: WinningOptions,
     #[command(flatten)]
     delegates: DelegateOptions,
+    #[command(flatten)]
+    lines: LineOptions,
     #[command(flatten)]
     partial: PartialOptions,
     #[command(flatten)]
@@ -227,25 +231,28 @@ impl ImportOptions {
         let contests = contests.map(|it| ContestFile::read(it, tab, warn));
         let contests = contests.transpose()?;
         let contests = contests.as_ref();
-        let (reading, mut roster, (mut contest_list, sheets)) = self
-            .precincts
-            .read(file, night, contests, self.yes, output)?;
-        if self.ballot.has_canary(defaults) {
-            roster = import::with_canary(&roster, night).map_err(|why| {
-                Failure::usage("cannot add the canary")
-                    .why(why)
-                    .advise("give --no-canary")
-            })?;
-        }
-        size::check_units(&roster, DEFAULT_NAME, DEFAULT_VOUCHERS)
-            .or_fail(Exit::Usage, "the list is too long for one election")?;
+        let (reading, roster, (mut contest_list, sheets)) = self.precincts.read(
+            file,
+            (night, contests),
+            self.may_need_districts(contests),
+            self.yes,
+            output,
+        )?;
+        let mut roster = self.checked_roster(roster, night, defaults)?;
         let (rules, mut settings) = match contests {
             Some(_) => {
                 contest_file::warn_of_unassigned_districts(&contest_list, &sheets, warn);
                 self.ask_thresholds(&mut contest_list, output)?;
-                let ballot = self.ballot.ballot(night, &[], defaults, dialogue)?;
-                let rules =
-                    candidates::rules_of_contests(night, &contest_list, &sheets, &ballot, warn)?;
+                let ballot = self.ballot.ballot(night, defaults, dialogue)?;
+                let names = contest_list.iter().flat_map(|it| &it.candidates);
+                let kinds = self.lines.choose((night, names), None, dialogue)?;
+                let rules = candidates::rules_of_contests(
+                    night,
+                    &contest_list,
+                    &sheets,
+                    (&ballot, &kinds),
+                    warn,
+                )?;
                 (rules, self.delegates_of(&contest_list)?)
             }
             None => self.rules(night, defaults, output)?,
@@ -253,10 +260,11 @@ impl ImportOptions {
         let rules = self
             .partial
             .apply_or_ask(rules, night, &settings, dialogue)?;
-        if settings == [DelegateSettings::default()] && dialogue.is_some_and(Output::can_ask) {
-            settings = vec![delegates::ask(&rules, &roster, output)?];
+        if dialogue.is_some_and(Output::can_ask) {
+            delegates::ask(&rules, &roster, &mut settings, output)?;
         }
         let rules = delegates::apply(rules, &roster, &settings, None)?;
+        delegates::check_district_cells(&rules, &reading)?;
         let rules = self.with_telephone(rules, output)?;
         let rules = safeguards::set_enabled(rules, defaults == Defaults::Recommended);
         if rules.has_contests() {
@@ -272,6 +280,39 @@ impl ImportOptions {
         };
         imported.say_county_map_status(output);
         Ok(imported)
+    }
+
+    /// The roster with the test line, if it gets one. Refuses one that is too long.
+    fn checked_roster(
+        &self,
+        mut roster: Roster,
+        night: Night,
+        defaults: Defaults,
+    ) -> Outcome<Roster> {
+        if self.ballot.has_canary(defaults) {
+            roster = import::with_canary(&roster, night).map_err(|why| {
+                Failure::usage("cannot add the canary")
+                    .why(why)
+                    .advise("give --no-canary")
+            })?;
+        }
+        size::check_units(&roster, DEFAULT_NAME, DEFAULT_VOUCHERS)
+            .or_fail(Exit::Usage, "the list is too long for one election")?;
+        Ok(roster)
+    }
+
+    /// Whether delegates go by district, or a person may still say so.
+    fn may_need_districts(&self, contests: Option<&ContestFile<'_>>) -> bool {
+        let in_table = contests
+            .iter()
+            .flat_map(|it| &it.contests)
+            .map(|it| it.delegates.clone());
+        let mut parts = in_table
+            .chain([self.delegates.flag_values()])
+            .filter_map(|it| it.parts)
+            .peekable();
+        let may_be_asked = !self.yes && contests.is_none() && parts.peek().is_none();
+        may_be_asked || parts.any(|it| it.to_lowercase().contains("district"))
     }
 
     fn night(&self, output: Output) -> Outcome<Night> {
@@ -313,7 +354,8 @@ impl ImportOptions {
             delegates
         });
         let dialogue = (!self.yes).then_some(output);
-        let ballot = self.ballot.ballot(night, &names, defaults, dialogue)?;
+        let ballot = self.ballot.ballot(night, defaults, dialogue)?;
+        let kinds = self.lines.choose((night, names.iter()), None, dialogue)?;
         let is_question = import::is_question(&names) && !night.awards();
         // The text of a question may speak of seats, and a caucus has none.
         let title = ballot.title.as_deref();
@@ -326,7 +368,8 @@ impl ImportOptions {
                 "give --needs majority or --needs 2/3, or --needs none if it is only a poll";
             winning_rule::ask_threshold(&mut winning, name, dialogue, remedy)?;
         }
-        let rules = candidates::rules_of_one_contest(night, &names, &ballot, winning, warn)?;
+        let rules =
+            candidates::rules_of_one_contest(night, &names, (&ballot, &kinds), winning, warn)?;
         Ok((rules, vec![delegates]))
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Method, Roster, Rules, SheetId, listed};
+use caucus::{LineKind, Method, Roster, Rules, SheetId, listed};
 use proto::v1;
 
 use super::Facts;
@@ -27,6 +27,7 @@ pub(crate) fn winning_rules(rules: &Rules, roster: &Roster) -> Vec<String> {
         rules.has_contests()
             || contest_rules.method() != Method::default()
             || contest_rules.delegate_rule().is_some()
+            || marked_lines(contest_rules).next().is_some()
     });
     let lines = contests.map(|contest_rules| {
         let name = contest_rules
@@ -54,15 +55,35 @@ pub(crate) fn winning_rules(rules: &Rules, roster: &Roster) -> Vec<String> {
             ""
         };
         let split = split.unwrap_or_default();
+        let marked: String = marked_lines(contest_rules).collect();
         match contest_rules.delegate_rule() {
             Some(it) => format!(
-                "{name}: {} The votes are those of {precincts}{split}.",
+                "{name}: {} The votes are those of {precincts}{split}{marked}.",
                 it.in_words()
             ),
-            None => format!("{name}: {method}, in {precincts}{split}{remark}"),
+            None => format!("{name}: {method}, in {precincts}{split}{remark}{marked}"),
         }
     });
     lines.collect()
+}
+
+fn marked_lines(rules: &Rules) -> impl Iterator<Item = String> {
+    let groups = rules
+        .groups()
+        .iter()
+        .filter(|it| it.id.can_lead() && !rules.can_lead(&it.id));
+    groups.map(|it| format!("; “{}” {}", it.name, line_meaning(rules.line_kind(&it.id))))
+}
+
+/// The words that follow the name of such a line.
+pub(crate) fn line_meaning(kind: LineKind) -> &'static str {
+    if kind == LineKind::SeveralPeople {
+        "stands for several people, so the party must decide if it wins anything"
+    } else if kind == LineKind::NeverWins {
+        "has votes that count, but never wins"
+    } else {
+        "can win like a candidate"
+    }
 }
 
 /// Adds the contests and the sheets, if the election has any.

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use caucus::{ContestId, Group, GroupId, TOKEN_MAX};
-use text::{is_listed_word, words};
+use caucus::{ContestId, Group, GroupId, LineKind, TOKEN_MAX};
+use text::{has_listed_word, is_listed_word, words};
 
 use super::ids::short_id;
 
@@ -103,7 +103,9 @@ fn guess_answer_id(name: &str) -> Option<&'static str> {
         | "approved" | "accept" | "accepted" | "adopt" | "adopted" | "support" => Some("yes"),
         "no" | "against" | "nay" | "nays" | "noes" | "contra" | "reject" | "rejected"
         | "disapprove" | "disapproved" | "oppose" | "opposed" => Some("no"),
-        "abstain" | "abstained" | "abstention" | "abstentions" | "abstencion" => Some("abstain"),
+        "abstain" | "abstained" | "abstention" | "abstentions" | "abstencion" | "present" => {
+            Some("abstain")
+        }
         _ => None,
     })
 }
@@ -125,6 +127,26 @@ pub fn is_write_ins(name: &str) -> bool {
     name_words.retain(|word| !is_listed_word(word, FILLER_WORDS));
     let names = "writein writeins scattering scatterings scattered candidatosnoregistrados";
     is_listed_word(&name_words.concat(), names)
+}
+
+/// What the name of a line suggests: `Other candidates` are several people, and `None of these` never wins.
+pub fn proposed_kind(name: &str) -> LineKind {
+    let words = words(name);
+    let others = "other others otro otros otra otras else misc miscellaneous various remaining";
+    let fillers = "all any the and or candidate candidates candidatos candidatas name names people person persons someone somebody \
+                   anyone vote votes minor party parties write in ins writein combined total not listed";
+    let is_others = |word: &String| is_listed_word(word, others) || is_listed_word(word, fillers);
+    if is_write_ins(name) || has_listed_word(&words, others) && words.iter().all(is_others) {
+        LineKind::SeveralPeople
+    } else if words
+        .first()
+        .is_some_and(|it| is_listed_word(it, "none nota nobody neither ninguno ninguna nadie"))
+        || is_listed_word(&words.concat(), "noone nocandidate")
+    {
+        LineKind::NeverWins
+    } else {
+        LineKind::Candidate
+    }
 }
 
 /// Whether these are the answers to a question, such as `Yes` and `No`.
@@ -176,7 +198,10 @@ fn number_groups(groups: &mut [Group]) -> Result<(), String> {
 /// The id of a candidate who is added to `existing`: the last name, or the whole name if that id is taken.
 pub fn added_id(name: &str, existing: &[Group]) -> Option<GroupId> {
     let ordered_id = |text: String| continue_order(GroupId::parse(&text).ok()?, existing);
-    let base_id = Some(last_name(name)).filter(|id| !id.is_empty() || words(name).is_empty());
+    let names: Vec<String> = existing.iter().map(|it| it.name.clone()).collect();
+    let abstention = guess_answer_id(name).filter(|it| *it == "abstain" && is_question(&names));
+    let base_id = Some(abstention.map_or_else(|| last_name(name), str::to_owned))
+        .filter(|id| !id.is_empty() || words(name).is_empty());
     let base_id =
         base_id.unwrap_or_else(|| format!("name-{:02}", existing.len().saturating_add(1)));
     let (id, full_id) = (ordered_id(base_id)?, ordered_id(latin_id(name)));

@@ -143,6 +143,10 @@ impl ColumnKind {
     /// Whether a header is what some states call such a column.
     pub(super) fn is_regional_heading(self, header: &[String]) -> bool {
         let letters = header.concat();
+        let letters = ["text", "desc", "description"]
+            .iter()
+            .find_map(|it| letters.strip_suffix(it))
+            .unwrap_or(&letters);
         let is_in = |names: &str| names.split(", ").any(|it| it.replace(' ', "") == letters);
         self == Self::Name && is_in(REGIONAL_PRECINCT_HEADINGS)
             || self == Self::County && is_in(REGIONAL_COUNTY_HEADINGS)

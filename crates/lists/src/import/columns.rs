@@ -39,6 +39,11 @@ impl Choice {
     /// The same for a list with columns of these kinds.
     pub fn among(kinds: &[ColumnKind], text: &str) -> Result<Self, String> {
         let (word, header) = text.split_once('=').unwrap_or((text, ""));
+        let word = if word.trim() == "precinct" {
+            "name"
+        } else {
+            word
+        };
         let kind_names: Vec<String> = kinds.iter().map(ToString::to_string).collect();
         let kind_names = kind_names.join(", ");
         let is_named = |kind: &ColumnKind| text.contains('=') && kind.to_string() == word.trim();
@@ -141,7 +146,7 @@ impl Columns {
         indexes.collect::<Result<_, _>>().map(Self)
     }
 
-    pub(super) fn set(&mut self, kind: ColumnKind, indexes: Vec<usize>) {
+    pub(crate) fn set(&mut self, kind: ColumnKind, indexes: Vec<usize>) {
         self.0.insert(kind, indexes);
     }
 

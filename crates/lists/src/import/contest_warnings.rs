@@ -164,8 +164,8 @@ pub fn doubtful_line_warnings(contests: &[&[String]]) -> Vec<String> {
         lines().filter(|it| !is_write_ins(it) && !is_no_candidate(it) && !is_abstention(it));
     let name_warning = quote_names(lines.filter(is_doubtful).map(String::as_str)).map(|names| {
         format!(
-            "each of these lines counts as one candidate, who can win: {names}; if one stands for many names, call it \
-             `Write-ins`; if it must never win, call it `Abstain` or delete it"
+            "each of these lines counts as one candidate, who can win: {names}; if one stands for several people, give \
+             --line NAME=several; if it must never win, give --line NAME=never"
         )
     });
     let merge_warnings = races().filter_map(|names| {

@@ -1,9 +1,11 @@
 //! Reads what cells and options say about the national delegates of a contest.
 
 use caucus::{Base, DelegateRounding, DelegateRule, DistrictId};
-use text::words;
+use text::{has_listed_word, is_listed_word, words};
 
 use super::winning::Threshold;
+
+const CONDITION_WORDS: &str = "if unless";
 
 /// What was stated about a contest's national delegates.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -23,18 +25,61 @@ impl DelegateSettings {
     pub fn from_cells(cells: [&str; 4]) -> Result<Self, String> {
         let [parts, threshold, takes_all, rounding] =
             cells.map(|it| Some(it).filter(|it| !it.is_empty()));
-        Ok(Self {
+        let others = Self {
             parts: parts.map(|it| text::without_exponent(it).unwrap_or_else(|| it.to_owned())),
             threshold: threshold.map(Self::parse_share).transpose()?,
-            takes_all: takes_all.map(Self::parse_share).transpose()?,
+            takes_all: None,
             rounding: rounding.map(Self::parse_rounding).transpose()?,
+        };
+        Ok(takes_all
+            .map(Self::parse_takes_all)
+            .transpose()?
+            .unwrap_or_default()
+            .or(others))
+    }
+
+    /// Reads who takes all delegates: a share, `never`, `most votes` or `most votes in each district`.
+    #[doc(hidden)]
+    pub fn parse_takes_all(text: &str) -> Result<Self, String> {
+        let mut words = words(text);
+        words.retain(|it| !is_listed_word(it, "the a simple with candidate winner takes take all wins and in by per each every for of whole vote votes congressional"));
+        let (by_part, by_state) = ("district districts cd part", "state statewide");
+        let is_by_part = has_listed_word(&words, by_part);
+        words.retain(|it| !is_listed_word(it, by_part) && !is_listed_word(it, by_state));
+        let rounding = if is_by_part {
+            DelegateRounding::MostVotesByPart
+        } else {
+            DelegateRounding::MostVotes
+        };
+        let rounding = is_listed_word(&words.concat(), "plurality most highest firstplace")
+            .then_some(rounding);
+        let takes_all = match Self::parse_share(text) {
+            _ if rounding.is_some() => Threshold::Plurality,
+            Ok(Threshold::Share(share)) if share.of(2) < 2 => {
+                return Err(format!(
+                    "two candidates could reach `{text}`; the share that takes all must be more than half"
+                ));
+            }
+            Ok(share) => share,
+            Err(why) if has_listed_word(&words, CONDITION_WORDS) => return Err(why),
+            Err(_) => {
+                return Err(format!(
+                    "`{text}` does not say who takes all; write `most votes`, `most votes in each district`, a share of the whole state's \
+                 votes such as `majority` or `60%`, or `never`"
+                ));
+            }
+        };
+        Ok(Self {
+            takes_all: Some(takes_all),
+            rounding,
+            ..Self::default()
         })
     }
 
     /// Reads a share of the votes. The error has the forms that are understood.
     pub fn parse_share(text: &str) -> Result<Threshold, String> {
         match Threshold::parse(text) {
-            _ if ["never", "no"].contains(&words(text).concat().as_str()) => {
+            _ if ["never", "no", "0", "00", "na"].contains(&words(text).concat().as_str()) => {
                 Ok(Threshold::Plurality)
             }
             Ok(share)
@@ -44,12 +89,12 @@ impl DelegateSettings {
             {
                 Ok(share)
             }
-            _ if words(text).iter().any(|it| it == "if" || it == "unless") => Err(format!(
+            _ if has_listed_word(&words(text), CONDITION_WORDS) => Err(format!(
                 "`{text}` has a condition, and Tally cannot apply one; without it the delegates may be wrong, \
                  so read \"What Tally cannot apply\" in the manual's page on delegates"
             )),
             Ok(_) | Err(_) => Err(format!(
-                "`{text}` is not a share of the votes; write `15%`, `more than 10%`, `1/20`, `majority` or `none`"
+                "`{text}` is not a share of the votes; write `15%`, `more than 12.5%`, `1/3`, `majority` or `none`"
             )),
         }
     }
@@ -100,9 +145,14 @@ impl DelegateSettings {
         let is_none = |text: &str| ["", "none", "0"].contains(&words(text).concat().as_str());
         let mut rule = match (self.parts.as_deref(), old_rule.cloned()) {
             (Some(text), _) if is_none(text) => return Ok(None),
-            (Some(text), rule) => rule.unwrap_or_default().with_parsed_seats(text, districts).map_err(|why| {
-                format!("{why}. Every part is divided in proportion, so leave out officers who go to the winner")
-            })?,
+            (Some(text), rule) => rule
+                .unwrap_or_default()
+                .with_parsed_seats(text, districts)
+                .map_err(|why| {
+                    format!(
+                        "{why}. All parts follow one rule, so leave out officers who follow another"
+                    )
+                })?,
             (None, Some(rule)) => rule,
             (None, None) if *self == Self::default() => return Ok(None),
             (None, None) => {
@@ -115,7 +165,10 @@ impl DelegateSettings {
         rule.takes_all = self
             .takes_all
             .map_or(rule.takes_all, Threshold::required_share);
-        rule.rounding = self.rounding.unwrap_or(rule.rounding);
+        // Another answer about who takes all replaces `most votes`.
+        let old_rounding =
+            Some(rule.rounding).filter(|it| it.is_proportional() || self.takes_all.is_none());
+        rule.rounding = self.rounding.or(old_rounding).unwrap_or_default();
         Ok(Some(rule))
     }
 }

@@ -1,10 +1,14 @@
-//! Recognises contests that are one district of an office, and the column that gives each precinct its district.
+//! Reads districts: in the names of contests, in the headings of columns, and in cells.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use caucus::DistrictId;
 use text::{has_listed_word, is_listed_word};
 
+use super::column_kind::header_words;
 use super::contest_ids::name_key;
+use super::list::NamedLine;
+use super::precinct::Precinct;
 
 const DISTRICT_NOUNS: &str = "district dist distrito ward hd sd cd ld";
 
@@ -75,15 +79,90 @@ pub(super) fn numbers_in(cell: &str) -> BTreeSet<String> {
         .collect()
 }
 
-/// `12` for `012`, `hd12` and `12th`. `12a` and `b` stay.
 fn district_number(word: &str) -> Option<String> {
-    let Some(start) = word.find(|character: char| character.is_ascii_digit()) else {
-        return (word.len() == 1).then(|| word.to_owned());
+    DistrictId::number_in(word).map(str::to_owned)
+}
+
+/// Whether a heading is such as `CONGDIST`, `US Congress`, `CG` or `CD 2022`.
+pub(super) fn is_congressional_heading(heading: &str) -> bool {
+    let words = header_words(
+        &heading
+            .replace('.', "")
+            .replace(|it: char| it.is_ascii_digit(), " "),
+    );
+    let mut office = office_words(&words);
+    office.retain(|word| !is_listed_word(word, "id code num nbr name"));
+    office.iter().eq(["congress"]) && words != ["us"]
+}
+
+/// Gives all cells that mean one district its commonest spelling. Empties those that have several districts or words
+/// such as `N/A`, and returns them.
+pub(super) fn unify_districts(precincts: &mut [Precinct]) -> Vec<NamedLine> {
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    for precinct in precincts.iter().filter(|it| !it.district.is_empty()) {
+        let count = counts.entry(precinct.district.clone()).or_default();
+        *count = count.saturating_add(1);
+    }
+    let numbered = counts
+        .iter()
+        .filter(|(cell, _)| numbered_district(cell).is_some());
+    let is_numbered =
+        numbered.map(|(_, count)| count).sum::<usize>() > counts.values().sum::<usize>() / 2;
+    // `North 1` and `South 1` are two districts, but `IA-01` and `1` are one.
+    let prefixed: BTreeSet<_> = counts
+        .keys()
+        .filter_map(|it| numbered_district(it))
+        .filter(|it| !it.1.is_empty())
+        .collect();
+    let key = |cell: &str| match numbered_district(cell) {
+        Some(district) if prefixed.iter().filter(|it| it.0 == district.0).count() > 1 => {
+            Some(district)
+        }
+        Some((number, _)) => Some((number, String::new())),
+        None if counts.len() > 1 && (is_numbered || names_no_single_district(cell)) => None,
+        None => Some((String::new(), name_key(cell).concat())),
     };
-    let digits = word.get(start..)?.trim_start_matches('0');
-    let mut suffixes = ["st", "nd", "rd", "th"].into_iter();
-    let without_suffix = suffixes.find_map(|it| digits.strip_suffix(it));
-    Some(without_suffix.unwrap_or(digits).to_owned())
+    let keys: BTreeMap<&String, _> = counts
+        .keys()
+        .filter_map(|it| Some((it, key(it)?)))
+        .collect();
+    let mut by_count: Vec<_> = keys.iter().collect();
+    by_count.sort_by_key(|(cell, _)| (counts.get(**cell), std::cmp::Reverse(cell.len())));
+    let spellings: BTreeMap<_, _> = by_count
+        .into_iter()
+        .map(|(cell, key)| (key, *cell))
+        .collect();
+    let mut unclear = Vec::new();
+    for precinct in precincts.iter_mut().filter(|it| !it.district.is_empty()) {
+        let text = std::mem::take(&mut precinct.district);
+        match keys.get(&text).and_then(|key| spellings.get(key)) {
+            Some(spelling) => precinct.district.clone_from(spelling),
+            None => unclear.push(NamedLine {
+                line: precinct.line,
+                text,
+            }),
+        }
+    }
+    unclear
+}
+
+/// The only number of a cell, which is not 0, and the letters before it that are not just `CD` or `District`.
+fn numbered_district(cell: &str) -> Option<(String, String)> {
+    let mut numbers = numbers_in(cell);
+    numbers.retain(|it| it.is_empty() || it.contains(|it: char| it.is_ascii_digit()));
+    let number = numbers
+        .pop_first()
+        .filter(|it| !it.is_empty() && numbers.is_empty())?;
+    let mut prefix = office_words(&name_key(
+        cell.split(|it: char| it.is_ascii_digit()).next()?,
+    ));
+    prefix.remove("congress");
+    Some((number, prefix.into_iter().collect()))
+}
+
+fn names_no_single_district(cell: &str) -> bool {
+    let words = "0 00 na none unknown tbd all both multiple several various split mail absentee statewide and";
+    cell.contains([',', ';', '/', '&', '+', '?']) || has_listed_word(&name_key(cell), words)
 }
 
 /// The words of an office in one spelling. Congress has one word, so that it never passes for a state's house.
@@ -94,7 +173,18 @@ fn office_words(words: &[String]) -> BTreeSet<String> {
         "hd" | "rep" | "representative" | "representatives" => Some("house"),
         "sd" | "senator" => Some("senate"),
         "ld" | "leg" | "legis" | "legislative" => Some("legislature"),
-        "cd" | "congressional" | "us" | "united" => Some("congress"),
+        "cd"
+        | "cg"
+        | "cong"
+        | "congdist"
+        | "congdistrict"
+        | "congressional"
+        | "congressionaldistrict"
+        | "us"
+        | "uscd"
+        | "uscong"
+        | "ushouse"
+        | "united" => Some("congress"),
         other => Some(other),
     });
     let mut words: BTreeSet<String> = normalized.map(str::to_owned).collect();

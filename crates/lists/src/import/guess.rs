@@ -7,6 +7,7 @@ use super::column_kind::ColumnKind::{
     self, Chair, Contests, County, Id, Name, Phone, Surname, Voters,
 };
 use super::columns::{Choice, Columns};
+use super::districts::is_congressional_heading;
 use super::night::Night;
 use super::profile::ColumnProfile;
 
@@ -32,7 +33,20 @@ impl Columns {
         number_columns.retain(|it| !self.uses(it.index) && it.sum().is_some());
         let describe = |it: &ColumnProfile<'_>| {
             let label = Self::label(table, it.index);
-            format!("`{label}` ({} in all)", it.sum().unwrap_or(0))
+            // The rows of totals must not count.
+            let mut columns = self.clone();
+            columns.set(Voters, vec![it.index]);
+            let list = super::list(table, &columns, Night::Vote, |_| None).ok();
+            let sum = list.map(|it| {
+                it.precincts
+                    .iter()
+                    .filter_map(|it| it.size)
+                    .fold(0, u64::saturating_add)
+            });
+            format!(
+                "`{label}` ({} in all)",
+                sum.or_else(|| it.sum()).unwrap_or(0)
+            )
         };
         let other_columns = number_columns.iter().filter(|it| it.may_count_voters());
         let other_columns: Vec<String> = other_columns.copied().map(describe).collect();
@@ -48,6 +62,14 @@ impl Columns {
              --column voters=HEADER, or give --column voters= for none",
             describe(voters)
         ))
+    }
+
+    /// The index of a column whose name and values say that it has the congressional districts.
+    pub(crate) fn congressional_column(table: &Table) -> Option<usize> {
+        let mut columns = table.header().iter().zip(ColumnProfile::all(table));
+        columns.find_map(|(name, it)| {
+            (is_congressional_heading(name) && it.has_district_numbers()).then_some(it.index)
+        })
     }
 
     /// As [`Self::guess`], for a list with columns of these kinds.
@@ -69,6 +91,7 @@ impl Columns {
         guess.prefer_name_to_ward();
         guess.guess_by_values();
         guess.guess_by_regional_headings();
+        guess.guess_areas_as_precincts();
         // A list of chairs may have several rows for a precinct, so its repeats prove less.
         guess.resolve_repeats(!kinds.contains(&Phone));
         guess.guess_regional_county();
@@ -185,6 +208,22 @@ impl<'a> ColumnGuesser<'a> {
         self.assign_first(Name, |column| column.has_regional_heading(Name));
         if self.column_for(Name).is_some() && self.column_for(County).is_none() {
             self.assign_first(County, |column| column.has_regional_heading(County));
+        }
+    }
+
+    /// In a list without precincts, each town or else each county reports for itself.
+    fn guess_areas_as_precincts(&mut self) {
+        if self.column_for(self.columns.key()).is_some() || !self.unchosen_kinds.contains(&Name) {
+            return;
+        }
+        self.assign_first(Name, ColumnProfile::has_one_row_for_each_area);
+        if self.column_for(Name).is_none()
+            && let Some(county) = self
+                .column_for(County)
+                .filter(|it| it.has_one_row_for_each_area())
+        {
+            self.columns.set(Name, vec![county.index]);
+            self.columns.set(Id, vec![county.index]);
         }
     }
 

@@ -6,10 +6,12 @@ use text::{DecimalMark, whole_number_digits};
 use super::Problem;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
+use super::districts;
 use super::joined_rows::{JoinRows, RowsByPrecinct};
 use super::night::Night;
 use super::precinct::Precinct;
 use super::precinct_reader::PrecinctReader;
+use super::profile::is_placeholder;
 use super::row_kinds::{ClassifiedRow, RowKind, classify_rows};
 use super::sums::{self, SumLine};
 
@@ -40,6 +42,9 @@ pub struct Reading {
     pub join: Option<JoinRows>,
     /// Whether the districts were dropped, because the rows of one precinct differ in them.
     pub has_dropped_districts: bool,
+    /// The cells of precincts that have no single district. Such a precinct is in none.
+    #[doc(hidden)]
+    pub unclear_districts: Vec<NamedLine>,
 }
 
 /// A line that a message names.
@@ -83,7 +88,8 @@ pub fn read_precincts(
 ) -> Result<Reading, Vec<Problem>> {
     let classified_rows = classify_rows(table, columns);
     let (rows, mut problems) = read_rows(table, columns, night, &classified_rows);
-    let (sums, precinct_rows) = sums::split_off_sums(&rows);
+    let (sums, mut precinct_rows) = sums::split_off_sums(&rows);
+    let unclear_districts = districts::unify_districts(&mut precinct_rows);
     let rows_by_precinct = RowsByPrecinct::new(table, &precinct_rows);
     let join = join.or_else(|| rows_by_precinct.can_join().then_some(JoinRows::Once));
     let precincts = match join {
@@ -124,6 +130,7 @@ pub fn read_precincts(
         headings: heading_use(&classified_rows, columns),
         join: join.filter(|_| splits > 0),
         has_dropped_districts: join.is_some() && rows_by_precinct.has_several_districts(),
+        unclear_districts,
     })
 }
 
@@ -236,7 +243,7 @@ fn read_numbers(
 /// A number; `None` if it is not known.
 fn read_number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Option<u64>, Problem> {
     let text = columns.cell(row, kind);
-    if ["", "-", "–", "—", "?", "n/a"].contains(&text.to_lowercase().as_str()) {
+    if is_placeholder(text) {
         return Ok(None);
     }
     let digits = whole_number_digits(text, DecimalMark::Point)

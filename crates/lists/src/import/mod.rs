@@ -51,7 +51,7 @@ mod winning;
 
 pub use candidate_columns::CandidateColumns;
 pub use candidates::{
-    added_id, fitted, groups, heading, is_no_candidate, is_question, is_write_ins,
+    added_id, fitted, groups, heading, is_no_candidate, is_question, is_write_ins, proposed_kind,
 };
 pub use chairs::{ChairReading, Clock, chairs, read_chairs};
 pub use column_kind::ColumnKind;

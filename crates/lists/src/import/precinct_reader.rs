@@ -5,6 +5,7 @@ use text::is_digits;
 
 use super::column_kind::ColumnKind::{self, County, District, Id, Name};
 use super::columns::{Columns, join_cells};
+use super::ids::{county_words, short_id};
 use super::mangled_cells::describe_mangling;
 use super::precinct::Precinct;
 use super::row_kinds::ClassifiedRow;
@@ -39,10 +40,17 @@ impl<'a> PrecinctReader<'a> {
         };
         let [name, code, county, district] =
             NAME_KINDS.map(|kind| join_cells(self.columns.places(kind).iter().map(cell_text)));
+        let is_county = [Name, Id]
+            .iter()
+            .all(|it| self.columns.places(*it) == self.columns.places(County));
         Precinct {
             line: row.line(),
+            code: if is_county {
+                short_id(&county_words(&code))
+            } else {
+                code
+            },
             name,
-            code,
             county,
             district,
             ..Precinct::default()

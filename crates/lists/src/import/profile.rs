@@ -6,6 +6,7 @@ use spreadsheet::{Likeness, Table};
 use text::{DecimalMark, has_listed_word, is_listed_word, whole_number_digits};
 
 use super::column_kind::{ColumnKind, header_words};
+use super::districts::numbers_in;
 use super::phone;
 
 /// Fewer rows can all differ by chance.
@@ -34,7 +35,10 @@ impl<'a> ColumnProfile<'a> {
     pub(super) fn all(table: &'a Table) -> Vec<Self> {
         let profile = |(index, name): (usize, &String)| {
             let cells = table.rows().map(|row| row.cell(index));
-            let values: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
+            let mut values: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
+            if values.iter().all(|it| is_placeholder(it)) {
+                values.clear();
+            }
             Self {
                 index,
                 header: header_words(name),
@@ -53,6 +57,7 @@ impl<'a> ColumnProfile<'a> {
             && (self.row_count == 0 || !self.values.is_empty());
         let is_possible = match kind {
             ColumnKind::Name | ColumnKind::Id => may_be_names,
+            ColumnKind::District => self.row_count == 0 || !self.values.is_empty(),
             // A party may hold one caucus in each county.
             ColumnKind::County if is_exact && self.header_has("county parish condado") => {
                 may_be_names
@@ -70,7 +75,6 @@ impl<'a> ColumnProfile<'a> {
                 self.values.is_empty() || !self.values.iter().all(is_text)
             }
             ColumnKind::Delegates
-            | ColumnKind::District
             | ColumnKind::Contests
             | ColumnKind::Chair
             | ColumnKind::Surname
@@ -159,6 +163,23 @@ impl<'a> ColumnProfile<'a> {
             })
     }
 
+    /// Whether each row has a name of its own, as in a list of counties or towns.
+    pub(super) fn has_one_row_for_each_area(&self) -> bool {
+        ColumnKind::County.likeness(&self.header) == Some(Likeness::Exact)
+            && self.has_wordlike_values()
+            && self.distinct_count == self.values.len()
+    }
+
+    /// Whether most rows have the number of a congressional district. No state has more than 53.
+    pub(super) fn has_district_numbers(&self) -> bool {
+        let is_district = |number: &String| number.parse::<u8>().is_ok_and(|it| it <= 53);
+        self.values
+            .iter()
+            .filter(|it| numbers_in(it).iter().any(is_district))
+            .count()
+            > self.row_count / 2
+    }
+
     fn is_nearly_unique(&self) -> bool {
         self.row_count >= MIN_ROWS_FOR_UNIQUE && self.is_most_rows(self.distinct_count)
     }
@@ -171,6 +192,13 @@ impl<'a> ColumnProfile<'a> {
     const fn is_most_rows(&self, rows: usize) -> bool {
         rows.saturating_mul(5) > self.row_count.saturating_mul(4)
     }
+}
+
+/// Whether a cell only says that it has no value.
+pub(super) fn is_placeholder(value: &str) -> bool {
+    ["", "-", "--", "–", "—", "?", "n/a"]
+        .iter()
+        .any(|it| it.eq_ignore_ascii_case(value))
 }
 
 /// Whether a value is more than a code such as `12B`.

@@ -25,7 +25,7 @@ pub(super) enum RowKind {
     Doubtful,
     /// It names the area of the rows below it.
     Heading,
-    /// A remark, or the names of the columns again.
+    /// A remark, a row of dashes, or the names of the columns again.
     Remark,
 }
 
@@ -78,10 +78,13 @@ impl<'a> ClassifiedRow<'a> {
             .iter()
             .take_while(|(column, name)| row.cell(*column).eq_ignore_ascii_case(name));
         let is_header = column_names.count() > filled_cells.len() / 2;
+        let is_ruler = filled_cells
+            .iter()
+            .all(|(column, _)| row.cell(*column).chars().all(|it| "-=_".contains(it)));
         let column = filled_cells.first().map_or(0, |(column, _)| *column);
         Self {
             row,
-            kind: if is_header {
+            kind: if is_header || is_ruler && filled_cells.len() > 1 {
                 RowKind::Remark
             } else {
                 RowKind::Precinct

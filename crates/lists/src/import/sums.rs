@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spreadsheet::{is_sum_label, is_sum_word};
+use spreadsheet::{is_sum_label, is_sum_of_area, is_sum_word};
 use text::words;
 
 use super::Problem;
@@ -59,15 +59,19 @@ impl<'a> Sums<'a> {
     }
 }
 
-/// Removes the rows that are sums of others from a list: those whose name says so, and those without a
-/// name whose number is that of the list or of their county.
+/// Removes the rows that are sums of others from a list: those whose name says so, those whose numbers show it, and
+/// those without a name whose number is that of the list or of their county.
 pub(super) fn split_off_sums(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>) {
     let counties: Vec<Vec<String>> = rows.iter().map(|row| words(&row.county)).collect();
     // A county named `Adair Total` is not a county.
     let counties = counties.iter().filter(|it| !it.iter().any(is_sum_word));
     let counties: BTreeSet<&str> = counties.flatten().map(String::as_str).collect();
-    let (labelled_sums, rows): (Vec<_>, Vec<_>) =
-        rows.iter().partition(|row| is_labelled_sum(row, &counties));
+    let is_labelled = |row: &Precinct| is_labelled_sum(row, &counties);
+    let mut sum_lines = sums_of_runs(rows.iter(), is_labelled);
+    sum_lines.extend(sums_of_runs(rows.iter().rev(), is_labelled));
+    let (labelled_sums, rows): (Vec<_>, Vec<_>) = rows
+        .iter()
+        .partition(|row| is_labelled(row) || sum_lines.contains(&row.line));
     let named_rows = rows.iter().filter(|row| !row.name.is_empty());
     let sums = Sums::new(named_rows.copied());
     let is_unnamed_sum = |row: &&Precinct| {
@@ -91,7 +95,47 @@ pub(super) fn split_off_sums(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>)
 
 fn is_labelled_sum(row: &Precinct, counties: &BTreeSet<&str>) -> bool {
     let words = [words(&row.name), words(&row.code), words(&row.county)].concat();
-    is_sum_label(&words, |word| counties.contains(word))
+    // Results have a row of percentages beside their totals.
+    let is_percentage =
+        row.name.is_empty() && matches!(&words[..], [word] if word.starts_with("percent"));
+    is_percentage
+        || is_sum_label(&words, |word| counties.contains(word))
+        || [&row.name, &row.code, &row.county]
+            .into_iter()
+            .any(|it| is_sum_of_area(&text::words(it)))
+}
+
+/// The lines whose number is the sum of the rows since the last sum, or of all sums before. One such row can be chance,
+/// so it needs a word such as `Total`, unless the list has several and no precinct follows the last.
+fn sums_of_runs<'p>(
+    rows: impl Iterator<Item = &'p Precinct>,
+    is_labelled: impl Fn(&Precinct) -> bool,
+) -> BTreeSet<u64> {
+    let (mut run, mut all) = (PrecinctSum::default(), PrecinctSum::default());
+    let (mut with_word, mut found, mut long_runs) = (BTreeSet::new(), BTreeSet::new(), 0_usize);
+    for row in rows {
+        let has_word = words(&row.name).iter().any(is_sum_word);
+        let summed = if run.precincts == 0 { all } else { run };
+        let is_sum = row.size == Some(summed.size)
+            && summed.size >= MIN_SUSPECT_SIZE
+            && (summed.precincts > 1 || long_runs > 0);
+        if is_sum {
+            found.insert(row.line);
+            with_word.extend(has_word.then_some(row.line));
+            long_runs = long_runs.saturating_add((run.precincts > 1).into());
+        }
+        if is_sum || is_labelled(row) {
+            run = PrecinctSum::default();
+        } else {
+            run.add(row);
+            all.add(row);
+        }
+    }
+    if long_runs > 1 && run.precincts == 0 {
+        found
+    } else {
+        with_word
+    }
 }
 
 /// Finds rows with the name of a precinct and as many people as all others together, in the list or in

@@ -249,6 +249,10 @@ mod tests {
             ("2/3 majority", "at-least 2/3 of votes"),
             ("more than ⅔", "more-than 2/3 of votes"),
             ("0.6", "at-least 60/100 of votes"),
+            ("15.0%", "at-least 15/100 of votes"),
+            ("12,5 %", "at-least 125/1000 of votes"),
+            ("0.0333", "at-least 333/10000 of votes"),
+            ("more than 3.33%", "more-than 333/10000 of votes"),
         ] {
             let read = Winning::from_cells(["1.0", "", cell]).unwrap();
             assert_eq!(lines(read), format!("needs {expected};"), "{cell}");

@@ -1,10 +1,10 @@
 //! The options for the title and the lines of the sheet, and their defaults.
 
 use clap::{Args, ValueEnum};
-use lists::import::{Ballot, Night, is_write_ins};
+use lists::import::{Ballot, Night};
 
 use super::questions;
-use crate::cli::shared::{Failure, Outcome, Output, warn};
+use crate::cli::shared::{Failure, Outcome, Output};
 
 /// What an import chooses where no option decides.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -108,7 +108,6 @@ impl BallotOptions {
     pub(super) fn ballot(
         &self,
         night: Night,
-        candidates: &[String],
         defaults: Defaults,
         dialogue: Option<Output>,
     ) -> Outcome<Ballot> {
@@ -120,14 +119,6 @@ impl BallotOptions {
             (None, Defaults::Recommended, None) => Some(default_title(night).to_owned()),
         };
         let write_ins = defaults.is_enabled(self.write_ins, self.no_write_ins || night.awards());
-        if !write_ins
-            && !night.awards()
-            && let Some(name) = candidates.iter().find(|name| is_write_ins(name))
-        {
-            warn(&format!(
-                "`{name}` counts as one candidate, who can lead; give --write-ins if it stands for many names"
-            ));
-        }
         Ok(Ballot {
             title,
             blank: defaults.is_enabled(self.blank_ballots, self.no_blank_ballots),

@@ -79,7 +79,12 @@ impl ImportOptions {
             needs: new.needs.or(old.needs),
             ..if keeps_seats { old } else { new }
         };
-        let rules = rules_of_one_contest(night, &names, ballot, winning, warn)?;
+        let kinds = self.lines.choose(
+            (night, names.iter()),
+            Some(old_rules),
+            (!self.yes).then_some(output),
+        )?;
+        let rules = rules_of_one_contest(night, &names, (ballot, &kinds), winning, warn)?;
         Ok((rules, vec![self.delegates.flag_values().or(delegates)]))
     }
 
@@ -116,7 +121,13 @@ impl ImportOptions {
             retain_contests(&mut sheets, &contests);
         }
         self.ask_thresholds(&mut contests, output)?;
-        let rules = rules_of_contests(night, &contests, &sheets, ballot, warn)?;
+        let names = contests.iter().flat_map(|it| &it.candidates);
+        let kinds = self.lines.choose(
+            (night, names),
+            Some(old_rules),
+            (!self.yes).then_some(output),
+        )?;
+        let rules = rules_of_contests(night, &contests, &sheets, (ballot, &kinds), warn)?;
         Ok((rules, self.delegates_of(&contests)?))
     }
 

@@ -1,11 +1,13 @@
 //! The options and the questions about the national delegates of a plain vote.
 
-use caucus::{DelegateRounding, DelegateRule, Method, Roster, Rules, counted};
+use caucus::{DelegateRounding, DelegateRule, DistrictId, Method, Roster, Rules, counted};
 use clap::Args;
 use dialoguer::{Confirm, Input};
-use lists::import::{DelegateSettings, Threshold};
+use lists::import::{DelegateSettings, Reading, Threshold};
+use lists::table::named_lines;
 
 use super::questions::NO_ANSWER;
+use crate::cli::shared::delegate_plan::{delegate_plan, district_sizes};
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
@@ -16,9 +18,9 @@ pub(super) struct DelegateOptions {
     /// The share of the votes that a candidate needs for any delegate, such as `15%` or `more than 10%` [default: none].
     #[arg(long, value_name = "SHARE", value_parser = DelegateSettings::parse_share, conflicts_with = "contests")]
     delegate_threshold: Option<Threshold>,
-    /// The share of the votes that takes all delegates, such as `majority` or `60%` [default: never].
-    #[arg(long, value_name = "SHARE", value_parser = DelegateSettings::parse_share, conflicts_with = "contests")]
-    winner_takes_all: Option<Threshold>,
+    /// What takes all delegates: a share such as `majority`, `most votes`, or `most votes in each district` [default: never].
+    #[arg(long, value_name = "SHARE", value_parser = DelegateSettings::parse_takes_all, conflicts_with = "contests")]
+    winner_takes_all: Option<DelegateSettings>,
     /// How shares become whole delegates: `largest-fraction`, or `up-from-top` [default: largest-fraction].
     #[arg(long, value_name = "HOW", value_parser = DelegateSettings::parse_rounding, conflicts_with = "contests")]
     delegate_rounding: Option<DelegateRounding>,
@@ -26,12 +28,15 @@ pub(super) struct DelegateOptions {
 
 impl DelegateOptions {
     pub(super) fn flag_values(&self) -> DelegateSettings {
-        DelegateSettings {
-            parts: self.delegates.clone(),
-            threshold: self.delegate_threshold,
-            takes_all: self.winner_takes_all,
-            rounding: self.delegate_rounding,
-        }
+        self.winner_takes_all
+            .clone()
+            .unwrap_or_default()
+            .or(DelegateSettings {
+                parts: self.delegates.clone(),
+                threshold: self.delegate_threshold,
+                takes_all: None,
+                rounding: self.delegate_rounding,
+            })
     }
 }
 
@@ -60,25 +65,70 @@ pub(super) fn apply(
             contest.name
         ));
     }
-    for contest_rules in rules.parts() {
-        let delegation = contest_rules.delegate_rule();
-        let mut districts = delegation.into_iter().flat_map(|it| &it.districts);
-        if districts.any(|(id, _)| !id.is_state()) {
-            let contest_roster = roster.part(&rules, contest_rules);
-            let no_district: Vec<_> = contest_roster
-                .precincts()
-                .filter(|it| contest_roster.district_of(contest_rules, it).is_none())
-                .collect();
-            if let Some(example) = no_district.first() {
-                let count = counted(no_district.len(), "precinct");
-                warn(&format!(
-                    "no district has the votes of {count}, such as {}; they count only for the whole state",
-                    example.name
-                ));
-            }
-        }
+    for contest_rules in rules.parts().filter(|it| goes_by_district(it)) {
+        warn_of_districts(contest_rules, &roster.part(&rules, contest_rules));
     }
     Ok(rules)
+}
+
+fn goes_by_district(contest_rules: &Rules) -> bool {
+    let mut districts = contest_rules
+        .delegate_rule()
+        .into_iter()
+        .flat_map(|it| &it.districts);
+    districts.any(|(id, _)| !id.is_state())
+}
+
+/// Warns of precincts without a district, and of districts so small that they may be typing errors.
+fn warn_of_districts(rules: &Rules, roster: &Roster) {
+    const MAX_RATIO: u64 = 5;
+    let no_district = || {
+        roster
+            .precincts()
+            .filter(|it| roster.district_of(rules, it).is_none())
+    };
+    if let Some(example) = no_district().next() {
+        let count = counted(no_district().count(), "precinct");
+        warn(&format!(
+            "no district has the votes of {count}, such as {}; they count only for the whole state",
+            example.name
+        ));
+    }
+    let sizes = district_sizes(rules, roster);
+    let has_voters = sizes.values().all(|(_, voters)| voters.is_some());
+    let size = |&(precincts, voters): &(u64, Option<u64>)| {
+        voters.filter(|_| has_voters).unwrap_or(precincts)
+    };
+    let largest = sizes.values().map(size).max().unwrap_or(0);
+    for (id, own) in sizes
+        .iter()
+        .filter(|(_, it)| size(it).saturating_mul(MAX_RATIO) < largest)
+    {
+        if let Some(example) = id.and_then(|_| {
+            roster
+                .precincts()
+                .find(|it| roster.district_of(rules, it) == *id)
+        }) {
+            let (id, count) = (
+                id.map_or("", DistrictId::as_str),
+                counted(own.0, "precinct"),
+            );
+            warn(&format!(
+                "district {id} is far smaller than another, with {count}, such as {}; check that it is no typing error",
+                example.name
+            ));
+        }
+    }
+}
+
+/// Refuses a cell with no single district, if districts have delegates.
+pub(super) fn check_district_cells(rules: &Rules, reading: &Reading) -> Outcome<()> {
+    if reading.unclear_districts.is_empty() || !rules.parts().any(goes_by_district) {
+        return Ok(());
+    }
+    Err(Failure::usage("delegates go by district, but some precincts have no single one; nothing was written")
+        .why(named_lines(&reading.unclear_districts))
+        .advise("write one district; give a precinct that lies in two a line and a name for each part; write `-` if its votes count only for the whole state"))
 }
 
 fn with_settings(
@@ -116,60 +166,96 @@ fn with_settings(
     Ok(rules)
 }
 
-/// Asks for the delegates of one count that could have some, until the person agrees with the rule.
-pub(super) fn ask(rules: &Rules, roster: &Roster, output: Output) -> Outcome<DelegateSettings> {
-    let mut settings = DelegateSettings::default();
-    if rules.has_contests()
-        || rules.award().is_some()
-        || rules.is_question()
-        || rules.method() != Method::default()
+/// Asks for what `settings` leave open about each count's delegates, until the person agrees with the rule. A single count
+/// that could have delegates is asked for their number too.
+pub(super) fn ask(
+    rules: &Rules,
+    roster: &Roster,
+    settings: &mut [DelegateSettings],
+    output: Output,
+) -> Outcome<()> {
+    let may_have_delegates = !rules.has_contests()
+        && rules.award().is_none()
+        && !rules.is_question()
+        && rules.method() == Method::default();
+    for (part, settings) in rules
+        .parts()
+        .zip(settings)
+        .filter(|(_, it)| may_have_delegates || it.parts.is_some())
     {
-        return Ok(settings);
-    }
-    let build_rules = |settings: &DelegateSettings| {
-        with_settings(rules.clone(), roster, std::slice::from_ref(settings), None)
-    };
-    let mut answers = ["none", "none", "never", "largest-fraction"].map(str::to_owned);
-    let mut question_count = 1;
-    loop {
-        for (index, prompt) in PROMPTS.into_iter().enumerate().take(question_count) {
-            let with_answer = |input: &str| {
-                let mut cells = answers.each_ref().map(String::as_str);
-                if let Some(cell) = cells.get_mut(index) {
-                    *cell = input;
+        let districts = Vec::from_iter(roster.districts_of(rules, part));
+        let name = part
+            .contest()
+            .map_or_else(String::new, |it| format!("{}: ", it.name));
+        let mut answers = ["none", "none", "never", "largest-fraction"].map(str::to_owned);
+        let mut is_new = ask_missing(&name, settings, &districts, &mut answers)?;
+        while let Some(rule) = settings
+            .delegation(None, &districts)
+            .ok()
+            .flatten()
+            .filter(|_| is_new)
+        {
+            output.say(&format!(
+                "{}\n{}",
+                rule.in_words(),
+                delegate_plan(&rule, part, &roster.part(rules, part))
+            ));
+            let question = Confirm::new()
+                .with_prompt("Is this your party's rule?")
+                .wait_for_newline(true);
+            is_new = !question.interact().or_fail(Exit::Interrupted, NO_ANSWER)?;
+            if is_new {
+                if let Some(parts) = std::mem::take(settings).parts {
+                    answers[0] = parts;
                 }
-                DelegateSettings::from_cells(cells)
-            };
-            let input = Input::<String>::new()
-                .with_prompt(prompt)
-                .default(answers.get(index).cloned().unwrap_or_default())
-                .validate_with(|input: &String| build_rules(&with_answer(input)?).map(drop))
-                .interact_text()
-                .or_fail(Exit::Interrupted, NO_ANSWER)?;
-            settings = with_answer(&input).unwrap_or_default();
-            if let Some(answer) = answers.get_mut(index) {
-                *answer = input;
+                ask_missing(&name, settings, &districts, &mut answers)?;
             }
         }
-        let new_rules = build_rules(&settings).ok();
-        let Some(delegation) = new_rules.as_ref().and_then(Rules::delegate_rule) else {
-            return Ok(settings);
-        };
-        output.say(&delegation.in_words());
-        let question = Confirm::new()
-            .with_prompt("Is this your party's rule?")
-            .wait_for_newline(true);
-        if question.interact().or_fail(Exit::Interrupted, NO_ANSWER)? {
-            return Ok(settings);
-        }
-        question_count = PROMPTS.len();
     }
+    Ok(())
+}
+
+/// Returns whether it has asked anything. `answers` are offered, and replaced by the new ones.
+fn ask_missing(
+    name: &str,
+    settings: &mut DelegateSettings,
+    districts: &[&DistrictId],
+    answers: &mut [String; 4],
+) -> Outcome<bool> {
+    let before = settings.clone();
+    for (index, (prompt, answer)) in PROMPTS.into_iter().zip(answers).enumerate() {
+        let with_answer = |input: &str| {
+            let cells = std::array::from_fn(|it| if it == index { input.trim() } else { "" });
+            Ok::<_, String>(settings.clone().or(DelegateSettings::from_cells(cells)?))
+        };
+        let given = [
+            settings.parts.is_some(),
+            settings.threshold.is_some(),
+            settings.takes_all.is_some(),
+            settings.rounding.is_some(),
+        ];
+        let has_no_delegates =
+            index > 0 && !matches!(settings.delegation(None, districts), Ok(Some(_)));
+        if has_no_delegates || given.get(index) == Some(&true) {
+            continue;
+        }
+        *answer = Input::<String>::new()
+            .with_prompt(format!("{name}{prompt}"))
+            .default(answer.clone())
+            .validate_with(|input: &String| {
+                with_answer(input)?.delegation(None, districts).map(drop)
+            })
+            .interact_text()
+            .or_fail(Exit::Interrupted, NO_ANSWER)?;
+        *settings = with_answer(answer).unwrap_or_default();
+    }
+    Ok(*settings != before)
 }
 
 /// In the order of [`DelegateSettings::from_cells`].
 const PROMPTS: [&str; 4] = [
     "How many national delegates does this vote award? (40, or parts: 25 at large, 3 in each district)",
-    "The share of the votes that a candidate needs for any delegate (15%, more than 10%, none)",
-    "The share of the votes that takes all delegates (majority, 60%, never)",
+    "The share of the votes that a candidate needs for any delegate (15%, more than 12.5%, none)",
+    "What takes all delegates? (majority, 60%, most votes, most votes in each district, never)",
     "How shares become whole delegates (largest-fraction, up-from-top)",
 ];

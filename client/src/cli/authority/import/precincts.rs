@@ -33,8 +33,8 @@ impl PrecinctOptions {
     pub(super) fn read(
         &self,
         file: &Path,
-        night: Night,
-        contests: Option<&ContestFile<'_>>,
+        (night, contests): (Night, Option<&ContestFile<'_>>),
+        may_need_districts: bool,
         skip_questions: bool,
         output: Output,
     ) -> Outcome<(Reading, Roster, ContestsAndSheets)> {
@@ -42,7 +42,11 @@ impl PrecinctOptions {
         ExpectedFileKind::Precincts.check(file)?;
         let old_roster = self.keep_ids.as_deref().map(earlier_roster).transpose()?;
         let selection = (self.sheet.as_deref(), self.columns.as_slice());
-        let list = PrecinctFile::open(file, selection, night, contests, warn)?;
+        let mut list = PrecinctFile::open(file, selection, night, contests, warn)?;
+        if let Some(column) = list.find_districts(may_need_districts && !night.awards()) {
+            let option = client_core::shell::word(&column);
+            output.say(&format!("the congressional districts in `{column}` are not used; if delegates go by district, give --column district={option}"));
+        }
         let guess = list.guessed_columns();
         if skip_questions || output.can_ask() {
             guessed_columns::show(&guess, output);

@@ -1,14 +1,16 @@
 //! What `tally election import` shows and asks before it writes anything.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
-use caucus::{Roster, Rules, Telephone};
+use caucus::{County, Roster, Rules, Telephone};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use dialoguer::{Confirm, Input, Select};
 use lists::import::{HeadingUse, JoinRows, Night, Reading, SumLine};
 use lists::table::named_lines;
 
 use crate::cli::shared::contests::winning_rules;
+use crate::cli::shared::delegate_plan::delegate_plans;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, args, names, warn};
 
@@ -122,6 +124,9 @@ pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster, is_ver
         let lines = lines.join("\n  ");
         output.say(&format!("how each contest is won:\n  {lines}"));
     }
+    for plan in delegate_plans(rules, roster) {
+        output.say(&plan);
+    }
     if rules.form().room().is_empty() && is_verbose {
         output.say("the sheet has no number of ballots, so no check can find a mistyped number");
     }
@@ -182,7 +187,11 @@ pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, n
     output.say(&format!(
         "precincts: {}; counties: {}; {noun}: {total}",
         roster.unit_count(),
-        roster.counties().count(),
+        roster
+            .counties()
+            .map(County::whole_name)
+            .collect::<BTreeSet<_>>()
+            .len(),
     ));
     let unknown = sizes.filter(Option::is_none).count();
     if unknown > 0 {
@@ -241,6 +250,12 @@ fn warn_of_lines(output: Output, reading: &Reading) {
         warn(&format!(
             "read as precincts, although they have only a name: {}; if one is a heading or a note, delete its line",
             named_lines(&reading.doubtful)
+        ));
+    }
+    if !reading.unclear_districts.is_empty() {
+        warn(&format!(
+            "in no district, because their cell names none or several: {}",
+            named_lines(&reading.unclear_districts)
         ));
     }
     if reading.has_dropped_districts {

@@ -7,6 +7,7 @@ use receipt::{ElectionKind, Manifest};
 use crate::cli::authority::{embargo, safeguards};
 use crate::cli::shared::Facts;
 use crate::cli::shared::contests::{candidates, winning_rules, with_contests};
+use crate::cli::shared::delegate_plan::delegate_plans;
 use crate::cli::shared::time::in_words;
 
 const HEADING: &str = "Proofread what chairs and the public will read:";
@@ -52,7 +53,14 @@ pub(super) fn screen_lines(
         .with("closes", in_words(manifest.closes, zone))
         .with("telephone", telephone(rules))
         .with("candidates", names.collect::<Vec<_>>().join("\n"));
-    section(HEADING, &with_terms(facts, rules, roster).lines())
+    let mut lines = with_terms(facts, rules, roster).lines();
+    lines.extend(
+        delegate_plans(rules, roster)
+            .iter()
+            .flat_map(|it| it.lines())
+            .map(str::to_owned),
+    );
+    section(HEADING, &lines)
 }
 
 /// The first version, for the field `says` of the JSON output.

@@ -1,0 +1,91 @@
+//! Shows how a count's delegates fit its precincts, for the people who proofread them.
+
+use std::collections::BTreeMap;
+
+use caucus::{DelegateRule, Delegates, DistrictId, Roster, Rules};
+
+use super::table::table;
+
+/// The precincts of each district, and their voters if all are known. The roster is that of the contest.
+pub(crate) fn district_sizes<'r>(
+    rules: &'r Rules,
+    roster: &'r Roster,
+) -> BTreeMap<Option<&'r DistrictId>, (u64, Option<u64>)> {
+    let mut sizes = BTreeMap::new();
+    for unit in roster.precincts() {
+        let (precincts, voters) = sizes
+            .entry(roster.district_of(rules, unit))
+            .or_insert((0_u64, Some(0_u64)));
+        *precincts = precincts.saturating_add(1);
+        *voters = voters
+            .zip(unit.size())
+            .map(|(sum, it)| sum.saturating_add(it));
+    }
+    sizes
+}
+
+/// The [`delegate_plan`] of each count that has one.
+pub(crate) fn delegate_plans(rules: &Rules, roster: &Roster) -> Vec<String> {
+    let plans = rules.parts().filter_map(|part| {
+        let name = part
+            .contest()
+            .map_or_else(String::new, |it| format!(" for {}", it.name));
+        Some(format!(
+            "the delegates{name}:\n{}",
+            delegate_plan(part.delegate_rule()?, part, &roster.part(rules, part))
+        ))
+    });
+    plans.collect()
+}
+
+/// A table of a rule's parts with their precincts, voters and delegates, and the rules that Tally cannot apply.
+pub(crate) fn delegate_plan(rule: &DelegateRule, rules: &Rules, roster: &Roster) -> String {
+    const CANNOT_APPLY: &str = "Tally cannot apply these rules. If your party has one, read \"What Tally cannot apply\" in delegates.md:
+  - a lower threshold, or none, if nobody or only few reach it
+  - passing on the delegates of a candidate who has left the race
+  - a majority in one district taking that district, or different rules for different parts
+  - a spare delegate for the winner, or a fixed number for the runner-up";
+    let sizes = district_sizes(rules, roster);
+    let whole = sizes.values().fold((0_u64, Some(0_u64)), |sum, it| {
+        (
+            sum.0.saturating_add(it.0),
+            sum.1.zip(it.1).map(|(sum, it)| sum.saturating_add(it)),
+        )
+    });
+    let districts = rule.districts.iter().map(|(id, seats)| {
+        (
+            format!("district {id}"),
+            sizes.get(&Some(id)).unwrap_or(&whole),
+            *seats,
+        )
+    });
+    let no_district = sizes
+        .get(&None)
+        .filter(|_| rule.districts.iter().any(|(id, _)| !id.is_state()));
+    let no_district = no_district.map(|it| ("in no district".to_owned(), it, Delegates::ZERO));
+    let others = [
+        ("at large", rule.at_large),
+        ("party leaders", rule.party_leaders),
+        ("total", rule.total()),
+    ];
+    let others = others
+        .into_iter()
+        .filter(|(_, seats)| *seats > Delegates::ZERO)
+        .map(|(name, seats)| (name.to_owned(), &whole, seats));
+    let rows =
+        districts
+            .chain(no_district)
+            .chain(others)
+            .map(|(name, (precincts, voters), seats)| {
+                [
+                    name,
+                    precincts.to_string(),
+                    voters.map_or_else(|| "?".to_owned(), |it| it.to_string()),
+                    seats.to_string(),
+                ]
+            });
+    format!(
+        "{}\n{CANNOT_APPLY}",
+        table(["part", "precincts", "voters", "delegates"], rows)
+    )
+}
