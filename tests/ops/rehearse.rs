@@ -326,3 +326,88 @@ fn commands_under_an_embargo_compare_second_entries_and_warn_of_an_early_release
     );
     assert!(!check(0, publish, "The state now").contains("EARLY"));
 }
+
+#[tokio::test]
+async fn moved_precinct_counts_in_its_new_district_and_its_county_stays_whole_on_the_map() {
+    let laptop = Laptop::new();
+    laptop.run(
+        0,
+        "printf '%s\\n' County,Precinct,Voters,CG Washoe,Hill,90,1 'Washoe,Old Mill,90,1' Nye,Dale,90,2 > list.csv
+         printf '%s\\n' 'contest,candidate,delegates,winner takes all,needs' Levy,Yes/No,,,majority \\
+             'President,Ash,3 in each district,most votes in each district,' President,Elm,,, > contests.csv",
+    );
+    let rehearsal = laptop.rehearse(
+        "list.csv --contests contests.csv --title 'Spring vote' --no-blank-ballots --yes",
+    );
+    let run =
+        |code, script: &str| laptop.run(code, &format!("cd rehearsal; . ./tally.env\n{script}"));
+    let amend = "tally election amend --reason slip --yes --key=keys/authority/A{1,2}.key";
+    let said = run(
+        0,
+        &format!("{amend} --contest levy --add-candidate Maybe --dry-run"),
+    );
+    assert!(
+        said.contains("WARNING: `Levy` is a question that “Yes” carries now"),
+        "{said}"
+    );
+    let said = run(0, &format!("{amend} --move-precinct 'old mill=02'"));
+    assert!(
+        said.contains("the district of precinct washoe-old-mill: `1` becomes `2`"),
+        "{said}"
+    );
+
+    let replace = "tally key replace --print-card card.pdf --reason lost --yes --key=keys/registrar/registrar-{1,2}.key";
+    assert!(run(4, &format!("{replace} --unit mill")).contains("did you mean `washoe-old-mill`"));
+    let card = run(
+        0,
+        &format!(
+            "test ! -e card.pdf; {replace} --unit 'Hill, Washoe' --slot b; pdftotext card.pdf -"
+        ),
+    );
+    assert!(
+        card.contains("precinct / precinto: Hill, Washoe\nelection / elección: Spring vote\n"),
+        "{card}"
+    );
+
+    run(
+        0,
+        "for report in washoe-hill:ash washoe-old-mill:elm; do
+             tally sheet ${report%:*} | sed \"/^ballots\\|${report#*:}/s/= 0/= 9/\" | tally submit - --yes --key chairs/${report%:*}.key
+         done
+         tally publish --all --reason open --yes --key=keys/publisher/publisher-{1,2}.key
+         tally export --format json --contest president --out results.json; tally log archive copy",
+    );
+    let counties: Value =
+        serde_json::from_str(&rehearsal.get("/v1/page/counties?contest=president").await).unwrap();
+    assert_eq!(counties["districts"][1]["lines"][0]["name"], "Elm");
+    assert_eq!(counties["districts"][1]["lines"][0]["delegates"], 3);
+    let whole = &counties["whole_counties"][0];
+    assert_eq!(
+        (&whole["name"], &whole["outline"]),
+        (&"Washoe".into(), &"32031".into())
+    );
+    assert_eq!(whole["values"], serde_json::json!([[9], [9], [0]]));
+
+    check_recount(&laptop, &run(0, "echo -n $TALLY_FINGERPRINT"));
+}
+
+/// The second verifier must agree with `results.json`.
+fn check_recount(laptop: &Laptop, fingerprint: &str) {
+    let recount = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../client/verifier/bin/recount.mjs"
+    );
+    let mut node = Command::new("node");
+    node.args([
+        recount,
+        "copy",
+        "results.json",
+        "--fingerprint",
+        fingerprint,
+    ]);
+    let output = node
+        .current_dir(laptop.folder.path().join("rehearsal"))
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{output:?}");
+}

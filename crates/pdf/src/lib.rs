@@ -75,6 +75,8 @@ pub struct Card {
     pub secret_chunks: Vec<String>,
     /// Instructions, with a paragraph for each language.
     pub advice: Vec<String>,
+    /// The names that programs use, in small type below the details.
+    pub small_print: String,
 }
 
 /// The smaller code at the foot of a card. It is far from the first, so that a camera sees one at a time.
@@ -117,7 +119,9 @@ trait PageContent {
 impl PageContent for Card {
     fn texts_to_check(&self) -> Vec<&str> {
         let details = self.details.iter().flat_map(|(name, value)| [name, value]);
-        let texts = [&self.banner, &self.title].into_iter().chain(details);
+        let texts = [&self.banner, &self.title, &self.small_print]
+            .into_iter()
+            .chain(details);
         let notice = self.notice.iter().flat_map(|notice| &notice.lines);
         let second_qr = self.second_qr.iter();
         texts
@@ -287,6 +291,7 @@ mod tests {
                 "Keep this card closed.".to_owned(),
                 "Guárdela cerrada.".to_owned(),
             ],
+            small_print: String::new(),
         }
     }
 

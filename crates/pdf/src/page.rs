@@ -58,6 +58,7 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
         };
         page.paragraph(font, size, 0.0, &format!("{name}: {value}"));
     }
+    page.paragraph(Typeface::Plain, 8.0, 0.0, &card.small_print);
     page.y -= 14.0;
     let top = page.y;
     let mut left = MARGIN;

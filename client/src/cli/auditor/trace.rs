@@ -5,9 +5,7 @@ mod story;
 
 use std::path::{Path, PathBuf};
 
-use caucus::{Roster, UnitId};
 use clap::Args;
-use client_core::answer::Trouble;
 use client_core::connection::{Connections, Error};
 use proto::v1;
 use receipt::Election;
@@ -17,7 +15,8 @@ use super::contest;
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Wording, files, trust,
+    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Wording, current_report, files, trust,
+    unit_name,
 };
 
 /// Show everything that is recorded for a unit: figures, findings, award, notes and the receipt.
@@ -128,9 +127,10 @@ impl Trace {
         connections: &Connections,
         election: Option<&Election>,
     ) -> Outcome<v1::UnitTrace> {
-        let unit_id = election.and_then(|it| unit_by_name(it.latest().roster(), &self.unit));
+        let unit_id =
+            election.and_then(|it| unit_name::unit_id(it.latest().roster(), &self.unit).ok());
         let request = v1::GetUnitRequest {
-            unit: unit_id.map_or_else(|| self.unit.clone(), ToString::to_string),
+            unit: unit_id.map_or_else(|| self.unit.clone(), |it| it.to_string()),
             local: self.local,
             contest: self.contest.clone().unwrap_or_default(),
         };
@@ -146,30 +146,14 @@ impl Trace {
     }
 }
 
-/// The only precinct with this name, unless the name is also an id.
-fn unit_by_name<'r>(roster: &'r Roster, name: &str) -> Option<&'r UnitId> {
-    if roster.units().any(|unit| unit.id.as_str() == name) {
-        return None;
-    }
-    let words = text::words(name);
-    let mut matches = roster.units().filter(|it| text::words(&it.name) == words);
-    let unit = matches.next().filter(|_| matches.next().is_none())?;
-    Some(&unit.id)
-}
-
 fn trace_failure(unit: &str, error: &Error) -> Failure {
     let action = format!("fetch the trace of `{unit}`");
-    let is_unknown = |node_error: &Trouble| matches!(node_error, Trouble::Misbehaved(why) if why == proto::NO_SUCH_UNIT);
-    match error {
-        Error::AllFailed(errors) if errors.iter().any(|(_, it)| is_unknown(it)) => {
-            Failure::new(Exit::NoAnswer, format!("cannot {action}"))
-                .why("the election has no precinct with this id")
-                .advise("give the id from its card, or a name that only this precinct has")
-        }
-        Error::NoNodes | Error::SetUp { .. } | Error::AllFailed(_) => {
-            contest::no_answer(&action, error)
-        }
+    if !current_report::says_unknown(error) {
+        return contest::no_answer(&action, error);
     }
+    Failure::new(Exit::NoAnswer, format!("cannot {action}"))
+        .why("the election has no precinct with this id")
+        .advise("give the id from its card, or a name that only this precinct has")
 }
 
 /// The largest answer that the client reads. It is enough for a long list of notes of the greatest length.
@@ -222,19 +206,4 @@ fn save(folder: &Path, wire: &v1::UnitTrace, lookup: &FoundReceipt) -> Outcome<(
         files::write_new(&folder.join(name), &receipt.to_bytes())?;
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn unit_called_finds_only_a_name_that_is_unique_and_no_id() {
-        let roster = "precinct-tally/roster/v1\ncounty c - - - C\nunit a precinct c - Doña Ana\n\
-                      unit b precinct c - Hall\nunit c precinct c - Hall\nunit d precinct c - A\n";
-        let roster = Roster::parse(roster).unwrap();
-        let lookup =
-            ["dona ana", "Hall", "a"].map(|it| unit_by_name(&roster, it).map(UnitId::as_str));
-        assert_eq!(lookup, [Some("a"), None, None]);
-    }
 }

@@ -1,6 +1,10 @@
-//! `tally election amend`: corrects names, the title or the telephone number, or adds a candidate.
+//! `tally election amend`: corrects names, the title or the telephone number, adds a candidate, or moves a precinct.
 
-use caucus::{ContestId, Edit, EditSubject, Group, GroupId, Roster, Rules, Telephone, UnitId};
+use std::collections::BTreeSet;
+
+use caucus::{
+    ContestId, DistrictId, Edit, EditSubject, Group, GroupId, Roster, Rules, Telephone, UnitId,
+};
 use clap::{ArgGroup, Args};
 use receipt::leaf::Amend;
 use receipt::{Election, Leaf};
@@ -9,7 +13,7 @@ use crate::cli::shared::{
     Act, Exit, Failure, OrFail, Outcome, ReasonFlag, SigningSession, args, names,
 };
 
-/// Correct a name, the title or the telephone number, or add a candidate.
+/// Correct a name, the title, the telephone number or a district, or add a candidate.
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("edits").required(true).multiple(true)))]
 #[command(after_help = "\
@@ -35,6 +39,9 @@ pub(crate) struct AmendElection {
     /// Correct a precinct's name. Repeat it for each.
     #[arg(long, value_name = "OLD=NEW", value_parser = parse_renaming, group = "edits")]
     rename_precinct: Vec<Renaming>,
+    /// Move a precinct that has no report to another district. Repeat it for each.
+    #[arg(long, value_name = "PRECINCT=DISTRICT", value_parser = parse_renaming, group = "edits")]
+    move_precinct: Vec<Renaming>,
     /// Correct a county's name. Repeat it for each.
     #[arg(long, value_name = "OLD=NEW", value_parser = parse_renaming, group = "edits")]
     rename_county: Vec<Renaming>,
@@ -68,6 +75,13 @@ impl Act for AmendElection {
         for Renaming { old, new } in &self.rename_precinct {
             let id = find_precinct(session, old).await?;
             edits.push(new_edit(EditSubject::Unit(id), new)?);
+        }
+        for Renaming { old, new } in &self.move_precinct {
+            let district = find_district(session.election.latest().roster(), new)?;
+            edits.push(Edit::to_district(
+                find_precinct(session, old).await?,
+                district,
+            ));
         }
         edits.sort_by(|one, other| one.subject().cmp(other.subject()));
         check_fits_leaf(&edits)?;
@@ -237,6 +251,15 @@ async fn find_precinct(session: &SigningSession, input: &str) -> Outcome<UnitId>
         Ok(id) if lookup.is_err() && session.unit(&id).await.is_some() => Ok(id),
         Ok(_) | Err(_) => lookup,
     }
+}
+
+fn find_district(roster: &Roster, input: &str) -> Outcome<DistrictId> {
+    let districts = roster.counties().filter_map(|it| it.district.as_ref());
+    let districts = Vec::from_iter(districts.collect::<BTreeSet<_>>());
+    let word = input.split_whitespace().next_back().unwrap_or_default();
+    let ids: Vec<&str> = districts.iter().map(|it| it.as_str()).collect();
+    let found = DistrictId::find(word, &districts).cloned();
+    found.ok_or_else(|| Failure::unknown("district", &input, ids.iter()))
 }
 
 /// A candidate with the given id, or with the one that an import would make.

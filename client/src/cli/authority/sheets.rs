@@ -15,7 +15,7 @@ use crate::cli::shared::card_addresses::web_address;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Progress, ReadKeyFlag,
-    amendments, files, roster_changes, warn,
+    amendments, files, roster_changes, unit_name, warn,
 };
 
 /// Print the sheets on which precincts write and sign their figures.
@@ -43,7 +43,7 @@ pub(crate) struct PrintSheets {
     county: Vec<String>,
     /// Print this unit, by id. Repeat it for several.
     #[arg(long, value_name = "UNIT")]
-    unit: Vec<UnitId>,
+    unit: Vec<String>,
     /// Print this many spares that name no precinct. Without --county or --unit, print only these.
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u16).range(1..=1000))]
     blank: Option<u16>,
@@ -121,11 +121,12 @@ impl PrintSheets {
             .iter()
             .map(|it| publish::require_county_in(roster, it));
         let counties = counties.collect::<Outcome<Vec<_>>>()?;
-        self.check_selection(units, &counties)?;
+        let ids = unit_name::unit_ids(roster, &self.unit)?;
+        Self::check_selection(units, &ids, &counties)?;
         let is_all = counties.is_empty() && self.unit.is_empty() && self.blank.is_none();
         let selected = units.iter().filter(|unit| {
             is_all && !unit.id.is_canary()
-                || self.unit.contains(&unit.id)
+                || ids.contains(&unit.id)
                 || unit.county().is_some_and(|id| counties.contains(id))
         });
         let unit_sheets = selected.map(|unit| ReportingSheet {
@@ -142,9 +143,9 @@ impl PrintSheets {
         Ok(unit_sheets.chain(spares).collect())
     }
 
-    fn check_selection(&self, units: &[Unit], counties: &[CountyId]) -> Outcome<()> {
+    fn check_selection(units: &[Unit], ids: &[UnitId], counties: &[CountyId]) -> Outcome<()> {
         let is_unknown = |id: &&UnitId| units.iter().all(|unit| unit.id != **id);
-        let unknown_units = self.unit.iter().filter(is_unknown);
+        let unknown_units = ids.iter().filter(is_unknown);
         let empty_counties = counties
             .iter()
             .filter(|id| units.iter().all(|unit| unit.county() != Some(id)));

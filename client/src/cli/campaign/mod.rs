@@ -22,7 +22,7 @@ use super::shared::args::MAX_ANSWER_BYTES;
 use super::shared::{
     Advise, Exit, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
     Passphrases, RetryFlag, SendOptions, SignerFlags, SigningSession, current_report, files,
-    signing_session, trust, warn,
+    signing_session, trust, unit_name, warn,
 };
 
 /// Compare a campaign's own figures with the published results.
@@ -61,7 +61,7 @@ pub(crate) struct Compare {
     figures: Option<String>,
     /// Compare only this precinct. Repeat it for each id.
     #[arg(long = "unit", value_name = "UNIT")]
-    units: Vec<UnitId>,
+    units: Vec<String>,
     /// List and dispute only this many precincts with the largest effect.
     #[arg(long, value_name = "NUMBER")]
     top: Option<NonZeroUsize>,
@@ -243,7 +243,8 @@ impl Compare {
                 layout.place_columns().join("`, `")
             )));
         }
-        if let Some(unit) = self.units.iter().find(|id| !counts.units.contains_key(id)) {
+        let ids = unit_name::unit_ids(roster, &self.units)?;
+        if let Some(unit) = ids.iter().find(|id| !counts.units.contains_key(id)) {
             return Err(
                 Failure::usage(format!("the file has no figures of `{unit}`")).advise(
                     "run the command without --unit; it shows each precinct's id in brackets",
@@ -252,7 +253,7 @@ impl Compare {
         }
         counts
             .units
-            .retain(|unit, _| self.units.is_empty() || self.units.contains(unit));
+            .retain(|unit, _| ids.is_empty() || ids.contains(unit));
         Ok((counts, summed_rows))
     }
 

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use caucus::{Finding, RawWorksheet, Severity, Slot, Unit, UnitId, Worksheet};
+use caucus::{Finding, RawWorksheet, Severity, Slot, Unit, Worksheet};
 use clap::Args;
 use client_core::answer::Head;
 use client_core::outbox::State;
@@ -21,7 +21,7 @@ use crate::cli::shared::prompts::{self, Terminal};
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
     Exit, Failure, OrFail, Outcome, Output, SignerFlags, SigningSession, current_report, describe,
-    evidence, remarks, signers, warn,
+    evidence, remarks, signers, unit_name, warn,
 };
 
 const SECRETARY_ADVICE: &str = "use `tally attest` for the secretary's own record of the sheet";
@@ -63,7 +63,7 @@ impl ReportSession {
         output: Output,
         signing: SigningFlags,
         sheet: Option<&Path>,
-        unit: Option<UnitId>,
+        unit: Option<String>,
     ) -> Outcome<ReportSession> {
         let (photos, channel) = (signing.photos, signing.channel);
         let voucher = signing.voucher.read(output, channel, sheet)?;
@@ -76,7 +76,13 @@ impl ReportSession {
                 let unit = sheet_file::unit_of_sheet(&session, &raw_sheet.unit).await?;
                 (unit, Some(raw_sheet))
             }
-            (Some(_), None) => (sheet_file::require_unit(&session, unit).await?, None),
+            (Some(_), None) => {
+                let id = unit.map(|it| unit_name::unit_id(session.election.latest().roster(), &it));
+                (
+                    sheet_file::require_unit(&session, id.transpose()?).await?,
+                    None,
+                )
+            }
         };
         let is_settled = match session.reachable_connections() {
             Some(connections) => current_report::is_settled(connections, &unit.id).await,

@@ -5,7 +5,8 @@ use clap::Args;
 
 use crate::cli::block_on;
 use crate::cli::shared::{
-    Facts, Failure, NetworkAndBundleFlags, Outcome, Output, ReadKeyFlag, amendments, current_report,
+    Facts, Failure, NetworkAndBundleFlags, Outcome, Output, ReadKeyFlag, amendments,
+    current_report, unit_name,
 };
 
 /// Print an empty sheet for a unit, to fill in.
@@ -21,7 +22,7 @@ Example:
   tally submit sheet.toml --key chairs/P-0001.key")]
 pub(crate) struct BlankSheet {
     /// The precinct or satellite.
-    unit: UnitId,
+    unit: String,
     #[command(flatten)]
     remote: NetworkAndBundleFlags,
     #[command(flatten)]
@@ -32,9 +33,10 @@ impl BlankSheet {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let election = amendments::open_latest(&self.remote)?;
         let version = election.latest();
-        let unit = match version.roster().unit(&self.unit) {
+        let id = unit_name::unit_id(version.roster(), &self.unit)?;
+        let unit = match version.roster().unit(&id) {
             Some(unit) => unit.clone(),
-            None => block_on(self.added_unit(output))?,
+            None => block_on(self.added_unit(output, &id))?,
         };
         let text = client_core::sheet::Sheet::blank(&unit.id, version.rules().of_unit(&unit));
         let facts = Facts::default()
@@ -46,13 +48,13 @@ impl BlankSheet {
         })
     }
 
-    async fn added_unit(&self, output: Output) -> Outcome<Unit> {
-        let not_found = || unknown_unit(&self.unit);
+    async fn added_unit(&self, output: Output, id: &UnitId) -> Outcome<Unit> {
+        let not_found = || unknown_unit(id);
         if self.remote.network.nodes.is_empty() {
             return Err(not_found().why("a unit that was added later is found only with --nodes"));
         }
         let connections = self.reader.connect(output, &self.remote.network)?;
-        let unit = current_report::fetch_unit(&connections, &self.unit).await;
+        let unit = current_report::fetch_unit(&connections, id).await;
         unit.ok_or_else(|| not_found().why("neither the bundle nor a node that responds has it; under an embargo, give its chair's key with --read-key"))
     }
 }

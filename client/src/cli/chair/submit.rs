@@ -2,7 +2,6 @@
 
 use std::path::PathBuf;
 
-use caucus::UnitId;
 use clap::Args;
 
 use super::report::{ReportSession, SigningFlags};
@@ -21,7 +20,7 @@ pub(crate) struct Submit {
         requires = "channel",
         conflicts_with = "sheet"
     )]
-    unit: Option<UnitId>,
+    unit: Option<String>,
     #[command(flatten)]
     signing: SigningFlags,
 }

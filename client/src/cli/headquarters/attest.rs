@@ -31,7 +31,7 @@ pub(crate) struct Attest {
     sheet: Option<PathBuf>,
     /// The unit, if the command asks for the figures.
     #[arg(long, value_name = "UNIT", conflicts_with = "sheet")]
-    unit: Option<UnitId>,
+    unit: Option<String>,
     /// The source of the figures: paper, phone, photo or room. Secretaries use room.
     #[arg(long, value_parser = sheet_file::parse_channel)]
     channel: Option<Channel>,
@@ -53,7 +53,16 @@ impl Act for Attest {
         })?;
         let (unit, sheet) = match &self.sheet {
             Some(file) => read_sheet(session, file).await?,
-            None => ask_sheet(session, self.unit.or(own_unit)).await?,
+            None => {
+                ask_sheet(
+                    session,
+                    session
+                        .optional_unit_id(self.unit.as_deref())
+                        .await?
+                        .or(own_unit),
+                )
+                .await?
+            }
         };
         let rules = session.rules();
         let figures = sheet.check(&unit, rules, evidence).map_err(|problems| {

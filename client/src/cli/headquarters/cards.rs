@@ -371,6 +371,7 @@ fn printed_card(election: &Election, card: &Card, addresses: Option<&CardAddress
         facts.push(("page / página".to_owned(), page));
     }
     pdf::Card {
+        small_print: String::new(),
         banner: pdf::banner(election),
         title: "Card for headquarters / Tarjeta de la sede".to_owned(),
         notice: None,

@@ -1,6 +1,6 @@
 //! `tally dispute` and `tally answer`: a campaign disputes figures, and a reviewer answers.
 
-use caucus::{Cell, Column, ColumnId, GroupId, Rules, UnitId, parse_number};
+use caucus::{Cell, Column, ColumnId, GroupId, Rules, parse_number};
 use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{Answered, ClaimedCell};
@@ -22,7 +22,7 @@ Example:
   tally dispute P-0001 --cell 'attendees 90' --reason 'sign-in book says 90' --key observer-1.key")]
 pub(crate) struct Dispute {
     /// The precinct or satellite.
-    unit: UnitId,
+    unit: String,
     /// A cell with its correct number. Repeat it for each cell.
     #[arg(long = "cell", value_name = "CELL", required = true, value_parser = parse_cell)]
     cells: Vec<ClaimedCell>,
@@ -51,18 +51,18 @@ pub(crate) struct AnswerDispute {
 
 impl Act for Dispute {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        session.check_unit(&self.unit);
+        let unit = session.unit_id(&self.unit).await?;
         let rules = session.rules();
         let rows = self.cells.iter().filter_map(|it| it.cell.group.as_ref());
         for group in rows.filter(|row| rules.row_name(row).is_none()) {
             session.check_group(group)?;
         }
-        let unit = session.election.latest().roster().unit(&self.unit);
-        let rules = unit.map_or(rules, |unit| rules.of_unit(unit));
+        let listed = session.election.latest().roster().unit(&unit);
+        let rules = listed.map_or(rules, |unit| rules.of_unit(unit));
         if let Some(claim) = self.cells.iter().find(|claim| !rules.has(&claim.cell)) {
             return Err(unknown_cell(rules, &claim.cell));
         }
-        let (report_hash, current) = self.report.find(session, &self.unit).await?;
+        let (report_hash, current) = self.report.find(session, &unit).await?;
         if let Some(current) = &current {
             check_claims(current, &self.cells)?;
         }
@@ -70,7 +70,7 @@ impl Act for Dispute {
         cells.sort_by(|a, b| a.cell.cmp(&b.cell));
         Ok(Leaf::Dispute(receipt::leaf::Dispute {
             header: session.header(),
-            unit: self.unit,
+            unit,
             of: report_hash,
             cells,
             reason: self.why.reason,

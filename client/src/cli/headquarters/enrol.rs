@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use caucus::{Slot, UnitId};
+use caucus::Slot;
 use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{KeyReference, Place, Role};
@@ -29,7 +29,7 @@ Example for a chair:
 pub(crate) struct Enrol {
     /// The unit that gets the key.
     #[arg(long, requires = "slot", conflicts_with = "role")]
-    unit: Option<UnitId>,
+    unit: Option<String>,
     /// The slot: `a` for the chair, `b` for the sealed spare, `s` for the secretary.
     #[arg(long, value_parser = key_flags::parse_slot)]
     slot: Option<Slot>,
@@ -50,7 +50,11 @@ impl Act for Enrol {
     const READS_FIGURES: bool = false;
 
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        let place = match (self.unit, self.slot, self.role) {
+        let place = match (
+            session.optional_unit_id(self.unit.as_deref()).await?,
+            self.slot,
+            self.role,
+        ) {
             (Some(unit), Some(slot), _) => Place::Slot { unit, slot },
             (_, _, Some(role)) => Place::Role(role),
             (_, _, None) => {

@@ -1,6 +1,6 @@
 //! `tally publish` and `tally hold`: decide which results the result pages and feeds show.
 
-use caucus::{County, CountyId, Roster, UnitId};
+use caucus::{County, CountyId, Roster};
 use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{Gate, Scope};
@@ -70,7 +70,7 @@ struct ScopeArgs {
     county: Option<String>,
     /// One precinct or satellite.
     #[arg(long, value_name = "ID")]
-    unit: Option<UnitId>,
+    unit: Option<String>,
 }
 
 impl Act for Publish {
@@ -85,7 +85,7 @@ impl Act for Publish {
     }
 
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        self.args.read(session).map(Leaf::Publish)
+        self.args.read(session).await.map(Leaf::Publish)
     }
 }
 
@@ -97,14 +97,14 @@ impl Act for Hold {
     }
 
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        self.args.read(session).map(Leaf::Hold)
+        self.args.read(session).await.map(Leaf::Hold)
     }
 }
 
 impl PublishOrHoldArgs {
-    fn read(self, session: &SigningSession) -> Outcome<Gate> {
+    async fn read(self, session: &SigningSession) -> Outcome<Gate> {
         Ok(Gate {
-            scope: self.scope.read(session)?,
+            scope: self.scope.read(session).await?,
             header: session.header(),
             reason: self.why.reason,
         })
@@ -112,13 +112,10 @@ impl PublishOrHoldArgs {
 }
 
 impl ScopeArgs {
-    fn read(self, session: &SigningSession) -> Outcome<Scope> {
+    async fn read(self, session: &SigningSession) -> Outcome<Scope> {
         match (self.county, self.unit) {
             (Some(name), _) => require_county(session, &name).map(Scope::County),
-            (None, Some(unit)) => {
-                session.check_unit(&unit);
-                Ok(Scope::Unit(unit))
-            }
+            (None, Some(unit)) => session.unit_id(&unit).await.map(Scope::Unit),
             (None, None) => Ok(Scope::All),
         }
     }

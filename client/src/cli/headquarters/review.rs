@@ -34,7 +34,7 @@ Examples:
 )]
 pub(crate) struct Review {
     /// The precinct or satellite.
-    unit: UnitId,
+    unit: String,
     /// Settle these findings for the current figures.
     #[arg(long, value_name = "CODE", num_args = 1.., value_delimiter = ',', value_parser = parse_code)]
     accept: Vec<FindingName>,
@@ -58,14 +58,14 @@ pub(crate) struct Review {
 
 impl Act for Review {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        session.check_unit(&self.unit);
-        let (report_hash, current) = self.report.find(session, &self.unit).await?;
+        let unit = session.unit_id(&self.unit).await?;
+        let (report_hash, current) = self.report.find(session, &unit).await?;
         let mut findings = self.accept;
         let decision = if !findings.is_empty() {
             Decision::Accept
         } else if let Some(name) = &self.take {
             let entry = name.find(session).await?;
-            check_chosen_figures(session, &self.unit, &entry, current.as_ref())?;
+            check_chosen_figures(session, &unit, &entry, current.as_ref())?;
             Decision::Take(entry.hash)
         } else if self.ask {
             Decision::Ask
@@ -80,7 +80,7 @@ impl Act for Review {
         }
         Ok(Leaf::Review(receipt::leaf::Review {
             header: session.header(),
-            unit: self.unit,
+            unit,
             of: report_hash,
             decision,
             findings,

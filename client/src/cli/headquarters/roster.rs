@@ -77,7 +77,7 @@ Example:
       --key registrar-1.key --key registrar-2.key")]
 pub(crate) struct CloseUnit {
     /// The precinct or satellite.
-    unit: UnitId,
+    unit: String,
     #[command(flatten)]
     why: ReasonFlag,
 }
@@ -92,9 +92,9 @@ Example:
       --key registrar-1.key --key registrar-2.key")]
 pub(crate) struct Merge {
     /// The precinct that no longer reports by itself.
-    from: UnitId,
+    from: String,
     /// The precinct that reports for both.
-    into: UnitId,
+    into: String,
     /// The number of delegates that both elect together.
     #[arg(long, value_name = "NUMBER", value_parser = parse_delegates)]
     delegates: Option<Delegates>,
@@ -227,24 +227,26 @@ impl AddUnit {
 
 impl Act for CloseUnit {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        session.check_unit(&self.unit);
-        Ok(roster_leaf(session, self.why, Amendment::Close(self.unit)))
+        let unit = session.unit_id(&self.unit).await?;
+        Ok(roster_leaf(session, self.why, Amendment::Close(unit)))
     }
 }
 
 impl Act for Merge {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        if self.from == self.into {
+        let (from, into) = (
+            session.unit_id(&self.from).await?,
+            session.unit_id(&self.into).await?,
+        );
+        if from == into {
             return Err(Failure::usage("a precinct cannot be merged with itself")
                 .advise("give the precinct that no longer reports, then the one that does"));
         }
-        session.check_unit(&self.from);
-        session.check_unit(&self.into);
-        self.check_sheets(session).await?;
+        Self::check_sheets(session, &from, &into).await?;
         let size = precinct_size(session, self.delegates, self.voters)?.unwrap_or_default();
         let merge = Amendment::Merge {
-            from: self.from,
-            into: self.into,
+            from,
+            into,
             delegates: Delegates::new(size).unwrap_or_default(),
         };
         Ok(roster_leaf(session, self.why, merge))
@@ -252,11 +254,10 @@ impl Act for Merge {
 }
 
 impl Merge {
-    async fn check_sheets(&self, session: &SigningSession) -> Outcome<()> {
+    async fn check_sheets(session: &SigningSession, from: &UnitId, into: &UnitId) -> Outcome<()> {
         if session.rules().sheets().next().is_none() {
             return Ok(());
         }
-        let (from, into) = (&self.from, &self.into);
         let units = [session.unit(from).await, session.unit(into).await];
         match units.each_ref().map(|unit| unit.as_ref()?.sheet()) {
             [Some(one), Some(other)] if one != other => {

@@ -38,7 +38,7 @@ Examples:
 pub(crate) struct Scan {
     /// The precinct or satellite.
     #[arg(requires = "of")]
-    unit: Option<UnitId>,
+    unit: Option<String>,
     /// The photograph: its file, or its hash as the results page shows it.
     #[arg(long, value_name = "FILE|SHA256")]
     of: Option<String>,
@@ -82,7 +82,7 @@ impl Scan {
                 (text, signatures)
             }
             (None, Some(unit), Some(original_file_or_hash)) => {
-                session.check_unit(unit);
+                let unit = &session.unit_id(unit).await?;
                 let release = new_release(&session, unit, original_file_or_hash, copy_ref)?;
                 (text_to_sign(&release), Vec::new())
             }

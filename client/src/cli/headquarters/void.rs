@@ -1,6 +1,5 @@
 //! `tally void`: voids a unit's current report, because it was sent for the wrong precinct.
 
-use caucus::UnitId;
 use clap::Args;
 use receipt::Leaf;
 
@@ -19,7 +18,7 @@ Example:
       --key registrar-1.key --key registrar-2.key")]
 pub(crate) struct Void {
     /// The precinct or satellite.
-    unit: UnitId,
+    unit: String,
     #[command(flatten)]
     report: ChosenReport,
     #[command(flatten)]
@@ -28,8 +27,8 @@ pub(crate) struct Void {
 
 impl Act for Void {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        session.check_unit(&self.unit);
-        let (report_hash, current) = self.report.find(session, &self.unit).await?;
+        let unit = session.unit_id(&self.unit).await?;
+        let (report_hash, current) = self.report.find(session, &unit).await?;
         let others = current.iter().flat_map(|report| &report.other_records);
         for entry in others.filter(|record| record.standing == "attests") {
             warn(&format!(
@@ -40,7 +39,7 @@ impl Act for Void {
         }
         Ok(Leaf::Void(receipt::leaf::Void {
             header: session.header(),
-            unit: self.unit,
+            unit,
             of: report_hash,
             reason: self.why.reason,
         }))

@@ -54,7 +54,8 @@ pub(crate) fn advice_on_sheets(leaf: &Leaf) -> Option<String> {
     let Leaf::Amend(amend) = leaf else {
         return None;
     };
-    let mut subjects = amend.edits.iter().map(caucus::Edit::subject);
+    let edits = amend.edits.iter().filter(|it| it.moved_unit().is_none());
+    let mut subjects = edits.map(caucus::Edit::subject);
     let is_new_group = |subject: &EditSubject| matches!(subject, EditSubject::NewGroup(_));
     if subjects.clone().any(is_new_group) {
         return Some(format!(

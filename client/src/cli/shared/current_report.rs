@@ -101,6 +101,20 @@ pub(crate) async fn is_settled(connections: &Connections, id: &UnitId) -> bool {
     trace.is_ok_and(|it| it.settled)
 }
 
+/// Whether the nodes say that the election has no such unit.
+pub(crate) async fn is_unknown(connections: &Connections, id: &UnitId) -> bool {
+    fetch_trace(connections, id, false)
+        .await
+        .is_err_and(|it| says_unknown(&it))
+}
+
+/// Whether a request has failed because the election has no such unit.
+pub(crate) fn says_unknown(error: &Error) -> bool {
+    let is_unknown =
+        |it: &Trouble| matches!(it, Trouble::Misbehaved(why) if why == proto::NO_SUCH_UNIT);
+    matches!(error, Error::AllFailed(errors) if errors.iter().any(|(_, it)| is_unknown(it)))
+}
+
 async fn fetch_trace(
     connections: &Connections,
     id: &UnitId,

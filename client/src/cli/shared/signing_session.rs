@@ -26,7 +26,7 @@ use super::signers::{self, NoteSigners};
 use super::{
     Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
     Passphrases, RetryFlag, SessionKey, Wording, current_report, describe, effect, files, key_card,
-    trust, warn,
+    trust,
 };
 
 /// The keys that sign, and the options for sending.
@@ -217,15 +217,6 @@ impl SigningSession {
     /// A leaf in plain words.
     pub(crate) fn leaf_lines(&self, leaf: &Leaf) -> Vec<String> {
         describe::leaf_lines(leaf, &self.election, &self.wording())
-    }
-
-    /// Warns if a unit is not on the bundle's roster. It may be mistyped, or added tonight.
-    pub(crate) fn check_unit(&self, unit: &UnitId) {
-        if self.election.latest().roster().unit(unit).is_none() {
-            warn(&format!(
-                "`{unit}` is not on the roster of the bundle; that is right only if it was added tonight"
-            ));
-        }
     }
 
     /// Refuses an unknown group, because an act about a misspelt group would have no effect.

@@ -235,6 +235,14 @@ impl Layout {
         let (mut lines, mut left) = (Vec::<Line>::new(), MARGIN);
         for (column, cell) in columns.iter().zip(cells) {
             let width = base_width * column.relative_width() - GAP;
+            // A word that is a little too wide gets smaller type, and stays whole.
+            let widest = cell
+                .split_whitespace()
+                .map(|it| text_width(&self.fonts, it))
+                .fold(1.0, f32::max);
+            let size = Some((width - 0.01) / widest)
+                .filter(|it| (0.7 * style.size..style.size).contains(it));
+            let style = Style::new(style.typeface, size.unwrap_or(style.size));
             let texts = self.wrap(style, width, cell);
             lines.resize(lines.len().max(texts.len()), Line::new());
             for (line, text) in lines.iter_mut().zip(texts) {

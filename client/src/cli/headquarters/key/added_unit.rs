@@ -98,7 +98,6 @@ impl AddedUnitCards {
         reason: &StatedReason,
     ) -> Outcome<Vec<(Leaf, Card)>> {
         let election = &session.election;
-        let unit_label = card_text::unit_label(election.latest().roster(), unit);
         let pages = self.layout.addresses(election)?;
         let mut secrets = Vec::new();
         for slot in SLOTS {
@@ -111,7 +110,7 @@ impl AddedUnitCards {
                 replaces: None,
                 reason: reason.clone(),
             };
-            let card = card_text::unit_card(election, &unit_label, slot, &key, pages.as_ref());
+            let card = card_text::unit_card(election, unit, slot, &key, pages.as_ref());
             secrets.push((Leaf::Enrol(enrol), card));
         }
         let codes: Vec<VoucherCode> = (0..self.vouchers).map(|_| telephone_code()).collect();
@@ -122,10 +121,7 @@ impl AddedUnitCards {
                 hashes: codes.iter().map(|code| code.hash(&unit.id)).collect(),
                 reason: reason.clone(),
             });
-            secrets.push((
-                leaf,
-                card_text::voucher_card(election, &unit_label, codes.iter()),
-            ));
+            secrets.push((leaf, card_text::voucher_card(election, unit, codes.iter())));
         }
         Ok(secrets)
     }

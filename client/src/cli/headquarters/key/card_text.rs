@@ -12,9 +12,11 @@ use receipt::{Election, Fingerprint};
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::signers;
 
+const PRECINCT: &str = "precinct / precinto";
+
 /// How cards name a unit. Precincts of different counties often share a name. If the font lacks a letter of the name,
 /// the id stands alone.
-pub(super) fn unit_label(roster: &Roster, unit: &Unit) -> String {
+fn unit_label(roster: &Roster, unit: &Unit) -> String {
     if !pdf::unprintable_chars(&unit.name).is_empty() {
         return unit.id.to_string();
     }
@@ -23,15 +25,15 @@ pub(super) fn unit_label(roster: &Roster, unit: &Unit) -> String {
         |name: &str| !unit.name.contains(name) && pdf::unprintable_chars(name).is_empty();
     let (placeholder_id, _) = WHOLE;
     match county.filter(|county| county.id.as_str() != placeholder_id && is_useful(&county.name)) {
-        Some(county) => format!("{}, {} ({})", unit.name, county.name, unit.id),
-        None => format!("{} ({})", unit.name, unit.id),
+        Some(county) => format!("{}, {}", unit.name, county.name),
+        None => unit.name.clone(),
     }
 }
 
 /// The card of one key.
 pub(super) fn unit_card(
     election: &Election,
-    label: &str,
+    unit: &Unit,
     slot: Slot,
     key: &SignerKey,
     addresses: Option<&CardAddresses>,
@@ -69,7 +71,9 @@ pub(super) fn unit_card(
             ],
         ),
     };
-    let mut card = key_card(election, title, ("unit / precinto", label), key, advice);
+    let label = unit_label(election.latest().roster(), unit);
+    let mut card = key_card(election, title, (PRECINCT, &label), key, advice);
+    card.small_print = format!("precinct id: {} · {}", unit.id, card.small_print);
     let mut contacts = Vec::new();
     if let Some(addresses) = addresses {
         let fingerprint = Fingerprint::of(*election.genesis());
@@ -82,12 +86,11 @@ pub(super) fn unit_card(
         ));
     }
     contacts.push(telephone_fact(election));
-    // The facts that a chair needs on the night come before those that a program asks for.
-    card.details.splice(1..1, contacts);
+    card.details.extend(contacts);
     // A command compares a typed key with the bundle. For a key that is not in it, it asks for the id.
     let listed = signers::find_key(election, key.verifier().name().as_str());
     if listed.is_none_or(|(listed, _)| listed != *key.verifier()) {
-        card.details.push(key_id_detail(key));
+        add_key_id(&mut card, key);
     }
     card
 }
@@ -111,12 +114,22 @@ pub(super) fn role_card(election: &Election, role: Role, key: &SignerKey) -> Car
     let owner = ("role / función", role.as_str());
     let title = "Key card of headquarters / Tarjeta de la sede";
     let mut card = key_card(election, title, owner, key, advice);
-    card.details.push(key_id_detail(key));
+    add_key_id(&mut card, key);
     card
 }
 
-fn key_id_detail(key: &SignerKey) -> (String, String) {
-    ("key id".to_owned(), key.verifier().id().to_string())
+fn add_key_id(card: &mut Card, key: &SignerKey) {
+    card.small_print = format!("{} · key id: {}", card.small_print, key.verifier().id());
+}
+
+/// The election's title, or its id if the font lacks a letter of the title.
+fn election_fact(election: &Election) -> (String, String) {
+    let title =
+        Some(election.latest().rules().title()).filter(|it| pdf::unprintable_chars(it).is_empty());
+    (
+        "election / elección".to_owned(),
+        title.unwrap_or_else(|| election.id().as_str()).to_owned(),
+    )
 }
 
 /// A sheet whose groups encode a secret key.
@@ -140,9 +153,9 @@ fn key_card(
         notice: Some(notice),
         details: vec![
             (label.to_owned(), owner.to_owned()),
-            ("election / elección".to_owned(), election.id().to_string()),
-            ("key / clave".to_owned(), key.verifier().name().to_string()),
+            election_fact(election),
         ],
+        small_print: format!("key: {}", key.verifier().name()),
         qr_text: Some(key.to_secret_text()),
         second_qr: None,
         secret_chunks: keyfile::card_chunks(&key.seed(), election.genesis().as_bytes()),
@@ -154,7 +167,7 @@ fn key_card(
 /// numbers and unlike keys.
 pub(super) fn voucher_card(
     election: &Election,
-    label: &str,
+    unit: &Unit,
     codes: impl Iterator<Item = impl ToString>,
 ) -> Card {
     let notice = Notice {
@@ -169,10 +182,11 @@ pub(super) fn voucher_card(
         title: "Telephone codes / Códigos para el teléfono".to_owned(),
         notice: Some(notice),
         details: vec![
-            ("unit / precinto".to_owned(), label.to_owned()),
+            (PRECINCT.to_owned(), unit_label(election.latest().roster(), unit)),
+            election_fact(election),
             telephone_fact(election),
-            ("election / elección".to_owned(), election.id().to_string()),
         ],
+        small_print: format!("precinct id: {} · election id: {}", unit.id, election.id()),
         qr_text: None,
         second_qr: None,
         secret_chunks: codes.map(|code| split_in_threes(&code.to_string())).collect(),
@@ -208,11 +222,11 @@ mod tests {
     #[test]
     fn place_adds_the_county_where_it_helps() {
         for (id, county, name, expected) in [
-            ("polk", "Polk", "Ward 1", "Ward 1, Polk (P-1)"),
-            ("polk", "Polk", "Polk 2", "Polk 2 (P-1)"),
-            ("tokyo", "東京", "Ward 1", "Ward 1 (P-1)"),
+            ("polk", "Polk", "Ward 1", "Ward 1, Polk"),
+            ("polk", "Polk", "Polk 2", "Polk 2"),
+            ("tokyo", "東京", "Ward 1", "Ward 1"),
             ("polk", "Polk", "東京", "P-1"),
-            (WHOLE.0, WHOLE.1, "Ward 1", "Ward 1 (P-1)"),
+            (WHOLE.0, WHOLE.1, "Ward 1", "Ward 1"),
         ] {
             let text = format!(
                 "precinct-tally/roster/v1\ncounty {id} - - - {county}\nunit P-1 precinct {id} - {name}\n"

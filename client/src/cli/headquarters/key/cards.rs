@@ -15,7 +15,7 @@ use crate::cli::shared::card_addresses::{CardAddresses, SecondPagesFlag, web_add
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     BundleFlags, Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, files,
-    key_card, trust, warn,
+    key_card, trust, unit_name, warn,
 };
 
 /// Print the cards of chairs, spares and secretaries, and the vouchers, for the envelopes.
@@ -39,7 +39,7 @@ pub(crate) struct KeyCards {
     layout: CardLayout,
     /// Print only this unit. Repeat it for several.
     #[arg(long, value_name = "UNIT")]
-    unit: Vec<UnitId>,
+    unit: Vec<String>,
     #[command(flatten)]
     trust: BundleFlags,
 }
@@ -131,13 +131,14 @@ impl KeyCards {
     /// The units to print, in the order of the roster.
     fn units<'e>(&self, election: &'e Election) -> Outcome<Vec<&'e Unit>> {
         let roster = election.latest().roster();
+        let ids = unit_name::unit_ids(roster, &self.unit)?;
         // The test line has no chair, so it gets cards only if it is named.
-        let is_selected = |unit: &&Unit| match self.unit.as_slice() {
+        let is_selected = |unit: &&Unit| match ids.as_slice() {
             [] => !roster.is_test_line(unit),
             ids => ids.contains(&unit.id),
         };
         let units: Vec<&Unit> = roster.units().filter(is_selected).collect();
-        let unknown_ids = self.unit.iter().filter(|id| roster.unit(id).is_none());
+        let unknown_ids = ids.iter().filter(|id| roster.unit(id).is_none());
         let unknown_ids: Vec<String> = unknown_ids
             .map(|id| format!("the bundle has no unit `{id}`"))
             .collect();
@@ -157,27 +158,16 @@ impl KeyCards {
         unit: &Unit,
         pages: Option<&CardAddresses>,
     ) -> Outcome<Vec<Card>> {
-        let unit_label = card_text::unit_label(election.latest().roster(), unit);
         let file = |extension| self.folder.join(format!("{}.{extension}", unit.id));
         let mut cards = Vec::new();
         for (slot, extension) in [(Slot::A, "key"), (Slot::B, "b.key"), (Slot::S, "s.key")] {
             let path = file(extension);
             let key = Passphrases::default().signer(output, &path)?;
             check_roll_key(election, &unit.id, slot, key.verifier(), &path)?;
-            cards.push(card_text::unit_card(
-                election,
-                &unit_label,
-                slot,
-                &key,
-                pages,
-            ));
+            cards.push(card_text::unit_card(election, unit, slot, &key, pages));
         }
         let codes = files::read_text(&file("vouchers"))?;
-        cards.push(card_text::voucher_card(
-            election,
-            &unit_label,
-            codes.lines(),
-        ));
+        cards.push(card_text::voucher_card(election, unit, codes.lines()));
         Ok(cards)
     }
 }

@@ -18,6 +18,7 @@ use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Revoke, Role, StatedRea
 use super::cards::CardLayout;
 use super::{card_text, lookup};
 use crate::cli::block_on;
+use crate::cli::chair::sheet::unknown_unit;
 use crate::cli::shared::{
     Exit, Facts, Failure, Outcome, Output, Passphrases, ReasonFlag, SignerFlags, SigningSession,
     files, key_flags, send, warn,
@@ -49,7 +50,7 @@ Examples:
 pub(crate) struct ReplaceKey {
     /// The unit of the old key.
     #[arg(long, conflicts_with = "role")]
-    unit: Option<UnitId>,
+    unit: Option<String>,
     /// The slot: `a` for the chair, `b` for the sealed spare, `s` for the secretary.
     #[arg(long, value_parser = key_flags::parse_slot, default_value = "a", conflicts_with = "role")]
     slot: Slot,
@@ -97,7 +98,6 @@ struct NewKeyFiles {
 
 impl ReplaceKey {
     pub(crate) fn run(mut self: Box<Self>, output: Output) -> Outcome {
-        let owner = self.owner()?;
         // If a second signature is missing, the notes are written beside the new key.
         let stem = self.new_files.out.as_ref().or(self.verifier.as_ref());
         if let Some(stem) = stem.or(self.new_files.print_card.as_ref()) {
@@ -113,24 +113,23 @@ impl ReplaceKey {
             let advice = "choose another file; keys and notes are never overwritten";
             files::expect_absent(file, advice)?;
         }
-        block_on(self.replace(output, owner))
+        block_on(self.replace(output))
     }
 
     /// The place that gets a new key.
-    fn owner(&self) -> Outcome<Place> {
-        match (&self.unit, self.role) {
-            (Some(unit), _) => Ok(Place::Slot {
-                unit: unit.clone(),
-                slot: self.slot,
-            }),
+    fn owner(unit: Option<UnitId>, slot: Slot, role: Option<Role>) -> Outcome<Place> {
+        match (unit, role) {
+            (Some(unit), _) => Ok(Place::Slot { unit, slot }),
             (None, Some(role)) => Ok(Place::Role(role)),
             (None, None) => Err(Failure::usage("the owner of the key was not given")
                 .advise("give --unit, or --role and --person")),
         }
     }
 
-    async fn replace(self, output: Output, owner: Place) -> Outcome {
+    async fn replace(self, output: Output) -> Outcome {
         let mut session = self.signers.open(output).await?;
+        let unit = session.optional_unit_id(self.unit.as_deref()).await?;
+        let owner = Self::owner(unit, self.slot, self.role)?;
         let name = key_name(session.election.id(), &owner, self.person.as_deref())?;
         let old_key = match &self.replaces {
             Some(file) => Some(KeyReference::from(&files::read_verifier(file)?)),
@@ -200,14 +199,9 @@ impl NewKeyFiles {
         let election = &session.election;
         let card = match owner {
             Place::Slot { unit, slot } => {
-                let name = match session.unit(unit).await {
-                    Some(listed_unit) => {
-                        card_text::unit_label(election.latest().roster(), &listed_unit)
-                    }
-                    None => unit.to_string(),
-                };
+                let unit = session.unit(unit).await.ok_or_else(|| unknown_unit(unit))?;
                 let pages = self.layout.addresses(election)?;
-                card_text::unit_card(election, &name, *slot, key, pages.as_ref())
+                card_text::unit_card(election, &unit, *slot, key, pages.as_ref())
             }
             Place::Role(role) => card_text::role_card(election, *role, key),
         };

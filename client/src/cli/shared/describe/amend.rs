@@ -1,6 +1,6 @@
 //! Describes an amendment of the authority before it is signed.
 
-use caucus::{AppliedEdit, Edit, EditSubject};
+use caucus::{AppliedEdit, Edit, EditSubject, GroupId, Rules};
 use receipt::Election;
 use receipt::leaf::Amend;
 
@@ -15,10 +15,38 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
         let edit = edit.clone();
         lines.push(format!("  {}", AppliedEdit { edit, before }.words(&rules)));
     }
+    for (before, after) in latest
+        .rules()
+        .parts()
+        .zip(rules.parts())
+        .filter(|(before, after)| kind_of(before) != kind_of(after))
+    {
+        let name = after.contest().map_or_else(|| after.title(), |it| &it.name);
+        lines.push(format!(
+            "  WARNING: `{name}` is {} now, and would become {}.",
+            kind_in_words(before),
+            kind_in_words(after)
+        ));
+    }
     let consequences = amend.edits.iter().filter_map(consequence);
     lines.extend(consequences.map(str::to_owned));
     lines.dedup();
     lines
+}
+
+fn kind_of(rules: &Rules) -> (bool, Option<&GroupId>) {
+    (
+        rules.is_question(),
+        rules.answer_in_favour().map(|it| &it.id),
+    )
+}
+
+fn kind_in_words(rules: &Rules) -> String {
+    match rules.answer_in_favour() {
+        Some(answer) => format!("a question that “{}” carries", answer.name),
+        None if rules.is_question() => "a question that no answer carries".to_owned(),
+        None => "a race, in which a line is elected and nothing passes or fails".to_owned(),
+    }
 }
 
 fn consequence(edit: &Edit) -> Option<&'static str> {

@@ -1,0 +1,128 @@
+//! Finds the precinct that a person has named on the command line.
+
+use caucus::{Roster, Unit, UnitId};
+use text::words;
+
+use super::{Exit, Failure, Outcome, SigningSession, current_report, warn};
+
+/// How many ids a message offers.
+const MAX_LISTED: usize = 8;
+
+/// The id for an id or a name, which may have its county before or behind it. An id that the roster lacks is returned
+/// too, because registrars may have added it.
+pub(crate) fn unit_id(roster: &Roster, input: &str) -> Outcome<UnitId> {
+    let as_id = UnitId::parse(input).ok();
+    if let Some(unit) = as_id.as_ref().and_then(|id| roster.unit(id)) {
+        return Ok(unit.id.clone());
+    }
+    // A hyphen in place of a space is a guess at an id.
+    let is_guessed_id = |unit: &Unit| {
+        as_id.is_some() && input.contains('-') && !unit.name.eq_ignore_ascii_case(input)
+    };
+    let input_words = words(input);
+    let is_named = |unit: &&Unit| {
+        let county = unit.county().and_then(|id| roster.county(id));
+        let (name, county) = (
+            words(&unit.name),
+            words(county.map_or("", |it| it.whole_name())),
+        );
+        !is_guessed_id(unit)
+            && [
+                [&name[..], &county].concat(),
+                [&county[..], &name].concat(),
+                name,
+            ]
+            .contains(&input_words)
+    };
+    match roster.units().filter(is_named).collect::<Vec<_>>()[..] {
+        [unit] => Ok(unit.id.clone()),
+        [] => as_id.ok_or_else(|| unknown_unit(roster, input, Exit::Usage)),
+        ref several => Err(
+            Failure::usage(format!("more than one precinct is called `{input}`")).advise(format!(
+                "add its county, or give its id: {}",
+                labels(several.iter().copied())
+            )),
+        ),
+    }
+}
+
+/// As [`unit_id`], for each of these.
+pub(crate) fn unit_ids(roster: &Roster, inputs: &[String]) -> Outcome<Vec<UnitId>> {
+    inputs.iter().map(|it| unit_id(roster, it)).collect()
+}
+
+fn unknown_unit(roster: &Roster, input: &str, exit: Exit) -> Failure {
+    let input_words = words(input);
+    let is_similar = |unit: &&Unit| {
+        let own = words(&format!("{} {}", unit.id, unit.name));
+        input_words.iter().all(|it| own.contains(it))
+    };
+    let advice = match labels(roster.units().filter(is_similar)) {
+        none if none.is_empty() => {
+            "`tally election show --units` lists the names and ids".to_owned()
+        }
+        similar => format!("did you mean {similar}?"),
+    };
+    Failure::new(
+        exit,
+        format!("there is no precinct `{input}`; nothing was signed"),
+    )
+    .advise(advice)
+}
+
+fn labels<'u>(units: impl Iterator<Item = &'u Unit>) -> String {
+    let labels = units
+        .take(MAX_LISTED)
+        .map(|it| format!("`{}` ({})", it.id, it.name));
+    caucus::listed(&labels.collect::<Vec<_>>(), "or")
+}
+
+impl SigningSession {
+    /// As [`unit_id`], but refuses a unit that the nodes do not know either. Without their answer it only warns.
+    pub(crate) async fn unit_id(&self, input: &str) -> Outcome<UnitId> {
+        let roster = self.election.latest().roster();
+        let id = unit_id(roster, input)?;
+        match self.reachable_connections() {
+            _ if roster.unit(&id).is_some() => {}
+            Some(connections) if current_report::is_unknown(connections, &id).await => {
+                return Err(unknown_unit(roster, input, Exit::Refused));
+            }
+            Some(_) | None => warn(&format!(
+                "`{id}` is not on the roster of the bundle; that is right only if it was added tonight"
+            )),
+        }
+        Ok(id)
+    }
+
+    /// As [`Self::unit_id`], for an option that may be missing.
+    pub(crate) async fn optional_unit_id(&self, input: Option<&str>) -> Outcome<Option<UnitId>> {
+        match input {
+            Some(input) => self.unit_id(input).await.map(Some),
+            None => Ok(None),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unit_id_takes_an_id_or_a_name_that_one_precinct_has() {
+        let roster = "precinct-tally/roster/v1\ncounty ash - - - Ash\ncounty elm - - - Elm\n\
+            unit a precinct ash - Doña Ana\nunit b precinct ash - Hall\nunit c precinct elm - Hall\nunit d precinct elm - a\n";
+        let roster = Roster::parse(roster).unwrap();
+        for (input, expected) in [
+            ("dona ana", Some("a")),
+            ("a", Some("a")),
+            ("Hall, Elm", Some("c")),
+            ("Ash: hall", Some("b")),
+            ("added-later", Some("added-later")),
+            ("Hall", None),
+            ("Old Mill", None),
+        ] {
+            let id = unit_id(&roster, input).ok();
+            assert_eq!(id.as_ref().map(UnitId::as_str), expected, "{input}");
+        }
+    }
+}
