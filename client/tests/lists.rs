@@ -408,6 +408,9 @@ fn import_shows_the_delegate_plan_and_applies_most_votes() {
                 .contains(&format!("at-large 5\ndelegates rounding {line}\n"))
         );
     }
+    let no_districts =
+        format!("{VOTE} --delegates 41 --winner-takes-all 'most votes in each district'");
+    assert!(folder.import(TWO_DISTRICTS, "none", &no_districts).is_err());
     for answer in ["yes", "majority in each district", "40%"] {
         assert!(
             folder

@@ -365,7 +365,9 @@ async fn moved_precinct_counts_in_its_new_district_and_its_county_stays_whole_on
         ),
     );
     assert!(
-        card.contains("precinct / precinto: Hill, Washoe\nelection / elección: Spring vote\n"),
+        card.contains(
+            "precinct / precinto: Hill, Washoe (district 1)\nelection / elección: Spring vote\n"
+        ),
         "{card}"
     );
 

@@ -315,3 +315,20 @@ fn setup_checks_host_names_before_signing_and_lets_them_change_afterwards() {
             .contains("n2 is installed as 127.0.9.2")
     );
 }
+
+#[test]
+fn setup_does_not_lose_the_delegates_with_another_list() {
+    let stage = stage(&["here/ana", "here/ben"]);
+    assert!(
+        stage
+            .refused(&format!("{FIRST} --delegates 40"))
+            .contains("passphrase")
+    );
+    stage.write("list.csv", "County,Precinct\nAlder,North\nAlder,East\n");
+    assert!(stage.refused(FIRST).contains("would lose its delegates"));
+    assert!(
+        stage
+            .refused(&format!("{FIRST} --delegates none"))
+            .contains("passphrase")
+    );
+}

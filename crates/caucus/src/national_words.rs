@@ -17,7 +17,7 @@ use crate::sde::Sde;
 /// Why seats are open.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum OpenSeatCause<'d> {
-    Tie(&'d [GroupId]),
+    Tie(Option<&'d DistrictId>, &'d [GroupId]),
     Threshold(Option<&'d DistrictId>),
     NoVotes(Option<&'d DistrictId>),
 }
@@ -144,11 +144,11 @@ impl Ranking {
         for (cause, seats) in open_by_cause(apportionment, delegates) {
             let mut tied: Vec<&Line> = Vec::new();
             let (kind, district, text) = match cause {
-                OpenSeatCause::Tie(groups) => {
+                OpenSeatCause::Tie(id, groups) => {
                     tied.extend(self.lines().iter().filter(|it| groups.contains(&it.group)));
                     let names = self.join_names(tied.iter().copied(), "and");
                     let suffix = if seats == 1 { "for it" } else { "for them" };
-                    ("national_tied", None, format!("{names} are tied {suffix}"))
+                    ("national_tied", id, format!("{names} are tied {suffix}"))
                 }
                 OpenSeatCause::Threshold(id) => {
                     ("national_unqualified", id, format!("nobody has {share}"))
@@ -185,7 +185,7 @@ fn open_by_cause<'d>(
         let has_votes = district.is_none_or(|(_, votes)| has_votes(votes));
         let cause = match &allocation.open {
             OpenSeats::None => continue,
-            OpenSeats::Tied { groups, .. } => OpenSeatCause::Tie(groups),
+            OpenSeats::Tied { groups, .. } => OpenSeatCause::Tie(id, groups),
             OpenSeats::NobodyQualifies if has_votes => OpenSeatCause::Threshold(id),
             OpenSeats::NobodyQualifies => OpenSeatCause::NoVotes(id),
         };

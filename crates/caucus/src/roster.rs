@@ -210,7 +210,7 @@ impl Roster {
     }
 
     /// Puts a precinct into its county's part in another district, and returns the district before. If the county has no
-    /// such part, it gets one with the id `COUNTY.DISTRICT`.
+    /// such part, it gets one with the id `COUNTY.DISTRICT`. Both parts get their district behind their names, if it fits.
     pub(crate) fn move_unit(
         &mut self,
         id: &UnitId,
@@ -239,16 +239,16 @@ impl Roster {
         let part = part.or_else(|| new_id.filter(|id| self.county(id).is_none()));
         let part = part
             .ok_or_else(|| alloc::format!("no id is free for this part of county `{}`", old.id))?;
-        let name = parse_name(&alloc::format!(
-            "{} (district {district})",
-            old.whole_name()
-        ));
-        self.counties.entry(part.clone()).or_insert(County {
-            id: part.clone(),
-            worth: old.worth,
-            district: Some(district.clone()),
-            name: name.ok_or("the county's name is too long; shorten it first")?,
-        });
+        for (id, district) in [(&part, Some(district)), (&old.id, old.district.as_ref())] {
+            let name = district
+                .and_then(|it| parse_name(&alloc::format!("{} (district {it})", old.whole_name())));
+            let county = self
+                .counties
+                .entry(id.clone())
+                .or_insert_with(|| old.clone());
+            (county.id, county.district) = (id.clone(), district.cloned());
+            county.name = name.unwrap_or_else(|| old.name.clone());
+        }
         if let Some(Unit {
             kind: Kind::Precinct { county, .. },
             ..

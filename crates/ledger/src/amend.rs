@@ -108,11 +108,16 @@ fn write_edited_rows<T: Tables>(
     if let EditSubject::Unit(id) = edit.subject()
         && let Some(unit) = roster.unit(id)
     {
-        let county = edit
-            .moved_unit()
-            .and_then(|_| roster.county(unit.county()?));
-        if let Some((county, before)) = county.zip(rows::UNITS.get(txn, id)?) {
-            txn.put(rows::COUNTIES, &county.id, county.clone());
+        if let Some(before) = rows::UNITS
+            .get(txn, id)?
+            .filter(|it| it.county() != unit.county())
+        {
+            for county in [&before, unit]
+                .into_iter()
+                .filter_map(|it| roster.county(it.county()?))
+            {
+                txn.put(rows::COUNTIES, &county.id, county.clone());
+            }
             adjust_unit_count(txn, &before, |count| count.checked_sub(1))?;
             adjust_unit_count(txn, unit, |count| count.checked_add(1))?;
         }

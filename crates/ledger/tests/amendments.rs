@@ -285,7 +285,8 @@ fn precinct_moves_to_another_district_until_it_reports() {
     assert_eq!(stage.amend("edit district B 2"), "applied");
     let roster = stage.view().roster().unwrap().unwrap().to_string();
     assert!(
-        roster.contains("county C1.2 - - 2 Alder (district 2)\n"),
+        roster
+            .contains("county C1 - - 1 Alder (district 1)\ncounty C1.2 - - 2 Alder (district 2)\n"),
         "{roster}"
     );
     assert!(

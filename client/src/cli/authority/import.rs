@@ -171,6 +171,24 @@ impl ImportOptions {
         options
     }
 
+    /// Refuses rules that lose the delegates of the earlier ones, unless an option or a person has said so.
+    pub(crate) fn check_keeps_delegates(&self, old_rules: &Rules, rules: &Rules) -> Outcome<()> {
+        let is_said = !self.yes || self.delegates.flag_values().parts.is_some();
+        let is_lost = !is_said && !rules.has_contests() && rules.delegate_rule().is_none();
+        old_rules
+            .delegate_rule()
+            .filter(|_| is_lost)
+            .map_or(Ok(()), |rule| {
+                Err(
+                    Failure::usage("the election would lose its delegates; nothing was changed")
+                        .why(format!("it has {}", rule.in_words()))
+                        .advise(
+                            "give --delegates and the rest of the rule again, or --delegates none",
+                        ),
+                )
+            })
+    }
+
     /// Whether no option but `--yes` was given.
     pub(crate) fn is_empty(&self) -> bool {
         !self.changes_sheet_or_precincts()

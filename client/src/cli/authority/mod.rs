@@ -420,6 +420,7 @@ impl ShowElection {
             .with("groups", groups.collect::<Vec<_>>())
             .with("candidates", contests::candidates(rules));
         facts = contests::with_contests(facts, rules, latest.roster())
+            .with_nonempty("how_won", contests::winning_rules(rules, latest.roster()))
             .with_nonempty("embargo", embargo::in_words(rules))
             .with("safeguards", rules.has_safeguards())
             .with_nonempty("amended", edits.collect::<Vec<_>>())

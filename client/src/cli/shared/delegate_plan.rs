@@ -40,7 +40,7 @@ pub(crate) fn delegate_plans(rules: &Rules, roster: &Roster) -> Vec<String> {
 
 /// A table of a rule's parts with their precincts, voters and delegates, and the rules that Tally cannot apply.
 pub(crate) fn delegate_plan(rule: &DelegateRule, rules: &Rules, roster: &Roster) -> String {
-    const CANNOT_APPLY: &str = "Tally cannot apply these rules. If your party has one, read \"What Tally cannot apply\" in delegates.md:
+    const CANNOT_APPLY: &str = "Does your party also have one of the following rules? Tally cannot apply them; see delegates.md.
   - a lower threshold, or none, if nobody or only few reach it
   - passing on the delegates of a candidate who has left the race
   - a majority in one district taking that district, or different rules for different parts

@@ -125,14 +125,22 @@ impl Passphrases {
     pub(crate) fn new_passphrase(&self, output: Output) -> Outcome<Passphrase> {
         match self.files.as_slice() {
             [file] => read_passphrase(file),
-            [] if output.can_ask() => {
+            // The first entry may be the mistyped one, so both are asked for again.
+            [] if output.can_ask() => loop {
                 let input = dialoguer::Password::new()
                     .with_prompt("passphrase")
-                    .with_confirmation("once more", "the passphrases differ")
                     .validate_with(|input: &String| Passphrase::parse(input).map(drop))
                     .interact()?;
-                Passphrase::parse(&input).or_fail(Exit::Usage, "this passphrase cannot be used")
-            }
+                if dialoguer::Password::new()
+                    .with_prompt("once more")
+                    .interact()?
+                    == input
+                {
+                    return Passphrase::parse(&input)
+                        .or_fail(Exit::Usage, "this passphrase cannot be used");
+                }
+                super::warn("the passphrases differ; type both again");
+            },
             [] => Err(Failure::usage("no passphrase to encrypt with")
                 .advise("give --passphrase-file FILE, or run the command at a terminal")),
             [..] => {

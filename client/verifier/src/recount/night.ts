@@ -2,6 +2,7 @@
 import type { Edit } from "../edits.js";
 import { latest } from "../election.js";
 import { type County, parseRoster, type Roster, readUnit, type Unit } from "../files.js";
+import { placeName } from "../lines.js";
 import { type Column, parseRules, type Rules } from "../rules.js";
 import { field, type LogRecord, type Records } from "./records.js";
 
@@ -159,8 +160,11 @@ export class Night {
     if (unit === undefined || old === undefined) return;
     const whole = ({ name }: County): string | undefined => name.split(" (district ")[0];
     const counties = [...this.roster.counties.values()].sort(byId);
-    const added = { ...old, id: `${old.id}.${district}`, district, name: `${whole(old)} (district ${district})` };
+    const added = { ...old, id: `${old.id}.${district}`, district };
     const part = counties.find((one) => one.district === district && whole(one) === whole(old)) ?? added;
+    for (const one of [part, old].filter(({ district: own }) => own !== "-")) {
+      one.name = placeName(`${whole(old)} (district ${one.district})`) ?? old.name;
+    }
     this.roster.counties.set(part.id, part);
     unit.county = part.id;
   }

@@ -169,6 +169,11 @@ impl DelegateSettings {
         let old_rounding =
             Some(rule.rounding).filter(|it| it.is_proportional() || self.takes_all.is_none());
         rule.rounding = self.rounding.or(old_rounding).unwrap_or_default();
+        if rule.rounding == DelegateRounding::MostVotesByPart
+            && rule.districts.iter().all(|(id, _)| id.is_state())
+        {
+            return Err("no district has delegates of its own; give them as `3 in each district`, or write `most votes` for the whole state".to_owned());
+        }
         Ok(Some(rule))
     }
 }

@@ -65,6 +65,19 @@ pub(super) fn apply(
             contest.name
         ));
     }
+    for part in rules
+        .parts()
+        .filter(|it| roster.districts_of(&rules, it).len() > 1)
+    {
+        if part
+            .delegate_rule()
+            .is_some_and(|it| it.districts.iter().any(|(id, _)| id.is_state()))
+        {
+            warn(
+                "the list has several districts, but the rule takes the state as one; for delegates by district write `3 in each district`",
+            );
+        }
+    }
     for contest_rules in rules.parts().filter(|it| goes_by_district(it)) {
         warn_of_districts(contest_rules, &roster.part(&rules, contest_rules));
     }

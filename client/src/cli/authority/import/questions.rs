@@ -184,14 +184,16 @@ pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, n
     } else {
         "voters"
     };
+    let counties: BTreeSet<&str> = roster.counties().map(County::whole_name).collect();
+    let counties = match (counties.len(), roster.counties().count()) {
+        (whole, parts) if whole < parts => {
+            format!("{whole}, which the districts divide into {parts}")
+        }
+        (whole, _) => whole.to_string(),
+    };
+    let precincts = roster.unit_count();
     output.say(&format!(
-        "precincts: {}; counties: {}; {noun}: {total}",
-        roster.unit_count(),
-        roster
-            .counties()
-            .map(County::whole_name)
-            .collect::<BTreeSet<_>>()
-            .len(),
+        "precincts: {precincts}; counties: {counties}; {noun}: {total}"
     ));
     let unknown = sizes.filter(Option::is_none).count();
     if unknown > 0 {

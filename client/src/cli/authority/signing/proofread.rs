@@ -53,6 +53,19 @@ pub(super) fn screen_lines(
         .with("closes", in_words(manifest.closes, zone))
         .with("telephone", telephone(rules))
         .with("candidates", names.collect::<Vec<_>>().join("\n"));
+    let other_lines = rules.form().room().iter().chain(rules.form().each());
+    let has_delegates = rules
+        .parts()
+        .any(|it| it.award().is_some() || it.delegate_rule().is_some());
+    let facts = facts
+        .with_nonempty(
+            "other_lines",
+            other_lines.map(|it| it.name.as_str()).collect::<Vec<_>>(),
+        )
+        .with_nonempty(
+            "delegates",
+            (!has_delegates).then_some("NONE, and they cannot be added later"),
+        );
     let mut lines = with_terms(facts, rules, roster).lines();
     lines.extend(
         delegate_plans(rules, roster)

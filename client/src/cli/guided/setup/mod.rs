@@ -47,8 +47,8 @@ to do that person's or machine's part. Holders' keys are encrypted with their pa
 
 With your user on the machines, it checks and installs them through `ssh`: firewall, node,
 certificate, backups and alerts. Each later run completes the machines, and says whether all is READY.
-It never restarts a node. In scripts, --yes also accepts the terms of Let's Encrypt, sends the test
-alert, and freezes the build on the eve.
+It never restarts a node. In scripts, --yes also signs without a question, accepts the terms of
+Let's Encrypt, sends the test alert, and freezes the build on the eve.
 
 Examples:
   tally election setup precincts.xlsx

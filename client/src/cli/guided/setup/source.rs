@@ -140,6 +140,10 @@ impl Setup {
             let imported = self
                 .import
                 .read(&self.source, Defaults::Recommended, output)?;
+            if let Ok(old_rules) = input_files::read_rules(&folder.path("rules.txt")) {
+                self.import
+                    .check_keeps_delegates(&old_rules, &imported.rules)?;
+            }
             imported.say_sheets(output);
             let offer = EmbargoOffer::for_night(imported.night);
             return Ok(Some((imported.roster, imported.rules, offer)));

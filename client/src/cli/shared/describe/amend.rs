@@ -15,6 +15,17 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
         let edit = edit.clone();
         lines.push(format!("  {}", AppliedEdit { edit, before }.words(&rules)));
     }
+    for unit in amend
+        .edits
+        .iter()
+        .filter_map(|it| roster.unit(it.moved_unit()?))
+    {
+        let county = export::page::area_name(&roster, &rules, unit);
+        lines.push(format!(
+            "  {} will count for {county}. Its cards stay valid.",
+            unit.name
+        ));
+    }
     for (before, after) in latest
         .rules()
         .parts()
