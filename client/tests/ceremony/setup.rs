@@ -321,11 +321,13 @@ fn setup_does_not_lose_the_delegates_with_another_list() {
     let stage = stage(&["here/ana", "here/ben"]);
     assert!(
         stage
-            .refused(&format!("{FIRST} --delegates 40"))
+            .refused(&format!("{FIRST} --delegates 40 --delegate-threshold 15%"))
             .contains("passphrase")
     );
     stage.write("list.csv", "County,Precinct\nAlder,North\nAlder,East\n");
-    assert!(stage.refused(FIRST).contains("would lose its delegates"));
+    for lossy in [FIRST.to_owned(), format!("{FIRST} --delegates 40")] {
+        assert!(stage.refused(&lossy).contains("would lose its delegates"));
+    }
     assert!(
         stage
             .refused(&format!("{FIRST} --delegates none"))

@@ -171,22 +171,28 @@ impl ImportOptions {
         options
     }
 
-    /// Refuses rules that lose the delegates of the earlier ones, unless an option or a person has said so.
+    /// Refuses rules that lose a part of the earlier rule for delegates, unless an option or a person has said so.
     pub(crate) fn check_keeps_delegates(&self, old_rules: &Rules, rules: &Rules) -> Outcome<()> {
-        let is_said = !self.yes || self.delegates.flag_values().parts.is_some();
-        let is_lost = !is_said && !rules.has_contests() && rules.delegate_rule().is_none();
-        old_rules
+        let Some(old) = old_rules
             .delegate_rule()
-            .filter(|_| is_lost)
-            .map_or(Ok(()), |rule| {
-                Err(
-                    Failure::usage("the election would lose its delegates; nothing was changed")
-                        .why(format!("it has {}", rule.in_words()))
-                        .advise(
-                            "give --delegates and the rest of the rule again, or --delegates none",
-                        ),
-                )
-            })
+            .filter(|_| self.yes && !rules.has_contests())
+        else {
+            return Ok(());
+        };
+        let flags = self.delegates.flag_values();
+        let is_lost = rules.delegate_rule().map_or(flags.parts.is_none(), |new| {
+            new.threshold.or(old.threshold) != new.threshold && flags.threshold.is_none()
+                || new.takes_all.or(old.takes_all) != new.takes_all && flags.takes_all.is_none()
+                || new.rounding != old.rounding
+                    && flags.rounding.is_none()
+                    && flags.takes_all.is_none()
+        });
+        if !is_lost {
+            return Ok(());
+        }
+        Err(Failure::usage("the election would lose its delegates, or a part of their rule; nothing was changed")
+            .why(format!("it has {}", old.in_words()))
+            .advise("give the whole rule again; to drop a part, write `none`, as in --delegate-threshold none"))
     }
 
     /// Whether no option but `--yes` was given.

@@ -71,7 +71,7 @@ fn marked_lines(rules: &Rules) -> impl Iterator<Item = String> {
     let groups = rules
         .groups()
         .iter()
-        .filter(|it| it.id.can_lead() && !rules.can_lead(&it.id));
+        .filter(|it| rules.line_kind(&it.id) != LineKind::Candidate && it.name != "Write-ins");
     groups.map(|it| format!("; “{}” {}", it.name, line_meaning(rules.line_kind(&it.id))))
 }
 

@@ -139,7 +139,7 @@ impl Passphrases {
                     return Passphrase::parse(&input)
                         .or_fail(Exit::Usage, "this passphrase cannot be used");
                 }
-                super::warn("the passphrases differ; type both again");
+                warn("the passphrases differ; type both again");
             },
             [] => Err(Failure::usage("no passphrase to encrypt with")
                 .advise("give --passphrase-file FILE, or run the command at a terminal")),

@@ -112,9 +112,18 @@ pub(super) fn unify_districts(precincts: &mut [Precinct]) -> Vec<NamedLine> {
     let prefixed: BTreeSet<_> = counts
         .keys()
         .filter_map(|it| numbered_district(it))
-        .filter(|it| !it.1.is_empty())
+        .filter(|it| !it.1.is_empty() && !CHAMBERS.contains(&it.1.as_str()))
         .collect();
+    // `Senate 7` among plain numbers is a district of another kind.
+    let is_stray = |prefix: &str| {
+        let same = counts
+            .iter()
+            .filter(|(cell, _)| numbered_district(cell).is_some_and(|it| it.1 == prefix));
+        CHAMBERS.contains(&prefix)
+            && same.map(|(_, count)| count).sum::<usize>() <= counts.values().sum::<usize>() / 2
+    };
     let key = |cell: &str| match numbered_district(cell) {
+        Some((_, prefix)) if is_stray(&prefix) => None,
         Some(district) if prefixed.iter().filter(|it| it.0 == district.0).count() > 1 => {
             Some(district)
         }

@@ -68,7 +68,9 @@ impl ImportOptions {
             winning: file_winning,
             delegates,
         } = if self.candidates.is_empty() && self.candidates_file.is_none() {
-            CandidateList::from_names(Contest::candidates_of(old_rules))
+            let mut names = Contest::candidates_of(old_rules);
+            names.extend(write_ins_name(old_rules, ballot));
+            CandidateList::from_names(names)
         } else {
             self.candidates(output)?
         };
@@ -102,6 +104,9 @@ impl ImportOptions {
             .advise("write them into the table of contests, and give it with --contests"));
         }
         let (mut contests, mut sheets) = Contest::all_of(old_rules);
+        for (contest, part) in contests.iter_mut().zip(old_rules.parts()) {
+            contest.candidates.extend(write_ins_name(part, ballot));
+        }
         if let Some(file) = &self.contests {
             let mut new_contests = ContestFile::read(file, None, warn)?.contests;
             for contest in &mut new_contests {
@@ -150,6 +155,12 @@ impl ImportOptions {
             winning_rule::ask_threshold(&mut it.winning, &it.name, dialogue, remedy)
         })
     }
+}
+
+/// The name of a count's write-ins, such as `Scattering`, if the ballot keeps them.
+fn write_ins_name(rules: &Rules, ballot: &Ballot) -> Option<String> {
+    let line = rules.groups().iter().find(|it| it.id.is_write_ins())?;
+    (ballot.write_ins && lists::import::is_write_ins(&line.name)).then(|| line.name.clone())
 }
 
 /// Leaves these contests on the sheets, in their order.

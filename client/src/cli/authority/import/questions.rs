@@ -232,6 +232,16 @@ pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, n
     }
     warn_of_lines(output, reading);
     warn_of_zeros(roster);
+    let is_area = |name: &str| {
+        ["all wards", "all precincts", "statewide", "countywide"]
+            .contains(&text::words(name).join(" ").as_str())
+    };
+    if let Some(unit) = roster.precincts().find(|it| is_area(&it.name)) {
+        warn(&format!(
+            "`{}` is read as a precinct; delete such lines if they add up others",
+            unit.name
+        ));
+    }
 }
 
 fn warn_of_lines(output: Output, reading: &Reading) {

@@ -9,7 +9,7 @@ use export::page::{Map, NoMap};
 use lists::import::{Night, Reading, staff};
 
 use crate::cli::shared::contests::{sheets, with_contests};
-use crate::cli::shared::{Exit, Facts, Outcome, Output, files};
+use crate::cli::shared::{Exit, Facts, Outcome, Output, files, warn};
 
 /// The result of an import.
 pub(crate) struct ImportResult {
@@ -44,6 +44,12 @@ impl ImportResult {
                 "none, because {why}; if the list has the counties' five-digit FIPS codes, name both columns, as in \
                  --column county=County+FIPS"
             ),
+            Err(why @ NoMap::Unknown { .. }) => {
+                warn(&format!(
+                    "{why}; correct any misspelt county, because the counties cannot change after signing"
+                ));
+                format!("none, because {why}")
+            }
             Err(why) => format!("none, because {why}"),
         };
         output.say(&format!("map: {status}"));

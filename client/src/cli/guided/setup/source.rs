@@ -178,6 +178,13 @@ impl Setup {
     /// A source that says the same as last time does not undo corrections that were made in the folder since.
     fn write_source(&self, folder: &Folder, roster: &Roster, rules: &Rules) -> Outcome<()> {
         let old_rules = folder.read("rules.txt").unwrap_or_default();
+        let old_roster = input_files::read_roster(&folder.path("roster.txt")).ok();
+        lists::precinct_file::warn_of_id_changes(
+            old_roster.filter(|_| !self.source.is_dir()).as_ref(),
+            roster,
+            &[],
+            warn,
+        );
         for (name, text) in [
             ("roster.txt", roster.to_string()),
             ("rules.txt", rules.to_string()),
