@@ -6,11 +6,11 @@ use alloc::{format, vec};
 use core::fmt;
 
 use crate::id::GroupId;
+use crate::line_kind::LineKind;
 use crate::phrases::{counted, counted_as, listed, with_commas, with_full_stops};
 use crate::ranking::{Line, Measure, Ranking, Seat, take_prefix};
 use crate::rules::Needs;
 use crate::sde::Sde;
-use crate::special_groups::LineKind;
 
 /// One statement of a headline. It prints in English, without a last full stop.
 #[derive(Debug, Clone, PartialEq, Eq)]

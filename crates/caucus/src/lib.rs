@@ -53,6 +53,7 @@ mod group_total;
 mod headline;
 mod id;
 mod iowa;
+mod line_kind;
 mod line_reader;
 mod local_time;
 mod national_delegates;
@@ -99,6 +100,8 @@ pub use id::{
     BadToken, ContestId, CountyId, DistrictId, ElectionId, GroupId, PoolId, SheetId, SubmissionId,
     TOKEN_MAX, UnitId,
 };
+#[doc(hidden)]
+pub use line_kind::LineKind;
 pub use line_reader::{LineError, parse_name};
 pub use local_time::LocalTime;
 pub use national_delegates::{Allocation, NationalDelegates, OpenSeats, national};
@@ -129,8 +132,6 @@ pub use rules::{
 };
 pub use scale::{Ratio, Scale, Scaled};
 pub use sde::{Sde, percent};
-#[doc(hidden)]
-pub use special_groups::LineKind;
 pub use special_groups::is_answer;
 pub use standing::Standing;
 pub use telephone::Telephone;

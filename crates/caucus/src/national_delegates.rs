@@ -11,12 +11,12 @@ use alloc::vec::Vec;
 
 use crate::count::Delegates;
 use crate::id::{DistrictId, GroupId};
+use crate::line_kind::LineKind;
 use crate::phrases::listed;
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
 use crate::rules::{Base, DelegateRounding, DelegateRule, Needs, Rules};
 use crate::sde::Sde;
-use crate::special_groups::LineKind;
 
 /// The votes or equivalents of each group in one area.
 pub(crate) type Votes = BTreeMap<GroupId, Sde>;

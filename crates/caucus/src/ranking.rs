@@ -6,12 +6,12 @@ use alloc::vec::Vec;
 
 use crate::ballots::BaseTerms;
 use crate::id::GroupId;
+use crate::line_kind::LineKind;
 use crate::national_delegates::{Apportionment, NationalDelegates, SeatsByAllocation};
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
 use crate::rules::{Base, Method, Needs, Rules};
 use crate::sde::Sde;
-use crate::special_groups::LineKind;
 use crate::worksheet::Worksheet;
 
 /// The groups of one count in one area, the best first.

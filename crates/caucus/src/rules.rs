@@ -86,8 +86,8 @@ use crate::column::Cell;
 use crate::count::{Delegates, People};
 use crate::form::Form;
 use crate::id::{DistrictId, GroupId, PoolId};
+use crate::line_kind::{LineKind, LineKinds};
 use crate::local_time::LocalTime;
-use crate::special_groups::{LineKind, LineKinds};
 use crate::telephone::Telephone;
 pub use award::{
     AwardRules, Half, Pool, Reads, Rounding, SatelliteStep, Share, Variant, ViabilityRule,

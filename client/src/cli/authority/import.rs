@@ -105,7 +105,7 @@ pub(crate) struct ImportOptions {
     /// A table of several contests, with the columns `contest`, `name` and `candidate`.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["candidates", "candidates_file"])]
     contests: Option<PathBuf>,
-    /// The telephone number of headquarters for chairs. The command asks if it is missing.
+    /// The public telephone number of headquarters, which the pages show. The command asks if it is missing.
     #[arg(long, value_name = "NUMBER", value_parser = args::parse_telephone)]
     telephone: Option<Telephone>,
     #[command(flatten)]
@@ -180,13 +180,16 @@ impl ImportOptions {
             return Ok(());
         };
         let flags = self.delegates.flag_values();
-        let is_lost = rules.delegate_rule().map_or(flags.parts.is_none(), |new| {
-            new.threshold.or(old.threshold) != new.threshold && flags.threshold.is_none()
-                || new.takes_all.or(old.takes_all) != new.takes_all && flags.takes_all.is_none()
-                || new.rounding != old.rounding
-                    && flags.rounding.is_none()
-                    && flags.takes_all.is_none()
-        });
+        let is_lost = rules.delegate_rule().map_or_else(
+            || flags.parts.is_none(),
+            |new| {
+                new.threshold.or(old.threshold) != new.threshold && flags.threshold.is_none()
+                    || new.takes_all.or(old.takes_all) != new.takes_all && flags.takes_all.is_none()
+                    || new.rounding != old.rounding
+                        && flags.rounding.is_none()
+                        && flags.takes_all.is_none()
+            },
+        );
         if !is_lost {
             return Ok(());
         }

@@ -18,7 +18,7 @@ use core::fmt;
 use super::{DelegateRule, Group, Method, Rules};
 use crate::column::{Cell, Column, ColumnId};
 use crate::id::{ContestId, GroupId, SheetId};
-use crate::special_groups::LineKinds;
+use crate::line_kind::LineKinds;
 
 /// The most contests of an election.
 pub const MAX_CONTESTS: usize = 128;

@@ -7,8 +7,7 @@ use text::{has_listed_word, is_listed_word};
 
 use super::column_kind::header_words;
 use super::contest_ids::name_key;
-use super::list::NamedLine;
-use super::precinct::Precinct;
+use super::precinct::{NamedLine, Precinct};
 
 const DISTRICT_NOUNS: &str = "district dist distrito ward hd sd cd ld";
 

@@ -9,7 +9,7 @@ use super::columns::Columns;
 use super::districts;
 use super::joined_rows::{JoinRows, RowsByPrecinct};
 use super::night::Night;
-use super::precinct::Precinct;
+use super::precinct::{NamedLine, Precinct};
 use super::precinct_reader::PrecinctReader;
 use super::profile::is_placeholder;
 use super::row_kinds::{ClassifiedRow, RowKind, classify_rows};
@@ -45,15 +45,6 @@ pub struct Reading {
     /// The cells of precincts that have no single district. Such a precinct is in none.
     #[doc(hidden)]
     pub unclear_districts: Vec<NamedLine>,
-}
-
-/// A line that a message names.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NamedLine {
-    /// The line number in an editor.
-    pub line: u64,
-    /// The text by which a person recognises it.
-    pub text: String,
 }
 
 /// What the headings of a list were used for.

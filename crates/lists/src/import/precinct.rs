@@ -39,3 +39,12 @@ impl Precinct {
         }
     }
 }
+
+/// A line that a message names.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NamedLine {
+    /// The line number in an editor.
+    pub line: u64,
+    /// The text by which a person recognises it.
+    pub text: String,
+}

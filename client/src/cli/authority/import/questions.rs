@@ -157,13 +157,15 @@ fn show_contests(output: Output, rules: &Rules) {
     output.say(&lines.join("\n  "));
 }
 
-/// Asks for headquarters' telephone number, which cards and the chairs' pages show.
+/// Asks for the number that the rule file and the pages show.
 pub(super) fn ask_telephone(output: Output) -> Outcome<Option<Telephone>> {
     if !output.can_ask() {
         return Ok(None);
     }
     let number = Input::<String>::new()
-        .with_prompt("Headquarters' telephone number for chairs (leave empty if there is none)")
+        .with_prompt(
+            "Public telephone number, which anybody can read on the pages (leave empty for none)",
+        )
         .allow_empty(true)
         .validate_with(|input: &String| match input.trim() {
             "" => Ok(()),
@@ -232,6 +234,10 @@ pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, n
     }
     warn_of_lines(output, reading);
     warn_of_zeros(roster);
+    warn_of_areas(roster);
+}
+
+fn warn_of_areas(roster: &Roster) {
     let is_area = |name: &str| {
         ["all wards", "all precincts", "statewide", "countywide"]
             .contains(&text::words(name).join(" ").as_str())
