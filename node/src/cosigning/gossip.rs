@@ -20,6 +20,7 @@ use witness::gossip::{Comparison, Stand, StateComparison};
 
 use crate::cosigning::active_manifest::ActiveManifest;
 use crate::cosigning::checkpoints::{InsertError, InsertResult};
+use crate::cosigning::stale_directory::Evidence;
 use crate::cosigning::state_digests::DigestMatches;
 use crate::cosigning::stop::StopKind;
 use crate::cosigning::{stale_directory, state_digests, tree_heads};
@@ -76,14 +77,14 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
                     let is_unconfirmed = !core.observations().was_confirmed_by_leader();
                     let disk = &core.disk;
                     if is_unconfirmed
-                        && let Some(reason) = stale_directory::detect(
+                        && let Some(evidence) = stale_directory::detect(
                             &disk.cosigner,
                             &disk.log,
                             &disk.state,
-                            &peer_gossip,
+                            (peer, &peer_gossip),
                         )
                     {
-                        exclude_this_node(&core, &reason);
+                        end_this_node(&core, evidence);
                     }
                     let outcome = core.read_on_this_thread(|core, tables| {
                         compare(core, tables, peer, peer_gossip)
@@ -317,6 +318,16 @@ fn receive_checkpoint<T: Tables>(
         store_checkpoint(core, view, &active, signed)?;
     }
     Ok(true)
+}
+
+fn end_this_node(core: &Core, evidence: Evidence) {
+    match evidence {
+        Evidence::Signed(reason) => exclude_this_node(core, &reason),
+        Evidence::Hearsay(error) => {
+            core.disk.membership.stop_taking_part();
+            core.fatal.set(error);
+        }
+    }
 }
 
 /// Ends this node for good, because its directory is an old copy.

@@ -12,6 +12,7 @@ use replica::ReplicaStatus;
 use replica::rocks::{RocksLog, RocksState};
 use store::{LogDb, Recovery};
 
+use crate::NodeError;
 use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
 use crate::process::lock;
@@ -83,7 +84,16 @@ impl PeerRecords {
     }
 }
 
-/// Why another node's answer shows that this directory is an old copy; `None` if it does not.
+/// Why a directory seems to be an old copy.
+#[derive(Debug)]
+pub(crate) enum Evidence {
+    /// Its own signature proves it, so the directory is marked for good.
+    Signed(String),
+    /// One node says so. That ends this process, and marks nothing.
+    Hearsay(NodeError),
+}
+
+/// Why the answer of the node with the ordinal `peer` shows that this directory is an old copy; `None` if it does not.
 ///
 /// No signature proves what a node has stored. Ask only until a leader has confirmed this node's state, so that one
 /// faulty node cannot end a running one.
@@ -91,21 +101,31 @@ pub(crate) fn detect(
     cosigner: &Cosigner,
     log: &Arc<LogDb>,
     state: &RocksState,
-    answer: &GossipResponse,
-) -> Option<String> {
+    (peer, answer): (u64, &GossipResponse),
+) -> Option<Evidence> {
     let (key, last_signed) = (cosigner.verifier(), cosigner.last_size());
     if let Ok(signed) = SignedCheckpoint::parse(&answer.caller_signed)
         && let (head, Some(line)) = (signed.checkpoint(), signed.line_of(key))
         && last_signed < head.size
         && key.signs_checkpoint(head, line)
     {
-        return Some(lost_signature_reason(head.size, last_signed));
+        return Some(Evidence::Signed(lost_signature_reason(
+            head.size,
+            last_signed,
+        )));
     }
     // A torn log may lack acknowledged entries too, and gets them again before it votes.
     let own_end = replica::last_stored(&RocksLog::new(Arc::clone(log)), state).ok()?;
     let acknowledged = answer.caller_stored;
     (log.recovery() == Recovery::Clean && own_end < acknowledged).then(|| {
-        format!("it has acknowledged log entry {acknowledged}, and its log ends at {own_end}")
+        Evidence::Hearsay(NodeError::Identity {
+            what: format!(
+                "this data directory is an old copy, says the node with the ordinal {peer}: it has acknowledged log \
+                 entry {acknowledged}, and its log ends at {own_end}"
+            ),
+            advice: "if this machine was restored, replace the node with `tally cluster replace`; if not, the other \
+                     node is wrong: stop that one, start this one, and replace that one",
+        })
     })
 }
 

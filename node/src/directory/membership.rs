@@ -90,10 +90,15 @@ impl DirectoryMembership {
         Ok(Self { file, membership })
     }
 
+    /// Shuts the directory out until this process ends.
+    pub(crate) fn stop_taking_part(&self) {
+        *lock(&self.membership) = Membership::NotAdmitted;
+    }
+
     /// Shuts the directory out, now and at every start. This takes effect immediately, even if it cannot be saved to
     /// disk.
     pub(crate) fn exclude(&self, reason: &str) -> NodeError {
-        *lock(&self.membership) = Membership::NotAdmitted;
+        self.stop_taking_part();
         let saved = blocking::in_place(|| {
             let file = lock(&self.file);
             // A change that was in progress must not admit it again.

@@ -22,7 +22,7 @@ use crate::config::Config;
 use crate::cosigning::active_manifest::ActiveManifests;
 use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
-use crate::cosigning::stale_directory;
+use crate::cosigning::stale_directory::{self, Evidence};
 use crate::directory::disk::Disk;
 use crate::directory::log_replaced::LogReplacedMark;
 use crate::directory::membership::DirectoryMembership;
@@ -202,13 +202,19 @@ pub(crate) async fn check_with_members(
     let peers = replica::other_members(&log, whoami.ordinal);
     let peers = peers.map_err(|error| NodeError::Replica(error.to_string()))?;
     let peers = peers.into_iter().flatten();
-    let calls = peers.map(|(peer, node)| fetch_gossip(peer, node, transport, now));
-    for answer in join_all(calls).await.into_iter().flatten() {
-        if let Some(reason) =
-            stale_directory::detect(&disk.cosigner, &disk.log, &disk.state, &answer)
-        {
-            return Err(disk.membership.exclude(&reason));
+    let calls = peers
+        .map(async |(peer, node)| Some((peer, fetch_gossip(peer, node, transport, now).await?)));
+    let answers: Vec<_> = join_all(calls).await.into_iter().flatten().collect();
+    let mut hearsay = None;
+    for (peer, answer) in &answers {
+        match stale_directory::detect(&disk.cosigner, &disk.log, &disk.state, (*peer, answer)) {
+            Some(Evidence::Signed(reason)) => return Err(disk.membership.exclude(&reason)),
+            Some(Evidence::Hearsay(error)) => hearsay = Some(error),
+            None => {}
         }
+    }
+    hearsay.map_or(Ok(()), Err)?;
+    for (_, answer) in answers {
         if let Ok(signed) = SignedBuildFreeze::parse(&answer.freeze) {
             let view = View::new(&*disk.state);
             let is_authentic = administrators::have_signed(&view, &signed.note);
