@@ -80,6 +80,8 @@ codes! {
     AmendmentRefused = "amendment_refused", Stop;
     /// The totals that a certification names include votes of the test line.
     TestLineVotes = "test_line_votes", Stop;
+    /// For desks: only key holders can sign the act, with their files.
+    KeyFilesOnly = "key_files_only", Stop;
     /// The nodes would refuse the act now.
     Refused = "refused", Confirm;
     /// The act would undo one that was recorded at `time`, after its first signature.
@@ -150,6 +152,8 @@ codes! {
     StaysWithheld = "stays_withheld", Note;
     /// Afterwards the act's precinct is under review for the findings whose codes are in `names`.
     UnderReviewFor = "under_review_for", Note;
+    /// For desks: after this close, key holders certify.
+    KeyHoldersCertify = "key_holders_certify", Note;
     /// Without an embargo a hold keeps nothing secret.
     HoldNotSecret = "hold_not_secret", Note;
     /// A review takes a record with the figures that count already. That settles no finding.

@@ -120,10 +120,10 @@ const submission: Reader = (lines, leaf) => {
   const seq = lines.value("seq", positive);
   const supersedes = lines.value("supersedes", dash(hashText));
   const channel = lines.optional("channel", oneOf("paper", "phone", "photo"));
-  lines.optional("voucher", (code) => (isPrintedCode(code) ? code : null));
+  const voucher = lines.optional("voucher", (code) => (isPrintedCode(code) ? code : null));
   leaf.report = { seq, supersedes };
   leaf.figures = readFigures(lines, false);
-  leaf.signers = channel === null ? { who: "chair" } : by("operator", 2);
+  leaf.signers = channel === null ? { who: "chair" } : by(channel === "phone" && voucher === null ? "reviewer" : "operator", 2);
 };
 
 const attest: Reader = (lines, leaf) => {

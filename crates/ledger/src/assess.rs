@@ -21,9 +21,9 @@ use crate::apply_error::ApplyError;
 use crate::count_hashes::{self, CountHashes};
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, Counts, HeadRow, RecordSet, RivalStanding, Signer, StatusRow};
-use crate::second_entry;
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::transaction::Transaction;
+use crate::{call_without_code, second_entry};
 use sums::CountedHead;
 
 /// Writes a unit's status with its review reasons and its agreeing second entries recomputed. Then it updates
@@ -211,6 +211,10 @@ fn reassess<T: Tables>(
     }
     status.acceptance_leaf = settlements.values().copied().max();
     status.open_codes = reasons.into_open_codes(&settlements);
+    // Nothing shows who gave the figures of a call without a code, so nothing confirms them.
+    if !call_without_code::has_proper_report(txn, &status)? {
+        (status.confirmations, status.acceptance_leaf) = (Vec::new(), None);
+    }
     Ok(status)
 }
 

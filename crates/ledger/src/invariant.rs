@@ -23,6 +23,7 @@ use receipt::Leaf;
 use receipt::leaf::{Answered, Decision};
 
 use crate::assess::sums::CountedHead;
+use crate::memory::Memory;
 use crate::replay::{self, ReplayError};
 use crate::rows::{self, Counts, HeadOrigin, HeadRow};
 use crate::tables::{Fault, Origin, Table, Tables};
@@ -46,6 +47,13 @@ pub enum Broken {
     /// The state cannot be read.
     #[error(transparent)]
     Fault(#[from] Fault),
+}
+
+/// The state after the first `size` leaves, rebuilt in memory.
+#[doc(hidden)]
+pub fn state_at<T: Tables>(tables: &T, size: usize) -> Result<Memory, Broken> {
+    let leaves = read_leaves(tables)?.into_iter().take(size);
+    Ok(replay::replay_unverified(leaves, &read_files(tables)?)?)
 }
 
 /// Checks everything. Its time and its memory grow with the leaves.

@@ -47,6 +47,7 @@ mod apply_error;
 mod assess;
 mod attest;
 mod barriers;
+mod call_without_code;
 mod certification;
 mod changes;
 mod close;
@@ -95,10 +96,14 @@ pub use close::{results_file, salted_results_file};
 pub use command::{Act, Command, UnixMillis};
 pub use dispute::MAX_DISPUTES;
 pub use examined::{Examined, KnownKeys};
+#[doc(hidden)]
+pub use invariant::state_at;
 pub use invariant::{Broken, check, check_results};
 pub use memory::Memory;
 pub use outcome::{Effect, Head, LeafRef, Outcome};
 pub use overlay::Overlay;
+#[doc(hidden)]
+pub use person_keys::card_number;
 pub use preview::{Preview, as_if_decided, as_if_each_decided, as_if_signed};
 pub use replay::{Absorb, Replay, ReplayError, replay};
 pub use rows::history::{UnitEvent, UnitState};

@@ -7,7 +7,7 @@ use receipt::Leaf;
 use receipt::leaf::{Channel, Decision, KeyReference, Review};
 
 use crate::apply_error::ApplyError;
-use crate::person_keys::is_same_person;
+use crate::person_keys::{is_same_holder, is_same_person};
 use crate::rows::{self, MAX_RIVALS};
 use crate::rule_level::RuleLevel;
 use crate::second_entry::{attested_figures, differs_from, signers_of_leaf};
@@ -52,8 +52,7 @@ pub(crate) fn may_overturn_two_people<T: Tables>(
     tables: &T,
     review: &Review,
 ) -> Result<bool, Fault> {
-    let decides = matches!(review.decision, Decision::Accept | Decision::Take(_));
-    if !decides || !RuleLevel::OVERRIDE_LIMITS.holds_and_has_safeguards(tables)? {
+    if !is_decisive(review) || !RuleLevel::OVERRIDE_LIMITS.holds_and_has_safeguards(tables)? {
         return Ok(false);
     }
     let mut people: Vec<KeyReference> = Vec::new();
@@ -76,4 +75,30 @@ pub(crate) fn may_overturn_two_people<T: Tables>(
         }
     }
     Ok(people.len() > 2 || rows::FIRST_CLOSE.get(tables)?.is_some())
+}
+
+/// Whether an act takes or accepts figures of a precinct for which one of its signers has entered figures in another role.
+pub(crate) fn reviews_own_entry<'k, T: Tables>(
+    tables: &T,
+    act: &Leaf,
+    mut reviewers: impl Iterator<Item = &'k KeyReference>,
+) -> Result<bool, Fault> {
+    let Leaf::Review(review) = act else {
+        return Ok(false);
+    };
+    if !is_decisive(review) || !RuleLevel::KEY_HOLDERS.is_in_rule_file(tables)? {
+        return Ok(false);
+    }
+    let mut typists = Vec::new();
+    for index in rows::unit_trail(tables, &review.unit)? {
+        let leaf = rows::parsed_leaf(tables, index)?;
+        if matches!(*leaf, Leaf::Attest(_) | Leaf::Submission(_)) && leaf.unit() == act.unit() {
+            typists.extend(signers_of_leaf(tables, index)?);
+        }
+    }
+    Ok(reviewers.any(|reviewer| typists.iter().any(|it| is_same_holder(it, reviewer))))
+}
+
+const fn is_decisive(review: &Review) -> bool {
+    matches!(review.decision, Decision::Accept | Decision::Take(_))
 }

@@ -8,13 +8,15 @@
 //! Two keys with the older name counted as different people when they entered a sheet, and the leaves that they signed
 //! keep that meaning. From rule level 1 on a person cannot get a second key with the older name, and two such keys
 //! count as one signer of a note.
+//!
+//! A key holder has one file for each of her roles. Their keys are named `<election>/hq/<holder>-<role>`.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use caucus::Refusal;
 use note::KeyName;
-use receipt::leaf::{Enrol, KeyReference, Leaf};
+use receipt::leaf::{Enrol, KeyReference, Leaf, Role};
 
 use crate::apply_error::ApplyError;
 use crate::rows;
@@ -45,6 +47,21 @@ fn parse_person(name: &KeyName) -> Option<(Person<'_>, NameScheme)> {
     };
     let is_number = !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit());
     is_number.then_some((Person { election, number }, scheme))
+}
+
+/// The number on the card of headquarters that has this key. `None` for every other key.
+#[doc(hidden)]
+pub fn card_number(key: &KeyReference) -> Option<&str> {
+    parse_person(&key.name).map(|(person, _)| person.number)
+}
+
+/// Whether two keys are one key holder's, for any of her roles.
+pub(crate) fn is_same_holder(one: &KeyReference, other: &KeyReference) -> bool {
+    fn holder(key: &KeyReference) -> Option<&str> {
+        let (holder, role) = key.name.as_str().rsplit_once('-')?;
+        Role::parse(role).map(|_| holder)
+    }
+    holder(one).is_some() && holder(one) == holder(other)
 }
 
 /// Whether two keys count as one signer when records of a sheet are compared. This depends on their names alone, not on

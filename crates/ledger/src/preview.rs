@@ -24,10 +24,9 @@ pub enum Preview<'a, T> {
 
 /// Applies an act as if the right people had signed it. It runs the same code as [`apply()`](crate::apply()).
 pub fn as_if_signed<'a, T: Tables>(tables: &'a T, leaf: &Leaf) -> Result<Preview<'a, T>, Fault> {
-    if matches!(
-        leaf,
-        Leaf::Submission(_) | Leaf::Attest(_) | Leaf::Manifest(_) | Leaf::Totals(_)
-    ) {
+    if matches!(leaf, Leaf::Attest(_) | Leaf::Manifest(_) | Leaf::Totals(_))
+        || matches!(leaf, Leaf::Submission(report) if !report.is_call_without_code())
+    {
         return Ok(Preview::Unknown);
     }
     let mut txn = Transaction::new(tables);

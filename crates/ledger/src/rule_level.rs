@@ -38,6 +38,13 @@ impl RuleLevel {
     /// If the rule file names it: figures that reviewers choose settle the records and disputes that they had seen.
     pub(crate) const DECISIONS_SETTLE: Self = Self(4);
 
+    /// If the rule file names it: only key files sign a certification and the decisions after it, and one holder's
+    /// roles count as one person.
+    pub(crate) const KEY_HOLDERS: Self = Self(4);
+
+    /// If the rule file names it: two reviewers can record a call without a code.
+    pub(crate) const CALLS_WITHOUT_CODE: Self = Self(4);
+
     /// The highest level that this build supports. New clusters start with it.
     pub const NEWEST: Self = Self(4);
 
@@ -54,6 +61,11 @@ impl RuleLevel {
     /// Whether the rules of this level apply to the next entry.
     pub fn holds<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
         Ok(rows::rule_level(tables)? >= self.0)
+    }
+
+    /// Whether the election's rule file names this level, or a higher one.
+    pub(crate) fn is_in_rule_file<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
+        Ok(rows::rules(tables)?.is_some_and(|rules| rules.level() >= self.0))
     }
 
     /// As [`Self::holds`], for a rule that only elections with safeguards have.

@@ -20,6 +20,7 @@ use crate::override_limits;
 use crate::person_keys;
 use crate::publish_gates;
 use crate::rows::{self, GateRow, Grant, GrantState, KeyRow, Release, Signer};
+use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Table, Tables, corrupt};
 
 /// Checks the signers of a note and returns them in the note's order. `first_manifest` is the manifest that creates the
@@ -34,7 +35,7 @@ pub(crate) fn check<T: Tables>(
         Some(manifest) => KeySource::Manifest(authority_of(manifest)),
         None => KeySource::Tables(tables),
     };
-    let required = leaf.signers();
+    let required = required_signers(tables, leaf)?;
     let mut keys = Vec::with_capacity(note.signatures().len());
     for line in note.signatures() {
         let key = KeyReference::of_line(line);
@@ -48,8 +49,17 @@ pub(crate) fn check<T: Tables>(
     if keys.len() > required.most() {
         return Err(Refusal::WrongRole.into());
     }
-    let signer_count = person_keys::count_people(tables, leaf, keys.iter().map(|(key, _)| key))?;
-    let (need, got) = (min_signers(tables, required, leaf)?, to_u32(signer_count));
+    let references = || keys.iter().map(|(key, _)| key);
+    let has_card = references().any(|key| person_keys::card_number(key).is_some());
+    if has_card && needs_key_files(tables, leaf)? {
+        return Err(Refusal::WrongRole.into());
+    }
+    let got = to_u32(person_keys::count_people(tables, leaf, references())?);
+    let need = if got == 1 && override_limits::reviews_own_entry(tables, leaf, references())? {
+        2
+    } else {
+        min_signers(tables, required, leaf)?
+    };
     if got < need {
         return Err(Refusal::TooFewSigners { need, got }.into());
     }
@@ -70,6 +80,31 @@ pub(crate) fn check<T: Tables>(
     let slots: Vec<Option<Slot>> = grants.iter().map(|grant| slot_of(&grant.place)).collect();
     let to_signer = |((key, _), slot)| Signer { key, slot };
     Ok(keys.into_iter().zip(slots).map(to_signer).collect())
+}
+
+/// Older elections take no call without a code. They keep their refusal, which presumes two operators.
+fn required_signers<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Signers, Fault> {
+    if matches!(leaf, Leaf::Submission(report) if report.is_call_without_code())
+        && !RuleLevel::CALLS_WITHOUT_CODE.is_in_rule_file(tables)?
+    {
+        let role = Role::Operator;
+        return Ok(Signers::Of { role, count: 2 });
+    }
+    Ok(leaf.signers())
+}
+
+/// Whether headquarters' cards cannot sign this act. Whoever has printed the cards has held all of them, so they neither
+/// certify nor decide anything afterwards.
+pub(crate) fn needs_key_files<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, Fault> {
+    let is_decision = matches!(
+        act.signers(),
+        Signers::Of { role, .. } if ![Role::Operator, Role::Observer].contains(&role)
+    );
+    if !is_decision || !RuleLevel::KEY_HOLDERS.is_in_rule_file(tables)? {
+        return Ok(false);
+    }
+    let certifies = matches!(act, Leaf::Close(close) if close.certified().is_some());
+    Ok(certifies || certification::newest(tables)?.is_some())
 }
 
 /// Where a signer's key is looked up.

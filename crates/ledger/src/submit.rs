@@ -10,6 +10,7 @@ use receipt::leaf::{Channel, Leaf, Submission};
 use crate::added_groups;
 use crate::apply_error::ApplyError;
 use crate::assess;
+use crate::call_without_code::has_proper_report;
 use crate::certification;
 use crate::head_change::{HeadChange, RivalsToReset};
 use crate::intake::AuthenticAct;
@@ -21,6 +22,7 @@ use crate::rows::{
     self, HeadOrigin, HeadRow, MAX_RIVALS, OtherRecordRow, RecordSet, Release, RivalStanding,
     StatusRow, VoucherRow,
 };
+use crate::rule_level::RuleLevel;
 use crate::stray_notes;
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
@@ -28,7 +30,7 @@ use crate::transaction::Transaction;
 /// How a report relates to the unit's head when it arrives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum ChainPosition {
-    /// The first of its unit.
+    /// The first of its unit, not counting calls without a code.
     First,
     /// It names the head as its predecessor and has the next `seq`.
     Extends,
@@ -55,6 +57,9 @@ pub(crate) fn record<T: Tables>(
     };
 
     let voucher = check_voucher(txn, submission)?;
+    if submission.is_call_without_code() && has_proper_report(txn, &status)? {
+        return Err(Refusal::Stale.into());
+    }
     match position {
         Some(ChainPosition::Rival) => check_rival_limit(txn, act, &submission.unit)?,
         Some(ChainPosition::First | ChainPosition::Extends | ChainPosition::Superseded) => {}
@@ -112,7 +117,7 @@ fn classify<T: Tables>(
     if next_report_needs_review(txn, unit, status)? {
         return Ok(ChainPosition::Rival);
     }
-    let Some(head) = status.head() else {
+    let (Some(head), true) = (status.head(), has_proper_report(txn, status)?) else {
         return Ok(ChainPosition::First);
     };
     let is_next = head.seq.checked_add(1) == Some(submission.seq);
@@ -161,16 +166,18 @@ fn was_confirmed<T: Tables>(tables: &T, unit: &UnitId, status: &StatusRow) -> Re
     Ok(false)
 }
 
-/// The hash of the voucher that the report uses, if it has one. A report taken by telephone must have one.
+/// The hash of the voucher that the report uses, if it has one. In older elections every call must have one.
 fn check_voucher<T: Tables>(
     txn: &Transaction<'_, T>,
     submission: &Submission,
 ) -> Result<Option<Hash>, ApplyError> {
     let Some(code) = &submission.voucher else {
-        return match submission.channel {
-            Some(Channel::Phone) => Err(Refusal::VoucherMissing.into()),
-            None | Some(Channel::Paper | Channel::Photo | Channel::Room) => Ok(None),
-        };
+        if submission.is_call_without_code()
+            && !RuleLevel::CALLS_WITHOUT_CODE.is_in_rule_file(txn)?
+        {
+            return Err(Refusal::VoucherMissing.into());
+        }
+        return Ok(None);
     };
     let voucher = code.hash(&submission.unit);
     match rows::VOUCHERS.get(txn, &(submission.unit.clone(), voucher))? {
@@ -211,7 +218,7 @@ impl Report<'_> {
         txn: &mut Transaction<'_, T>,
         old_status: StatusRow,
     ) -> Result<Outcome, ApplyError> {
-        let is_first = old_status.head.is_none();
+        let is_first = !has_proper_report(txn, &old_status)?;
         let head = self.leaf.to_head(self.submission.seq);
         if is_first && let Some(predecessor) = self.submission.supersedes {
             link_predecessor(txn, &self.unit.id, predecessor)?;

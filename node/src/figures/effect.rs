@@ -36,6 +36,8 @@ pub(crate) struct EffectQuery {
     pub(crate) leaf: Option<Leaf>,
     with_exceptions: bool,
     is_unsigned: bool,
+    /// Whether headquarters' cards would sign it.
+    pub(crate) is_for_cards: bool,
 }
 
 impl EffectQuery {
@@ -47,6 +49,7 @@ impl EffectQuery {
             leaf: leaf.map_err(|error| format!("this is not the text of an act: {error}"))?,
             with_exceptions: request.with_named,
             is_unsigned: request.is_new,
+            is_for_cards: false,
         })
     }
 }
@@ -93,6 +96,7 @@ fn compute<T: Tables>(
         early: node.early_reports.clone(),
         ..ActEffect::default()
     };
+    let is_for_cards = query.is_for_cards;
     let Some((leaf, extra_scopes)) = plan_acts(&view, query, &mut effect)? else {
         return Ok(effect);
     };
@@ -121,7 +125,11 @@ fn compute<T: Tables>(
         leaf_at_risk: at_risk.map(|(index, _)| index),
         warnings: Vec::new(),
     };
-    effect.warnings = warnings.finish()?;
+    let mut warnings = warnings.finish()?;
+    if is_for_cards && !effect.recorded {
+        warnings.splice(..0, warnings::about_cards(&view, &leaf)?);
+    }
+    effect.warnings = warnings;
     Ok(effect)
 }
 
@@ -186,7 +194,11 @@ fn preview<T: Tables>(
             let (after, index) = (View::new(&overlay), LeafIndex::new(effect.tree_size));
             effect.after = Some(night_state(&after)?);
             list_units(effect, leaf, Some(index), &view, &after)?;
-            if let Leaf::Review(_) | Leaf::Recanvass(_) | Leaf::Recount(_) | Leaf::Void(_) = leaf
+            if let Leaf::Review(_)
+            | Leaf::Recanvass(_)
+            | Leaf::Recount(_)
+            | Leaf::Void(_)
+            | Leaf::Submission(_) = leaf
                 && let Some(unit) = leaf.unit()
             {
                 totals::compare(effect, unit, &view, &after)?;

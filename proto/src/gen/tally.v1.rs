@@ -1944,7 +1944,7 @@ pub struct StoryEvent {
     /// One of the words that `docs/api.md` lists, such as reported or changed.
     #[prost(string, tag = "4")]
     pub kind: ::prost::alloc::string::String,
-    /// chair, secretary, operators, paper, photo or reviewers; empty if the kind implies it.
+    /// chair, secretary, operators, call_without_code, paper, photo or reviewers; empty if the kind implies it.
     #[prost(string, tag = "5")]
     pub by: ::prost::alloc::string::String,
     #[prost(uint32, tag = "6")]

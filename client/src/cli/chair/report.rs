@@ -343,7 +343,7 @@ fn check_channel(
         Some(Channel::Phone) if voucher.is_none() => (
             "a report by phone needs the chair's voucher",
             "ask the chair for the code on the sealed card; type it at the prompt, or give \
-             --voucher-file FILE",
+             --voucher-file FILE; if she has none, two reviewers call her back from their desks",
         ),
         Some(Channel::Paper | Channel::Photo) if photos.is_empty() => (
             "a report from a photo or the paper needs the file that shows it",

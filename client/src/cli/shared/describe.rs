@@ -328,6 +328,7 @@ impl Describer<'_> {
         let source = match submission.channel {
             None => "",
             Some(Channel::Paper) => ", keyed from the paper sheet",
+            _ if submission.is_call_without_code() => ", by telephone, without a code",
             Some(Channel::Phone) => ", taken down by telephone",
             Some(Channel::Photo) => ", keyed from a photograph of the sheet",
             Some(Channel::Room) => ", written down in the room",

@@ -30,6 +30,10 @@ export interface Surroundings {
   compared(entries: LogRecord[]): LogRecord[];
 }
 
+/** Such a report is never confirmed, and every other report replaces it. */
+const isCallWithoutCode = ({ record }: Head): boolean =>
+  field(record, "channel") === "phone" && field(record, "voucher") === null;
+
 export class Course {
   head: Head | null = null;
   /** The reports beside the head, and whether each has differed from a head since reviewers looked at it. */
@@ -66,13 +70,14 @@ export class Course {
   private report(record: LogRecord, around: Surroundings): void {
     const { seq = 0n, supersedes = "" } = record.report ?? {};
     const { head } = this;
-    const follows = head === null || (seq === head.seq + 1n && supersedes === head.record.hash);
+    const isFirst = head === null || isCallWithoutCode(head);
+    const follows = isFirst || (seq === head.seq + 1n && supersedes === head.record.hash);
     if (this.awaited.delete(record.hash)) {
       this.supersede(supersedes, around);
     } else if (!follows || record.signedBy.some(around.isSuspended) || this.isSettled(around)) {
       this.rivals.set(record, false);
     } else {
-      if (head === null) this.supersede(supersedes, around);
+      if (isFirst) this.supersede(supersedes, around);
       const seen = this.settled.get("E_rival_differs")?.index ?? -1;
       this.replace({ record, source: record, seq, signers: record.signedBy }, seen);
     }
@@ -167,6 +172,7 @@ export class Course {
       return by > (isTrusted(review) ? review.index : -1);
     };
     const witnesses = agreeing.filter(({ signedBy }) => areOthers(head.signers, signedBy));
-    return { isHeld: raised.some(isOpen), isAgreed: [...witnesses, ...reviews].some(isTrusted) };
+    const isAgreed = !isCallWithoutCode(head) && [...witnesses, ...reviews].some(isTrusted);
+    return { isHeld: raised.some(isOpen), isAgreed };
   }
 }

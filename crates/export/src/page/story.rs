@@ -39,7 +39,7 @@ pub struct StoryEvent {
     pub time: u64,
     /// One of the words that `docs/api.md` lists, such as `reported` or `changed`.
     pub kind: &'static str,
-    /// `chair`, `secretary`, `operators`, `paper`, `photo` or `reviewers`; empty if the kind implies it.
+    /// `chair`, `secretary`, `operators`, `call_without_code`, `paper`, `photo` or `reviewers`; empty if the kind implies it.
     pub by: &'static str,
     /// The number of its signers.
     pub signers: u32,
@@ -258,7 +258,11 @@ const fn is_upheld(leaf: &Leaf) -> bool {
 
 fn author_of(leaf: &Leaf) -> &'static str {
     if let Leaf::Submission(report) = leaf {
-        report.channel.map_or("chair", |_| "operators")
+        match report.channel {
+            None => "chair",
+            Some(_) if report.is_call_without_code() => "call_without_code",
+            Some(_) => "operators",
+        }
     } else if let Leaf::Attest(attest) = leaf {
         match attest.channel {
             Channel::Room => "secretary",

@@ -6,6 +6,7 @@ use receipt::leaf::Scope;
 
 use super::View;
 use crate::outcome::LeafRef;
+use crate::rule_level::RuleLevel;
 use crate::staleness::{self, SignerKnowledge};
 use crate::tables::{Fault, Tables};
 use crate::{rows, signers};
@@ -19,6 +20,18 @@ impl<T: Tables> View<'_, T> {
     /// How many people must sign an act now.
     pub fn signers_needed(&self, act: &Leaf) -> Result<u32, Fault> {
         signers::min_signers(self.tables, act.signers(), act)
+    }
+
+    /// Whether only key holders certify in this election, with their files.
+    #[doc(hidden)]
+    pub fn key_holders_certify(&self) -> Result<bool, Fault> {
+        RuleLevel::KEY_HOLDERS.is_in_rule_file(self.tables)
+    }
+
+    /// Whether headquarters' cards cannot sign an act now.
+    #[doc(hidden)]
+    pub fn needs_key_files(&self, act: &Leaf) -> Result<bool, Fault> {
+        signers::needs_key_files(self.tables, act)
     }
 
     /// The leaf that a new act must [name](Leaf::naming). A publish or hold can be signed together with the same act

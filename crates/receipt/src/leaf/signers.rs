@@ -76,6 +76,7 @@ impl Leaf {
             Self::Activate(_) => keys(Role::Admin, 2),
             Self::Submission(report) => match report.channel {
                 None => Signers::Chair,
+                Some(_) if report.is_call_without_code() => keys(Role::Reviewer, 2),
                 Some(_) => keys(Role::Operator, 2),
             },
             Self::Attest(_) => Signers::OperatorOrSecretary,

@@ -71,6 +71,7 @@ impl PreviewedNight {
             leaf: Some(leaf.clone()),
             with_exceptions,
             is_unsigned,
+            is_for_cards: false,
         };
         let node = NodeFacts {
             now: self.fixture.header("now").time,

@@ -40,6 +40,25 @@ pub(super) struct WarningList<'w, T> {
     pub(super) warnings: Vec<Warning>,
 }
 
+/// What a desk must know if only key holders can sign this act, or the next one.
+pub(super) fn about_cards(
+    view: &View<'_, impl Tables>,
+    act: &Leaf,
+) -> Result<Option<Warning>, Fault> {
+    Ok(if view.needs_key_files(act)? {
+        let text = "only key holders certify, and only they decide afterwards";
+        Some(warning(Code::KeyFilesOnly, text))
+    } else {
+        let is_next = matches!(act, Leaf::Close(_)) && view.key_holders_certify()?;
+        is_next.then(|| {
+            warning(
+                Code::KeyHoldersCertify,
+                "two key holders certify afterwards",
+            )
+        })
+    })
+}
+
 impl<T: Tables> WarningList<'_, T> {
     /// The warnings, the gravest first. An act that cannot be signed has only the one that says why, and a recorded
     /// act only those about what stays.

@@ -123,7 +123,8 @@ pub(crate) async fn effect(
         with_named: parse_flag(&query, "named")?,
         is_new: parse_flag(&query, "new")?,
     };
-    let effect_query = effect::EffectQuery::parse(&request).map_err(Problem::invalid)?;
+    let mut effect_query = effect::EffectQuery::parse(&request).map_err(Problem::invalid)?;
+    effect_query.is_for_cards = true;
     // Another node may have recorded an act a moment ago. Without a leader, this node's state is the best there is.
     let _ = barrier::wait(&core).await;
     let effect = effect::read(&core, ReadPriority::High, effect_query).await?;

@@ -28,6 +28,7 @@ fn sentence(event: &v1::StoryEvent, wording: &Wording) -> String {
     let actor = match (event.by.as_str(), event.signers) {
         ("chair", _) => "The chair",
         ("secretary", _) => "The secretary",
+        ("call_without_code", _) => "By telephone, without a code: two reviewers",
         ("paper", _) => "The signed paper",
         ("photo", _) => "The photographed sheet",
         ("reviewers", 1) => "A reviewer",
