@@ -30,6 +30,11 @@ pub(crate) fn encode(observation: &Observation) -> String {
             comparisons.scripts.iter().map(diff_series),
         ),
         gauge(
+            "tally_canary_totals_differ",
+            "1 if a node publishes other totals than most nodes.",
+            comparisons.totals.iter().map(diff_series),
+        ),
+        gauge(
             "tally_canary_log_lost",
             "1 if the log lacks leaves of a checkpoint that the canary has seen.",
             comparisons.log.iter().map(diff_series),

@@ -28,6 +28,8 @@ pub struct Comparisons {
     pub log: Option<Comparison>,
     /// Whether the addresses on the cards serve the caller's own scripts.
     pub scripts: Option<Comparison>,
+    /// Whether all nodes publish the same totals.
+    pub totals: Option<Comparison>,
 }
 
 /// The result of one check, with its sentence.

@@ -232,6 +232,7 @@ The canary (port 7310) and the backups (port 7320) have their own:
 | `tally_canary_machine_up` | gauge | 1 if the chairs' page loads from this `machine` behind this `address` of the cards. |
 | `tally_canary_certificate_expiry_timestamp_seconds` | gauge | When the certificate of that machine expires. |
 | `tally_canary_scripts_changed` | gauge | 1 if an address of the cards serves other scripts than the canary's. |
+| `tally_canary_totals_differ` | gauge | 1 if a node publishes other totals than most nodes. |
 | `tally_canary_log_lost` | gauge | 1 if the log lacks leaves of a checkpoint that the canary has seen. |
 | `tally_canary_results_up` | gauge | 1 if the readers' address gives results. |
 | `tally_canary_results_age_seconds` | gauge | How old those results are. |

@@ -106,6 +106,17 @@ groups:
           runbook: ops/runbooks/TallyScriptsChanged.md
           runbook_url: "{{ $externalURL }}/user/runbooks/TallyScriptsChanged.md"
 
+      - alert: TallyTotalsDiffer
+        expr: max(tally_canary_totals_differ{job="tally-canary"}) == 1
+        for: 30s
+        labels:
+          severity: page
+        annotations:
+          summary: "One node publishes other totals than the rest."
+          description: "Its readers may see false results."
+          runbook: ops/runbooks/TallyTotalsDiffer.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyTotalsDiffer.md"
+
       # The canary loads the chairs' page from every machine behind both addresses on the cards.
       - alert: TallyAddressUnreachable
         expr: max by (address, machine) (tally_canary_machine_up{job="tally-canary"}) == 0

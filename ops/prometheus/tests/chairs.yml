@@ -163,6 +163,25 @@ tests:
               runbook: ops/runbooks/TallyScriptsChanged.md
               runbook_url: "/user/runbooks/TallyScriptsChanged.md"
 
+  - name: one node publishes other totals
+    interval: 5s
+    input_series:
+      - series: tally_canary_totals_differ{job="tally-canary"}
+        values: 0x5 1x15
+    alert_rule_test:
+      - eval_time: 45s
+        alertname: TallyTotalsDiffer
+        exp_alerts: []
+      - eval_time: 80s
+        alertname: TallyTotalsDiffer
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: "One node publishes other totals than the rest."
+              description: "Its readers may see false results."
+              runbook: ops/runbooks/TallyTotalsDiffer.md
+              runbook_url: "/user/runbooks/TallyTotalsDiffer.md"
+
   - name: a proxy gets a certificate for one day
     interval: 5s
     input_series:

@@ -22,8 +22,8 @@ use serde::Serialize;
 
 use super::log_monitor::LogMonitor;
 use super::repeat::{RunStats, SharedStats, gauge, repeat};
-use super::script_check;
 use super::watch_flags::WatchFlags;
+use super::{script_check, totals_check};
 use crate::cli::chair::report;
 use crate::cli::shared::{
     Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Passphrases, RetryFlag, args,
@@ -136,12 +136,17 @@ impl Canary {
         Ok(())
     }
 
-    /// Starts to compare the log with the remembered one, and the served scripts with this program's.
+    /// Starts to compare the log with the remembered one, the nodes' totals with each other, and the served scripts with
+    /// this program's.
     fn start_comparisons(&self, monitor: &Monitor) -> Outcome<()> {
         let (network, card_sites) = (&self.remote.network, self.watch_flags.card_sites());
         let folder = self.state.clone().or_else(|| args::data_folder("canary"));
         let folder = folder.unwrap_or_else(|| PathBuf::from("."));
         LogMonitor::new(folder, network.connect()?, self.fingerprint()?).spawn_for(monitor);
+        let comparisons = monitor.comparisons();
+        tokio::spawn(totals_check::watch(network.connect()?, move |comparison| {
+            comparisons.send_modify(|comparisons| comparisons.totals = Some(comparison));
+        }));
         if !card_sites.is_empty() {
             let (ca_pem, comparisons) = (files::read(network.ca_file()?)?, monitor.comparisons());
             let on_result = move |comparison| {

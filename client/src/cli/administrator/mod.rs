@@ -17,4 +17,5 @@ pub(crate) mod repeat;
 mod script_check;
 pub(crate) mod status;
 pub(crate) mod top;
+mod totals_check;
 mod watch_flags;

@@ -8,8 +8,11 @@ use client_core::connection::Connections;
 use export::Download;
 use proto::v1;
 use serde_json::{Value, json};
+use tonic::Streaming;
+use tonic::transport::Channel;
 
 use super::contest::{self, ContestFlag};
+use crate::cli::shared::agreement::Agreement;
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::output::print_bytes;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, files, hex, print, warn};
@@ -127,17 +130,18 @@ impl ExportResults {
             contest: self.contest.id(),
             all_contests: self.all_contests,
         };
-        let downloads = download_all(&connections, request).await?;
+        let (source, downloads) = download(&connections, request.clone()).await?;
         for file in &downloads {
             self.check(file)?;
         }
+        let (is_confirmed, provenance) = compare(&connections, &request, &source, &downloads).await;
         if self.reader.reads_embargoed(&self.network).await {
             warn(
                 "exports have no figures until the embargo ends; `tally results --unreleased` shows them",
             );
         }
         if let (true, Some(folder)) = (self.all_contests, &self.out) {
-            return save_all(output, folder, &downloads);
+            return save_all(output, folder, &downloads, (is_confirmed, &provenance));
         }
         let (metadata, bytes) = single_file(downloads)?;
         if let Some(hint) = self
@@ -147,19 +151,20 @@ impl ExportResults {
             output.say(&format!("{hint}\nFor all, add --all-contests --out DIR."));
         }
         let Some(path) = &self.out else {
+            if !is_confirmed && !self.local {
+                warn(&provenance);
+            }
             if std::io::stdout().is_terminal() {
                 return print(&String::from_utf8_lossy(&bytes));
             }
             return print_bytes(&bytes);
         };
         files::write_new(path, &bytes)?;
-        output.result("tally.exported/v1", &file_json(path, &metadata), || {
-            format!(
-                "{}\n{}",
-                file_text(path, &metadata),
-                provenance_text(&metadata)
-            )
-        })
+        output.result(
+            "tally.exported/v1",
+            &file_json(path, &metadata, is_confirmed),
+            || format!("{}\n{provenance}", file_text(path, &metadata)),
+        )
     }
 
     fn check(&self, (metadata, bytes): &ExportFile) -> Outcome<()> {
@@ -183,7 +188,12 @@ impl ExportResults {
 }
 
 /// Writes the files under the names that the node gave them. It writes none if one of them exists.
-fn save_all(output: Output, folder: &Path, downloads: &[ExportFile]) -> Outcome {
+fn save_all(
+    output: Output,
+    folder: &Path,
+    downloads: &[ExportFile],
+    (is_confirmed, provenance): (bool, &str),
+) -> Outcome {
     let mut targets = Vec::new();
     for (metadata, bytes) in downloads {
         // A name must not lead out of the folder.
@@ -202,20 +212,20 @@ fn save_all(output: Output, folder: &Path, downloads: &[ExportFile]) -> Outcome 
     }
     let value = targets
         .iter()
-        .map(|(path, metadata, _)| file_json(path, metadata));
+        .map(|(path, metadata, _)| file_json(path, metadata, is_confirmed));
     let value = json!({ "files": value.collect::<Vec<_>>() });
     output.result("tally.exported-all/v1", &value, || {
         let lines = targets
             .iter()
             .map(|(path, metadata, _)| file_text(path, metadata));
-        let log = downloads
-            .first()
-            .map(|(metadata, _)| provenance_text(metadata));
-        lines.chain(log).collect::<Vec<_>>().join("\n")
+        lines
+            .chain([provenance.to_owned()])
+            .collect::<Vec<_>>()
+            .join("\n")
     })
 }
 
-fn file_json(path: &Path, metadata: &v1::ExportHead) -> Value {
+fn file_json(path: &Path, metadata: &v1::ExportHead, is_confirmed: bool) -> Value {
     let mut value = json!({
         "file": path.display().to_string(),
         "media_type": metadata.media_type,
@@ -223,7 +233,7 @@ fn file_json(path: &Path, metadata: &v1::ExportHead) -> Value {
         "sha256": hex(&metadata.sha256),
         "tree_size": metadata.tree_size,
         "root": hex(&metadata.root),
-        "confirmed_by_majority": metadata.linearizable,
+        "confirmed_by_majority": is_confirmed,
     });
     if let Some(fields) = value
         .as_object_mut()
@@ -244,13 +254,34 @@ fn file_text(path: &Path, metadata: &v1::ExportHead) -> String {
     format!("{file}{contest}: {bytes} bytes, SHA-256 {hash}")
 }
 
-fn provenance_text(metadata: &v1::ExportHead) -> String {
-    let confirmation = if metadata.linearizable {
-        "confirmed by a majority"
-    } else {
-        "from one node, not confirmed"
+/// Whether most nodes make the same files, and a sentence that says so.
+async fn compare(
+    connections: &Connections,
+    request: &v1::GetExportRequest,
+    source: &str,
+    downloads: &[ExportFile],
+) -> (bool, String) {
+    let hashes = |files: &[ExportFile]| {
+        files
+            .iter()
+            .map(|(_, it)| merkle::sha256(it))
+            .collect::<Vec<_>>()
     };
-    format!("results at {} leaves, {confirmation}", metadata.tree_size)
+    let ask = async |channel| {
+        let stream = open_stream(connections, channel, request)
+            .await?
+            .into_inner();
+        Ok(tonic::Response::new(hashes(&read_files(stream).await?)))
+    };
+    let size = downloads.first().map_or(0, |(head, _)| head.tree_size);
+    if request.local {
+        return (false, format!("results at {size} leaves, says {source}"));
+    }
+    let expected = hashes(downloads);
+    let agreement =
+        Agreement::count(connections, |channel| ask(channel), |it| it == expected).await;
+    let text = format!("results at {size} leaves, {}", agreement.text(source));
+    (agreement.is_majority(), text)
 }
 
 fn single_file(downloads: Vec<ExportFile>) -> Outcome<ExportFile> {
@@ -264,27 +295,47 @@ pub(in crate::cli) async fn download_all(
     connections: &Connections,
     request: v1::GetExportRequest,
 ) -> Outcome<Vec<ExportFile>> {
-    let answer = connections.any_file(|channel| async {
-        v1::exports_client::ExportsClient::new(channel)
-            .get_export(connections.request(request.clone()))
-            .await
-    });
-    let mut stream = answer
+    Ok(download(connections, request).await?.1)
+}
+
+/// As [`download_all`], with the address of the node.
+async fn download(
+    connections: &Connections,
+    request: v1::GetExportRequest,
+) -> Outcome<(String, Vec<ExportFile>)> {
+    let answer = connections.any_file_from(|channel| open_stream(connections, channel, &request));
+    let (source, stream) = answer
         .await
         .map_err(|error| contest::no_answer("fetch the export", &error))?;
-    let mut downloads: Vec<ExportFile> = Vec::new();
-    while let Some(chunk) = stream
-        .message()
+    let downloads = read_files(stream)
         .await
-        .map_err(|status| incomplete_file(status.message()))?
-    {
+        .map_err(|status| incomplete_file(status.message()))?;
+    if downloads.is_empty() {
+        return Err(incomplete_file("the node sent no file"));
+    }
+    Ok((source.to_string(), downloads))
+}
+
+async fn open_stream(
+    connections: &Connections,
+    channel: Channel,
+    request: &v1::GetExportRequest,
+) -> Result<tonic::Response<Streaming<v1::ExportChunk>>, tonic::Status> {
+    let mut client = v1::exports_client::ExportsClient::new(channel);
+    client
+        .get_export(connections.request(request.clone()))
+        .await
+}
+
+async fn read_files(
+    mut stream: Streaming<v1::ExportChunk>,
+) -> Result<Vec<ExportFile>, tonic::Status> {
+    let mut downloads: Vec<ExportFile> = Vec::new();
+    while let Some(chunk) = stream.message().await? {
         downloads.extend(chunk.head.map(|metadata| (metadata, Vec::new())));
         if let Some((_, bytes)) = downloads.last_mut() {
             bytes.extend_from_slice(&chunk.data);
         }
-    }
-    if downloads.is_empty() {
-        return Err(incomplete_file("the node sent no file"));
     }
     Ok(downloads)
 }

@@ -10,10 +10,12 @@ use jiff::tz::TimeZone;
 use note::UnixSeconds;
 use proto::v1;
 use release::Equivalents;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
+use tonic::transport::Channel;
 
 use super::contest::{self, ContestFlag};
+use crate::cli::shared::agreement::{Agreement, figures_in};
 use crate::cli::shared::args::{MAX_ANSWER_BYTES, NetworkFlags};
 use crate::cli::shared::contests::headline;
 use crate::cli::shared::output::counted;
@@ -65,6 +67,14 @@ pub(crate) struct Snapshot {
     wire: v1::ResultsSnapshot,
     percent_reporting: String,
     percent_verified: String,
+    /// `None` if no other node was asked.
+    #[serde(rename = "confirmed_by_majority", serialize_with = "is_majority")]
+    agreement: Option<Agreement>,
+}
+
+#[expect(clippy::ref_option, reason = "serde passes a reference to the field")]
+fn is_majority<S: Serializer>(agreement: &Option<Agreement>, to: S) -> Result<S::Ok, S::Error> {
+    to.serialize_bool(agreement.is_some_and(Agreement::is_majority))
 }
 
 impl Results {
@@ -77,7 +87,7 @@ impl Results {
             contest: self.contest.id(),
             all_contests: false,
         };
-        let snapshot = Snapshot::from(fetch(&connections, request).await?);
+        let snapshot = fetch_compared(&connections, request).await?;
         let wording = snapshot.wording(output, &self.network).await;
         output.result("tally.results/v1", &snapshot, || {
             let (wire, text) = (&snapshot.wire, snapshot.to_text(self.areas, &wording));
@@ -93,14 +103,35 @@ pub(crate) async fn fetch(
     request: v1::GetResultsRequest,
 ) -> Outcome<v1::ResultsSnapshot> {
     connections
-        .any(|channel| async {
-            v1::results_client::ResultsClient::new(channel)
-                .max_decoding_message_size(MAX_ANSWER_BYTES)
-                .get_results(connections.request(request.clone()))
-                .await
-        })
+        .any(|channel| ask(connections, channel, &request))
         .await
         .map_err(|error| contest::no_answer("fetch the results", &error))
+}
+
+/// As [`fetch`], and counts the nodes that have the same figures.
+pub(crate) async fn fetch_compared(
+    connections: &Connections,
+    request: v1::GetResultsRequest,
+) -> Outcome<Snapshot> {
+    let mut snapshot = Snapshot::from(fetch(connections, request.clone()).await?);
+    if snapshot.wire.linearizable {
+        let figures = figures_in(snapshot.wire.clone());
+        let ask = |channel| ask(connections, channel, &request);
+        let agreement = Agreement::count(connections, ask, |it| figures_in(it) == figures);
+        snapshot.agreement = Some(agreement.await);
+    }
+    Ok(snapshot)
+}
+
+pub(crate) async fn ask(
+    connections: &Connections,
+    channel: Channel,
+    request: &v1::GetResultsRequest,
+) -> Result<tonic::Response<v1::ResultsSnapshot>, tonic::Status> {
+    v1::results_client::ResultsClient::new(channel)
+        .max_decoding_message_size(MAX_ANSWER_BYTES)
+        .get_results(connections.request(request.clone()))
+        .await
 }
 
 /// The precincts in each state. Nodes of earlier releases send only counts that include the test line.
@@ -123,6 +154,7 @@ impl From<v1::ResultsSnapshot> for Snapshot {
             percent_reporting: percent_rounded_down(wire.units_reported, wire.units_total),
             percent_verified: percent_rounded_down(wire.units_verified, wire.units_total),
             wire,
+            agreement: None,
         }
     }
 }
@@ -213,8 +245,10 @@ impl Snapshot {
     pub(crate) fn heading(&self, wording: &Wording) -> String {
         let wire = &self.wire;
         let rehearsal = if wire.rehearsal { "REHEARSAL " } else { "" };
-        let confirmation = if self.wire.linearizable {
-            "confirmed by a majority".to_owned()
+        let confirmation = if let Some(agreement) = self.agreement {
+            agreement.text(&wire.node)
+        } else if wire.linearizable {
+            format!("says {}", wire.node)
         } else {
             format!(
                 "from node {}, {} ms after the leader's last message",

@@ -9,6 +9,7 @@ use proto::v1;
 use receipt::Leaf;
 use receipt::leaf::{CertifiedTotals, Close, DerivedTotals, TotalsRow};
 
+use super::checked_log;
 use crate::cli::auditor::canvass;
 use crate::cli::auditor::results::{self, Snapshot};
 use crate::cli::shared::args::MAX_ANSWER_BYTES;
@@ -23,9 +24,11 @@ The results page, the files and `tally results` then show \"certified\" and the 
 name, the roster or a withdrawal changes later, they show \"corrected since\" until the new results
 are certified. With safeguards, a later report counts only if two reviewers decide so.
 
-Close the night first: `tally close` writes the totals into the log. This command shows their
-figures, also to the second publisher. If the night is still open, certifying closes it for good,
-and the command asks first.
+Close the night first: `tally close` writes the totals into the log. This command verifies the whole
+log, and shows the figures and every change that cards have made, also to the second publisher. If
+the night is still open, certifying closes it for good, and the command asks first.
+
+In an election with the line `level 4` in its rules, only key holders' files can certify.
 
 If paper sheets were typed, the command also shows the last two lines of `tally canvass`. Missing
 paper does not stop it: your party's rules decide.
@@ -175,7 +178,9 @@ async fn show_results(
             "only the candidates' totals were compared with the log, because no node answered about the rest",
         ),
     }
+    let log = checked_log::describe(session, connections, certified).await?;
     session.explain(&contests);
+    session.explain(&log);
     match canvass::fetch(connections, false).await {
         Ok(canvass) if canvass.has_paper => session.explain(&canvass::summary_text(&canvass)),
         Ok(_) => {}

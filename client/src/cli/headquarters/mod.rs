@@ -5,6 +5,7 @@ pub(crate) mod attest;
 pub(crate) mod cards;
 pub(crate) mod certify;
 mod chairs;
+mod checked_log;
 pub(crate) mod close;
 pub(crate) mod dispute;
 pub(crate) mod enrol;

@@ -1,6 +1,7 @@
 //! What commands share: arguments, output, failures, questions, keys and signed acts.
 
 pub(crate) mod act;
+pub(crate) mod agreement;
 pub(crate) mod amendments;
 pub(crate) mod args;
 pub(crate) mod card_addresses;

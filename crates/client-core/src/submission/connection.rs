@@ -254,11 +254,23 @@ impl Connections {
             hedge: HEDGE_DELAY,
             total: CONNECT_TIMEOUT.saturating_add(GRACE_PERIOD),
         };
-        self.first_answer(timeouts, ask, accept).await
+        Ok(self.first_answer(timeouts, ask, accept).await?.1)
     }
 
     /// The same as [`any`](Self::any), for a file that a node may have to write first.
     pub async fn any_file<T, F>(&self, ask: impl Fn(Channel) -> F) -> Result<T, Error>
+    where
+        F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
+    {
+        Ok(self.any_file_from(ask).await?.1)
+    }
+
+    /// The same as [`any_file`](Self::any_file), with the node that has answered.
+    #[doc(hidden)]
+    pub async fn any_file_from<T, F>(
+        &self,
+        ask: impl Fn(Channel) -> F,
+    ) -> Result<(&NodeAddress, T), Error>
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
@@ -274,7 +286,7 @@ impl Connections {
         timeouts: Timeouts,
         ask: impl Fn(Channel) -> F,
         mut accept: impl FnMut(T) -> Result<U, Trouble>,
-    ) -> Result<U, Error>
+    ) -> Result<(&NodeAddress, U), Error>
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
@@ -304,7 +316,7 @@ impl Connections {
         timeouts: Timeouts,
         ask: &impl Fn(Channel) -> F,
         mut accept: impl FnMut(T) -> Result<U, Trouble>,
-    ) -> Result<U, Vec<(NodeAddress, Trouble)>>
+    ) -> Result<(&NodeAddress, U), Vec<(NodeAddress, Trouble)>>
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
@@ -328,7 +340,7 @@ impl Connections {
             let answer = tokio::time::timeout(pause, in_flight.next()).await;
             match answer {
                 Ok(Some((address, Ok(answer)))) => match accept(answer) {
-                    Ok(value) => return Ok(value),
+                    Ok(value) => return Ok((address, value)),
                     Err(trouble) => {
                         was_rejected = true;
                         troubles.push((address.clone(), trouble));

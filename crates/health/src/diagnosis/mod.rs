@@ -36,6 +36,7 @@ enum Impact {
     NoPage,
     NoReceipts,
     NoAnswer,
+    FalseTotals,
     ChangedScripts,
     LogLost,
 }
@@ -84,6 +85,7 @@ impl Diagnosis {
             ),
             Impact::NoReceipts => (failed, "Chairs get no receipts"),
             Impact::NoAnswer => (failed, "Chairs probably get no receipts: no node answers"),
+            Impact::FalseTotals => (failed, "One node publishes other totals than the rest."),
             Impact::ChangedScripts => (
                 failed,
                 "Phones get a changed page, which could steal their keys",
@@ -95,13 +97,14 @@ impl Diagnosis {
 
 pub(crate) fn evaluate(observation: &Observation, history: &History) -> Health {
     let diagnosis = &mut Diagnosis::default();
-    let [log, scripts] = services::comparison_rows(&observation.comparisons, diagnosis);
+    let [log, scripts, totals] = services::comparison_rows(&observation.comparisons, diagnosis);
     let nodes = nodes::diagnose(observation, history, diagnosis);
     let mut services = addresses::diagnose(&observation.external, diagnosis);
     addresses::check_expiry(observation, diagnosis);
     services.extend([
         scripts,
         log,
+        totals,
         nodes::self_test_row(&observation.view),
         activity::refusals_row(observation, diagnosis),
         services::test_report_row(observation, diagnosis),

@@ -13,8 +13,8 @@ const MAX_FAILED_TESTS: u64 = 2;
 const MAX_BACKUP_AGE_SECONDS: u64 = 3_600;
 const MAX_WITNESS_LAG_SECONDS: u64 = 120;
 
-/// The rows for the log and for the scripts.
-pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) -> [Row; 2] {
+/// The rows for the log, the scripts and the totals.
+pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) -> [Row; 3] {
     let log = ("The log's entries", "TallyLogLost", Impact::LogLost, "Lost");
     let scripts = (
         "Pages' scripts",
@@ -22,7 +22,17 @@ pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) 
         Impact::ChangedScripts,
         "Changed",
     );
-    let checks = [(&results.log, log), (&results.scripts, scripts)];
+    let totals = (
+        "Published totals",
+        "TallyTotalsDiffer",
+        Impact::FalseTotals,
+        "Differ",
+    );
+    let checks = [
+        (&results.log, log),
+        (&results.scripts, scripts),
+        (&results.totals, totals),
+    ];
     checks.map(
         |(comparison, (name, runbook, impact, label))| match comparison {
             None => Badge::NOT_CHECKED.row(name, "no canary checks this"),

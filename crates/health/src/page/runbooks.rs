@@ -10,7 +10,7 @@ macro_rules! embedded {
 }
 
 const RUNBOOKS: &[(&str, &str)] = embedded! {
-    README TallyAddressCertificateExpiring TallyLogLost TallyScriptsChanged
+    README TallyAddressCertificateExpiring TallyLogLost TallyScriptsChanged TallyTotalsDiffer
     TallyAddressUnreachable TallyBackupStale TallyBuildExcluded TallyCanaryFailing TallyCardsUnopened
     TallyCertificateExpiring TallyCertificateUnusable TallyChairsTurnedAway TallyDiskFilling TallyDiskSlow
     TallyDiskStalled TallyEmbargoOverdue TallyExportFailing TallyLeaderFlapping TallyLinkBroken TallyLogTimeAhead

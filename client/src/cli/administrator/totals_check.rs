@@ -1,0 +1,95 @@
+//! The canary's comparison of the totals that the nodes publish.
+//!
+//! Reports arrive while it asks. So it asks all nodes three times, and judges the second answers only if most nodes gave
+//! the same figures before and after them. A node that cannot reach the leader gives no answer, and is not judged.
+
+use std::convert::Infallible;
+use std::time::Duration;
+
+use client_core::connection::Connections;
+use health::Comparison;
+use proto::v1::GetResultsRequest;
+
+use crate::cli::auditor::results;
+use crate::cli::shared::agreement::figures_in;
+
+const CHECK_INTERVAL: Duration = Duration::from_secs(15);
+const TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Compares until it is dropped, and tells each result. One that could not be made leaves a difference standing.
+pub(super) async fn watch(connections: Connections, on_result: impl Fn(Comparison)) -> Infallible {
+    let request = GetResultsRequest {
+        all_contests: true,
+        ..GetResultsRequest::default()
+    };
+    let ask_all = async || {
+        let answers = connections.all(TIMEOUT, |channel| {
+            results::ask(&connections, channel, &request)
+        });
+        let answers = answers.await.into_iter();
+        answers
+            .map(|(node, it)| (node.to_string(), it.ok().map(figures_in)))
+            .collect()
+    };
+    let mut differs = false;
+    loop {
+        let comparison = judge(&[ask_all().await, ask_all().await, ask_all().await]);
+        if !differs || !matches!(comparison, Comparison::Unknown(_)) {
+            differs = comparison.differs();
+            on_result(comparison);
+        }
+        tokio::time::sleep(CHECK_INTERVAL).await;
+    }
+}
+
+type Answers<F> = Vec<(String, Option<F>)>;
+
+fn judge<F: PartialEq>([before, now, after]: &[Answers<F>; 3]) -> Comparison {
+    let Some(expected) = most_common(before).filter(|it| most_common(after) == Some(it)) else {
+        return Comparison::Unknown("most nodes gave no steady totals".to_owned());
+    };
+    let answered = now
+        .iter()
+        .filter_map(|(node, it)| Some((node, it.as_ref()?)));
+    match answered.clone().find(|(_, figures)| *figures != expected) {
+        Some((node, _)) => Comparison::Differs(format!(
+            "the node at {node} publishes other totals than most nodes"
+        )),
+        None => Comparison::Same(format!("the same on {} nodes", answered.count())),
+    }
+}
+
+/// The figures of more than half of the nodes.
+fn most_common<F: PartialEq>(answers: &Answers<F>) -> Option<&F> {
+    let figures = || answers.iter().filter_map(|(_, it)| it.as_ref());
+    figures().find(|one| figures().filter(|other| other == one).count() > answers.len() / 2)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each digit is a node's figure, and 0 is no answer.
+    fn judged(rounds: [&str; 3]) -> Comparison {
+        let answer = |(node, figure)| (format!("n{node}"), Some(figure).filter(|it| *it != '0'));
+        judge(&rounds.map(|round| (1..).zip(round.chars()).map(answer).collect()))
+    }
+
+    #[test]
+    fn judge_names_the_node_with_other_totals() {
+        let sentence = "the node at n1 publishes other totals than most nodes";
+        assert_eq!(judged(["955"; 3]), Comparison::Differs(sentence.to_owned()));
+    }
+
+    #[test]
+    fn judge_blames_no_node_for_a_new_report_or_a_silent_node() {
+        for rounds in [
+            ["555", "565", "666"],
+            ["555", "555", "655"],
+            ["055"; 3],
+            ["095"; 3],
+        ] {
+            assert!(!judged(rounds).differs(), "{rounds:?}");
+        }
+    }
+}

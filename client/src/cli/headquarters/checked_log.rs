@@ -1,0 +1,142 @@
+//! What people must see before they certify: the outcome by a log that this computer has verified, and the changes that
+//! cards have made.
+
+use std::slice;
+
+use auditor::log::folder::Folder;
+use auditor::log::source::Source;
+use auditor::log::verify::verify_and_read;
+use client_core::connection::Connections;
+use export::{Announcement, Shown};
+use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
+use merkle::{LeafIndex, leaf_hash};
+use receipt::leaf::CertifiedTotals;
+use receipt::{Fingerprint, Leaf};
+
+use crate::cli::auditor::log::archive::download_log;
+use crate::cli::auditor::log::source::{ActivationProof, temporary_folder};
+use crate::cli::auditor::log::verify::{election_of, verify_failure};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, SigningSession, Wording, describe};
+
+/// Fetches and verifies the whole log, which must have these totals. Returns what it says.
+pub(super) async fn describe(
+    session: &SigningSession,
+    connections: &Connections,
+    totals: &CertifiedTotals,
+) -> Outcome<String> {
+    let temporary = temporary_folder()?;
+    let (path, fingerprint) = (
+        temporary.path(),
+        Fingerprint::of(*session.election.genesis()),
+    );
+    // Every node is asked, because one may hold back the newest leaves.
+    let mut downloads = Vec::new();
+    for node in 0..connections.addresses().count() {
+        let connections = connections.clone();
+        let source = Source::Node { connections, node };
+        let download = download_log(
+            path,
+            slice::from_ref(&source),
+            fingerprint,
+            ActivationProof::ByReplay,
+        );
+        downloads.push(download.await.map(drop));
+    }
+    downloads.into_iter().reduce(Result::or).transpose()?;
+    let folder = Folder::at(path);
+    let (bundle, election) = election_of(&folder, &session.options.remote.trust)?;
+    let text = verify_and_read(&folder, &bundle, &election, |verified, state| {
+        let view = View::new(state);
+        if view.leaf(totals.index)?.map(|it| leaf_hash(&it)) != Some(totals.hash) {
+            return Ok(None);
+        }
+        let cosigners: Vec<String> = verified.signers.into_iter().map(|(name, _)| name).collect();
+        let heading = format!(
+            "This computer has verified all {} entries of the log, which {} have signed. By them:",
+            verified.size,
+            caucus::listed(&cosigners, "and")
+        );
+        let outcomes = Announcement::of_contests(&view, Shown::Everything)?;
+        let outcomes = outcomes.iter().map(|it| format!("  {}", it.text()));
+        let lines = [heading].into_iter().chain(outcomes).chain(changes(&view)?);
+        Ok::<_, Fault>(Some(lines.collect::<Vec<_>>().join("\n")))
+    });
+    let text = text.map_err(|error| verify_failure(path, &error))?;
+    text.or_fail(Exit::Failed, "cannot read the log")?.ok_or_else(|| {
+        Failure::invalid("the log that most nodes have signed lacks these totals; nothing was signed")
+            .advise("try again; if it stays so, leave the first node out of --nodes, and tell the administrators")
+    })
+}
+
+/// A line for each time that headquarters' cards gave or accepted figures, or that any card replaced some.
+fn changes<T: Tables>(view: &View<'_, T>) -> Result<Vec<String>, Fault> {
+    let mut lines = Vec::new();
+    for leaf in view.changes(LeafIndex::new(0), usize::MAX)? {
+        for change in &leaf.units {
+            lines.extend(change_text(view, &leaf, change)?);
+        }
+    }
+    let heading = match lines.len() {
+        0 => "No card has changed a report.",
+        _ => "Cards have made these changes. Compare them with the signed paper:",
+    };
+    lines.insert(0, heading.to_owned());
+    Ok(lines)
+}
+
+fn change_text<T: Tables>(
+    view: &View<'_, T>,
+    leaf: &LeafChange,
+    change: &UnitChange,
+) -> Result<Option<String>, Fault> {
+    let cards: Vec<&str> = leaf
+        .signers
+        .iter()
+        .filter_map(ledger::card_number)
+        .collect();
+    let figures = |head: Option<_>| head.map_or(Ok(None), |head| view.figures_of(&head));
+    let (before, after) = (change.before.head, change.after.head);
+    let is_accepted = change.deeds.contains(&UnitEvent::Accepted);
+    let is_listed = match cards.as_slice() {
+        [] => before.is_some() && before != after && leaf.kind == receipt::LeafKind::Submission,
+        _ => before != after || is_accepted,
+    };
+    if !is_listed {
+        return Ok(None);
+    }
+    let (Some(rules), Some(unit), Some(after)) = (
+        view.shared_rules()?,
+        view.unit(&change.unit)?,
+        figures(after)?,
+    ) else {
+        return Ok(None);
+    };
+    let (rules, before) = (rules.of_unit(&unit.unit), figures(before)?);
+    let wording = Wording::from_rules(rules);
+    let cells = after.cells().iter().filter_map(|(cell, new)| {
+        let name = describe::cell(rules, cell, &wording);
+        match before.as_ref().map(|it| it.get(cell).unwrap_or(&0)) {
+            None => (*new > 0).then(|| format!("{name} {new}")),
+            Some(old) => (old != new).then(|| format!("{name} from {old} to {new}")),
+        }
+    });
+    let cells = cells.collect::<Vec<_>>().join("; ");
+    let entry = view.leaf(leaf.leaf.index)?.unwrap_or_default();
+    let how = match Leaf::parse_entry(&entry) {
+        _ if cells.is_empty() && cards.is_empty() => return Ok(None),
+        _ if cells.is_empty() => "kept the figures",
+        Ok((Leaf::Submission(it), _)) if it.is_call_without_code() => {
+            "by telephone, WITHOUT A CODE: "
+        }
+        Ok((Leaf::Submission(_), _)) => "reported: ",
+        _ => "decided: ",
+    };
+    let who = match cards.as_slice() {
+        [] => "the precinct's card or a key file".to_owned(),
+        numbers => format!("card {}", numbers.join(" and card ")),
+    };
+    let (name, id, index) = (unit.unit.name, unit.unit.id, leaf.leaf.index);
+    Ok(Some(format!(
+        "  {name} ({id}), entry {index}, {who}, {how}{cells}"
+    )))
+}
