@@ -195,7 +195,7 @@ fn groups(sheet: &str) -> Vec<&str> {
 /// Checks a card's name and address, and turns its groups into a key file.
 fn type_card(night: &LiveNight, sheet: &str, place: &str, file: &str) {
     assert!(
-        sheet.contains("Annex, Birch (5)") && sheet.contains(&format!("{PAGES}/report")),
+        sheet.contains("Annex, Birch") && sheet.contains(&format!("{PAGES}/report")),
         "{sheet}"
     );
     let name = sheet.split_whitespace().find(|word| word.ends_with(place));

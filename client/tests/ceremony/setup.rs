@@ -334,3 +334,38 @@ fn setup_does_not_lose_the_delegates_with_another_list() {
             .contains("passphrase")
     );
 }
+
+#[test]
+fn setup_prints_the_number_for_reports_only_on_paper_and_its_folder_can_move() {
+    let stage = stage(&["here/ana", "here/ben", "here/machines"]);
+    next(
+        &stage,
+        &format!("{FIRST} --telephone 515-555-0100 --report-telephone 515-555-0199"),
+    );
+    for file in [
+        "cards-chairs",
+        "sheets",
+        "sheet-spare",
+        "guide-chairs",
+        "guide-volunteers",
+    ] {
+        let text = shell(&stage, &format!("pdftotext live/print/{file}.pdf -"));
+        assert!(
+            text.contains("555-0199") && !text.contains("555-0100"),
+            "{file}"
+        );
+    }
+    let files = shell(&stage, "grep -rl 555-0199 live --exclude '*.pdf' | sort");
+    assert_eq!(files, "live/setup.toml\nlive/tally.env\n");
+
+    let variables = r#"ls "$TALLY_CA" "$TALLY_BUNDLE" >/dev/null; echo "$TALLY_CA""#;
+    for script in [
+        format!("mv live 'a copy'; cd 'a copy'; . ./tally.env; {variables}"),
+        format!("bash -ec '. ./a*copy/tally.env; {variables}'"),
+    ] {
+        assert!(
+            shell(&stage, &script).ends_with("/a copy/ca/ca.crt\n"),
+            "{script}"
+        );
+    }
+}

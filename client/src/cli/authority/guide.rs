@@ -11,7 +11,7 @@ use client_core::chair;
 use jiff::Zoned;
 use pdf::{Guide as GuidePage, Section, banner};
 
-use crate::cli::shared::card_addresses::{SecondPagesFlag, web_address};
+use crate::cli::shared::card_addresses::{ReportTelephoneFlag, SecondPagesFlag, web_address};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{BundleFlags, Exit, Facts, OrFail, Outcome, Output, files, time, trust};
 
@@ -34,6 +34,8 @@ pub(crate) struct PrintGuide {
     pages: String,
     #[command(flatten)]
     second_pages: SecondPagesFlag,
+    #[command(flatten)]
+    telephone: ReportTelephoneFlag,
     /// The PDF to write; it must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -82,8 +84,9 @@ impl PrintGuide {
             results_url: base_url.to_owned(),
             report_url: chair::address_of(base_url),
             desk_url: format!("{base_url}/desk"),
-            telephone: rules
-                .telephone()
+            telephone: self
+                .telephone
+                .number(&election)
                 .map_or_else(|| "_".repeat(20), ToString::to_string),
             embargo: rules.embargo().and_then(time::zoned),
             has_contests: rules.has_contests(),
@@ -102,7 +105,7 @@ impl PrintGuide {
         files::write_new(&self.out, &pdf)?;
         let facts = Facts::default()
             .with("election", election.id().as_str())
-            .with_nonempty("telephone", rules.telephone().map(ToString::to_string))
+            .with_nonempty("telephone", self.telephone.number(&election))
             .with("sheets", pages.len())
             .with("file", &self.out);
         output.facts("tally.guide/v1", "", &facts)

@@ -11,7 +11,7 @@ use receipt::{Election, Leaf};
 
 use crate::cli::block_on;
 use crate::cli::headquarters::publish;
-use crate::cli::shared::card_addresses::web_address;
+use crate::cli::shared::card_addresses::{ReportTelephoneFlag, web_address};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Progress, ReadKeyFlag,
@@ -22,7 +22,7 @@ use crate::cli::shared::{
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Writes one PDF with a sheet for each precinct, in the order of the cards. Its figures are in the
-order of phones and desks. Sheets contain no secret: print as many as you need, on one side.
+order of phones and desks. Sheets contain no key: print as many as you need, on one side.
 
 The bundle is enough. With --nodes the sheets also follow precincts that were added, merged or
 closed since. Print again after a candidate was added; older sheets have one spare row for her.
@@ -50,6 +50,8 @@ pub(crate) struct PrintSheets {
     /// The address of the pages, such as `https://report.example`. The stub tells chairs to check their code there.
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
     pages: Option<String>,
+    #[command(flatten)]
+    telephone: ReportTelephoneFlag,
     /// The paper size.
     #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
     paper: PaperSize,
@@ -68,6 +70,11 @@ impl PrintSheets {
         let mut sheets = self.sheets(roster, &units)?;
         for sheet in &mut sheets {
             sheet.site_url = self.pages.as_deref();
+            sheet.telephone = self
+                .telephone
+                .report_telephone
+                .as_ref()
+                .map(caucus::Telephone::as_str);
         }
         let rules = election.latest().rules();
         let kinds = spare_sheet_rules(rules, &sheets);

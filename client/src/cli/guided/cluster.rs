@@ -106,6 +106,24 @@ impl Cluster {
             || "unset TALLY_SECOND_PAGES\n".to_owned(),
             |second| format!("export TALLY_SECOND_PAGES={}\n", shell::word(second)),
         );
-        Ok(lines.concat() + &second)
+        let telephone = card_addresses.report_telephone.as_ref().map_or_else(
+            || "unset TALLY_REPORT_TELEPHONE\n".to_owned(),
+            |number| format!("export TALLY_REPORT_TELEPHONE={}\n", shell::word(number)),
+        );
+        Ok(lines.concat() + &second + &telephone + &self.lines_for_a_copy())
+    }
+
+    /// Bash and zsh say where the file is. Another shell finds it only in the current folder.
+    fn lines_for_a_copy(&self) -> String {
+        let ca = self.ca.strip_prefix(self.folder.root()).unwrap_or(&self.ca);
+        format!(
+            r#"# A copy of this folder uses its own files.
+tally_folder=$(CDPATH= cd -- "$(dirname -- "${{BASH_SOURCE:-$0}}")" && pwd)
+if grep -qsF -- "$TALLY_FINGERPRINT" "$tally_folder/tally.env"; then
+  TALLY_CA="$tally_folder"/{} TALLY_BUNDLE="$tally_folder/bundle" TALLY_OUTBOX="$tally_folder/outbox"
+fi
+"#,
+            shell::path(ca)
+        )
     }
 }

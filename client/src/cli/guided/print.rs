@@ -36,6 +36,7 @@ pub(super) fn cards_and_guides(
         folder.remove(file)?;
         step.option("--bundle", folder.path("bundle"))
             .card_addresses(card_addresses)
+            .options("--report-telephone", &card_addresses.report_telephone)
             .option("--paper", Paper::from(paper).name())
             .option("--out", folder.path(file))
             .run(output)?;
@@ -70,6 +71,7 @@ pub(super) fn sheets(
             .options("--blank", blank)
             .options("--read-key", read_key)
             .option("--pages", &card_addresses.first)
+            .options("--report-telephone", &card_addresses.report_telephone)
             .option("--paper", Paper::from(paper).name())
             .option("--out", folder.path(file))
             .run(output)?;

@@ -193,16 +193,17 @@ impl StaffCards {
             ))
     }
 
-    /// Shows a person at a terminal who gets which role, and asks.
+    /// Shows who gets which role, and asks a person at a terminal.
     fn confirm_roles(&self, output: Output, assignees: &[NumberedPerson]) -> Outcome<()> {
-        if self.yes || !output.can_ask() {
-            return Ok(());
-        }
         let row = |NumberedPerson { person, number, .. }: &NumberedPerson| {
             let role = role_name(person.role);
             [number.to_string(), person.name.clone(), role]
         };
         let people = table(["card", "name", "role"], assignees.iter().map(row));
+        if self.yes || !output.can_ask() {
+            output.say(&people);
+            return Ok(());
+        }
         output.with_quiet(false).say(&people);
         if output.ask("Sign these cards?")? {
             return Ok(());

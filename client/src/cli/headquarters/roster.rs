@@ -15,7 +15,7 @@ use crate::cli::shared::{
 /// Add, close or merge precincts, or withdraw a candidate; two registrars sign.
 #[derive(Debug, Subcommand)]
 pub(crate) enum RosterCommand {
-    Add(ActCommand<AddUnit>),
+    Add(Box<ActCommand<AddUnit>>),
     Close(ActCommand<CloseUnit>),
     Merge(ActCommand<Merge>),
     Withdraw(ActCommand<Withdraw>),
@@ -121,7 +121,7 @@ pub(crate) struct Withdraw {
 impl RosterCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            RosterCommand::Add(add) => add_unit(add, output),
+            RosterCommand::Add(add) => add_unit(*add, output),
             RosterCommand::Close(close) => close.run(output),
             RosterCommand::Merge(merge) => merge.run(output),
             RosterCommand::Withdraw(withdraw) => withdraw.run(output),

@@ -1,16 +1,38 @@
 //! The two addresses on cards and guides. A browser may try only one machine behind a name, so a first visit needs a
-//! second name that leads to other machines.
+//! second name that leads to other machines. Beside them stands the telephone number for reports.
 
+use caucus::Telephone;
 use clap::Args;
 use receipt::{Election, ElectionKind};
 
-use super::{Failure, Outcome, warn};
+use super::{Failure, Outcome, args, warn};
 
 /// The addresses of the pages, each without a slash at its end.
 #[derive(Debug, Clone)]
 pub(crate) struct CardAddresses {
     pub(crate) first: String,
     pub(crate) second: Option<String>,
+    /// The number that setup passes to each [`ReportTelephoneFlag`].
+    pub(crate) report_telephone: Option<String>,
+}
+
+/// The flag of every command that prints paper for chairs.
+#[derive(Debug, Args)]
+pub(crate) struct ReportTelephoneFlag {
+    /// The telephone number for reports. It stands only on paper, so that strangers cannot jam it.
+    #[arg(long, env = "TALLY_REPORT_TELEPHONE", hide_env_values = true, value_name = "NUMBER", value_parser = args::parse_telephone)]
+    pub(crate) report_telephone: Option<Telephone>,
+}
+
+impl ReportTelephoneFlag {
+    /// The number that chairs call: this one, or else the election's public one.
+    pub(crate) fn number<'e>(&'e self, election: &'e Election) -> Option<&'e str> {
+        let public = election.latest().rules().telephone();
+        self.report_telephone
+            .as_ref()
+            .or(public)
+            .map(Telephone::as_str)
+    }
 }
 
 /// The flag that stands beside every `--pages`.
@@ -48,7 +70,11 @@ impl SecondPagesFlag {
                 );
             }
         }
-        Ok(CardAddresses { first, second })
+        Ok(CardAddresses {
+            first,
+            second,
+            report_telephone: None,
+        })
     }
 }
 

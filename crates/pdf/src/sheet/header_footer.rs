@@ -136,7 +136,12 @@ impl SheetPage<'_> {
             Some(url) => format!("{}/check", url.strip_prefix("https://").unwrap_or(url)),
             None => words::CHECK_WITHOUT_HOST.to_owned(),
         };
-        canvas.text(Typeface::Bold, 10.0, address, &check_text);
+        let telephone = self
+            .sheet
+            .telephone
+            .map(|number| format!("   Tel. {number}"));
+        let contacts = check_text + &telephone.unwrap_or_default();
+        canvas.text(Typeface::Bold, 10.0, address, &contacts);
         draw_code_boxes(canvas, code.inset(0.0, 2.0), 14.0, 4.0);
     }
 }

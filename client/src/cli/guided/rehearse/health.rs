@@ -12,7 +12,7 @@ use crate::cli::shared::{Exit, OrFail, Outcome, files, listener};
 /// Watches the rehearsal and serves the page until the runtime ends.
 pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy) -> Outcome<()> {
     let network = rehearsal.cluster().network()?;
-    let CardAddresses { first, second } = proxy.addresses_on_cards();
+    let CardAddresses { first, second, .. } = proxy.addresses_on_cards();
     let monitor = Monitor::new(Targets {
         ca_pem: files::read(network.ca_file()?)?,
         nodes: network.nodes.clone(),

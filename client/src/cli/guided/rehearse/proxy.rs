@@ -85,6 +85,7 @@ impl Proxy {
         CardAddresses {
             first,
             second: Some(second),
+            report_telephone: None,
         }
     }
 

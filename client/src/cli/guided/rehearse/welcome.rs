@@ -58,6 +58,7 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: M
     let CardAddresses {
         first: pages,
         second,
+        ..
     } = proxy.addresses_on_cards();
     let fingerprint = rehearsal.cluster().fingerprint;
     let reissued = changes::units_with_later_cards(&rehearsal.folder)?;

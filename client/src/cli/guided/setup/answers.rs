@@ -42,6 +42,9 @@ pub(super) struct Answers {
     /// The first URL on the cards.
     pub(super) pages: String,
     pub(super) second_pages: Option<String>,
+    /// The number for reports, which stands only on paper.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) report_telephone: Option<String>,
     pub(super) paper: PaperSize,
     pub(super) machines: Vec<String>,
     pub(super) spare: Option<String>,
@@ -53,6 +56,7 @@ impl Answers {
         CardAddresses {
             first: self.pages.clone(),
             second: self.second_pages.clone(),
+            report_telephone: self.report_telephone.clone(),
         }
     }
 

@@ -17,7 +17,9 @@ use super::answers::{ANSWERS_FILE, Answers, MACHINES};
 use super::next_step::{NextStep, SETUP_COMPUTER, Stage};
 use super::{Setup, SetupRun};
 use crate::cli::administrator::etc_folder::EtcFolder;
+use crate::cli::administrator::node::own_file_names;
 use crate::cli::administrator::node::settings::bracket_ipv6;
+use crate::cli::auditor::log::source::temporary_folder;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::{
@@ -212,8 +214,7 @@ impl SetupRun<'_> {
             }
         }
         let (passphrase, ca) = self.unlock_machines_ca()?;
-        let passphrase = Passphrase::parse(&passphrase)
-            .or_fail(Exit::Usage, "the machines' passphrase cannot be used")?;
+        let passphrase = parse_passphrase(&passphrase)?;
         for (machine, old_host) in &renamed {
             self.write_certificates(machine, &ca, &passphrase)?;
             let (dir, host) = (self.folder_for(machine), machine.host.to_owned());
@@ -308,6 +309,40 @@ fn write_pair(folder: &Folder, name: &str, pair: &Pair, passphrase: &Passphrase)
     folder.write(&format!("{name}.key"), sealed)
 }
 
+/// A machine's files as it gets them, with a new passphrase that opens only these. So its disk opens nothing in a copy
+/// of the election's folder.
+pub(super) fn with_own_passphrase(
+    dir: &Folder,
+    machines_passphrase: &str,
+) -> Outcome<Vec<(String, String)>> {
+    let text = SystemRandom
+        .seed()
+        .map(|byte| format!("{byte:02x}"))
+        .concat()
+        + "\n";
+    let (old, new) = (
+        parse_passphrase(machines_passphrase)?,
+        parse_passphrase(&text)?,
+    );
+    let mut files = vec![("passphrase".to_owned(), text)];
+    for name in own_file_names() {
+        let (path, mut text) = (dir.path(name), dir.read(name)?);
+        if keyfile::is_sealed_pem(&text) {
+            let pem = secrets::open_pem(&path, &text, machines_passphrase)?;
+            text = secrets::seal_pem(&pem, &new)?;
+        } else if let Ok(file) = keyfile::KeyFile::parse(&text) {
+            let key = file.open(Some(&old));
+            text = secrets::seal(&key.map_err(|error| secrets::failure(&path, &error))?, &new)?;
+        }
+        files.push((name.to_owned(), text));
+    }
+    Ok(files)
+}
+
+pub(super) fn parse_passphrase(text: &str) -> Outcome<Passphrase> {
+    Passphrase::parse(text).or_fail(Exit::Usage, "the machines' passphrase cannot be used")
+}
+
 /// Does a machine's part: installs the node and starts its service.
 pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<NextStep> {
     let MachineMarker {
@@ -321,17 +356,22 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
     output.say(&format!("this folder is for the machine {host}"));
     page_files::warn_if_missing();
     let installed = Folder::at(EtcFolder::open(Path::new("/"))?.path(&id));
-    if installed.read("cosigner.key") != Ok(dir.read("cosigner.key")?) {
-        let passphrase_files = options.require_passphrase_source(output, MACHINES)?.files;
+    if cosigner_of(&installed) != Ok(cosigner_of(dir)?) {
+        let passphrases = options.require_passphrase_source(output, MACHINES)?;
+        let keys = temporary_folder()?;
+        for (name, text) in
+            with_own_passphrase(dir, &passphrases.text(output, std::iter::empty())?)?
+        {
+            secrets::write_new(&keys.path().join(name), &text)?;
+        }
         Step::new("node install")
             .operand(&id)
             .option("--host", &host)
             .option("--time-zone", time_zone)
             .options("--page", pages)
-            .option("--from", dir.root())
+            .options("--from", [keys.path(), dir.root()])
             .option("--bundle", dir.path("bundle"))
             .option("--fingerprint", &fingerprint)
-            .options("--passphrase-file", passphrase_files)
             .run(output)?;
     }
     let service = format!("tally-node@{id}");
@@ -366,6 +406,11 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
     })
 }
 
+fn cosigner_of(dir: &Folder) -> Outcome<VerifierKey> {
+    let file = secrets::read_without_warning(&dir.path("cosigner.key"))?;
+    Ok(file.verifier().clone())
+}
+
 /// Returns when the node has told systemd that it is ready.
 fn start_service(service: &str) -> Outcome<()> {
     let message = format!("the node is installed, but {service} did not start");
@@ -377,4 +422,44 @@ fn start_service(service: &str) -> Outcome<()> {
         return Ok(());
     }
     Err(Failure::new(Exit::Failed, message).why(String::from_utf8_lossy(&result.stderr).trim()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn with_own_passphrase_opens_only_the_files_that_it_returns() {
+        let (temporary, shared) = (temporary_folder().unwrap(), "the words of the machines\n");
+        let dir = Folder::at(temporary.path());
+        let passphrase = parse_passphrase(shared).unwrap();
+        let key = LogKey::new(&Origin::parse_election("tally/poll").unwrap(), &passphrase).unwrap();
+        let ca = Authority::new(
+            &ElectionId::parse("poll").unwrap(),
+            SystemClock::start().unix(),
+        )
+        .unwrap();
+        for name in ["log.key", "cosigner.key"] {
+            dir.write(name, &key.sealed).unwrap();
+        }
+        for name in ["api", "peer"] {
+            write_pair(&dir, name, ca.pair(), &passphrase).unwrap();
+        }
+        let [one, other] = [0, 1].map(|_| {
+            std::collections::BTreeMap::from_iter(with_own_passphrase(&dir, shared).unwrap())
+        });
+        let own = parse_passphrase(&one["passphrase"]).unwrap();
+        let opens = |text: &str| {
+            keyfile::KeyFile::parse(text)
+                .unwrap()
+                .open(Some(&own))
+                .is_ok()
+        };
+        assert_eq!(
+            [&one["log.key"], &other["log.key"], &key.sealed].map(|it| opens(it)),
+            [true, false, false]
+        );
+        let pem = keyfile::open_pem("api.key", &one["api.key"], &own).unwrap();
+        assert_eq!(pem, ca.pair().key);
+    }
 }

@@ -13,7 +13,7 @@ use crate::cli::authority::parse_origin;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::{WrittenTime, hours_in_words, in_words};
 use crate::cli::shared::zone_flag::parse_zone;
-use crate::cli::shared::{Facts, Failure, Outcome, Output};
+use crate::cli::shared::{Facts, Failure, Outcome, Output, args};
 
 const DEFAULT_NIGHT_SECONDS: u64 = 6 * 60 * 60;
 
@@ -38,6 +38,9 @@ pub(super) struct AnswerOptions {
     /// machine can keep chairs from opening the page.
     #[arg(long, value_name = "URL")]
     second_pages: Option<String>,
+    /// The telephone number for reports. It stands only on cards, sheets and guides, so that strangers cannot jam it.
+    #[arg(long, value_name = "NUMBER")]
+    report_telephone: Option<String>,
     /// The host names of three or five machines, separated by commas.
     #[arg(long, value_name = "HOSTS")]
     machines: Option<String>,
@@ -122,6 +125,24 @@ impl AnswerOptions {
             machines,
             spare,
             holders: self.holders(previous)?,
+            report_telephone: self.report_telephone(output, previous)?,
+        })
+    }
+
+    /// A script that names the machines is not asked.
+    fn report_telephone(
+        &self,
+        output: Output,
+        previous: Option<&Answers>,
+    ) -> Outcome<Option<String>> {
+        let is_settled = previous.is_some() || self.machines.is_some() || !output.can_ask();
+        let preset = (self.report_telephone.clone())
+            .or_else(|| previous?.report_telephone.clone())
+            .or_else(|| is_settled.then(String::new));
+        let question = "Telephone number for reports, which only the chairs' paper shows (leave empty for none)";
+        ask_or_parse(preset, question, |text| {
+            let number = (!text.is_empty()).then(|| args::parse_telephone(text));
+            Ok(number.transpose()?.map(|it| it.to_string()))
         })
     }
 
@@ -207,6 +228,7 @@ pub(super) fn summary(answers: &Answers) -> Facts {
         .with("hours", hours.ok())
         .with("pages", &answers.pages)
         .with("second_pages", second_pages)
+        .with("report_telephone", &answers.report_telephone)
         .with("machines", &answers.machines)
         .with("spare", &answers.spare)
         .with("key_holders", holders.join(", "))

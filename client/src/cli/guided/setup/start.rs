@@ -72,7 +72,11 @@ impl SetupRun<'_> {
                 .advise(advice));
         }
         let step = cluster
-            .step("headquarters cards --yes")
+            .step(if self.options.import.yes {
+                "headquarters cards --yes"
+            } else {
+                "headquarters cards"
+            })
             .operand(self.folder.path("staff.csv"))
             .card_addresses(&self.answers.addresses())
             .option("--paper", pdf::Paper::from(self.answers.paper).name())

@@ -99,6 +99,7 @@ impl AddedUnitCards {
     ) -> Outcome<Vec<(Leaf, Card)>> {
         let election = &session.election;
         let pages = self.layout.addresses(election)?;
+        let telephone = self.layout.telephone.number(election);
         let mut secrets = Vec::new();
         for slot in SLOTS {
             let name = super::key_name(&format!("{}/{}/{slot}", election.id(), unit.id))?;
@@ -110,7 +111,8 @@ impl AddedUnitCards {
                 replaces: None,
                 reason: reason.clone(),
             };
-            let card = card_text::unit_card(election, unit, slot, &key, pages.as_ref());
+            let card =
+                card_text::unit_card(election, unit, slot, &key, (pages.as_ref(), telephone));
             secrets.push((Leaf::Enrol(enrol), card));
         }
         let codes: Vec<VoucherCode> = (0..self.vouchers).map(|_| telephone_code()).collect();
@@ -121,7 +123,10 @@ impl AddedUnitCards {
                 hashes: codes.iter().map(|code| code.hash(&unit.id)).collect(),
                 reason: reason.clone(),
             });
-            secrets.push((leaf, card_text::voucher_card(election, unit, codes.iter())));
+            secrets.push((
+                leaf,
+                card_text::voucher_card(election, unit, codes.iter(), telephone),
+            ));
         }
         Ok(secrets)
     }

@@ -36,7 +36,7 @@ pub(super) fn unit_card(
     unit: &Unit,
     slot: Slot,
     key: &SignerKey,
-    addresses: Option<&CardAddresses>,
+    (addresses, telephone): (Option<&CardAddresses>, Option<&str>),
 ) -> Card {
     let (title, advice) = match slot {
         Slot::A => (
@@ -85,7 +85,7 @@ pub(super) fn unit_card(
             chair::address_of(&addresses.first),
         ));
     }
-    contacts.push(telephone_fact(election));
+    contacts.push(telephone_fact(telephone));
     card.details.extend(contacts);
     // A command compares a typed key with the bundle. For a key that is not in it, it asks for the id.
     let listed = signers::find_key(election, key.verifier().name().as_str());
@@ -97,8 +97,7 @@ pub(super) fn unit_card(
 
 /// Headquarters' telephone number. If the election has none, there is a line to write it on before the envelope is
 /// sealed.
-fn telephone_fact(election: &Election) -> (String, String) {
-    let number = election.latest().rules().telephone();
+fn telephone_fact(number: Option<&str>) -> (String, String) {
     let number = number.map_or_else(|| "_".repeat(24), ToString::to_string);
     ("headquarters / sede, tel.".to_owned(), number)
 }
@@ -155,7 +154,7 @@ fn key_card(
             (label.to_owned(), owner.to_owned()),
             election_fact(election),
         ],
-        small_print: format!("key: {}", key.verifier().name()),
+        small_print: format!("key / clave: {}", key.verifier().name()),
         qr_text: Some(key.to_secret_text()),
         second_qr: None,
         secret_chunks: keyfile::card_chunks(&key.seed(), election.genesis().as_bytes()),
@@ -169,6 +168,7 @@ pub(super) fn voucher_card(
     election: &Election,
     unit: &Unit,
     codes: impl Iterator<Item = impl ToString>,
+    telephone: Option<&str>,
 ) -> Card {
     let notice = Notice {
         kind: NoticeKind::ReadAloud,
@@ -184,7 +184,7 @@ pub(super) fn voucher_card(
         details: vec![
             (PRECINCT.to_owned(), unit_label(election.latest().roster(), unit)),
             election_fact(election),
-            telephone_fact(election),
+            telephone_fact(telephone),
         ],
         small_print: format!("precinct id: {} · election id: {}", unit.id, election.id()),
         qr_text: None,

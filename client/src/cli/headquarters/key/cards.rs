@@ -11,7 +11,9 @@ use pdf::Card;
 use receipt::Election;
 
 use super::card_text;
-use crate::cli::shared::card_addresses::{CardAddresses, SecondPagesFlag, web_address};
+use crate::cli::shared::card_addresses::{
+    CardAddresses, ReportTelephoneFlag, SecondPagesFlag, web_address,
+};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     BundleFlags, Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, files,
@@ -56,6 +58,8 @@ pub(super) struct CardLayout {
     pub(super) pages: Option<String>,
     #[command(flatten)]
     second_pages: SecondPagesFlag,
+    #[command(flatten)]
+    pub(super) telephone: ReportTelephoneFlag,
 }
 
 impl CardLayout {
@@ -159,15 +163,26 @@ impl KeyCards {
         pages: Option<&CardAddresses>,
     ) -> Outcome<Vec<Card>> {
         let file = |extension| self.folder.join(format!("{}.{extension}", unit.id));
-        let mut cards = Vec::new();
+        let (mut cards, telephone) = (Vec::new(), self.layout.telephone.number(election));
         for (slot, extension) in [(Slot::A, "key"), (Slot::B, "b.key"), (Slot::S, "s.key")] {
             let path = file(extension);
             let key = Passphrases::default().signer(output, &path)?;
             check_roll_key(election, &unit.id, slot, key.verifier(), &path)?;
-            cards.push(card_text::unit_card(election, unit, slot, &key, pages));
+            cards.push(card_text::unit_card(
+                election,
+                unit,
+                slot,
+                &key,
+                (pages, telephone),
+            ));
         }
         let codes = files::read_text(&file("vouchers"))?;
-        cards.push(card_text::voucher_card(election, unit, codes.lines()));
+        cards.push(card_text::voucher_card(
+            election,
+            unit,
+            codes.lines(),
+            telephone,
+        ));
         Ok(cards)
     }
 }

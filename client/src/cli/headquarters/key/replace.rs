@@ -201,7 +201,8 @@ impl NewKeyFiles {
             Place::Slot { unit, slot } => {
                 let unit = session.unit(unit).await.ok_or_else(|| unknown_unit(unit))?;
                 let pages = self.layout.addresses(election)?;
-                card_text::unit_card(election, &unit, *slot, key, pages.as_ref())
+                let contacts = (pages.as_ref(), self.layout.telephone.number(election));
+                card_text::unit_card(election, &unit, *slot, key, contacts)
             }
             Place::Role(role) => card_text::role_card(election, *role, key),
         };

@@ -6,9 +6,10 @@ use super::Installer;
 use super::inspection::{Inspection, Server};
 use super::settings::{PACKAGE, Package};
 use super::ssh::SentFile;
-use crate::cli::administrator::node::own_file_names;
+use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup::answers::MACHINES;
 use crate::cli::guided::setup::holders::READ_KEY;
+use crate::cli::guided::setup::machines::with_own_passphrase;
 use crate::cli::shared::{Exit, Failure, Outcome, files};
 
 const TERMS_URL: &str = "https://letsencrypt.org/repository/";
@@ -52,10 +53,9 @@ impl Installer<'_> {
                 files.push(self.read_file(PACKAGE, PACKAGE)?);
             }
             if let (Some(id), Some(passphrase), true) = (&server.id, &passphrase, server.is_new()) {
-                for name in own_file_names() {
-                    files.push(self.read_file(name, &format!("{MACHINES}/{id}/{name}"))?);
-                }
-                files.push(("passphrase".to_owned(), passphrase.clone().into_bytes()));
+                let dir = Folder::at(self.setup.folder.path(MACHINES).join(id));
+                let keys = with_own_passphrase(&dir, passphrase)?.into_iter();
+                files.extend(keys.map(|(name, text)| (name, text.into_bytes())));
             }
             self.prepare(inspection, index, &files)?;
         }

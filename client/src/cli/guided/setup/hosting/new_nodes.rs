@@ -7,7 +7,7 @@ use note::Origin;
 use super::Installer;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup::answers::MACHINES;
-use crate::cli::guided::setup::machines::{LogKey, Machine};
+use crate::cli::guided::setup::machines::{LogKey, Machine, parse_passphrase};
 use crate::cli::guided::setup::manifest::plan_text;
 use crate::cli::guided::setup::next_step::{NextStep, Stage, THIS_COMPUTER};
 use crate::cli::guided::step::Step;
@@ -138,11 +138,6 @@ impl Installer<'_> {
             .filter_map(|id| id.strip_prefix('n')?.parse::<u64>().ok());
         ordinals.max().unwrap_or_default().saturating_add(1)
     }
-}
-
-fn parse_passphrase(passphrase_text: &str) -> Outcome<keyfile::Passphrase> {
-    keyfile::Passphrase::parse(passphrase_text)
-        .or_fail(Exit::Usage, "the machines' passphrase cannot be used")
 }
 
 fn next_step(state: String, section: &str) -> NextStep {
