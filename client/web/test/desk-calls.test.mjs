@@ -553,7 +553,8 @@ test("an operator has a way out when the caller has no code", async () => {
   await button(ana, say.readBack).click();
   await ana.getByLabel(say.voucher).waitFor();
   assert.equal(await button(ana, say.codeLater).count(), 0, "the code cannot wait any longer");
-  await ana.getByText(say.noCode).waitFor();
+  await ana.getByText(say.noCode.open).click();
+  await button(ana, say.noCode.pass).waitFor();
   await hold(ana, "desk-no-code");
   await button(ana, say.changeFigure).click();
   await gridIsReady(ana);

@@ -7,7 +7,6 @@ import { records, tally, voidReport } from "./cards.mjs";
 import { button, enter, es, next, say, signIn } from "./desks.mjs";
 import { cluster, isolatedTest, kept, NIGHTLY, test, unit, usePrecinct } from "./fixture.mjs";
 import { affirm, codeOfSheet, figuresIn, openPaper, paper, paperInSpanish, scan, typeSheet } from "./paper.mjs";
-import { begin, confirmPoints, openProposal, signFirst } from "./publishers.mjs";
 import { isRight } from "./reviews.mjs";
 
 const { operators, reviewers, publishers } = kept.headquarters;
@@ -196,15 +195,7 @@ isolatedTest("a withheld precinct is typed after the close, and publishers read 
   await asTwo("publisher", "close", "--reason", "after the paper");
   const canvass = await (await fetch(new URL("/v1/canvass?unreleased=true", kept.board))).json();
   const english = await signIn(browser, publishers[0], "desk");
-  await begin(english, "certify");
-  for (const line of [canvass.summary, canvass.outlook]) await shows(english, line);
-  await confirmPoints(english);
-  await picture(english, "paper-certify");
-  await signFirst(english);
-  const spanish = await signIn(browser, publishers[1], "mesa", SPANISH);
-  await openProposal(spanish);
-  await shows(spanish, `coinciden con el papel: ${canvass.counts.agrees} de ${canvass.counts.units}.`);
-  await picture(spanish, "paper-certify-spanish");
+  await shows(english, `of ${canvass.counts.units} sheets checked`);
 });
 
 isolatedTest("nothing is signed if the report changes after the comparison", NIGHTLY, async () => {

@@ -1,8 +1,9 @@
-// Headquarters: two publishers decide what the results page shows.
+// Headquarters: two publishers decide what the results page shows. The election is one of version 1.2.0, in which
+// they also certify. `key-holders.test.mjs` has a new one.
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open, picture } from "./browser.mjs";
-import { say as atDesk, button, figuresOf, next, read, sign, signIn, unitOf } from "./desks.mjs";
+import { say as atDesk, button, figuresOf, next, read, sign, signIn, takeCall, unitOf } from "./desks.mjs";
 import { cluster, isolatedTest, kept, NIGHTLY, unit as own, test } from "./fixture.mjs";
 import { Person } from "./person.mjs";
 import {
@@ -15,9 +16,10 @@ import {
   signSecond,
   toOverview,
 } from "./publishers.mjs";
+import { correctButton, openSheet, propose, review, seeEffect, tickAll } from "./reviews.mjs";
 import { beginning, en, fill } from "./sheet.mjs";
 import { hurry, until } from "./wait.mjs";
-import { warned } from "./warnings.mjs";
+import { warned, warning } from "./warnings.mjs";
 
 let browser;
 
@@ -261,6 +263,86 @@ isolatedTest(
     assert.ok(await button(pedro, say.sign).isDisabled(), "a point needs no tick of its own");
   },
 );
+
+isolatedTest("a sheet that is not under review can be opened, and its correction names the certification", async () => {
+  const reviewer = (one) => signIn(browser, kept.headquarters.reviewers[one], `desk ${one + 3}`);
+  const [paula, rita] = await Promise.all([signIn(browser, kept.headquarters.publishers[0], "desk 7"), reviewer(0)]);
+  const pedro = await signIn(browser, kept.headquarters.publishers[1], "desk 8");
+  const ana = await signIn(browser, kept.headquarters.operators[0], "desk 1");
+  await takeCall(ana, own);
+  await button(ana, atDesk.changesSome).waitFor();
+  for (const [kind, reason] of [
+    ["close", "the night is over"],
+    ["certify", null],
+  ]) {
+    await begin(paula, kind);
+    await warned(paula, "photographs_open").waitFor();
+    await warned(paula, "calls_open").waitFor();
+    if (kind === "certify") await hold(paula, "desk-certify");
+    await signFirst(paula, reason);
+    await openProposal(pedro);
+    await warned(pedro, "photographs_open").waitFor();
+    await confirmPoints(pedro);
+    if (kind === "certify") await hold(pedro, "desk-certify-second");
+    await signSecond(pedro);
+  }
+  await pedro.getByText(say.isCertified.certified).first().waitFor();
+  await begin(pedro, "hold");
+  await pedro.getByText(say.isCertified.withheld).waitFor();
+  await ana.getByText(atDesk.afterCertification).waitFor();
+
+  const { units } = await (await fetch(new URL("/v1/results?units=true", kept.board))).json();
+  const { name, unit, attendees, groups } = units.find((one) => one.standing === "received" && one.attendees > 0);
+  const people = rita.getByLabel(atDesk.people, { exact: true }).filter({ visible: true });
+  await rita.locator(".bar button", { hasText: atDesk.sheets.title }).click();
+  await rita.getByRole("searchbox").fill(unit);
+  await button(rita, name).click();
+  assert.equal(await people.inputValue(), String(attendees));
+  await hold(rita, "desk-sheet-figures");
+  await button(rita, atDesk.sheets.correct).click();
+  await button(rita, atDesk.correct).click();
+  await people.fill(String(attendees + 1));
+  await seeEffect(rita);
+  const winner = groups.find(({ delegates }) => delegates > 0);
+  // This figure is in no total that ranks the candidates, but it was certified too.
+  await rita.getByText(warning("changes_certified")).waitFor();
+  await hold(rita, "desk-correct-certified");
+  await button(rita, review.back).click();
+  assert.equal(await people.inputValue(), String(attendees + 1));
+  await button(rita, atDesk.cancel).click();
+  await button(rita, atDesk.nothingToCorrect).click();
+  await rita.getByText(atDesk.closed).waitFor();
+
+  await begin(paula, "hold");
+  await signFirst(paula, "a fault is checked");
+  await openProposal(pedro);
+  await signSecond(pedro);
+  const outcome = pedro.locator("p.done");
+  await outcome.getByText(say.isCertified.withheld).waitFor();
+  await openSheet(rita, unit);
+  await button(rita, atDesk.correct).click();
+  await rita.getByLabel(`${winner.name}, ${atDesk.first}`).fill(String(winner.first_alignment + 1));
+  await seeEffect(rita);
+  await propose(rita);
+  const ruth = await reviewer(1);
+  await next(ruth, "review");
+  await tickAll(ruth);
+  await button(ruth, atDesk.agree).click();
+  await outcome.getByText(say.isCertified.corrected).waitFor();
+  await hold(pedro, "desk-certify-again");
+  const changes = await pedro.getByRole("link", { name: say.whatChanged }).getAttribute("href");
+  const reader = await open(browser, new URL(changes, kept.board).href);
+  await reader.getByText(/after their certification on .+ \(\d+:\d\d/).waitFor();
+  await reader.getByText(en.afterCertifying).waitFor();
+  await hold(reader, "corrections-after-certification");
+  await ruth.getByText(atDesk.decisionRecorded).waitFor();
+  await openSheet(ruth, unit);
+  await correctButton(ruth).click();
+  await ruth.getByLabel(`${winner.name}, ${atDesk.first}`).fill(String(winner.first_alignment));
+  await seeEffect(ruth);
+  await ruth.getByText(atDesk.restoresCertified).waitFor();
+  await hold(ruth, "desk-restore-certified");
+});
 
 isolatedTest("the release of a precinct lapses if its chair reports between the signatures", async () => {
   const [paula, pedro] = await twoPublishers();

@@ -19,11 +19,11 @@ import {
 } from "./desks.mjs";
 import { cluster, kept, NIGHTLY, unit as own, isolatedTest as test, usePrecinct } from "./fixture.mjs";
 import { Person } from "./person.mjs";
-import { begin, confirmPoints, openProposal, publish, signFirst, signSecond, toOverview } from "./publishers.mjs";
-import { correctButton, isRight, review, seeEffect } from "./reviews.mjs";
+import { begin, toOverview } from "./publishers.mjs";
+import { correctButton, isRight, openSheet, propose, review, seeEffect, tickAll } from "./reviews.mjs";
 import { beginning, en, fill } from "./sheet.mjs";
 import { until } from "./wait.mjs";
-import { warned, warning } from "./warnings.mjs";
+import { warning } from "./warnings.mjs";
 
 const desks = kept.headquarters;
 /** A precinct with an odd number of delegates, so that two equal groups tie. */
@@ -66,32 +66,6 @@ async function callIn([ana, jo], unit, people, voucher, effect, beforeSigning = 
     await button(jo, say.hasAnswered).click();
   }
   await jo.locator(".code").waitFor();
-}
-
-async function openSheet(page, unit) {
-  await page.locator(".bar button", { hasText: say.sheets.title }).click();
-  const [search, opens] = [
-    page.getByRole("searchbox"),
-    button(page, say.sheets.correct).or(button(page, say.sheets.review)),
-  ];
-  await search.or(opens).first().waitFor();
-  if (await search.isVisible()) {
-    await search.fill(unit);
-    await button(page, (await unitSeen(unit)).result.name).click();
-  }
-  await opens.click();
-}
-
-async function tickAll(page) {
-  await page.locator(".effect").waitFor();
-  for (const box of await page.getByRole("checkbox").all()) await box.check();
-}
-
-async function propose(page) {
-  await page.getByLabel(say.reason).fill("the sheet says so");
-  await tickAll(page);
-  await button(page, say.propose).click();
-  await page.getByText(say.waitsForReviewer).waitFor();
 }
 
 async function proposePeople(page, people) {
@@ -267,85 +241,6 @@ test("a correction is checked on both screens, and each reviewer confirms the ru
 
   await ruth.goto(kept.board);
   await ruth.getByText(`${result.name} was corrected by two reviewers.`).waitFor();
-});
-
-test("a sheet that is not under review can be opened, and its correction names the certification", async () => {
-  const [paula, rita] = await Promise.all([sitDown(browser, desks.publishers[0], "desk 7"), reviewer(0)]);
-  const pedro = await sitDown(browser, desks.publishers[1], "desk 8");
-  const ana = await sitDown(browser, desks.operators[0], "desk 1");
-  await takeCall(ana, own);
-  await button(ana, say.changesSome).waitFor();
-  for (const [kind, reason] of [
-    ["close", "the night is over"],
-    ["certify", null],
-  ]) {
-    await begin(paula, kind);
-    await warned(paula, "photographs_open").waitFor();
-    await warned(paula, "calls_open").waitFor();
-    if (kind === "certify") await hold(paula, "desk-certify");
-    await signFirst(paula, reason);
-    await openProposal(pedro);
-    await warned(pedro, "photographs_open").waitFor();
-    await confirmPoints(pedro);
-    if (kind === "certify") await hold(pedro, "desk-certify-second");
-    await signSecond(pedro);
-  }
-  await pedro.getByText(publish.isCertified.certified).first().waitFor();
-  await begin(pedro, "hold");
-  await pedro.getByText(publish.isCertified.withheld).waitFor();
-  await ana.getByText(say.afterCertification).waitFor();
-
-  const { units } = await (await fetch(new URL("/v1/results?units=true", kept.board))).json();
-  const { name, unit, attendees, groups } = units.find((one) => one.standing === "received" && one.attendees > 0);
-  const people = rita.getByLabel(say.people, { exact: true }).filter({ visible: true });
-  await rita.locator(".bar button", { hasText: say.sheets.title }).click();
-  await rita.getByRole("searchbox").fill(unit);
-  await button(rita, name).click();
-  assert.equal(await people.inputValue(), String(attendees));
-  await hold(rita, "desk-sheet-figures");
-  await button(rita, say.sheets.correct).click();
-  await button(rita, say.correct).click();
-  await people.fill(String(attendees + 1));
-  await seeEffect(rita);
-  const winner = groups.find(({ delegates }) => delegates > 0);
-  // This figure is in no total that ranks the candidates, but it was certified too.
-  await rita.getByText(warning("changes_certified")).waitFor();
-  await hold(rita, "desk-correct-certified");
-  await button(rita, review.back).click();
-  assert.equal(await people.inputValue(), String(attendees + 1));
-  await button(rita, say.cancel).click();
-  await button(rita, say.nothingToCorrect).click();
-  await rita.getByText(say.closed).waitFor();
-
-  await begin(paula, "hold");
-  await signFirst(paula, "a fault is checked");
-  await openProposal(pedro);
-  await signSecond(pedro);
-  const outcome = pedro.locator("p.done");
-  await outcome.getByText(publish.isCertified.withheld).waitFor();
-  await openSheet(rita, unit);
-  await button(rita, say.correct).click();
-  await rita.getByLabel(`${winner.name}, ${say.first}`).fill(String(winner.first_alignment + 1));
-  await seeEffect(rita);
-  await propose(rita);
-  const ruth = await reviewer(1);
-  await next(ruth, "review");
-  await tickAll(ruth);
-  await button(ruth, say.agree).click();
-  await outcome.getByText(publish.isCertified.corrected).waitFor();
-  await hold(pedro, "desk-certify-again");
-  const changes = await pedro.getByRole("link", { name: publish.whatChanged }).getAttribute("href");
-  const reader = await open(browser, new URL(changes, kept.board).href);
-  await reader.getByText(/after their certification on .+ \(\d+:\d\d/).waitFor();
-  await reader.getByText(en.afterCertifying).waitFor();
-  await hold(reader, "corrections-after-certification");
-  await ruth.getByText(say.decisionRecorded).waitFor();
-  await openSheet(ruth, unit);
-  await correctButton(ruth).click();
-  await ruth.getByLabel(`${winner.name}, ${say.first}`).fill(String(winner.first_alignment));
-  await seeEffect(ruth);
-  await ruth.getByText(say.restoresCertified).waitFor();
-  await hold(ruth, "desk-restore-certified");
 });
 
 test("no decision is signed after a report that its first reviewer has not seen", async () => {

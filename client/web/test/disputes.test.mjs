@@ -84,7 +84,7 @@ test("the list of disputes shows each state and answer, and no figure of a withh
   await picture(desk, "desk-dispute");
 
   const publisher = await signIn(browser, kept.headquarters.publishers[0], "desk 7");
-  await begin(publisher, "certify");
+  await begin(publisher, "close");
   await publisher.getByText("2 precincts have an unanswered dispute.").waitFor();
-  await picture(publisher, "desk-certify-disputes");
+  await picture(publisher, "desk-close-disputes");
 });

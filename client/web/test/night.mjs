@@ -45,7 +45,7 @@ export async function reservePort(port) {
 export class Night {
   /** Runs a short night of this kind, and stops its nodes. */
   static async run(kind) {
-    const options = ["--quick", "--keep", "--json", "--real-names", "--kind", kind];
+    const options = ["--quick", "--keep", "--json", "--real-names", "--kind", ...kind.split(" ")];
     const { stdout } = await promisify(execFile)(join(PROGRAMS, "demo"), options, { maxBuffer: 1 << 26 });
     const night = new Night(JSON.parse(stdout).kept);
     await night.save().catch((error) => {

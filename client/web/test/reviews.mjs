@@ -1,4 +1,5 @@
 // The words and buttons of a review.
+import { button, say } from "./desks.mjs";
 import { load } from "./load.mjs";
 
 export const { en: review } = await load('export { en } from "./desk/review/en.ts";');
@@ -11,3 +12,30 @@ export const isRight = (kind) => new RegExp(`^${review.isRight(review.sources[ki
 
 /** Goes from a typed correction to the page of its signature. */
 export const seeEffect = (page) => page.getByRole("button", { name: review.seeEffect }).click();
+
+export async function openSheet(page, unit) {
+  await page.locator(".bar button", { hasText: say.sheets.title }).click();
+  const [search, opens] = [
+    page.getByRole("searchbox"),
+    button(page, say.sheets.correct).or(button(page, say.sheets.review)),
+  ];
+  await search.or(opens).first().waitFor();
+  if (await search.isVisible()) {
+    await search.fill(unit);
+    const { result } = await (await fetch(new URL(`/v1/units/${unit}`, page.url()))).json();
+    await button(page, result.name).click();
+  }
+  await opens.click();
+}
+
+export async function tickAll(page) {
+  await page.locator(".effect").waitFor();
+  for (const box of await page.getByRole("checkbox").all()) await box.check();
+}
+
+export async function propose(page) {
+  await page.getByLabel(say.reason).fill("the sheet says so");
+  await tickAll(page);
+  await button(page, say.propose).click();
+  await page.getByText(say.waitsForReviewer).waitFor();
+}

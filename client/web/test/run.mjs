@@ -16,6 +16,7 @@ import { needs } from "./tools.mjs";
 /** The files that need another kind of night than Iowa's. A night costs about as much as five tests. */
 const KINDS = {
   "count.test.mjs": "count",
+  "desk-publish.test.mjs": "iowa-2020 --older",
   ...(process.env.TALLY_NIGHTLY && { "desk-failover.test.mjs": "nevada-2020" }),
 };
 

@@ -35,6 +35,11 @@ pub(crate) fn text(bytes: impl Into<Bytes>) -> Response {
     build(TEXT, NO_CACHE, bytes.into())
 }
 
+/// A file for one person, which no cache may keep.
+pub(crate) fn private(content_type: &'static str, bytes: impl Into<Bytes>) -> Response {
+    build(content_type, "no-store", bytes.into())
+}
+
 /// JSON that may change.
 pub(crate) fn json(value: &impl Serialize) -> Response {
     json_with(StatusCode::OK, value)

@@ -18,6 +18,7 @@ use crate::front::policy::{
 use crate::front::response::{self, JSON};
 use crate::headquarters::http::{
     acts, calls, chairs, desk, images, lookups, overview, photographs, preview, scans, sheets,
+    statement,
 };
 
 const EVENTS_SUMMARY: &str = "Server-sent events: `results` with the statewide figures after each change, and \
@@ -367,6 +368,11 @@ fn previews() -> Vec<Route> {
         Route::get("/v1/headquarters/totals", DESK, preview::totals)
             .summary("The totals in the log that publishers can certify")
             .json("NewestTotals"),
+        Route::get("/v1/headquarters/statement", DESK, statement::certified)
+            .summary("The statement of the certified result, for publishers")
+            .security(SIGNED_IN)
+            .query("paper", Enum(&["letter", "a4"]), "The size of the paper")
+            .bytes(&[statement::MEDIA_TYPE]),
     ]
 }
 

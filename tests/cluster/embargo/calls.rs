@@ -158,6 +158,7 @@ impl Targets<'_> {
             "standing" | "question" => &["held"],
             "level" => &["final"],
             "act" => &["publish"],
+            "paper" => &["a4"],
             // `calls_for_contests` adds it.
             "contest" => &[],
             other => panic!("give values for the parameter `{other}`"),

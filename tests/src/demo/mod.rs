@@ -37,7 +37,11 @@ const TELEPHONE: &str = "515-555-0100";
 pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     let clock = SystemClock::start();
     let mut night = make_night(options)?;
-    night.rules = night.rules.with_newest_safeguards();
+    night.rules = if options.older {
+        night.rules.with_safeguards()
+    } else {
+        night.rules.with_newest_safeguards()
+    };
     let place = Place::make(options.keep)?;
     options.say(&format!(
         "a night of {} units: making keys, starting {} nodes",

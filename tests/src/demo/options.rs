@@ -43,6 +43,9 @@ pub struct DemoOptions {
     /// Keep the names of 2020 in a generated night, as the tests of the pages expect
     #[arg(long, hide = true)]
     pub real_names: bool,
+    /// Use the safeguards of version 1.2.0, with which publishers certify at their desks
+    #[arg(long, hide = true)]
+    pub older: bool,
     /// Let the second verifier recount the published results, as `./ops/demo` does
     #[arg(long, hide = true)]
     pub recount: bool,

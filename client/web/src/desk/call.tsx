@@ -208,8 +208,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
       )}
     </>
   );
-  const mayRefer =
-    desk.me?.role === "supervisor" && unit.head !== null && !hasSignature(item) && (step === "dial" || step === "code");
+  const mayRefer = desk.me?.role === "supervisor" && !hasSignature(item) && (step === "dial" || step === "code");
   const typedChanges = (changes ?? []).filter(({ name }) => (cells[name] ?? "") !== "");
   const hasSent = isSecond && reported !== null && isSentSince(item, unit, reported);
   const talks = {

@@ -111,12 +111,18 @@ export const en = {
   codeUsed: "A report has used this code already. Ask for the next one on her list.",
   cardKey:
     "This is the secret key of her card. Do not write it down, and ask her to stop reading. Tell her: “Please read the telephone code, on the other sheet. Type the long key yourself, and never say it.”",
-  noCode: "A call needs an unused code. If she has none, she can use her page or send a photograph of the sheet.",
-  noCodeNote:
-    "Otherwise call her listed number, so that you know who she is. Put her figures into a note and ask a supervisor: two reviewers can correct a precinct that has reported.",
+  noCode: {
+    open: "She has no code",
+    findFirst: "If she has no code, find her precinct first.",
+    say: "“We will call you back, on the number that we have for your precinct.”",
+    hint: "Take no figures and no new number: anybody could be calling.",
+    pass: "Pass it on, for a call back",
+    remark: "A caller has no card and no code. Call the chair back on her listed number.",
+  },
   referral: {
     open: "Ask for a review",
     question: "Two reviewers can correct this report. What should they check?",
+    withoutReport: "If she has no card and no code, two reviewers call her back. What should they know?",
     missing: "Write what the reviewers should check.",
     alsoSent: "They also get this:",
     figures: (at: string, changes: string) =>
@@ -191,7 +197,7 @@ export const en = {
   callOvertaken:
     "This precinct got a newer record after this call began, and this sheet may lack its changes. Tell her that reviewers compare both if they differ.",
   afterCertification:
-    "Results have been certified before. If a figure changes, the publishers must certify again. Tell a supervisor.",
+    "Results have been certified before. Her figures are recorded, but they may count only after a review and a new certification.",
   readCode: "Read this code to the caller:",
   callWithCode: (phone: string | null) =>
     phone === null ? "The chair's page shows this code:" : `Call the chair at ${phone}, and read this code to her:`,
@@ -297,6 +303,7 @@ export const en = {
     ask: "Ask the chair.",
     correct: "Correct the figures.",
     decline: "Leave this report uncounted",
+    phone: "Figures by telephone, without a code",
   } as Partial<Record<string, string>>,
   reason: "Why? Everybody can read it.",
   nothingHeld: "Nothing is under review.",
@@ -375,7 +382,7 @@ export const en = {
   changeFigure: "Change a figure",
   agreedAgainstReport: "Both entries agree, but the report has other figures. Sign to put the precinct under review.",
   agreed: "Both entries agree. Sign to record them.",
-  notTheSame: "The other person's report has other figures than this sheet. Ask a supervisor.",
+  notTheSame: "The other person's report has other figures than this sheet. Compare the figures again.",
   neither: "Neither: type another",
   stillDiffers: "Two people disagree about a figure.",
 
@@ -396,7 +403,7 @@ export const en = {
   replyToAnswer: "Your reply, which appears on her page",
   thanksForAnswer: "Thank you. We have your answer.",
   sheWrote: "She wrote on her page:",
-  noNumber: "There is no number to call. Ask a supervisor.",
+  noNumber: "There is no number to call. Ask the county party for the chair's number.",
   otherNumbers: "Other numbers",
   greeting: "This is headquarters.",
   wordIs: "The word is",

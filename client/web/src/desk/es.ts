@@ -111,13 +111,18 @@ export const es: DeskWords = {
   codeUsed: "Un reporte ya usó este código. Pida el siguiente de la lista.",
   cardKey:
     "Es la clave secreta de su tarjeta. No la apunte y pida que deje de leer. Diga: «Lea el código telefónico, que está en la otra hoja. La clave larga la escribe usted y no se la dice a nadie».",
-  noCode:
-    "Una llamada necesita un código sin usar. Si no tiene ninguno, puede usar su página o enviar una foto de la hoja.",
-  noCodeNote:
-    "Si no, llame a su número registrado para saber quién es. Escriba sus cifras en una nota y consulte a un supervisor: dos revisores pueden corregir un precinto que ya reportó.",
+  noCode: {
+    open: "No tiene código",
+    findFirst: "Si no tiene código, busque primero su precinto.",
+    say: "«Le devolveremos la llamada al número que tenemos de su precinto.»",
+    hint: "No anote cifras ni un número nuevo: podría llamar cualquiera.",
+    pass: "Pasarla, para devolver la llamada",
+    remark: "Alguien llamó sin tarjeta ni código. Llame al presidente a su número registrado.",
+  },
   referral: {
     open: "Pedir una revisión",
     question: "Dos revisores pueden corregir este reporte. ¿Qué deben comprobar?",
+    withoutReport: "Si no tiene tarjeta ni código, dos revisores le devuelven la llamada. ¿Qué deben saber?",
     missing: "Escriba qué deben comprobar los revisores.",
     alsoSent: "También reciben esto:",
     figures: (at: string, changes: string) =>
@@ -191,7 +196,7 @@ export const es: DeskWords = {
   callOvertaken:
     "Este precinto recibió un registro más nuevo después de empezar esta llamada, y a esta hoja pueden faltarle sus cambios. Dígale que los revisores comparan ambos si difieren.",
   afterCertification:
-    "Ya se certificaron resultados. Si cambia una cifra, los publicadores deben certificar otra vez. Avise a un supervisor.",
+    "Ya se certificaron resultados. Sus cifras se registran, pero quizá solo cuenten tras una revisión y una nueva certificación.",
   readCode: "Lea este código a quien llama:",
   callWithCode: (phone) =>
     phone === null
@@ -296,6 +301,7 @@ export const es: DeskWords = {
     ask: "Preguntar al presidente.",
     correct: "Corregir las cifras.",
     decline: "Dejar este reporte sin contar",
+    phone: "Cifras por teléfono, sin código",
   },
   reason: "¿Por qué? Todos pueden leerlo.",
   nothingHeld: "No hay nada en revisión.",
@@ -374,7 +380,7 @@ export const es: DeskWords = {
   agreedAgainstReport:
     "Las dos entradas coinciden, pero el reporte tiene otras cifras. Firme para poner el precinto en revisión.",
   agreed: "Las dos entradas coinciden. Firme para registrarlas.",
-  notTheSame: "El reporte de la otra persona tiene otras cifras que esta hoja. Pregunte a un supervisor.",
+  notTheSame: "El reporte de la otra persona tiene otras cifras que esta hoja. Compare las cifras otra vez.",
   neither: "Ninguna: escribir otra",
   stillDiffers: "Dos personas no coinciden en una cifra.",
 
@@ -395,7 +401,7 @@ export const es: DeskWords = {
   replyToAnswer: "Lo que usted le responde, que aparece en su página",
   thanksForAnswer: "Gracias. Tenemos su respuesta.",
   sheWrote: "Escribió en su página:",
-  noNumber: "No hay ningún número al que llamar. Pregunte a un supervisor.",
+  noNumber: "No hay ningún número al que llamar. Pida el del presidente al partido del condado.",
   otherNumbers: "Otros números",
   greeting: "Le llamo de la sede.",
   wordIs: "La palabra es",

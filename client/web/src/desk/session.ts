@@ -111,6 +111,10 @@ export async function read<T>(path: string): Promise<T> {
   return (await asking(path, { headers: { accept: "application/json", authorization: `Bearer ${token() ?? ""}` } })).json() as Promise<T>;
 }
 
+/** As `read`, for a file that takes a node some time. */
+export const readFile = async (path: string): Promise<Blob> =>
+  (await asking(path, { headers: { authorization: `Bearer ${token() ?? ""}` }, alone: true })).blob();
+
 export const post = (asked: Asked): Promise<Desk> => call("/v1/headquarters/acts", token(), asked);
 
 export type FoundCode = Schemas["FoundCode"];

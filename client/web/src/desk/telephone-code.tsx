@@ -8,6 +8,7 @@ import { isCardKey } from "../shared/report/card.ts";
 import type { CurrentItem } from "./current-item.ts";
 import { Problem } from "./problem.tsx";
 import { type FoundCode, findCode } from "./session.ts";
+import { WithoutCode } from "./without-code.tsx";
 import { say } from "./words.ts";
 
 /** The fewest letters and digits that can identify a code. Crate `receipt` has the same limit. */
@@ -36,7 +37,8 @@ async function check(typed: string, unit: string | null): Promise<Checked> {
 }
 
 /** `name` is the name of the precinct, if it is known. */
-export function AskCode({ current: { desk, item, does }, name, later, laterLabel }: { current: CurrentItem; name: string | null; later: () => void; laterLabel: string }) {
+export function AskCode({ current, name, later, laterLabel }: { current: CurrentItem; name: string | null; later: () => void; laterLabel: string }) {
+  const { item, does } = current;
   const [typed, setTyped] = useState("");
   const [checked, setChecked] = useState<Checked>("more");
   const [problem, setProblem] = useState<string | null>(null);
@@ -81,7 +83,7 @@ export function AskCode({ current: { desk, item, does }, name, later, laterLabel
         <button type="submit">{say.goOn}</button>
         <button class="plain" type="button" onClick={later}>{laterLabel}</button>
       </div>
-      <p class="soft">{say.noCode} {desk.me?.role !== "supervisor" && say.noCodeNote}</p>
+      <WithoutCode current={current} />
     </form>
   );
 }

@@ -18,6 +18,8 @@ const READ_PATIENCE_MS = 12_000;
 /** The address that answered last. */
 let answering: string | null = null;
 
+export const answeringHost = (): string => new URL(answering ?? "", location.href).host;
+
 /** Longer than an election of a leader. */
 const CUT_OFF_MS = 6_000;
 

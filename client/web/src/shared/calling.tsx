@@ -2,14 +2,14 @@
 import type { JSX } from "preact";
 import { words } from "./words/report/index.ts";
 
-/** The number stands in place of ☎. Without a number, the text ends with “call headquarters”. */
+/** The number stands in place of ☎. Without a public number, the text points to the one on the card. */
 export function Calling({ text, telephone }: { text: string; telephone: string | null }): JSX.Element {
   const [before = "", after] = text.split(" ☎");
   if (after === undefined || telephone === null)
     return (
       <>
         {before}
-        {after}
+        {after !== undefined && ` ${words.report.atCardsNumber}${after}`}
       </>
     );
   return (

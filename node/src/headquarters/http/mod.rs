@@ -16,3 +16,4 @@ mod refusal;
 pub(crate) mod scans;
 pub(crate) mod sheets;
 pub(crate) mod sign_in;
+pub(crate) mod statement;

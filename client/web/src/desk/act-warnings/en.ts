@@ -17,6 +17,10 @@ export const en = {
       `${names === "" ? "Results were withheld or certified, a key was revoked, or the log was recovered," : `${names} got a new record`} at ${time}, after this was first signed. It cannot be signed any more; begin again if it is still right.`,
     totals_outdated: (_: Values) =>
       "The results or names have changed since the totals in the log. Choose “Close the night” first, also if it was closed before, and certify then.",
+    key_files_only: (_: Values) =>
+      "A card cannot sign this. Only key holders certify, and only they decide afterwards. Tell a key holder what you wanted to do.",
+    key_holders_certify: (_: Values) =>
+      "After the close, ask two key holders to certify. They do that with their own key files, on the election's computer.",
     embargoed: (_: Values) => "Under embargo you can only show everything.",
     amendment_refused: ({ text }: Values) => `The nodes would refuse this amendment: ${text}.`,
     test_line_votes: (_: Values) =>

@@ -9,6 +9,10 @@ export const es: typeof en = {
       `${names === "" ? "Se retuvieron o certificaron resultados, se revocó una clave, o se recuperó el registro," : `${names} recibió un registro nuevo`} a las ${time}, después de la primera firma. Esto ya no se puede firmar; empiece de nuevo si sigue siendo correcto.`,
     totals_outdated: () =>
       "Los resultados o los nombres han cambiado desde los totales del registro. Primero cierre la noche, aunque ya la haya cerrado, y luego certifique.",
+    key_files_only: () =>
+      "Una tarjeta no puede firmar esto. Solo los custodios de claves certifican, y solo ellos deciden después. Dígale a un custodio lo que quería hacer.",
+    key_holders_certify: () =>
+      "Tras el cierre, pida a dos custodios de claves que certifiquen. Lo hacen con sus propios archivos, en la computadora de la elección.",
     embargoed: () => "Bajo embargo solo se puede mostrar todo.",
     amendment_refused: ({ text }) => `Los nodos rechazarían esta enmienda: ${text}.`,
     test_line_votes: () =>

@@ -73,7 +73,7 @@ export const en = {
   adoptHint:
     "This precinct has no report, only its paper sheet. Compare each figure with the paper. They count once two reviewers have signed.",
   nothingCounts:
-    "This precinct has no report and no typed paper, so nothing counts for it. Ask the chair for a report or a signed sheet.",
+    "This precinct has no report and no typed paper, so nothing counts for it. If its chair has no card and no code, call her back.",
 
   readingCanvass: "Counting the paper sheets…",
   /** Nodes write these two lines in English, as `tally certify` shows them. */

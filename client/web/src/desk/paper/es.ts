@@ -73,7 +73,7 @@ export const es: typeof en = {
   adoptHint:
     "Este precinto no tiene reporte, solo su hoja de papel. Coteje cada cifra con el papel. Cuentan cuando firmen dos revisores.",
   nothingCounts:
-    "Este precinto no tiene reporte ni hoja transcrita, así que no suma nada. Pida al presidente un reporte o una hoja firmada.",
+    "Este precinto no tiene reporte ni hoja transcrita, así que no suma nada. Si su presidente no tiene tarjeta ni código, llámelo.",
 
   readingCanvass: "Contando las hojas de papel…",
   summary: ({ counts }) =>

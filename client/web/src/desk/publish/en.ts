@@ -31,6 +31,8 @@ export const en = {
   recorded: "Results on record",
   included: (reported: string, all: string) => `Precincts included: ${reported} of ${all}.`,
   statementSays: "What the statement will say",
+  oneNodeSays: (address: string) =>
+    `These figures are the word of one node, at ${address}. A key holder can check the whole log first.`,
   noFigures: "No votes are shown.",
   beingChecked: (names: string) =>
     `The figures of ${names} cannot be right, and they decide who leads. Ask the reviewers to check them first.`,
@@ -44,7 +46,9 @@ export const en = {
   alsoByName: (names: string) => `The same is signed for each of these, because an earlier act named them: ${names}.`,
   staysNamed: "When you show results again, tick the box that includes them.",
   liftHolds: (names: string) => `Also show what was withheld by name: ${names}`,
-  statement: "Your technical volunteer prints the statement to sign with the command “tally statement”.",
+  statement: "Save the statement to sign (PDF)",
+  keyHoldersCertify:
+    "Two key holders certify, with their own key files. Tell them when the night is closed and the paper is checked. You then get the statement here.",
   certifyAgain:
     "Figures or names have changed since the certification, and the results page says so. Let reviewers check each change before you certify again.",
   whatChanged: "See what has changed",
@@ -141,6 +145,7 @@ export const en = {
     noPaper: "No sheet is typed",
     checked: (checked: string, all: string) => `${checked} of ${all} sheets checked`,
     needsTwo: "Needs two publishers",
+    needsKeyHolders: "Needs two key holders",
   },
   asks: (name: string, what: string) => `${name} asks you to sign: ${what}`,
   youSigned: (what: string) => `You have signed: ${what}`,

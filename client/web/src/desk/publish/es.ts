@@ -32,6 +32,8 @@ export const es: PublishWords = {
   recorded: "Resultados registrados",
   included: (reported, all) => `Precintos incluidos: ${reported} de ${all}.`,
   statementSays: "Lo que dirá el acta, en inglés",
+  oneNodeSays: (address: string) =>
+    `Estas cifras son la palabra de un solo nodo, en ${address}. Un custodio de claves puede comprobar antes todo el registro.`,
   noFigures: "No se muestran votos.",
   beingChecked: (names) =>
     `Las cifras de ${names} no pueden ser correctas y deciden quién va primero. Pida a los revisores que las comprueben primero.`,
@@ -45,7 +47,9 @@ export const es: PublishWords = {
   alsoByName: (names) => `Se firma lo mismo para cada uno de estos, porque un acto anterior los nombró: ${names}.`,
   staysNamed: "Cuando vuelva a mostrar los resultados, marque la casilla que los incluye.",
   liftHolds: (names) => `Mostrar también lo que se retuvo por su nombre: ${names}`,
-  statement: "Su voluntario técnico imprime el acta para firmar con el comando «tally statement».",
+  statement: "Guardar el acta para firmar (PDF)",
+  keyHoldersCertify:
+    "Dos custodios de claves certifican, con sus propios archivos. Avíseles cuando la noche esté cerrada y el papel comprobado. Después tendrá el acta aquí.",
   certifyAgain:
     "Hay cifras o nombres que cambiaron desde la certificación, y la página de resultados lo dice. Que los revisores comprueben cada cambio antes de certificar de nuevo.",
   whatChanged: "Ver qué cambió",
@@ -151,6 +155,7 @@ export const es: PublishWords = {
     noPaper: "Ninguna hoja transcrita",
     checked: (checked, all) => `${checked} de ${all} hojas cotejadas`,
     needsTwo: "Requiere dos firmas",
+    needsKeyHolders: "Requiere dos custodios de claves",
   },
   asks: (name, what) => `${name} le pide que firme: ${what}`,
   youSigned: (what) => `Usted firmó: ${what}`,

@@ -19,10 +19,13 @@ export interface NightProgress {
   /** Precincts that are under review, published or not. A requested review is not among them. */
   underReview: number;
   next: Kind | null;
+  /** The nodes' word that no desk certifies in this election, or closes it now. */
+  forKeyHolders: Warning | undefined;
 }
 
 /** These say nothing about work, or the overview has their figures from the totals. */
 const NO_WORK = ["totals_guessable", "unreported"];
+const FOR_KEY_HOLDERS = ["key_holders_certify", "key_files_only"];
 
 /** Null until a node has answered. */
 export function useNight({ election, genesis }: Desk, now: Totals): NightProgress | null {
@@ -42,7 +45,8 @@ export function useNight({ election, genesis }: Desk, now: Totals): NightProgres
     isClosed,
     isOutdated,
     isCertified,
-    openWork: effect.warnings.filter(({ code }) => !NO_WORK.includes(code)),
+    openWork: effect.warnings.filter(({ code }) => ![...NO_WORK, ...FOR_KEY_HOLDERS].includes(code)),
+    forKeyHolders: effect.warnings.find(({ code }) => FOR_KEY_HOLDERS.includes(code)),
     underReview: effect.before?.under_review ?? 0,
     next: isPublished ? afterRelease : "publish",
   };

@@ -3,6 +3,7 @@ import { sentenceOf } from "../act-warnings/sentence.ts";
 import { pointOf } from "./effect.tsx";
 import type { NightProgress } from "./night.ts";
 import type { Publisher } from "./publisher.tsx";
+import { Statement } from "./statement.tsx";
 import { UnitList } from "./unit-list.tsx";
 import { say } from "./words.ts";
 
@@ -15,7 +16,7 @@ export function OpenWork({
   night: NightProgress;
   publisher: Publisher;
 }) {
-  const { isClosed, isOutdated, isCertified, underReview, next } = night;
+  const { isClosed, isOutdated, isCertified, underReview, next, forKeyHolders } = night;
   const missing = now.whole.progress.not_reported;
   const warned = night.openWork.filter(({ code }) => !(isCertified && ACCEPTED_BY_CERTIFYING.includes(code)));
   const work = [...(missing > 0 ? [pointOf("unreported", missing)] : []), ...warned];
@@ -44,13 +45,18 @@ export function OpenWork({
       </ul>
       {!isCertified && missing + underReview > 0 && isDecided && <p class="soft">{say.decided}</p>}
       {isCertified ? (
-        <p>
-          <b>{say.isCertified[now.official] ?? say.isCertified.certified}</b> {say.statement}
-        </p>
+        <>
+          <p>
+            <b>{say.isCertified[now.official] ?? say.isCertified.certified}</b>
+          </p>
+          <Statement />
+        </>
       ) : (
         <div class="row">
-          {(!isClosed || isOutdated) && begin("close", isClosed ? say.closeAgain : say.begin.close)}
-          {begin("certify", say.begin.certify)}
+          {(!isClosed || isOutdated) &&
+            forKeyHolders?.weight !== "stop" &&
+            begin("close", isClosed ? say.closeAgain : say.begin.close)}
+          {forKeyHolders === undefined ? begin("certify", say.begin.certify) : <p>{say.keyHoldersCertify}</p>}
         </div>
       )}
     </section>

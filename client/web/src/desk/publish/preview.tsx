@@ -1,4 +1,6 @@
 /** All figures of an act, for every contest. A publish or hold has the current figures next to the new ones. */
+
+import { answeringHost } from "../../shared/anywhere.ts";
 import { get } from "../../shared/api.ts";
 import { Says } from "../../shared/frame.tsx";
 import { hasResults, type Precincts, publishedIn, type Totals } from "../../shared/results/documents.ts";
@@ -55,6 +57,7 @@ export function Preview({ kind, effect, now, figures }: Props) {
 const FinalWords = ({ effect: { summaries = [] } }: { effect: Effect }) => (
   <section>
     <h2>{say.statementSays}</h2>
+    <p class="soft">{say.oneNodeSays(answeringHost())}</p>
     {summaries.map(({ contest_name: name, outcome }) => (
       <p key={name} lang="en">
         {name !== "" && <b>{name}: </b>}

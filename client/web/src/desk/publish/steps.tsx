@@ -13,7 +13,8 @@ export function Steps({ night, totals }: { night: NightProgress; totals: Totals 
   const open = missing > 0 ? steps.missing(count(missing)) : steps.allReported;
   // A hold also writes the totals into the log, and then no second close is needed.
   const closed = totals.official === "corrected" ? steps.closedWithChanges : steps.closed;
-  const uncertified = totals.official === "corrected" ? steps.changed : steps.needsTwo;
+  const signers = night.forKeyHolders === undefined ? steps.needsTwo : steps.needsKeyHolders;
+  const uncertified = totals.official === "corrected" ? steps.changed : signers;
   const all = [
     {
       id: "publish",

@@ -8,6 +8,7 @@ import { say as ofPaper } from "../paper/words.ts";
 import type { Act } from "../session.ts";
 import { SureButton } from "../sure.tsx";
 import { say as atDesk } from "../words.ts";
+import { CALL_REASON, isCallWithoutCode } from "./call-back.tsx";
 import { claimedFigures } from "./disputes.tsx";
 import { choiceLabel, Overview } from "./overview.tsx";
 import { differencesIn, isWhole, type SheetRecord, uncountedIn } from "./records.ts";
@@ -16,7 +17,7 @@ import { awaitsDecision, headingOf, type Reviewed, startOf } from "./reviewed.ts
 import { twinsIn } from "./twins.ts";
 import { say } from "./words.ts";
 
-export type Choice = Decision | "correct" | "decline";
+export type Choice = Decision | "correct" | "decline" | "phone";
 
 interface Props {
   reviewed: Reviewed;
@@ -48,6 +49,7 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
   const ask = button(atDesk.ask, () => choose("ask", hasTwin ? say.sameCountsQuestion : difference), hasTwin);
   const disputes = [...openDisputesIn(unit), ...upheldIn(unit)];
   const claims = disputes.map((dispute) => claimedFigures(unit, rules, dispute)).filter((one) => one !== null);
+  const mayCallBack = hasReport ? isCallWithoutCode(reviewed.report.note) : !isLate && adopted === undefined;
   const isPlain = !mustChoose && claims.length === 0;
   const footer = (
     <>
@@ -57,6 +59,7 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
       )}
       {hasReport && button(mustChoose ? say.neither : atDesk.correct, () => choose("correct"), isPlain && !hasTwin)}
       {adopted !== undefined && button(headingOf(reviewed, "correct"), () => adopt(adopted), true)}
+      {mayCallBack && button(say.callBack.open, () => choose("phone", CALL_REASON), !hasReport)}
       {isLate && button(atDesk.decisions.decline ?? "", () => choose("decline"))}
       {isOpen && !mustChoose && button(atDesk.accept, () => choose("accept"))}
       {!hasTwin && ask}
@@ -68,7 +71,7 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
       {mustChoose && <small>{say.effectFirst}</small>}
     </>
   );
-  const hasNext = hasReport ? isPlain : adopted !== undefined;
+  const hasNext = hasReport ? isPlain : adopted !== undefined || mayCallBack;
   const first = { ...reviewed, notices: reviewed.firstNotices };
   return <Overview reviewed={first} choiceOf={choiceOf} footer={footer} hasNext={hasNext} />;
 }

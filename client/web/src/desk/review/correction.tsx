@@ -8,10 +8,11 @@ import { Grid } from "../grid.tsx";
 import { totalName } from "../totals.tsx";
 import { say as atDesk } from "../words.ts";
 import { byRules } from "./by-rules.ts";
+import { CallBack } from "./call-back.tsx";
 import { causesOf } from "./causes.ts";
 import { Reasons } from "./overview.tsx";
 import { differencesIn, differingIn } from "./records.ts";
-import { checked, type Figures, type Reviewed, sheetIn } from "./reviewed.ts";
+import { checked, type Figures, headingOf, type Reviewed, sheetIn } from "./reviewed.ts";
 import { Step } from "./step.tsx";
 import { say } from "./words.ts";
 
@@ -21,9 +22,11 @@ interface Props {
   change: (cells: Cells) => void;
   done: () => void;
   cancel: () => void;
+  /** Whether the chair reads the figures over the telephone. */
+  isCall: boolean;
 }
 
-export function Correction({ reviewed, shown, change, done, cancel }: Props): JSX.Element {
+export function Correction({ reviewed, shown, change, done, cancel, isCall }: Props): JSX.Element {
   const { rules, records, unit, see } = reviewed;
   const button = useRef<HTMLButtonElement>(null);
   const sheet = sheetIn(reviewed, shown);
@@ -58,7 +61,14 @@ export function Correction({ reviewed, shown, change, done, cancel }: Props): JS
     </>
   );
   return (
-    <Step reviewed={reviewed} title={atDesk.correct} lede={say.correctHint} footer={footer} hasNext>
+    <Step
+      reviewed={reviewed}
+      title={isCall ? headingOf(reviewed, "phone") : atDesk.correct}
+      lede={!isCall && say.correctHint}
+      footer={footer}
+      hasNext
+    >
+      {isCall && <CallBack reviewed={reviewed} />}
       <Grid
         rules={rules}
         cells={shown.figures}

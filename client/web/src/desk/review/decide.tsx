@@ -2,10 +2,11 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { withFittingTies } from "../../shared/caucus/award.ts";
+import { valueIn } from "../../shared/lines.ts";
 import { type Effect, leafToName, naming, useEffectOf } from "../act-effect.ts";
 import { type Cells, changesOf } from "../figures.ts";
 import { signed } from "../keys.ts";
-import { evidence, plain, recanvassText, reviewText } from "../notes.ts";
+import { evidence, plain, recanvassText, reportText, reviewText } from "../notes.ts";
 import { inTab } from "../remembered.ts";
 import { TextField } from "../text-field.tsx";
 import { useUndo } from "../undo.ts";
@@ -25,6 +26,7 @@ interface Draft {
   corrected: Cells;
   reason: string;
   isTyping?: boolean;
+  decision?: Choice;
 }
 
 export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
@@ -45,12 +47,14 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
   const of = `${desk.me?.number} ${item.id} ${unit.figures_leaf}`;
   const kept = JSON.parse(inTab.read("review") ?? "null") as Draft | null;
   const draft = kept?.of === of ? kept : null;
-  const [decision, setDecision] = useState<Choice | null>(draft === null ? null : "correct");
+  const [decision, setDecision] = useState<Choice | null>(draft === null ? null : (draft.decision ?? "correct"));
+  const isCall = decision === "phone";
+  const hasOwnFigures = isCall || decision === "correct";
   const [isTyping, setTyping] = useState(draft !== null && draft.isTyping !== false);
   const [corrected, setCorrected] = useState<Cells>(draft?.corrected ?? report.figures);
   const [reason, setReason] = useState(draft?.reason ?? "");
   useEffect(
-    () => inTab.write("review", JSON.stringify(decision === "correct" ? { of, corrected, reason, isTyping } : null)),
+    () => inTab.write("review", JSON.stringify(hasOwnFigures ? { of, corrected, reason, isTyping, decision } : null)),
     [decision, corrected, reason, isTyping],
   );
   const remember = useUndo(setCorrected, decision);
@@ -60,20 +64,17 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
   };
   const kind = decision === null ? "" : typeof decision === "string" ? decision : "take";
   const taken = typeof decision === "object" ? records.find(({ leaf }) => leaf === decision?.take) : undefined;
-  const shown = decision === "correct" ? { figures: corrected, note: start.note } : (taken ?? start);
+  const shown = hasOwnFigures ? { figures: corrected, note: start.note } : (taken ?? start);
   const checks = checked(reviewed, kind, shown);
   const textWith = (why: string): string | null => {
-    if (decision === "correct" || decision === "decline")
-      return checks.changes.length === 0 && hasReport
-        ? null
-        : recanvassText(
-            place,
-            rules,
-            withFittingTies(rules, sheetIn(reviewed, shown)),
-            evidence(item.matter.review?.images ?? []),
-            why,
-            decision === "correct" ? "yes" : "no",
-          );
+    if (isCall || decision === "correct" || decision === "decline") {
+      if (checks.changes.length === 0 && hasReport) return null;
+      const sheet = withFittingTies(rules, sheetIn(reviewed, shown));
+      if (isCall && valueIn(place.rules, "level") !== undefined)
+        return reportText(place, rules, sheet, { channel: "phone", voucher: null, evidence: [] });
+      const images = evidence(item.matter.review?.images ?? []);
+      return recanvassText(place, rules, sheet, images, why, hasOwnFigures ? "yes" : "no");
+    }
     const codes =
       decision === "accept" ? unit.findings.filter(({ state }) => state === "open").map(({ code }) => code) : [];
     return decision === null ? null : reviewText(unit, desk.genesis, decision, codes, why);
@@ -84,7 +85,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
   const choose = (chosen: Choice | null, text = ""): void => {
     tell(null);
     setDecision(chosen);
-    setTyping(chosen === "correct");
+    setTyping(chosen === "correct" || chosen === "phone");
     setAdopted(undefined);
     setCorrected(startOf(reviewed).figures);
     setReason(text);
@@ -125,7 +126,14 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
   if (decision === null) return <Choices reviewed={reviewed} choose={choose} adopt={adopt} uphold={correctWith} />;
   if (isTyping)
     return (
-      <Correction reviewed={reviewed} shown={shown} change={correct} done={() => setTyping(false)} cancel={cancel} />
+      <Correction
+        isCall={isCall}
+        reviewed={reviewed}
+        shown={shown}
+        change={correct}
+        done={() => setTyping(false)}
+        cancel={cancel}
+      />
     );
   if (decision === "ask") {
     const footer = (
@@ -141,10 +149,10 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
     );
     return <Overview reviewed={reviewed} footer={footer} hasNext />;
   }
-  const hasTyped = decision === "correct" && changesOf(rules, start.figures, corrected).length > 0;
+  const hasTyped = hasOwnFigures && changesOf(rules, start.figures, corrected).length > 0;
   const other = (
     <>
-      {decision === "correct" && (
+      {hasOwnFigures && (
         <button class="second" type="button" onClick={type}>
           {say.changeFigure}
         </button>
@@ -164,7 +172,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
         sign={sign}
         other={other}
       >
-        <TextField id="reason" label={say.reason} maxLength={200} value={reason} change={setReason} />
+        {!isCall && <TextField id="reason" label={say.reason} maxLength={200} value={reason} change={setReason} />}
       </Signing>
     </SigningPage>
   );

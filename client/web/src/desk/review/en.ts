@@ -40,6 +40,14 @@ export const en = {
   noReport: "Nothing counts for this precinct yet",
   effectFirst: "You see the effect before you sign.",
 
+  callBack: {
+    open: "Call the chair back, and take her figures",
+    dial: "Call a number from this list, never one that a caller gave. Have the chair read every figure.",
+    noNumber:
+      "The list has no number for this precinct. Ask the county party for it. Never use one that a caller gave.",
+    confirm: "We have called a number that headquarters already had, and the chair has read us these figures.",
+  },
+
   everyContest: "Every contest",
   totalWith: (figures: string) => `Total with “${figures}”`,
   totalOf: (column: string, sum: string) => `${column}: ${sum} in all`,

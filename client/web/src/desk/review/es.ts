@@ -37,6 +37,14 @@ export const es: ReviewWords = {
   noReport: "Aún no cuenta nada de este precinto",
   effectFirst: "Verá el efecto antes de firmar.",
 
+  callBack: {
+    open: "Llamar al presidente y anotar sus cifras",
+    dial: "Llame a un número de esta lista, nunca a uno que dio quien llamó. Pida al presidente que lea cada cifra.",
+    noNumber:
+      "La lista no tiene número de este precinto. Pídalo al partido del condado. Nunca use uno que dio quien llamó.",
+    confirm: "Llamamos a un número que la sede ya tenía, y el presidente nos leyó estas cifras.",
+  },
+
   everyContest: "Todas las contiendas",
   totalWith: (figures) => `Total con «${figures}»`,
   totalOf: (column, sum) => `${column}: ${sum} en total`,

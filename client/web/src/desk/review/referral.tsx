@@ -1,5 +1,6 @@
 /** A supervisor's request for a review. Her key signs as an operator's, so she cannot decide one herself. */
 import { useState } from "preact/hooks";
+import type { SheetOfUnit } from "../../shared/api.ts";
 import { time } from "../../shared/words/index.ts";
 import { notesOf } from "../call-notes.tsx";
 import type { CurrentItem } from "../current-item.ts";
@@ -37,7 +38,7 @@ export function Referral({
   figures = [],
 }: {
   current: CurrentItem;
-  place: { unit: string; name: string };
+  place: Pick<SheetOfUnit, "unit" | "name" | "head">;
   figures?: readonly string[];
 }) {
   const { item, told } = current;
@@ -57,7 +58,12 @@ export function Referral({
   };
   return (
     <>
-      <TextField id="referral" label={say.referral.question} value={text} change={setTyped} />
+      <TextField
+        id="referral"
+        label={place.head === null ? say.referral.withoutReport : say.referral.question}
+        value={text}
+        change={setTyped}
+      />
       {sheet !== "" && (
         <p>
           {say.referral.alsoSent} <q>{sheet}</q>

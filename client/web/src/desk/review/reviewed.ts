@@ -133,11 +133,12 @@ export function checked(reviewed: Reviewed, decision: string, shown: Figures): C
   const ofRules =
     decision === "accept" ? [...openCausesOf(reviewed).map(inFull), ...otherFindingsOf(reviewed)] : causes.map(inFull);
   const findings = [
+    ...(decision === "phone" ? [ofReview.callBack.confirm] : []),
     ...new Set(reviewed.requests.map(say.referral.ends)),
     ...doubtsOf(reviewed, decision, shown),
     ...ofRules,
   ];
-  if (decision !== "correct") return { changes, findings, refusal: null };
+  if (decision !== "correct" && decision !== "phone") return { changes, findings, refusal: null };
   const open = unfinished(shown.figures, rules) ?? figuresOn(rules).find(({ name }) => shown.figures[name] === UNREAD);
   const refusal =
     open !== undefined

@@ -9,6 +9,7 @@ import { figuresOf } from "../notes.ts";
 import { Problem } from "../problem.tsx";
 import { TextField } from "../text-field.tsx";
 import { say } from "../words.ts";
+import { CALL_REASON, CallBack, isCallWithoutCode } from "./call-back.tsx";
 import { awaitsDecision, checked, type Reviewed } from "./reviewed.ts";
 import { sheetsOf } from "./sheets.ts";
 import { SideBySide } from "./side-by-side.tsx";
@@ -29,11 +30,13 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
     tell,
   } = reviewed;
   const [why, setWhy] = useState<string | null>(null);
-  const decision = valueIn(note, "decision") ?? (valueIn(note, "adopt") === "no" ? "decline" : "correct");
+  const isCall = isCallWithoutCode(note) || valueIn(note, "reason") === CALL_REASON;
+  const ofFigures = isCall ? "phone" : valueIn(note, "adopt") === "no" ? "decline" : "correct";
+  const decision = valueIn(note, "decision") ?? ofFigures;
   const effect = useEffectOf(textIn(note));
   const stop = stopIn(effect);
   const taken = records.find(({ leaf }) => leaf === hexOf(valueIn(note, "takes") ?? ""));
-  const shown = valueIn(note, "adopt") !== undefined ? { figures: figuresOf(note), note } : (taken ?? report);
+  const shown = decision === ofFigures ? { figures: figuresOf(note), note } : (taken ?? report);
   const reject = async (reason: string): Promise<boolean> =>
     (await does({ disagree: { item: item.id, why: reason } }, tell)) !== null;
   const disagree = async (reason: string, outcome: string): Promise<void> => {
@@ -48,7 +51,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
   const sign = async (): Promise<void> => (own === null ? tell(say.keyWaits) : settle(await alsoSigned(note, own)));
   const lede = (
     <>
-      {ofReview.reasonGiven} <q>{valueIn(note, "reason")}</q>
+      {ofReview.reasonGiven} <q>{valueIn(note, "reason") ?? say.decisions.phone}</q>
     </>
   );
   // A record that the decision takes may have been replaced, so no figures are marked as those that would count.
@@ -76,6 +79,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
   }
   return (
     <SigningPage reviewed={reviewed} decision={decision} shown={shown} taken={taken} lede={lede}>
+      {isCall && <CallBack reviewed={reviewed} />}
       {item.read ? (
         <p>{say.waitsForReviewer}</p>
       ) : why === null ? (

@@ -8,6 +8,7 @@ const en = {
   who: {
     chair: "The chair",
     secretary: "The secretary",
+    call_without_code: "By telephone, without a code: two reviewers",
     paper: "The signed paper",
     photo: "The photographed sheet",
     reviewer: "A reviewer",
@@ -77,6 +78,7 @@ const es: typeof en = {
   who: {
     chair: "El presidente",
     secretary: "El secretario",
+    call_without_code: "Por teléfono, sin código: un par de revisores",
     paper: "La hoja firmada",
     photo: "La hoja fotografiada",
     reviewer: "Un revisor",

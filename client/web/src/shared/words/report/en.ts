@@ -142,6 +142,7 @@ export const en = {
     help: "Ask headquarters",
     /** Goes between “call headquarters” and the number. Texts mark this place with ☎. */
     at: "at",
+    atCardsNumber: "at the number on your card",
     callUs: "Do you need help? Call headquarters ☎.",
     pageIsFaster: "This page is faster than the telephone: your numbers arrive within seconds.",
     phone: "Your telephone number",

@@ -139,6 +139,7 @@ export const es: Words = {
     noStorage: "Este navegador no guarda nada, quizás porque la ventana es privada. No cierre esta página hasta que diga «Recibido».",
     help: "Preguntar a la sede",
     at: "al",
+    atCardsNumber: "al número de su tarjeta",
     callUs: "¿Necesita ayuda? Llame a la sede ☎.",
     pageIsFaster: "Esta página es más rápida que el teléfono: sus números llegan en segundos.",
     phone: "Su número de teléfono",

@@ -1,0 +1,67 @@
+//! The statement of the certified result, for publishers at their desks. It has the bytes that `tally statement` writes.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use axum::extract::{Query, State};
+use axum::http::StatusCode;
+use axum::response::Response;
+use headquarters::Role;
+use jiff::tz::TimeZone;
+use ledger::{Tables, View};
+use pdf::Paper;
+use statement::{CoveredLog, Document};
+
+use super::desk_user::DeskUser;
+use crate::front::problem::Problem;
+use crate::front::response;
+use crate::{Core, ReadPriority};
+
+pub(crate) const MEDIA_TYPE: &str = "application/pdf";
+
+/// `GET /v1/headquarters/statement?paper=`
+pub(crate) async fn certified(
+    State(core): State<Arc<Core>>,
+    DeskUser(person): DeskUser,
+    Query(query): Query<BTreeMap<String, String>>,
+) -> Result<Response, Problem> {
+    if person.is_none_or(|it| it.role != Role::Publisher) {
+        let message = "the statement is for publishers who are signed in";
+        return Err(Problem::new(StatusCode::UNAUTHORIZED, message));
+    }
+    let paper = match query.get("paper").map(String::as_str) {
+        None | Some("letter") => Paper::Letter,
+        Some("a4") => Paper::A4,
+        Some(_) => return Err(Problem::invalid("`paper` is letter or a4")),
+    };
+    // Drawing replays the whole log, so it waits until the night is over.
+    let reading = core.read_tables(ReadPriority::Low, move |core, tables| {
+        let zone = core.publication_config.time_zone.as_ref();
+        let zone = zone.and_then(|name| TimeZone::get(&name.0).ok());
+        let certification = View::new(tables).certification()?;
+        Ok(certification.map(|_| draw(tables, &zone.unwrap_or(TimeZone::UTC), paper)))
+    });
+    match reading.await? {
+        Some(Ok(pdf)) => Ok(response::private(MEDIA_TYPE, pdf)),
+        Some(Err(error)) => Err(Problem::new(
+            StatusCode::INTERNAL_SERVER_ERROR,
+            error.to_string(),
+        )),
+        None => Err(Problem::new(
+            StatusCode::CONFLICT,
+            "the results are not certified",
+        )),
+    }
+}
+
+fn draw(
+    tables: &impl Tables,
+    zone: &TimeZone,
+    paper: Paper,
+) -> Result<Vec<u8>, Box<dyn std::error::Error + Send + Sync>> {
+    let log = CoveredLog::read(&View::new(tables))?;
+    let state = ledger::state_at(tables, log.size.get().try_into()?)?;
+    let view = View::new(&state);
+    let document = Document::read(&view, &log, zone)?.ok_or("the log is empty")?;
+    Ok(document.statement(paper)?.to_pdf(paper)?)
+}
