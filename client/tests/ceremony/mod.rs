@@ -9,6 +9,8 @@ mod installed;
 #[cfg(test)]
 mod pasted;
 #[cfg(test)]
+mod persons;
+#[cfg(test)]
 mod setup;
 #[cfg(test)]
 mod sheets;

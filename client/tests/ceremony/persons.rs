@@ -1,0 +1,462 @@
+//! Searches what one person can do in the election that setup makes, with all the files and cards that she has ever held.
+//! `docs/guarantees.md` must say the same.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::fs;
+
+use caucus::{Standing, UnitId};
+use ledger::{
+    Command, Fault, Memory, Release, RuleLevel, Shared, Table, Tables, UnixMillis, Value, View,
+    Visit,
+};
+use merkle::{Hash, LeafHash, sha256};
+use note::{KeyName, SignatureLine, SignedNote, SignerKey, VerifierKey, b64};
+use receipt::Leaf;
+use receipt::leaf::{Place, Role};
+
+use super::steps::CeremonyStage;
+
+const SETUP: &str = "election setup list.csv --night vote --candidate Ash --candidate Elm --election poll \
+    --time-zone UTC --opens 2099-01-31T19:00 --pages report.example --machines 127.0.9.1,127.0.9.2,127.0.9.3 \
+    --holder Ana --holder Ben --holder Cleo --passphrases here --yes";
+const UNIT: &str = "alder-north";
+const DEPTH: usize = 4;
+
+type Keys = Vec<(Place, VerifierKey)>;
+
+/// A state that takes every signature as valid. The search signs only with keys that a person holds.
+#[derive(Clone)]
+struct Night {
+    state: Memory,
+    genesis: Hash,
+}
+
+impl Tables for Night {
+    fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
+        self.state.read(table, key)
+    }
+
+    fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
+        self.state.scan(table, prefix, visit)
+    }
+
+    fn accepts(&self, _: &VerifierKey, _: &str, _: &SignatureLine) -> bool {
+        true
+    }
+
+    fn recall(&self, hash: &Hash) -> Option<Shared> {
+        self.state.recall(hash)
+    }
+}
+
+/// What the public sees of the precinct and the night.
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct Seen {
+    votes: Option<Vec<u64>>,
+    standing: Standing,
+    is_published: bool,
+    is_closed: bool,
+    /// The certification's leaf, and whether the result was corrected since.
+    certification: Option<(u64, bool)>,
+}
+
+fn unit() -> UnitId {
+    UnitId::parse(UNIT).unwrap()
+}
+
+fn written(hash: LeafHash) -> String {
+    b64::encode_hash(hash.as_hash())
+}
+
+impl Night {
+    fn begin(manifest: String, files: Vec<Vec<u8>>) -> Self {
+        let (mut state, start) = (
+            Memory::new(),
+            Command::manifest(UnixMillis::new(1), manifest, files),
+        );
+        state.absorb(ledger::apply(&state, &start).unwrap().1);
+        state.absorb(ledger::raise_rule_level(&state, RuleLevel::NEWEST).unwrap());
+        let genesis = View::new(&state).genesis().unwrap().unwrap();
+        Self { state, genesis }
+    }
+
+    fn seen(&self) -> Seen {
+        let view = View::new(self);
+        let figures = view
+            .head(&unit())
+            .unwrap()
+            .and_then(|it| view.figures_of(&it).unwrap());
+        Seen {
+            votes: figures.map(|it| it.cells().iter().map(|(_, votes)| *votes).collect()),
+            standing: view.standing(&unit()).unwrap(),
+            is_published: view.released(&unit()).unwrap() == Some(Release::Released),
+            is_closed: view.closed().unwrap().is_some(),
+            certification: view
+                .certification()
+                .unwrap()
+                .map(|it| (it.by.get(), it.is_corrected)),
+        }
+    }
+
+    /// The acts that can be written in this state, each with a name, its kind and its lines.
+    #[expect(clippy::too_many_lines, reason = "one table of all acts")]
+    fn acts(&self) -> Vec<(&'static str, &'static str, String)> {
+        let view = View::new(self);
+        let precinct = view.unit(&unit()).unwrap().unwrap();
+        let cells = |ash: u64, elm: u64| {
+            let room = format!("cell ballots - {}\ncell rejected - 0\n", ash + elm);
+            format!("{room}cell votes ash {ash}\ncell votes elm {elm}\ncell votes write-ins 0\n")
+        };
+        let (true_cells, false_cells) = (cells(60, 40), cells(10, 90));
+        let head = view.head(&unit()).unwrap();
+        let (seq, before) =
+            head.map_or_else(|| (1, "-".to_owned()), |it| (it.seq + 1, written(it.hash)));
+        let report =
+            |how, cells| format!("unit {UNIT}\nseq {seq}\nsupersedes {before}\n{how}{cells}");
+        let entry = |cells| format!("unit {UNIT}\nchannel paper\n{cells}");
+        let about = |lines: &str| format!("unit {UNIT}\nof {before}\n{lines}reason test\n");
+        let mut acts = vec![
+            ("report", "submission", report("", &true_cells)),
+            ("false report", "submission", report("", &false_cells)),
+            (
+                "call",
+                "submission",
+                report("channel phone\n", &false_cells),
+            ),
+            ("entry", "attest", entry(&true_cells)),
+            ("false entry", "attest", entry(&false_cells)),
+            (
+                "adopt",
+                "recanvass",
+                format!("unit {UNIT}\n{false_cells}adopt yes\nreason test\n"),
+            ),
+            ("publish", "publish", "scope all\nreason test\n".to_owned()),
+            ("withhold", "hold", "scope all\nreason test\n".to_owned()),
+            ("close", "close", "reason test\n".to_owned()),
+            (
+                "withdraw",
+                "roster",
+                "withdraw ash\nreason test\n".to_owned(),
+            ),
+            (
+                "rename",
+                "amend",
+                "edit group ash Oak\nreason test\n".to_owned(),
+            ),
+        ];
+        if head.is_some() {
+            acts.push(("hold", "review", about("decision hold\n")));
+            acts.push(("void", "void", about("")));
+        }
+        let findings: BTreeSet<_> = precinct
+            .held_for
+            .iter()
+            .map(|it| format!("finding {it}\n"))
+            .collect();
+        if !findings.is_empty() {
+            let findings: String = findings.into_iter().collect();
+            acts.push((
+                "accept",
+                "review",
+                about(&format!("decision accept\n{findings}")),
+            ));
+        }
+        let records = precinct.rivals.iter().map(|it| it.leaf.index);
+        for index in records
+            .chain(precinct.attests.iter().map(|it| it.leaf))
+            .filter(|_| head.is_some())
+        {
+            let hash = written(merkle::leaf_hash(&view.leaf(index).unwrap().unwrap()));
+            acts.push((
+                "take",
+                "review",
+                about(&format!("decision take\ntakes {hash}\n")),
+            ));
+        }
+        let totals = view.newest_totals().unwrap();
+        acts.extend(totals.map(|it| ("certify", "close", format!("reason {}\n", it.reason()))));
+        acts
+    }
+
+    fn leaf(&self, kind: &str, lines: &str) -> Leaf {
+        let view = View::new(self);
+        let (size, genesis) = (
+            view.tree_size().unwrap().get(),
+            b64::encode_hash(&self.genesis),
+        );
+        let text = format!(
+            "precinct-tally/{kind}/v1\nelection poll\ngenesis {genesis}\nid {size:032x}\ntime {size}\n{lines}"
+        );
+        let leaf = Leaf::parse_text(&text).unwrap_or_else(|error| panic!("{error}: {text}"));
+        let seen = view.leaf_to_name(&leaf, &[]).unwrap();
+        leaf.naming(&seen.hash)
+    }
+
+    /// The state after an act, if it is recorded.
+    fn after(&self, leaf: &Leaf, keys: &[&VerifierKey]) -> Option<Self> {
+        let line = |key: &&VerifierKey| SignatureLine {
+            name: key.name().clone(),
+            id: key.id(),
+            body: vec![0; 64],
+        };
+        let note = SignedNote::assemble(&leaf.text(), keys.iter().map(line).collect()).unwrap();
+        let time = UnixMillis::new(1_000 * leaf.header().unwrap().time.get());
+        let (outcome, changes) = ledger::apply(self, &Command::note(time, note.bytes())).unwrap();
+        outcome.leaf()?;
+        let mut next = self.clone();
+        next.state.absorb(changes);
+        Some(next)
+    }
+
+    /// The states after each act with this name, signed with any one or two of these keys.
+    fn successors(&self, keys: &Keys, name: Option<&str>) -> Vec<Self> {
+        let mut states = Vec::new();
+        for (_, kind, lines) in self
+            .acts()
+            .into_iter()
+            .filter(|it| name.is_none_or(|name| name == it.0))
+        {
+            let leaf = self.leaf(kind, &lines);
+            let fitting = keys
+                .iter()
+                .filter(|(place, _)| leaf.signers().allows(leaf.unit(), place));
+            let fitting: Vec<_> = fitting.map(|(_, key)| key).collect();
+            for (at, key) in fitting.iter().enumerate() {
+                let pairs = fitting[at + 1..].iter().map(|other| vec![*key, *other]);
+                let signers = [vec![*key]].into_iter().chain(pairs);
+                states.extend(signers.filter_map(|it| self.after(&leaf, &it)));
+            }
+        }
+        states
+    }
+
+    fn then(&self, keys: &Keys, name: &str) -> Self {
+        let next = self.successors(keys, Some(name)).into_iter().next();
+        next.unwrap_or_else(|| panic!("`{name}` was refused"))
+    }
+
+    /// Tells the states apart that allow different acts.
+    fn likeness(&self) -> String {
+        let precinct = View::new(self).unit(&unit()).unwrap().unwrap();
+        let records = [precinct.rivals.len(), precinct.attests.len()].map(|count| count.min(1));
+        let seen = Seen {
+            certification: self
+                .seen()
+                .certification
+                .map(|(_, is_corrected)| (0, is_corrected)),
+            ..self.seen()
+        };
+        format!("{seen:?} {:?} {records:?}", precinct.held_for)
+    }
+}
+
+/// An election after its start, and what people hold.
+struct Election {
+    night: Night,
+    holders: [Keys; 3],
+    cards: Keys,
+    canary: Keys,
+}
+
+impl Election {
+    fn by_setup() -> Self {
+        let stage = CeremonyStage::new();
+        stage.write("list.csv", "County,Precinct\nAlder,North\nAlder,South\n");
+        fs::create_dir(stage.path("here")).unwrap();
+        for owner in ["ana", "ben", "cleo", "machines"] {
+            stage.write(&format!("here/{owner}"), &format!("the words of {owner}\n"));
+        }
+        stage.tally(SETUP);
+        let paths = |folder: &str| {
+            fs::read_dir(stage.path(folder))
+                .unwrap()
+                .map(|it| it.unwrap().path())
+        };
+        let holders = ["ana", "ben", "cleo"].map(|name| {
+            let keys = paths(&format!("live/holders/{name}")).filter_map(|file| {
+                let role = Role::parse(file.file_stem()?.to_str()?)?;
+                Some((
+                    Place::Role(role),
+                    keyfile::read(&file).unwrap().verifier().clone(),
+                ))
+            });
+            keys.collect::<Keys>()
+        });
+        let roll = stage.text("live/sealed/roll.txt");
+        let roll = roll.lines().filter_map(|line| {
+            let [unit, slot, key] = line.split(' ').collect::<Vec<_>>().try_into().ok()?;
+            let (unit, slot) = (UnitId::parse(unit).ok()?, caucus::Slot::parse(slot)?);
+            Some((Place::Slot { unit, slot }, VerifierKey::parse(key).unwrap()))
+        });
+        let (canary, mut cards): (Keys, Keys) =
+            roll.partition(|(_, key)| key.name().as_str().contains("/canary/"));
+
+        let files = paths("live/bundle").filter_map(|file| fs::read(file).ok());
+        let mut night = Night::begin(stage.text("live/ceremony/manifest.note"), files.collect());
+        let registrars = holders[..2]
+            .iter()
+            .flatten()
+            .filter(|it| it.0 == Place::Role(Role::Registrar));
+        let registrars: Vec<_> = registrars.map(|(_, key)| key).collect();
+        for (number, row) in stage.text("live/staff.csv").lines().enumerate().skip(1) {
+            let role = row.split_once(',').unwrap().1;
+            let Some(role) = Role::parse(&role.replace("supervisor", "operator")) else {
+                continue;
+            };
+            let name = KeyName::parse(&format!("poll/person/{number}")).unwrap();
+            let key = SignerKey::from_seed(name, *sha256(row.as_bytes()).as_bytes())
+                .verifier()
+                .clone();
+            let enrolment = night.leaf("enrol", &format!("role {role}\nvkey {key}\nreason card\n"));
+            night = night.after(&enrolment, &registrars).unwrap();
+            cards.push((Place::Role(role), key));
+        }
+        Self {
+            night,
+            holders,
+            cards,
+            canary,
+        }
+    }
+
+    fn card(&self, name: &str) -> Keys {
+        let keys = self
+            .cards
+            .iter()
+            .filter(|(_, key)| key.name().as_str() == format!("poll/{UNIT}/{name}"));
+        keys.cloned().collect()
+    }
+
+    /// What these keys can do, in the words of the manual.
+    fn powers_of(&self, keys: &Keys) -> BTreeSet<&'static str> {
+        let two_holders = self.holders[1..].concat();
+        let reported = self.night.then(&self.card("a"), "report");
+        let confirmed = reported.then(&self.card("s"), "entry");
+        let published = confirmed.then(&two_holders, "publish");
+        let certified = published
+            .then(&two_holders, "close")
+            .then(&two_holders, "certify");
+        let starts = [
+            (
+                reported.then(&self.card("s"), "false entry"),
+                "decide between two other people who differ",
+            ),
+            (self.night.clone(), "report for a precinct"),
+            (reported, "replace a report"),
+            (confirmed, "replace confirmed figures"),
+            (published, "replace confirmed figures"),
+            (certified, "change a certified result"),
+        ];
+        starts
+            .iter()
+            .flat_map(|(start, change)| search(start, keys, change))
+            .collect()
+    }
+}
+
+/// The powers that paths from `start` show. `change` names the power to change its figures.
+fn search(start: &Night, keys: &Keys, change: &'static str) -> BTreeSet<&'static str> {
+    let (first, mut powers) = (start.seen(), BTreeSet::new());
+    let (mut open, mut known) = (VecDeque::from([(start.clone(), 0)]), BTreeSet::new());
+    while let Some((night, depth)) = open.pop_front() {
+        let before = night.seen();
+        for next in night.successors(keys, None) {
+            let now = next.seen();
+            let has_become = |standing| now.standing == standing && before.standing != standing;
+            let is_other_result =
+                (now.certification, now.is_published) != (first.certification, first.is_published);
+            let found = [
+                (
+                    change,
+                    now.votes != first.votes || first.certification.is_some() && is_other_result,
+                ),
+                (
+                    "certify",
+                    now.certification.map(|it| it.0) > first.certification.map(|it| it.0),
+                ),
+                ("confirm a report", has_become(Standing::Verified)),
+                ("put a precinct under review", has_become(Standing::Held)),
+                ("publish", now.is_published && !before.is_published),
+                ("withhold", before.is_published && !now.is_published),
+                ("close the night", now.is_closed && !before.is_closed),
+            ];
+            powers.extend(
+                found
+                    .into_iter()
+                    .filter_map(|(power, is_found)| is_found.then_some(power)),
+            );
+            if depth + 1 < DEPTH && known.insert(next.likeness()) {
+                open.push_back((next, depth + 1));
+            }
+        }
+    }
+    powers
+}
+
+/// The bold words in a person's row of the manual.
+fn stated_powers(person: &str) -> BTreeSet<&'static str> {
+    let mut rows = include_str!("../../../docs/guarantees.md").lines();
+    let row = rows
+        .find(|row| row.starts_with(&format!("| {person} |")))
+        .unwrap();
+    row.split("**").skip(1).step_by(2).collect()
+}
+
+#[test]
+fn no_person_changes_a_certified_result_and_the_manual_names_all_else() {
+    let election = Election::by_setup();
+    let organiser = [&election.cards[..], &election.canary].concat();
+    let holder = &election.holders[0];
+    let certified = BTreeSet::from(["certify", "change a certified result"]);
+    for (person, keys) in [
+        ("the person who prints", &election.cards),
+        ("the organiser", &organiser),
+        ("a key holder", holder),
+    ] {
+        let powers = election.powers_of(keys);
+        assert!(powers.is_disjoint(&certified), "{person}: {powers:?}");
+        assert_eq!(powers, stated_powers(person), "{person}");
+    }
+    let both = election.powers_of(&[&organiser[..], holder].concat());
+    assert!(
+        both.is_disjoint(&certified),
+        "a key holder who prints: {both:?}"
+    );
+    let two_holders = election.powers_of(&election.holders[..2].concat());
+    assert!(two_holders.is_superset(&certified), "{two_holders:?}");
+}
+
+#[test]
+fn a_call_without_a_code_stays_unconfirmed_and_yields_to_every_report() {
+    let election = Election::by_setup();
+    let (cards, chair) = (&election.cards, &election.card("a"));
+    let operators = cards
+        .iter()
+        .filter(|it| it.0 == Place::Role(Role::Operator));
+    let operators: Vec<_> = operators.map(|(_, key)| key).take(2).collect();
+    let (_, kind, lines) = election
+        .night
+        .acts()
+        .into_iter()
+        .find(|it| it.0 == "call")
+        .unwrap();
+    let call = election.night.leaf(kind, &lines);
+    assert!(election.night.after(&call, &operators).is_none());
+
+    // A stranger has called first, and has fooled two reviewers. The chair's phone has not seen that.
+    let fooled = election.night.then(cards, "call");
+    let (_, kind, lines) = election.night.acts().swap_remove(0);
+    let agreed = fooled.then(&election.holders[0], "false entry");
+    let accepted = fooled.then(cards, "hold").then(cards, "accept");
+    for night in [&fooled, &agreed, &accepted] {
+        assert_eq!(night.seen().standing, Standing::Received);
+        let reported = night
+            .after(&night.leaf(kind, &lines), &[&chair[0].1])
+            .unwrap();
+        assert_eq!(
+            reported.seen().votes,
+            election.night.then(chair, "report").seen().votes
+        );
+        assert!(reported.successors(cards, Some("call")).is_empty());
+    }
+}
