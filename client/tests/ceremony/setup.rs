@@ -338,6 +338,8 @@ fn setup_does_not_lose_the_delegates_with_another_list() {
 #[test]
 fn setup_prints_the_number_for_reports_only_on_paper_and_its_folder_can_move() {
     let stage = stage(&["here/ana", "here/ben", "here/machines"]);
+    let same = format!("{FIRST} --telephone +15155550199 --report-telephone 515-555-0199");
+    assert!(stage.refused(&same).contains("also the public number"));
     next(
         &stage,
         &format!("{FIRST} --telephone 515-555-0100 --report-telephone 515-555-0199"),

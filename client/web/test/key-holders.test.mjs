@@ -1,8 +1,10 @@
 // A night as setup makes it: a chair who has lost her envelopes, a certification by key holders, and the statement.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { DESK, hold, launch, open, textOfPages } from "./browser.mjs";
+import { chair } from "./chair-words.mjs";
 import { button, say as desk, enter, next } from "./desks.mjs";
 import { NewElection, STRAW_POLL } from "./new-election.mjs";
 import { begin, publish, toOverview } from "./publishers.mjs";
@@ -74,7 +76,8 @@ async function callBack(rita, ruth, [best, pena]) {
   await tickAll(ruth);
   await hold(ruth, "desk-call-back-second");
   await button(ruth, desk.agree).click();
-  await sees(ruth, desk.decisionRecorded);
+  await sees(ruth, desk.readCode);
+  await ruth.locator(".code").waitFor();
 }
 
 async function certify(paula) {
@@ -96,6 +99,9 @@ async function saveStatement(paula) {
   const [saved] = await Promise.all([paula.waitForEvent("download"), button(paula, publish.statement).click()]);
   night.tally("statement --out statement.pdf");
   assert.ok(readFileSync(await saved.path()).equals(readFileSync(night.path("statement.pdf"))));
+  const printed = execFileSync("pdftotext", [night.path("statement.pdf"), "-"], { encoding: "utf8" });
+  assert.match(printed, /figures of South by telephone, without a code/);
+  if (process.env.TALLY_SCREENSHOTS) await saved.saveAs(`${process.env.TALLY_SCREENSHOTS}/statement.pdf`);
 }
 
 test("reviewers call back chairs without a code, and no card signs a certification or after it", async (context) => {
@@ -110,7 +116,12 @@ test("reviewers call back chairs without a code, and no card signs a certificati
       await callBack(rita, ruth, figures);
     }
     assert.match(night.tally("trace P-2"), /By telephone, without a code: two reviewers sent the report/);
+    const card = /PRIVATE\S+/.exec(night.text("night/chairs/P-1.key"));
+    const phone = await open(browser, `${night.pages}/report#${card}`, { ignoreHTTPSErrors: true, clock: new Date() });
+    await sees(phone, chair.withoutCode[0]);
+    await hold(phone, "report-call-without-code");
     night.send("submit", "P-1", [30, 20]);
+    assert.match(night.tally("trace P-1"), /The chair changed Bo Best, Votes from 99 to 30/);
     assert.match(night.tally("results"), /0 confirmed, 2 reported once.*\n.*the same on at least 2 of 3 nodes/);
     assert.match(night.tally(`results --nodes ${night.apis[0]}`), /says n1; NOT CONFIRMED/);
     await certify(paula);
@@ -118,6 +129,9 @@ test("reviewers call back chairs without a code, and no card signs a certificati
     await begin(paula, "hold");
     await sees(paula, warning("key_files_only"));
     assert.equal(await paula.locator("[data-signs]").count(), 0);
+    night.send("attest", "P-1", [1, 1], "--channel room --key night/chairs/P-1.s.key");
+    await hurry(rita, next(rita, "review"));
+    await sees(rita, warning("key_files_only"));
     night.tally("log verify");
   } catch (error) {
     for (const text of await textOfPages()) context.diagnostic(text);

@@ -224,10 +224,11 @@ impl Report<'_> {
             link_predecessor(txn, &self.unit.id, predecessor)?;
         }
         let leaf = self.leaf;
-        let (event, effect) = if is_first {
-            (UnitEvent::Reported, Effect::Recorded)
-        } else {
-            (UnitEvent::Corrected, Effect::Corrected)
+        // A first report that replaces a call without a code is a correction for the public, but not for its chair.
+        let (event, effect) = match (&old_status.head, is_first) {
+            (None, _) => (UnitEvent::Reported, Effect::Recorded),
+            (Some(_), true) => (UnitEvent::Corrected, Effect::Recorded),
+            (Some(_), false) => (UnitEvent::Corrected, Effect::Corrected),
         };
         txn.add_event(&self.unit.id, event);
         let change = HeadChange {

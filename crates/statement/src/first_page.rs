@@ -64,6 +64,7 @@ pub(crate) fn evidence_section(
 ) -> Result<[Block; 2], Fault> {
     let rows = [
         ("Precincts", precincts_text(source)?),
+        ("Without a code", calls_text(source)?),
         ("Signed paper", paper_text(source, canvass)),
         ("Other figures", differing.summary(source)),
         ("Earlier statements", history.predecessor_text.clone()),
@@ -110,6 +111,23 @@ fn precincts_text(source: &Source<'_>) -> Result<String, Fault> {
             .map(|it| format!("The totals include {it} of them that were not published")),
     );
     Ok(caucus::with_full_stops(sentences))
+}
+
+/// Names the precincts for which no card and no code vouches.
+fn calls_text(source: &Source<'_>) -> Result<String, Fault> {
+    let mut names = Vec::new();
+    for unit in source.night.roster.precincts() {
+        if source.view.rests_on_call_without_code(&unit.id)? {
+            names.push(source.unit_name(unit));
+        }
+    }
+    Ok(match names.as_slice() {
+        [] => String::new(),
+        _ => format!(
+            "Two reviewers took the figures of {} by telephone, without a code.",
+            caucus::listed(&names, "and")
+        ),
+    })
 }
 
 fn paper_text(source: &Source<'_>, canvass: &Canvass) -> String {

@@ -70,6 +70,10 @@ export const en = {
   sendAgain: "Send the same numbers again",
   sentAgain: "Headquarters gave a new receipt. This page checks your numbers in a moment.",
   notSentAgain: "Your numbers were not accepted again. Try once more, or call headquarters ☎.",
+  withoutCode: [
+    "Did you give these numbers by telephone?",
+    "Headquarters took them without a code, and they count. Send your own now, even if they are the same.",
+  ],
   recordedNext:
     "You need not send it again. If the numbers below are not those on your paper sheet, correct the report.",
   recordedUnread: "You need not send it again. Its numbers appear here once this page has read them.",
@@ -201,6 +205,10 @@ export const es: typeof en = {
   sendAgain: "Enviar los mismos números otra vez",
   sentAgain: "La sede dio un recibo nuevo. Esta página comprobará sus números en un momento.",
   notSentAgain: "Sus números no fueron aceptados de nuevo. Inténtelo otra vez o llame a la sede ☎.",
+  withoutCode: [
+    "¿Dio usted estos números por teléfono?",
+    "La sede los anotó sin código, y cuentan. Envíe ahora los suyos, aunque sean iguales.",
+  ],
   recordedNext:
     "No hace falta enviarlo de nuevo. Si los números de abajo no son los de su hoja de papel, corrija el reporte.",
   recordedUnread: "No hace falta enviarlo de nuevo. Sus números aparecen aquí cuando esta página los haya leído.",

@@ -9,7 +9,7 @@ import { nameOf } from "../shared/caucus/rules.ts";
 import { kept } from "../shared/kept.ts";
 import { signaturesIn } from "../shared/lines.ts";
 import { type Content, figureLines } from "../shared/report/note.ts";
-import type { Reported } from "../shared/report/reported.ts";
+import { isCallWithoutCode, type Reported } from "../shared/report/reported.ts";
 import { type Held, PHOTOGRAPHS, type Report } from "../shared/report/storage.ts";
 import { ChangedNumbers, Reason } from "../shared/story/events.tsx";
 import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
@@ -115,21 +115,28 @@ export function Recorded({ reported, card, room, moved, instead, entered, childr
   const code = entered === null && changed === null ? proof?.code : undefined;
   const marks = changed?.cells.map(({ column, group }) => nameOf({ column, group: group || null })) ?? review.marks;
   const next = state === "review" ? words.report.states.review[1] : say.recordedNext;
+  const call = reported !== null && isCallWithoutCode(reported.note) && (
+    <Panel look={LOOK.review} title={say.withoutCode[0] ?? ""}>
+      <p>{say.withoutCode[1]}</p>
+      <Begin room={room}>{words.report.typeAgain}</Begin>
+    </Panel>
+  );
   return (
     <>
-      {instead ?? (
-        <>
-          <Panel look={look} title={changed?.title ?? say.recorded[state]} code={code}>
-            {changed !== null && <Reason fate={changed} />}
-            {entered}
-          </Panel>
-          {review.why}
-          <p>
-            <Calling text={reported === null ? say.recordedUnread : (next ?? "")} telephone={room.rules.telephone} />
-          </p>
-          <Checked isUnchecked={proof?.isUnchecked === true} />
-        </>
-      )}
+      {instead ??
+        (call || (
+          <>
+            <Panel look={look} title={changed?.title ?? say.recorded[state]} code={code}>
+              {changed !== null && <Reason fate={changed} />}
+              {entered}
+            </Panel>
+            {review.why}
+            <p>
+              <Calling text={reported === null ? say.recordedUnread : (next ?? "")} telephone={room.rules.telephone} />
+            </p>
+            <Checked isUnchecked={proof?.isUnchecked === true} />
+          </>
+        ))}
       {changed !== null && <ChangedNumbers fate={changed} rules={room.rules} />}
       {children}
       {reported !== null && sheet !== null && (

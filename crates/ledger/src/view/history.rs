@@ -10,6 +10,7 @@ use note::UnixSeconds;
 use receipt::leaf::{Decision, KeyReference, Leaf, LeafKind, Place, Role, Scope, StatedReason};
 
 use super::View;
+use crate::call_without_code::has_proper_report;
 use crate::outcome::{Head, LeafRef};
 use crate::rows;
 use crate::rows::history::UnitChange;
@@ -178,6 +179,13 @@ impl<T: Tables> View<'_, T> {
             }
         }
         Ok(None)
+    }
+
+    /// Whether the figures that count for a unit come from a call without a code.
+    #[doc(hidden)]
+    pub fn rests_on_call_without_code(&self, id: &UnitId) -> Result<bool, Fault> {
+        let status = rows::status(self.tables, id)?;
+        Ok(status.head.is_some() && !has_proper_report(self.tables, &status)?)
     }
 
     fn leaf_change(&self, index: LeafIndex) -> Result<LeafChange, Fault> {

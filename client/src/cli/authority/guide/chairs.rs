@@ -63,7 +63,7 @@ fn english(guide: &GuideInputs) -> GuidePage {
                 "Your card",
                 [
                     "Never say the groups on your card to anybody. Headquarters does not ask for them.",
-                    "If the card is lost, call headquarters at once and open the second envelope.",
+                    "If the card is lost, call headquarters at once and open the second envelope. If all is lost, they call you back.",
                     "If the telephone codes or the secretary's card are lost, tell headquarters. Your card still works.",
                 ],
             ),
@@ -117,7 +117,7 @@ fn spanish(guide: &GuideInputs) -> GuidePage {
                 "Su tarjeta",
                 [
                     "Nunca le diga a nadie los grupos de su tarjeta. La sede no se los pide.",
-                    "Si pierde la tarjeta, llame de inmediato a la sede y abra el segundo sobre.",
+                    "Si pierde la tarjeta, llame de inmediato a la sede y abra el segundo sobre. Si perdió todo, le devuelven la llamada.",
                     "Si se pierden los códigos o la tarjeta del secretario, avise a la sede. Su tarjeta sigue funcionando.",
                 ],
             ),

@@ -10,7 +10,7 @@ use super::{Setup, SetupRun, questions};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, warn};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, input_files, warn};
 
 pub(super) const CEREMONY_DIR: &str = "ceremony";
 
@@ -27,6 +27,7 @@ impl SetupRun<'_> {
     /// Makes the chairs' keys and the unsigned versions, again if one of their inputs has changed.
     pub(super) fn draft(&self) -> Outcome<()> {
         let folder = &self.folder;
+        self.check_report_telephone()?;
         let plan = plan_text(&self.answers, &self.answers.origin);
         folder.write("election.toml", plan)?;
         folder.run_if_changed("chairs", &folder.read("roster.txt")?, || {
@@ -66,6 +67,26 @@ impl SetupRun<'_> {
                 .operand(folder.path(CEREMONY_DIR))
                 .run(self.output)
         })
+    }
+
+    /// Refuses a number for reports that the rule file would publish.
+    fn check_report_telephone(&self) -> Outcome<()> {
+        let rules = input_files::read_rules(&self.folder.path("rules.txt"))?;
+        let digits = |number: &str| number.replace(|it: char| !it.is_ascii_digit(), "");
+        let numbers = rules
+            .telephone()
+            .zip(self.answers.report_telephone.as_deref());
+        match numbers.map(|(public, own)| (digits(public.as_str()), digits(own))) {
+            Some((public, own)) if public.ends_with(&own) || own.ends_with(&public) => {
+                Err(Failure::usage("the number for reports is also the public number, so strangers could jam it")
+                    .advise(format!(
+                        "give another --telephone, or delete the line `telephone` in {}; if you have only this line \
+                         and want it public, give --report-telephone ''",
+                        self.folder.quoted("rules.txt")
+                    )))
+            }
+            Some(_) | None => Ok(()),
+        }
     }
 
     /// Writes the bundle, or says whose signatures are missing.

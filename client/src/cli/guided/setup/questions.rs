@@ -139,7 +139,7 @@ impl AnswerOptions {
         let preset = (self.report_telephone.clone())
             .or_else(|| previous?.report_telephone.clone())
             .or_else(|| is_settled.then(String::new));
-        let question = "Telephone number for reports, which only the chairs' paper shows (leave empty for none)";
+        let question = "Telephone number for reports, which is printed for chairs and shown on no page (leave empty for none)";
         ask_or_parse(preset, question, |text| {
             let number = (!text.is_empty()).then(|| args::parse_telephone(text));
             Ok(number.transpose()?.map(|it| it.to_string()))

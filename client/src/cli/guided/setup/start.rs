@@ -124,7 +124,8 @@ impl SetupRun<'_> {
             cluster.fingerprint
         )];
         let mut instructions = vec![
-            "Put the Debian package into the current folder. Ports 7100 and 7101 must be open."
+            "To install by hand, put the Debian package into the current folder, and open the ports 7100 and 7101.\n\
+             Phones then still need \"Nodes that run already\" in by-hand.md (in /usr/share/doc/tally)."
                 .to_owned(),
         ];
         let mut hosts = Vec::new();

@@ -75,7 +75,8 @@ export const en = {
   scansLede: "The results page can show a sheet when two people have made sure that no name can be read on it.",
   noScans: "No photograph of a sheet has become a report yet.",
   states: { uncovered: "not shown", waiting: "waits for a second person", released: "shown", withdrawn: "taken back" },
-  coverNames: "Cover every name and signature, then sign. The original stays at headquarters.",
+  coverNames:
+    "Cover every name and signature, and the stub with the telephone number. Then sign. The original stays at headquarters.",
   lookForNames: "Look at every line. Sign only if no name and no signature can be read.",
   isPublic: "The results page shows this copy while the precinct is published.",
   sheetOf: (name: string) => `The sheet of ${name}`,

@@ -82,7 +82,8 @@ export const es: PublishWords = {
     released: "se muestra",
     withdrawn: "retirada",
   },
-  coverNames: "Tape todos los nombres y firmas y después firme. El original se queda en la sede.",
+  coverNames:
+    "Tape todos los nombres y firmas, y el talón con el teléfono. Después firme. El original se queda en la sede.",
   lookForNames: "Mire cada línea. Firme solo si no se lee ningún nombre ni firma.",
   isPublic: "La página de resultados muestra esta copia mientras el precinto esté publicado.",
   sheetOf: (name) => `La hoja de ${name}`,

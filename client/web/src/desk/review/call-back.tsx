@@ -1,15 +1,11 @@
 /** A reviewer's call to a chair who has no card and no code. It shows only numbers that headquarters had before. */
 import type { JSX } from "preact";
-import { valueIn } from "../../shared/lines.ts";
 import { People } from "../chairs/contacts.tsx";
 import type { Reviewed } from "./reviewed.ts";
 import { say } from "./words.ts";
 
 /** The reason in an election whose log has no such report, and takes the figures as a recanvass. */
 export const CALL_REASON = "by telephone, without a code";
-
-export const isCallWithoutCode = (note: string): boolean =>
-  valueIn(note, "seq") !== undefined && valueIn(note, "channel") === "phone" && valueIn(note, "voucher") === undefined;
 
 export function CallBack({ reviewed }: { reviewed: Reviewed }): JSX.Element {
   const people = reviewed.current.item.chair?.people ?? [];

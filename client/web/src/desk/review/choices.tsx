@@ -1,14 +1,18 @@
 /** The first screen of a review: a reviewer chooses a decision, and a supervisor can only pass it on. */
 import type { JSX } from "preact";
+import { useMemo } from "preact/hooks";
 import { openDisputesIn, upheldIn } from "../../shared/disputes.ts";
+import { isCallWithoutCode } from "../../shared/report/reported.ts";
+import { stopIn, useEffectOf } from "../act-effect.ts";
+import { sentenceOf } from "../act-warnings/sentence.ts";
 import { ActButton } from "../button.tsx";
 import { hasSignature } from "../current-item.ts";
-import type { Decision, Figures } from "../notes.ts";
+import { answerText, type Decision, type Figures } from "../notes.ts";
 import { say as ofPaper } from "../paper/words.ts";
 import type { Act } from "../session.ts";
 import { SureButton } from "../sure.tsx";
 import { say as atDesk } from "../words.ts";
-import { CALL_REASON, isCallWithoutCode } from "./call-back.tsx";
+import { CALL_REASON } from "./call-back.tsx";
 import { claimedFigures } from "./disputes.tsx";
 import { choiceLabel, Overview } from "./overview.tsx";
 import { differencesIn, isWhole, type SheetRecord, uncountedIn } from "./records.ts";
@@ -31,6 +35,10 @@ interface Props {
 
 export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element {
   const { unit, rules, records, isUnsigned } = reviewed;
+  const { desk } = reviewed.current;
+  // Any decision shows whether cards can still sign.
+  const probe = useMemo(() => answerText(desk, "0".repeat(64), false, "preview"), [desk.genesis]);
+  const stop = stopIn(useEffectOf(reviewed.place.certified ? probe : null, { isNew: true }));
   const hasReport = unit.head !== null;
   const [difference] = differencesIn(rules, records);
   const isLate = uncountedIn(unit, records) !== undefined;
@@ -73,6 +81,15 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
   );
   const hasNext = hasReport ? isPlain : adopted !== undefined || mayCallBack;
   const first = { ...reviewed, notices: reviewed.firstNotices };
+  if (stop?.code === "key_files_only") {
+    const notice = (
+      <>
+        <p>{sentenceOf(stop)}</p>
+        <CloseReview {...reviewed} />
+      </>
+    );
+    return <Overview reviewed={reviewed} footer={notice} />;
+  }
   return <Overview reviewed={first} choiceOf={choiceOf} footer={footer} hasNext={hasNext} />;
 }
 

@@ -4,6 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { get, type SheetOfUnit, type Unit } from "../../shared/api.ts";
 import { parseRules } from "../../shared/caucus/rules.ts";
 import { openDisputesIn } from "../../shared/disputes.ts";
+import { isCallWithoutCode } from "../../shared/report/reported.ts";
 import { words } from "../../shared/words/index.ts";
 import { effectOf, stopIn } from "../act-effect.ts";
 import { sentenceOf } from "../act-warnings/sentence.ts";
@@ -97,7 +98,9 @@ export function Review({ current }: { current: CurrentItem }) {
         : now.result.standing === "held"
           ? say.isInReview(place.name)
           : say.hasLeftReview(place.name);
-    if ((await endRecorded(does, item.id, recorded.leaf)) !== null) told(`${say.decisionRecorded} ${state}`);
+    if ((await endRecorded(does, item.id, recorded.leaf)) === null) return;
+    if (isCallWithoutCode(complete)) current.ended(recorded.leaf, `${say.decisionRecorded} ${state} ${say.readCode}`);
+    else told(`${say.decisionRecorded} ${state}`);
   };
   const answer = async (dispute: string, isUpheld: boolean, reason: string): Promise<void> => {
     if (recorder.isBusy()) return;

@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { hexOf } from "../../shared/api.ts";
 import { valueIn } from "../../shared/lines.ts";
+import { isCallWithoutCode } from "../../shared/report/reported.ts";
 import { stopIn, textIn, useEffectOf } from "../act-effect.ts";
 import { sentenceOf } from "../act-warnings/sentence.ts";
 import { alsoSigned } from "../keys.ts";
@@ -9,7 +10,7 @@ import { figuresOf } from "../notes.ts";
 import { Problem } from "../problem.tsx";
 import { TextField } from "../text-field.tsx";
 import { say } from "../words.ts";
-import { CALL_REASON, CallBack, isCallWithoutCode } from "./call-back.tsx";
+import { CALL_REASON, CallBack } from "./call-back.tsx";
 import { awaitsDecision, checked, type Reviewed } from "./reviewed.ts";
 import { sheetsOf } from "./sheets.ts";
 import { SideBySide } from "./side-by-side.tsx";

@@ -2,6 +2,7 @@
 import { useLayoutEffect, useState } from "preact/hooks";
 import { get, type SheetOfUnit, type Unit } from "../api.ts";
 import { parseRules, type Sheet } from "../caucus/rules.ts";
+import { valueIn } from "../lines.ts";
 import { time } from "../words/language.ts";
 import { sheetIn } from "./note.ts";
 
@@ -51,3 +52,7 @@ export function useReported(unit: SheetOfUnit | null, head = unit?.head?.leaf_ha
   }, [head]);
   return reported;
 }
+
+/** Whether a note is a report that two reviewers took by telephone, without a code. */
+export const isCallWithoutCode = (note: string): boolean =>
+  valueIn(note, "seq") !== undefined && valueIn(note, "channel") === "phone" && valueIn(note, "voucher") === undefined;

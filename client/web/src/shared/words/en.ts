@@ -170,7 +170,7 @@ export const en = {
   getsOneMore: (name: string, to: number) => `${name} is closest to another delegate, gets one more and has ${to}`,
 
   allResults: "All results",
-  everyFigure: "Every figure comes from a signed precinct report.",
+  everyFigure: "Every figure comes from a signed record.",
   download: "Download CSV",
   checkLog: "Check the log",
   howCounted: "How it is counted",

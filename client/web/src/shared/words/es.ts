@@ -169,7 +169,7 @@ export const es: Words = {
   getsOneMore: (name, to) => `${name} es quien está más cerca de otro delegado, recibe uno más y tiene ${to}`,
 
   allResults: "Todos los resultados",
-  everyFigure: "Cada cifra viene del reporte firmado de un precinto.",
+  everyFigure: "Cada cifra viene de un registro firmado.",
   download: "Descargar CSV",
   checkLog: "Comprobar el registro",
   howCounted: "Cómo se cuenta",
