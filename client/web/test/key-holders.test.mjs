@@ -8,7 +8,7 @@ import { chair } from "./chair-words.mjs";
 import { button, say as desk, enter, next } from "./desks.mjs";
 import { NewElection, STRAW_POLL } from "./new-election.mjs";
 import { begin, publish, toOverview } from "./publishers.mjs";
-import { review, seeEffect, tickAll } from "./reviews.mjs";
+import { correctButton, openSheet, review, seeEffect, tickAll } from "./reviews.mjs";
 import { hurry } from "./wait.mjs";
 import { warning } from "./warnings.mjs";
 
@@ -116,12 +116,18 @@ test("reviewers call back chairs without a code, and no card signs a certificati
       await callBack(rita, ruth, figures);
     }
     assert.match(night.tally("trace P-2"), /By telephone, without a code: two reviewers sent the report/);
+    await openSheet(rita, "P-2");
+    await button(rita, review.callBack.open).waitFor();
+    assert.equal(await correctButton(rita).count(), 0, "a correction would confirm the call");
+    await button(rita, desk.nothingToCorrect).click();
     const card = /PRIVATE\S+/.exec(night.text("night/chairs/P-1.key"));
     const phone = await open(browser, `${night.pages}/report#${card}`, { ignoreHTTPSErrors: true, clock: new Date() });
     await sees(phone, chair.withoutCode[0]);
     await hold(phone, "report-call-without-code");
     night.send("submit", "P-1", [30, 20]);
     assert.match(night.tally("trace P-1"), /The chair changed Bo Best, Votes from 99 to 30/);
+    const board = await open(browser, night.pages, { ignoreHTTPSErrors: true });
+    await sees(board, "had figures from a call without a code, which were replaced");
     assert.match(night.tally("results"), /0 confirmed, 2 reported once.*\n.*the same on at least 2 of 3 nodes/);
     assert.match(night.tally(`results --nodes ${night.apis[0]}`), /says n1; NOT CONFIRMED/);
     await certify(paula);

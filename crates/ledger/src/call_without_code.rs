@@ -3,18 +3,19 @@
 
 use receipt::Leaf;
 
+use crate::outcome::Head;
 use crate::rows::{self, StatusRow};
 use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Tables};
 
 /// Whether figures count for a unit that are more than a call without a code.
 pub(crate) fn has_proper_report<T: Tables>(tables: &T, status: &StatusRow) -> Result<bool, Fault> {
-    let Some(head) = &status.head else {
-        return Ok(false);
-    };
-    if !RuleLevel::CALLS_WITHOUT_CODE.is_in_rule_file(tables)? {
-        return Ok(true);
-    }
-    let leaf = rows::parsed_leaf(tables, head.leaf.index)?;
-    Ok(!matches!(&*leaf, Leaf::Submission(report) if report.is_call_without_code()))
+    status
+        .head()
+        .map_or(Ok(false), |head| Ok(!is_one(tables, &head)?))
+}
+
+pub(crate) fn is_one<T: Tables>(tables: &T, report: &Head) -> Result<bool, Fault> {
+    Ok(RuleLevel::CALLS_WITHOUT_CODE.is_in_rule_file(tables)?
+        && matches!(&*rows::parsed_leaf(tables, report.index)?, Leaf::Submission(it) if it.is_call_without_code()))
 }

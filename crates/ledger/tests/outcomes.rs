@@ -53,7 +53,10 @@ fn random_nights_have_one_outcome_in_every_output() {
         let mut night = RandomNight::new(election, &format!("{seed} {number}"));
         let (mut memory, mut files) = (Memory::default(), Vec::new());
         let mut failed = BTreeSet::new();
-        let opening = acts::OPENING.map(Some).into_iter();
+        let calls = [Some(acts::Act::Call); 2]
+            .into_iter()
+            .filter(|_| number % 2 == 1);
+        let opening = calls.chain(acts::OPENING.map(Some));
         for act in opening.chain([None; DRAWN_ACTS]) {
             let Some(kind) = night.play(act) else {
                 continue;

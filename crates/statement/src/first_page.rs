@@ -117,7 +117,9 @@ fn precincts_text(source: &Source<'_>) -> Result<String, Fault> {
 fn calls_text(source: &Source<'_>) -> Result<String, Fault> {
     let mut names = Vec::new();
     for unit in source.night.roster.precincts() {
-        if source.view.rests_on_call_without_code(&unit.id)? {
+        if let Some(report) = source.view.head(&unit.id)?
+            && source.view.is_call_without_code(&report)?
+        {
             names.push(source.unit_name(unit));
         }
     }

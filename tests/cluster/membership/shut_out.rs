@@ -91,3 +91,31 @@ async fn an_old_copy_of_a_directory_is_shut_out() {
     let statuses = stage.cluster.statuses().await;
     assert_eq!(statuses.iter().flatten().count(), 2, "the others go on");
 }
+
+/// No signature proves what a node has stored, so a directory stays usable after such a claim.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn another_nodes_word_ends_a_node_and_marks_no_directory() {
+    let stage = Stage::open(4).await.unwrap();
+    stage.report(0).await.unwrap();
+    stage.cluster.settled(2).await.unwrap();
+    let follower = follower(&stage).await;
+    let data = stage.cluster.folder(follower).unwrap().join("data");
+    let copied = stage.folder().join("copy");
+    stage.cluster.stop(follower).await.unwrap();
+    copy(&data, &copied);
+    stage.cluster.start_node(follower).unwrap();
+    stage.report(1).await.unwrap();
+    stage.cluster.settled(3).await.unwrap();
+    // The leader notes acknowledgements as it gossips.
+    tokio::time::sleep(Duration::from_secs(3)).await;
+    stage.cluster.stop(follower).await.unwrap();
+    std::fs::copy(data.join("cosigner.state"), copied.join("cosigner.state")).unwrap();
+    std::fs::remove_dir_all(&data).unwrap();
+    copy(&copied, &data);
+    stage.cluster.start_node(follower).unwrap();
+    let (status, printed) = stage.cluster.ended(follower).await.unwrap();
+    assert_eq!(status.code(), Some(78), "{printed}");
+    assert!(printed.contains("an old copy, says the node"), "{printed}");
+    let admission = |folder: &std::path::Path| std::fs::read(folder.join("admitted")).unwrap();
+    assert_eq!(admission(&data), admission(&copied));
+}

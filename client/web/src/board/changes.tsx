@@ -63,38 +63,41 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
     (name ?? "").split(": ").map(label).join(": ").replace("?: ", "? ");
   return (
     <ul class="changes">
-      {changes.map(({ leaf, time, unit, name, county, kind, recount, first, settled, reason, cells, moves }) => {
-        const adopted = recount ? "recount" : first ? "counted" : "adopt";
-        const [at, what] = [new Date(1000 * time), kind === "adopt" ? adopted : kind];
-        const isLate = totals.certified !== null && leaf > totals.certified.leaf;
-        const figures = cells.slice(0, most).map(({ column, group, before, after }) => {
-          const cell = [groupOf(group), columnOf(column)].filter(Boolean).join(", ");
-          return first ? `${cell}: ${count(after)}.` : words.changedCell(cell, count(after), count(before));
-        });
-        return (
-          <li key={`${leaf} ${unit}`}>
-            <small>
-              {[`${minute(at)}, ${day(at)}`, county, isLate && words.afterCertifying].filter(Boolean).join(" · ")}
-            </small>
-            <a href={addressOfUnit(unit)} translate={false}>
-              {name}
-            </a>{" "}
-            {words.change[what] ?? what}. {figures.join(" ")}
-            {cells.length > most && ` ${words.moreCells(cells.length - most)}`}{" "}
-            {moves && <b>{withFullStops(toldOf({ headline: [moves] }, totals.groups).sentences)} </b>}
-            {reason && (
-              <>
-                {words.reasonGiven} <q>{reason}</q>
-              </>
-            )}
-            {settled && ` ${words.reviewEnded}`}
-            {kind === "withheld" &&
-              leaf < totals.tree_size &&
-              !mayBeWithheld(totals, unit, county) &&
-              ` ${words.holdEnded}`}
-          </li>
-        );
-      })}
+      {changes.map(
+        ({ leaf, time, unit, name, county, kind, recount, first, settled, reason, cells, moves, ...rest }) => {
+          const corrected = kind === "correction" && rest.after_call ? "afterCall" : kind;
+          const adopted = recount ? "recount" : first ? "counted" : "adopt";
+          const [at, what] = [new Date(1000 * time), kind === "adopt" ? adopted : corrected];
+          const isLate = totals.certified !== null && leaf > totals.certified.leaf;
+          const figures = cells.slice(0, most).map(({ column, group, before, after }) => {
+            const cell = [groupOf(group), columnOf(column)].filter(Boolean).join(", ");
+            return first ? `${cell}: ${count(after)}.` : words.changedCell(cell, count(after), count(before));
+          });
+          return (
+            <li key={`${leaf} ${unit}`}>
+              <small>
+                {[`${minute(at)}, ${day(at)}`, county, isLate && words.afterCertifying].filter(Boolean).join(" · ")}
+              </small>
+              <a href={addressOfUnit(unit)} translate={false}>
+                {name}
+              </a>{" "}
+              {words.change[what] ?? what}. {figures.join(" ")}
+              {cells.length > most && ` ${words.moreCells(cells.length - most)}`}{" "}
+              {moves && <b>{withFullStops(toldOf({ headline: [moves] }, totals.groups).sentences)} </b>}
+              {reason && (
+                <>
+                  {words.reasonGiven} <q>{reason}</q>
+                </>
+              )}
+              {settled && ` ${words.reviewEnded}`}
+              {kind === "withheld" &&
+                leaf < totals.tree_size &&
+                !mayBeWithheld(totals, unit, county) &&
+                ` ${words.holdEnded}`}
+            </li>
+          );
+        },
+      )}
     </ul>
   );
 }

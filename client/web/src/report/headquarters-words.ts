@@ -71,8 +71,9 @@ export const en = {
   sentAgain: "Headquarters gave a new receipt. This page checks your numbers in a moment.",
   notSentAgain: "Your numbers were not accepted again. Try once more, or call headquarters ☎.",
   withoutCode: [
-    "Did you give these numbers by telephone?",
-    "Headquarters took them without a code, and they count. Send your own now, even if they are the same.",
+    "Somebody gave numbers by telephone",
+    "Headquarters took them without a code, and they count. Send your own now, even if they are the same. If you did not call, tell headquarters too.",
+    "Send my numbers",
   ],
   recordedNext:
     "You need not send it again. If the numbers below are not those on your paper sheet, correct the report.",
@@ -206,8 +207,9 @@ export const es: typeof en = {
   sentAgain: "La sede dio un recibo nuevo. Esta página comprobará sus números en un momento.",
   notSentAgain: "Sus números no fueron aceptados de nuevo. Inténtelo otra vez o llame a la sede ☎.",
   withoutCode: [
-    "¿Dio usted estos números por teléfono?",
-    "La sede los anotó sin código, y cuentan. Envíe ahora los suyos, aunque sean iguales.",
+    "Alguien dio números por teléfono",
+    "La sede los anotó sin código, y cuentan. Envíe ahora los suyos, aunque sean iguales. Si usted no llamó, avise también a la sede.",
+    "Enviar mis números",
   ],
   recordedNext:
     "No hace falta enviarlo de nuevo. Si los números de abajo no son los de su hoja de papel, corrija el reporte.",

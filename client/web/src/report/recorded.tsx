@@ -116,9 +116,11 @@ export function Recorded({ reported, card, room, moved, instead, entered, childr
   const marks = changed?.cells.map(({ column, group }) => nameOf({ column, group: group || null })) ?? review.marks;
   const next = state === "review" ? words.report.states.review[1] : say.recordedNext;
   const call = reported !== null && isCallWithoutCode(reported.note) && (
-    <Panel look={LOOK.review} title={say.withoutCode[0] ?? ""}>
+    <Panel look={LOOK.replaced} title={say.withoutCode[0] ?? ""}>
       <p>{say.withoutCode[1]}</p>
-      <Begin room={room}>{words.report.typeAgain}</Begin>
+      <Begin room={room} look="button">
+        {say.withoutCode[2] ?? ""}
+      </Begin>
     </Panel>
   );
   return (

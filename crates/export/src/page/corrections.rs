@@ -31,6 +31,7 @@ struct RecordedChange {
     kind: ChangeKind,
     is_recount: bool,
     is_first_report: bool,
+    replaces_call: bool,
     /// False if the leaf is about another unit with the same counts.
     is_about_this_unit: bool,
     unit: UnitId,
@@ -72,6 +73,9 @@ pub struct Change {
     /// True if the unit had no figures before; absent otherwise.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     first: bool,
+    /// True if the earlier figures came by telephone without a code; absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    after_call: bool,
     /// True for `held` if the unit is no longer under review; absent otherwise.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     settled: bool,
@@ -132,6 +136,7 @@ impl CorrectionLog {
             kind,
             is_recount: change.deeds.contains(&UnitEvent::Recounted),
             is_first_report: before.is_none() && change.after.head.is_some(),
+            replaces_call: before.map_or(Ok(false), |head| view.is_call_without_code(&head))?,
             is_about_this_unit: change.deeds != [UnitEvent::Compared],
             unit: change.unit.clone(),
             cells: cells.unwrap_or_default(),
@@ -219,6 +224,7 @@ impl RecordedChange {
             kind: self.kind.as_str(),
             recount: self.is_recount,
             first: self.is_first_report,
+            after_call: self.replaces_call,
             settled: self.kind == ChangeKind::Held && view.standing(&self.unit)? != Standing::Held,
             reason: reason.map(|reason| reason.as_str().to_owned()),
             moves: None,

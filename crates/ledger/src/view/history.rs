@@ -10,7 +10,7 @@ use note::UnixSeconds;
 use receipt::leaf::{Decision, KeyReference, Leaf, LeafKind, Place, Role, Scope, StatedReason};
 
 use super::View;
-use crate::call_without_code::has_proper_report;
+use crate::call_without_code;
 use crate::outcome::{Head, LeafRef};
 use crate::rows;
 use crate::rows::history::UnitChange;
@@ -181,11 +181,10 @@ impl<T: Tables> View<'_, T> {
         Ok(None)
     }
 
-    /// Whether the figures that count for a unit come from a call without a code.
+    /// Whether a report was taken by telephone without a code.
     #[doc(hidden)]
-    pub fn rests_on_call_without_code(&self, id: &UnitId) -> Result<bool, Fault> {
-        let status = rows::status(self.tables, id)?;
-        Ok(status.head.is_some() && !has_proper_report(self.tables, &status)?)
+    pub fn is_call_without_code(&self, report: &Head) -> Result<bool, Fault> {
+        call_without_code::is_one(self.tables, report)
     }
 
     fn leaf_change(&self, index: LeafIndex) -> Result<LeafChange, Fault> {

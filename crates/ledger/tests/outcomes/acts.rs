@@ -32,6 +32,8 @@ pub(super) enum Act {
     Activate,
     FirstReport,
     Report,
+    /// Without a code. It is not drawn: some nights open with it, and only new elections take it.
+    Call,
     Agree,
     Differ,
     Accept,
@@ -95,7 +97,7 @@ impl Act {
     /// Whether people would do this about such a precinct.
     fn suits(self, unit: &UnitView) -> bool {
         match self {
-            Self::FirstReport | Self::Close | Self::Merge => unit.head.is_none(),
+            Self::FirstReport | Self::Call | Self::Close | Self::Merge => unit.head.is_none(),
             Self::Agree | Self::Ask | Self::Void | Self::Dispute => unit.head.is_some(),
             Self::Accept => !unit.held_for.is_empty(),
             Self::Take => unit.head.is_some() && !other_records(unit).is_empty(),
@@ -144,17 +146,19 @@ impl Act {
             evidence: Vec::new(),
         };
         Some(match self {
-            Self::FirstReport | Self::Report => {
+            Self::FirstReport | Self::Report | Self::Call => {
+                let channel = (self == Self::Call).then_some(Channel::Phone);
+                let signers = channel.map_or_else(|| format!("{unit}/a"), |_| REVIEWERS.to_owned());
                 let report = Submission {
                     seq: view.head.map_or(1, |it| it.seq + 1),
                     supersedes: view.head.map(|it| it.hash),
-                    channel: None,
+                    channel,
                     voucher: None,
                     header,
                     unit,
                     figures,
                 };
-                (report.into(), format!("{}/a", view.unit.id))
+                (report.into(), signers)
             }
             Self::Agree | Self::Differ => {
                 let writers = [

@@ -39,7 +39,7 @@ fn english(guide: &GuideInputs) -> GuidePage {
             steps_section(
                 "A call",
                 [
-                    "Ask for a telephone code first, and type it as you hear it. It has groups of three.",
+                    "Ask for a telephone code first, and type it as you hear it. It has groups of three. If she has none, choose “She has no code”.",
                     "If the caller reads groups of five, stop her: that is the secret key of her card. Do not write it down. \
                      Ask her for the sheet “Telephone codes”.",
                     "Ask for each figure that the page names, and type what you hear.",
@@ -98,7 +98,7 @@ fn spanish(guide: &GuideInputs) -> GuidePage {
             steps_section(
                 "Una llamada",
                 [
-                    "Pida primero un código para el teléfono y escríbalo como lo oye. Tiene grupos de tres.",
+                    "Pida primero un código para el teléfono y escríbalo como lo oye. Tiene grupos de tres. Si no tiene, elija «No tiene código».",
                     "Si le leen grupos de cinco, interrumpa: es la clave secreta de la tarjeta. No la escriba. Pida la hoja \
                      «Códigos para el teléfono».",
                     "Pregunte cada cifra que indica la página y escriba lo que oye.",

@@ -8,6 +8,7 @@ import { sentenceOf } from "../act-warnings/sentence.ts";
 import { ActButton } from "../button.tsx";
 import { hasSignature } from "../current-item.ts";
 import { answerText, type Decision, type Figures } from "../notes.ts";
+import { paperIn } from "../paper/comparison.ts";
 import { say as ofPaper } from "../paper/words.ts";
 import type { Act } from "../session.ts";
 import { SureButton } from "../sure.tsx";
@@ -58,6 +59,8 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
   const disputes = [...openDisputesIn(unit), ...upheldIn(unit)];
   const claims = disputes.map((dispute) => claimedFigures(unit, rules, dispute)).filter((one) => one !== null);
   const mayCallBack = hasReport ? isCallWithoutCode(reviewed.report.note) : !isLate && adopted === undefined;
+  // A correction confirms the figures, so after a call without a code it needs the paper.
+  const mayCorrect = hasReport && (!mayCallBack || paperIn(records) !== undefined);
   const isPlain = !mustChoose && claims.length === 0;
   const footer = (
     <>
@@ -65,9 +68,9 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
       {claims.map((figures, at) =>
         button(atDesk.upholdAndCorrect + (claims.length > 1 ? ` (${at + 1})` : ""), () => uphold(figures)),
       )}
-      {hasReport && button(mustChoose ? say.neither : atDesk.correct, () => choose("correct"), isPlain && !hasTwin)}
+      {mayCorrect && button(mustChoose ? say.neither : atDesk.correct, () => choose("correct"), isPlain && !hasTwin)}
       {adopted !== undefined && button(headingOf(reviewed, "correct"), () => adopt(adopted), true)}
-      {mayCallBack && button(say.callBack.open, () => choose("phone", CALL_REASON), !hasReport)}
+      {mayCallBack && button(say.callBack.open, () => choose("phone", CALL_REASON), !mayCorrect)}
       {isLate && button(atDesk.decisions.decline ?? "", () => choose("decline"))}
       {isOpen && !mustChoose && button(atDesk.accept, () => choose("accept"))}
       {!hasTwin && ask}

@@ -45,7 +45,7 @@ export const en = {
     dial: "Call a number from this list, never one that a caller gave. Have the chair read every figure.",
     noNumber:
       "The list has no number for this precinct. Ask the county party for it. Never use one that a caller gave.",
-    confirm: "We have called a number that headquarters already had, and the chair has read us these figures.",
+    confirm: "We have called a number from our list or from the county party, and the chair has read us these figures.",
   },
 
   everyContest: "Every contest",

@@ -42,7 +42,7 @@ export const es: ReviewWords = {
     dial: "Llame a un número de esta lista, nunca a uno que dio quien llamó. Pida al presidente que lea cada cifra.",
     noNumber:
       "La lista no tiene número de este precinto. Pídalo al partido del condado. Nunca use uno que dio quien llamó.",
-    confirm: "Llamamos a un número que la sede ya tenía, y el presidente nos leyó estas cifras.",
+    confirm: "Llamamos a un número de nuestra lista o del partido del condado, y el presidente nos leyó estas cifras.",
   },
 
   everyContest: "Todas las contiendas",

@@ -135,6 +135,7 @@ export const en = {
   change: table({
     report: "reported after the close",
     correction: "corrected its report",
+    afterCall: "had figures from a call without a code, which were replaced",
     void: "had a report taken out by two registrars",
     take: "has the figures that reviewers chose among its records",
     adopt: "was corrected by two reviewers",

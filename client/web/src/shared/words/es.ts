@@ -134,6 +134,7 @@ export const es: Words = {
   change: {
     report: "reportó después del cierre",
     correction: "corrigió su reporte",
+    afterCall: "tenía cifras de una llamada sin código, que se reemplazaron",
     void: "tuvo un reporte anulado por dos registradores",
     take: "tiene las cifras que los revisores eligieron entre sus registros",
     adopt: "fue corregido por dos revisores",
