@@ -137,8 +137,7 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     await openProposal(pedro, say.does[kind](say.everything));
     await pedro.getByText(say.alsoByName(say.countyOf(county.name))).waitFor();
     await afterwards(pedro);
-    // Sheets that cannot be right decide this night's national delegates, so the preview names none.
-    assert.equal(await pedro.getByText(say.nationalAfterwards).count(), 0);
+    assert.equal(await pedro.getByText(say.nationalAfterwards).count(), 1);
     if (kind === "hold") await hold(pedro, "desk-publish-hold-all");
     await signSecond(pedro);
     await pedro

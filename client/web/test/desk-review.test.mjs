@@ -243,6 +243,13 @@ test("a correction is checked on both screens, and each reviewer confirms the ru
   await ruth.getByText(`${result.name} was corrected by two reviewers.`).waitFor();
 });
 
+test("a sheet with a broken rule is closed only by a decision", async () => {
+  const rita = await reviewer(0);
+  await openSheet(rita, own);
+  await button(rita, say.accept).waitFor();
+  assert.equal(await button(rita, say.nothingToCorrect).count(), 0);
+});
+
 test("no decision is signed after a report that its first reviewer has not seen", async () => {
   const [rita, ruth] = await Promise.all([0, 1].map(reviewer));
   const { name, attendees } = (await unitSeen(own)).result;

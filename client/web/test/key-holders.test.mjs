@@ -126,7 +126,7 @@ test("reviewers call back chairs without a code, and no card signs a certificati
     await hold(phone, "report-call-without-code");
     night.send("submit", "P-1", [30, 20]);
     assert.match(night.tally("trace P-1"), /The chair changed Bo Best, Votes from 99 to 30/);
-    const board = await open(browser, night.pages, { ignoreHTTPSErrors: true });
+    const board = await open(browser, night.pages, { ignoreHTTPSErrors: true, clock: new Date() });
     await sees(board, "had figures from a call without a code, which were replaced");
     assert.match(night.tally("results"), /0 confirmed, 2 reported once.*\n.*the same on at least 2 of 3 nodes/);
     assert.match(night.tally(`results --nodes ${night.apis[0]}`), /says n1; NOT CONFIRMED/);

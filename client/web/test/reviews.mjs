@@ -22,7 +22,7 @@ export async function openSheet(page, unit) {
   await search.or(opens).first().waitFor();
   if (await search.isVisible()) {
     await search.fill(unit);
-    const { result } = await (await fetch(new URL(`/v1/units/${unit}`, page.url()))).json();
+    const { result } = await page.evaluate(async (path) => (await fetch(path)).json(), `/v1/units/${unit}`);
     await button(page, result.name).click();
   }
   await opens.click();

@@ -261,27 +261,36 @@ async fn compare(
     source: &str,
     downloads: &[ExportFile],
 ) -> (bool, String) {
-    let hashes = |files: &[ExportFile]| {
-        files
-            .iter()
-            .map(|(_, it)| merkle::sha256(it))
-            .collect::<Vec<_>>()
-    };
     let ask = async |channel| {
         let stream = open_stream(connections, channel, request)
             .await?
             .into_inner();
-        Ok(tonic::Response::new(hashes(&read_files(stream).await?)))
+        Ok(tonic::Response::new(contents(&read_files(stream).await?)))
     };
     let size = downloads.first().map_or(0, |(head, _)| head.tree_size);
     if request.local {
         return (false, format!("results at {size} leaves, says {source}"));
     }
-    let expected = hashes(downloads);
-    let agreement =
-        Agreement::count(connections, |channel| ask(channel), |it| it == expected).await;
+    let expected = contents(downloads);
+    let agreement = Agreement::count(connections, ask, |it| it == expected).await;
     let text = format!("results at {size} leaves, {}", agreement.text(source));
     (agreement.is_majority(), text)
+}
+
+/// The files without their times, because each node states when it has made them.
+fn contents(files: &[ExportFile]) -> Vec<String> {
+    let is_time = |part: &&str| {
+        part.trim_end_matches(['"', ',', '\r', '\n'])
+            .parse::<jiff::Timestamp>()
+            .is_ok()
+    };
+    let texts = files.iter().map(|(_, bytes)| {
+        let text = String::from_utf8_lossy(bytes);
+        text.split_inclusive(['"', ',', '\r', '\n'])
+            .filter(|it| !is_time(it))
+            .collect()
+    });
+    texts.collect()
 }
 
 fn single_file(downloads: Vec<ExportFile>) -> Outcome<ExportFile> {
@@ -393,3 +402,19 @@ impl Feed {
 
 /// The largest page that the client reads. A page may list every unit.
 const MAX_PAGE_BYTES: usize = 64 * 1024 * 1024;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn contents_differ_by_a_figure_and_not_by_a_time() {
+        let [first, later, other] = [("00", 7), ("01", 7), ("00", 8)].map(|(second, votes)| {
+            let time = format!("2028-01-31T19:00:{second}Z");
+            let text = format!("Ash,{votes},{time}\r\n{{\"generated\": \"{time}\"}}");
+            contents(&[(v1::ExportHead::default(), text.into_bytes())])
+        });
+        assert_eq!(first, later);
+        assert_ne!(first, other);
+    }
+}

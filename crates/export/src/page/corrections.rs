@@ -25,6 +25,10 @@ const MAX_DIVISIONS: usize = 20;
 pub struct CorrectionLog(Vec<Arc<RecordedChange>>);
 
 #[derive(Debug)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the facts of a `Change`, each by itself"
+)]
 struct RecordedChange {
     leaf: LeafIndex,
     time: u64,
@@ -59,6 +63,10 @@ pub struct Corrections {
 /// A change of a unit that already had figures, or any change after the close.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "fields of a released document"
+)]
 pub struct Change {
     leaf: u64,
     time: u64,
