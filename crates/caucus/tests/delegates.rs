@@ -371,7 +371,16 @@ fn delegates_can_change_is_never_too_sure() {
     let settings = (
         (
             any::<[bool; 4]>(),
-            prop::sample::select(&DelegateRounding::ALL[..]),
+            prop::sample::select(
+                [
+                    DelegateRounding::ALL,
+                    [
+                        DelegateRounding::MostVotes,
+                        DelegateRounding::MostVotesByPart,
+                    ],
+                ]
+                .concat(),
+            ),
         ),
         1..9_u64,
         1..5_u64,

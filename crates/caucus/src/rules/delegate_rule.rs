@@ -43,6 +43,7 @@ crate::words! {
         LargestFraction "largest-fraction",
         /// Shares are rounded up in the order of the votes, until no delegate is left.
         UpFromTop "up-from-top",
+    } + {
         /// The candidate with the most votes in the whole state takes the delegates of every part.
         MostVotes "most-votes",
         /// In each part, the candidate with the most votes there takes its delegates.
