@@ -1,6 +1,6 @@
-//! The connections of one port. Their number is limited. At the limit, the connection that has been idle longest is
-//! closed for a new one. If all connections are busy, the new one is refused. A regular sweep closes connections that
-//! send no call or do not take their response.
+//! The connections of one port. Their number is limited. At the limit, a reader's connection is closed for a new one,
+//! or else the one that has been idle longest. If there is neither, the new one is refused. A regular sweep closes
+//! connections that send no call or do not take their response.
 
 use std::collections::{BTreeMap, HashMap};
 use std::net::{IpAddr, SocketAddr};
@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use futures::task::AtomicWaker;
 
+use super::policy::Class;
 use super::source::Source;
 use crate::process::lock;
 
@@ -60,9 +61,19 @@ struct Activity {
     idle_since: Instant,
     /// Whether there was ever a call.
     has_called: bool,
+    user: User,
     next_id: u64,
     /// Calls in progress.
     calls: BTreeMap<u64, Deadlines>,
+}
+
+/// Who uses a connection, by its calls so far. It only changes to a later variant.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum User {
+    Unknown,
+    Reader,
+    /// A chair, a desk or an administrator.
+    Worker,
 }
 
 /// The times after which the connection of a call is closed.
@@ -101,7 +112,7 @@ impl Connections {
         })
     }
 
-    /// Adds a connection. If there are too many, an idle one is closed.
+    /// Adds a connection. If there are too many, another is closed.
     pub(crate) fn admit(
         self: &Arc<Self>,
         peer: SocketAddr,
@@ -111,9 +122,9 @@ impl Connections {
         let mut table = lock(&self.table);
         let per_source = table.per_source.get(&source).copied().unwrap_or_default();
         if per_source >= self.limits.max_per_source {
-            table.close_idlest(Some(source))?;
+            table.make_room(Some(source))?;
         } else if table.connections.len() >= self.limits.max_total {
-            table.close_idlest(None)?;
+            table.make_room(None)?;
         }
         let id = table.next_id;
         table.next_id = table.next_id.wrapping_add(1);
@@ -124,6 +135,7 @@ impl Connections {
             activity: Mutex::new(Activity {
                 idle_since: now,
                 has_called: false,
+                user: User::Unknown,
                 next_id: 0,
                 calls: BTreeMap::new(),
             }),
@@ -158,14 +170,14 @@ impl Connections {
 }
 
 impl ConnectionTable {
-    /// Closes the connection that has been idle longest. If one source has too many connections, only that source's
+    /// Closes the connection that is least needed. If one source has too many connections, only that source's
     /// connections are considered.
-    fn close_idlest(&mut self, only_source: Option<Source>) -> Result<(), AllBusy> {
+    fn make_room(&mut self, only_source: Option<Source>) -> Result<(), AllBusy> {
         let connections = self.connections.values();
-        let idle = connections
+        let spare = connections
             .filter(|connection| only_source.is_none_or(|source| connection.source == source))
-            .filter_map(|connection| Some((connection.idle_since()?, connection.id)));
-        let (_, id) = idle.min().ok_or(AllBusy)?;
+            .filter_map(|connection| Some((connection.need()?, connection.id)));
+        let (_, id) = spare.min().ok_or(AllBusy)?;
         self.close(id);
         Ok(())
     }
@@ -215,9 +227,28 @@ impl Connection {
         self.waker.register(waker);
     }
 
-    fn idle_since(&self) -> Option<Instant> {
+    /// Notes that the connection has sent a call of this class.
+    pub(crate) fn classify(&self, class: Class) {
+        let user = match class {
+            Class::Page | Class::Probe | Class::Operations => User::Unknown,
+            Class::Read | Class::ResultsStream => User::Reader,
+            Class::Submission(_)
+            | Class::ChairRead
+            | Class::Desk
+            | Class::Photograph
+            | Class::Manifest
+            | Class::Order
+            | Class::Founding => User::Worker,
+        };
+        let mut activity = lock(&self.activity);
+        activity.user = activity.user.max(user);
+    }
+
+    /// Its rank among those that may be closed: idle readers, busy readers, idle others, each the longest idle first.
+    fn need(&self) -> Option<(bool, bool, Instant)> {
         let activity = lock(&self.activity);
-        activity.calls.is_empty().then_some(activity.idle_since)
+        let (is_reader, is_busy) = (activity.user == User::Reader, !activity.calls.is_empty());
+        (is_reader || !is_busy).then_some((!is_reader, is_busy, activity.idle_since))
     }
 
     fn is_expired(&self, limits: &ConnectionLimits, now: Instant) -> bool {
@@ -317,6 +348,23 @@ mod tests {
         let _newcomer = connections.admit(from(9), now).unwrap();
         let all: Vec<&ConnectionEntry> = entries.iter().collect();
         assert_eq!(closing(&all), [false, true, false]);
+    }
+
+    #[test]
+    fn readers_make_room_before_a_chair_who_has_rested_longer() {
+        let (connections, now) = (Connections::new(RULES), Instant::now());
+        let at = |seconds| now + Duration::from_secs(seconds);
+        let [chair, streaming, idle] =
+            [1, 2, 3].map(|it| connections.admit(from(it), at(it.into())).unwrap());
+        chair.connection().classify(Class::ChairRead);
+        for entry in [&chair, &streaming, &idle] {
+            entry.connection().classify(Class::Read);
+        }
+        let _stream = streaming.connection().start_call(None);
+        let _first = connections.admit(from(4), at(4)).unwrap();
+        assert_eq!(closing(&[&chair, &streaming, &idle]), [false, false, true]);
+        let _second = connections.admit(from(5), at(5)).unwrap();
+        assert_eq!(closing(&[&chair, &streaming, &idle]), [false, true, true]);
     }
 
     #[test]

@@ -74,6 +74,7 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     let source = source.map_or(Source::UNKNOWN, |connection| connection.source);
     let deadline = policy.total_timeout;
     let deadline = deadline.and_then(|limit| Instant::now().checked_add(limit));
+    let connection = connection.inspect(|it| it.classify(policy.class));
     let call = connection.map(|connection| connection.start_call(deadline));
     let admitted = if origin.is_some() || port.allows_calling_page(&policy, &request) {
         port.core().admit(&policy, source, request).await
