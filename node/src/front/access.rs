@@ -201,9 +201,13 @@ impl Credential {
             }
             Self::Request(source, note) => {
                 let read_scope = View::new(tables).reach_of(note, core.clock.seconds())?;
-                if let (None, Some(line)) = (&read_scope, note.signatures().first()) {
-                    let reputation = &core.admission.reputation;
-                    reputation.record_failure(*source, line.id, Instant::now());
+                let (reputation, now) = (&core.admission.reputation, Instant::now());
+                match (&read_scope, note.signatures().first()) {
+                    (None, Some(line)) => reputation.record_failure(*source, line.id, now),
+                    (Some(_), Some(line)) if reputation.record_reader(line.id, now) => {
+                        tracing::info!(key = %line.name, "a key reads under the embargo");
+                    }
+                    (Some(_) | None, _) => {}
                 }
                 Ok(read_scope.unwrap_or(Reach::Nothing))
             }

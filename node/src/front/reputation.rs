@@ -23,6 +23,9 @@ const SUSPECT_PERIOD: Duration = Duration::from_mins(1);
 /// How long an authentic note counts for its source, and for its key at that source.
 const PROVEN_PERIOD: Duration = Duration::from_hours(1);
 
+/// A key that reads under an embargo is logged once in this time.
+const READER_LOG_PERIOD: Duration = Duration::from_hours(1);
+
 /// Recent results for sources, and for the keys that notes from a source name. The names of keys are public, so an
 /// invalid signature only affects notes with the same key from the same source. Other callers behind the same address
 /// keep their permits. So does a caller whose own notes there were authentic.
@@ -34,6 +37,7 @@ struct ReputationTables {
     failures: LruCache<(Source, KeyId), Failures>,
     proven_keys: LruCache<(Source, KeyId), Instant>,
     proven_sources: LruCache<Source, Instant>,
+    logged_readers: LruCache<KeyId, Instant>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -48,6 +52,7 @@ impl Default for Reputation {
             failures: LruCache::new(CAPACITY),
             proven_keys: LruCache::new(CAPACITY),
             proven_sources: LruCache::new(CAPACITY),
+            logged_readers: LruCache::new(CAPACITY),
         }))
     }
 }
@@ -57,6 +62,16 @@ fn is_recent(moment: Option<&Instant>, span: Duration, now: Instant) -> bool {
 }
 
 impl Reputation {
+    /// Notes that a key reads under an embargo. Returns whether a line in the journal is due.
+    pub(super) fn record_reader(&self, key: KeyId, now: Instant) -> bool {
+        let readers = &mut lock(&self.0).logged_readers;
+        let is_due = !is_recent(readers.peek(&key), READER_LOG_PERIOD, now);
+        if is_due {
+            readers.put(key, now);
+        }
+        is_due
+    }
+
     /// Whether notes from this source that named this key had invalid signatures lately.
     pub(super) fn is_suspect(&self, source: Source, key: KeyId, now: Instant) -> bool {
         let tables = lock(&self.0);

@@ -110,7 +110,7 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
     let people = [("Rae", DeskRole::Supervisor), ("Mail", DeskRole::Mailbox)];
     let desks = Headquarters::open(&stage.cluster, &people).await.unwrap();
     desks.let_sign(&stage.cluster).await.unwrap();
-    let image = format!("a sheet with {PRECINCT} people").into_bytes();
+    let image = format!("%PDF a sheet with {PRECINCT} people").into_bytes();
     desks
         .photograph(&stage.cluster, secret, "image/jpeg", &image)
         .await
@@ -244,6 +244,12 @@ async fn stream_ends_with_its_key(stage: &Stage) {
 
 async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &Marks) {
     let cluster = &stage.cluster;
+    let log = cluster
+        .process(1, tests::process::NodeProcess::printed)
+        .unwrap();
+    let is_reader =
+        |line: &&str| line.contains("reads under the embargo") && line.contains("reader-1");
+    assert_eq!(log.lines().filter(is_reader).count(), 1);
     assert!(
         metric(stage, 1, "tally_embargo_overdue_seconds")
             .await
