@@ -25,7 +25,7 @@ const PATIENCE: Duration = Duration::from_mins(1);
 /// A unique picture.
 fn picture(number: u8) -> Vec<u8> {
     let blocks = (0..200_u8).map(|block| *sha256(&[number, block]).as_bytes());
-    blocks.flatten().collect()
+    b"%PDF".iter().copied().chain(blocks.flatten()).collect()
 }
 
 /// The data that must be deleted, with descriptions.

@@ -87,7 +87,10 @@ async fn a_photograph_outlives_the_node_that_took_it_in() {
     let people = [("Ana", Role::Operator)];
     let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
-    let image: Vec<u8> = (0..200_000_u32).flat_map(u32::to_be_bytes).collect();
+    let image: Vec<u8> = (0xffd8_ff00_u32..)
+        .take(200_000)
+        .flat_map(u32::to_be_bytes)
+        .collect();
     place
         .photograph(&stage.cluster, &unit, "image/jpeg", &image)
         .await

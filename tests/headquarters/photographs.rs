@@ -14,7 +14,7 @@ use tests::stage::Stage;
 use tonic::Code;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity};
 
-const PICTURE: &[u8] = b"a picture of a sheet";
+const PICTURE: &[u8] = b"\xff\xd8\xffa picture of a sheet";
 
 /// Sends a picture as the chair of the first precinct. Returns the answer.
 async fn sent(stage: &Stage, place: &Headquarters) -> Result<(), String> {
@@ -88,6 +88,16 @@ async fn a_node_takes_from_another_only_what_the_log_has_announced() {
         Err(Code::InvalidArgument)
     );
     assert_eq!(store(PICTURE, PICTURE).await, Ok(()));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_file_that_is_no_picture_is_refused_whatever_type_it_claims() {
+    let stage = Stage::open(2).await.unwrap();
+    let place = Headquarters::open(&stage.cluster, &[]).await.unwrap();
+    let (unit, _) = stage.unit(0).unwrap();
+    let sent = place.photograph(&stage.cluster, &unit, "image/jpeg", b"<html>a page</html>");
+    let why = sent.await.unwrap_err().to_string();
+    assert!(why.contains("not a picture"), "{why}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

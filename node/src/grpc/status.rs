@@ -104,7 +104,9 @@ impl From<ImageError> for Status {
     fn from(error: ImageError) -> Self {
         let text = error.to_string();
         match error {
-            ImageError::Unknown | ImageError::SizeMismatch => Self::invalid_argument(text),
+            ImageError::Unknown | ImageError::SizeMismatch | ImageError::NotAPicture => {
+                Self::invalid_argument(text)
+            }
             ImageError::NoSpace | ImageError::NotWritten => Self::resource_exhausted(text),
             ImageError::Record(error) => error.into(),
             ImageError::Read(error) => error.into(),

@@ -46,6 +46,9 @@ pub(crate) enum ImageError {
     /// It was announced with another size.
     #[error("the image has another size than was announced")]
     SizeMismatch,
+    /// Its first bytes are not those of a picture.
+    #[error("the file is not a picture; send a JPEG or PNG file")]
+    NotAPicture,
     /// The remaining disk space is reserved for reports.
     #[error(
         "this node's disk has no space for photographs, but reports are still accepted. Send it to another node"
@@ -75,6 +78,9 @@ pub(crate) async fn append_part(
     if announced.stored {
         return Ok(UploadState::Stored);
     }
+    if offset == 0 && !part.is_empty() && !is_picture(&part) {
+        return Err(ImageError::NotAPicture);
+    }
     check_space(core)?;
     let append =
         move |images: &HashedFiles| images.append(hash.as_bytes(), announced.bytes, offset, &part);
@@ -86,6 +92,22 @@ pub(crate) async fn append_part(
             Ok(UploadState::Stored)
         }
     }
+}
+
+/// Whether a file begins like one from a camera or a scanner: JPEG, PNG, GIF, BMP, TIFF, PDF, WebP or HEIF.
+fn is_picture(start: &[u8]) -> bool {
+    const SIGNATURES: [&[u8]; 7] = [
+        b"\xff\xd8\xff",
+        b"\x89PNG",
+        b"GIF8",
+        b"BM",
+        b"II*\0",
+        b"MM\0*",
+        b"%PDF",
+    ];
+    SIGNATURES.iter().any(|it| start.starts_with(it))
+        || start.get(8..12) == Some(b"WEBP")
+        || start.get(4..8) == Some(b"ftyp")
 }
 
 /// Reads or writes an image on a thread that may block. The only effect of a disk error is that the image is missing.

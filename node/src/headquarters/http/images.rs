@@ -82,7 +82,7 @@ impl From<ImageError> for Problem {
     fn from(error: ImageError) -> Self {
         match error {
             ImageError::Unknown => Self::not_found(error.to_string()),
-            ImageError::SizeMismatch => {
+            ImageError::SizeMismatch | ImageError::NotAPicture => {
                 Self::new(StatusCode::UNPROCESSABLE_ENTITY, error.to_string())
             }
             ImageError::NoSpace | ImageError::NotWritten => {
