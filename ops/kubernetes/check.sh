@@ -146,6 +146,11 @@ for overlay in overlays/*; do
         set_ready "$namespace" $n True
     done
     check_readiness "$namespace"
+    ports=$(kubectl --namespace "$namespace" get service tally-outside-n3 --output 'jsonpath={.spec.ports[*].port}')
+    if [ "$ports" != "443 7100" ]; then
+        say "$namespace: the second address on the cards has the ports $ports"
+        exit 1
+    fi
     before=$(pods "$namespace")
 
     kubectl kustomize "$overlay" | sed 's,image: registry.example/tally.*,image: registry.example/tally:next,' |

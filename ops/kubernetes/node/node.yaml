@@ -110,4 +110,6 @@ spec:
   selector:
     app.kubernetes.io/name: tally
   ports:
+    - { name: https, port: 443, targetPort: api }
+    # For cards that were printed with this port. A guest network may block it.
     - { name: api, port: 7100 }
