@@ -24,8 +24,9 @@ sed -e "s,^user www-data;,user $(id -un) $(id -gn);," \
     -e "s,^http {,& $temporary," \
     -e "s,192.0.2.1:443,${nodes[0]},; s,192.0.2.2:443,${nodes[1]},; s,192.0.2.3:443,${nodes[2]}," \
     -e "s,/etc/ssl/certs/ca-certificates.crt,${TALLY_CA:?}," \
-    -e "s,proxy_ssl_name n[123].example,proxy_ssl_name localhost,; s,https://report.example,https://${nodes[0]}," \
+    -e "s,proxy_ssl_name n[123].example,proxy_ssl_name localhost," \
+    -e "s,https://n1.example,https://${nodes[0]},; s,https://n2.example,https://${nodes[1]},; s,https://n3.example,https://${nodes[2]}," \
     -e "s,/etc/letsencrypt/.*/fullchain.pem,$election/nodes/n1/api.crt,; s,/etc/letsencrypt/.*/privkey.pem,$election/nodes/n1/api.key," \
-    -e "s,listen 443,listen 127.0.0.1:$port," \
+    -e "s,listen 443,listen 127.0.0.1:$port,; s,listen 80,listen unix:$folder/80.sock," \
     "$(dirname "$0")/../nginx/nginx.conf" >"$folder/nginx.conf"
 PATH=$PATH:/usr/sbin exec nginx -c "$folder/nginx.conf" -e "$folder/error.log" -g 'daemon off;'

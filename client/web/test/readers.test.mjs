@@ -104,6 +104,9 @@ test("the cache passes on no invented query, no header and no page that handles 
   assert.equal((await cache.ask("/v1/submissions", { method: "POST" })).status, 405);
   assert.deepEqual([...new Set(cache.passedOn())], ["/v1/results"]);
   assert.ok(cache.passedOn().length <= 1 + (performance.now() - begun) / 1_000, `${cache.passedOn().length} requests`);
+  const { status, headers } = await cache.ask("/check");
+  assert.equal(status, 302);
+  assert.match(headers.location, /^https:\/\/127\.0\.0\.1:\d+\/check$/);
 });
 
 isolatedTest("a hold removes figures and scans from the cache, and the page outlives the nodes", NGINX, async (t) => {
