@@ -179,6 +179,8 @@ pub struct Publisher {
     pub day: Option<CalendarDay>,
     /// The time zone of the caucuses for times on pages, such as `America/Chicago`. The default is each reader's own.
     pub time_zone: Option<ZoneName>,
+    /// The address for the public, such as `https://results.example`. A statement from `/desk` names it.
+    pub readers: Option<String>,
 }
 
 /// The name of a time zone in the IANA database. Browsers know the zones, so the node only passes on the name.
@@ -263,8 +265,8 @@ pub struct Limits {
     pub reads_in_flight: usize,
     /// Streams of results open at once.
     pub watchers: usize,
-    /// Connections to the API. At the limit, the connection that has been idle longest is closed. Each costs about 50
-    /// KB and a file descriptor.
+    /// Connections to the API. At the limit, a reader's connection is closed, or else the one that has been idle
+    /// longest. Each costs about 50 KB and a file descriptor.
     pub connections: usize,
     /// Log entries that may wait to be applied before reports are refused.
     pub apply_backlog_entries: u64,

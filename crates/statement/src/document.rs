@@ -28,6 +28,8 @@ pub struct Document<'v> {
     pub canvass: Canvass,
     /// Whether a large election gets its table by precinct too.
     pub lists_precincts: bool,
+    /// The address at which people check the statement's code.
+    pub readers: Option<String>,
     /// What has happened since. A recovery after the certification may have lost a later one.
     covered: &'v CoveredLog,
     /// The outcomes at the end of the log, if a correction has overtaken the certification.
@@ -58,6 +60,7 @@ impl<'v> Document<'v> {
             fingerprint: Fingerprint::of(genesis),
             canvass,
             lists_precincts: false,
+            readers: None,
             covered,
             new_outcomes: is_outdated.then_some(&covered.outcomes),
         }))
@@ -191,11 +194,15 @@ impl<'v> Document<'v> {
                 key.name
             )
         });
+        let page = self.readers.as_ref().map_or_else(
+            || "/check on the party's results site".to_owned(),
+            |site| format!("{site}/check"),
+        );
         let blocks = [
             Block::Heading("We certify this result".to_owned()),
             Block::SmallPrint(format!(
                 "The signatures that count are in entry {} of the log. To check that this statement is genuine and still \
-                 current, type {code} at /check on the party's results site, or scan the code there.",
+                 current, type {code} at {page}, or scan the code there.",
                 change.leaf.index
             )),
             Block::Signatures {
@@ -213,7 +220,7 @@ impl<'v> Document<'v> {
              Times are those that the signers state, in the zone {zone}. With the same version of Tally, these commands copy the log, verify every signature and make the \
              same file, until a later record marks it. The party has the address and certificate of its nodes.\n\
              tally log archive COPY --nodes HOST:PORT --ca ca.crt --fingerprint {fingerprint}\n\
-             tally statement --from COPY --fingerprint {fingerprint} --time-zone {zone} --paper {paper}{precincts}",
+             tally statement --from COPY --fingerprint {fingerprint} --time-zone {zone} --paper {paper}{precincts}{readers}",
             self.manifest.header.election,
             client_core::VERSION,
             log.size,
@@ -221,6 +228,11 @@ impl<'v> Document<'v> {
             fingerprint = self.fingerprint,
             zone = zone_name(self.source.zone),
             paper = paper.name(),
+            readers = self
+                .readers
+                .as_ref()
+                .map(|it| format!(" --readers {it}"))
+                .unwrap_or_default(),
             precincts = if self.lists_precincts {
                 " --precincts"
             } else {

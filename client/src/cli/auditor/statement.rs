@@ -16,6 +16,7 @@ use super::canvass::summary_text;
 use super::log::verify::{LogSource, election_of, verify_failure};
 use super::log::{read_leaves, time_zone};
 use crate::cli::shared::args::BundleFlags;
+use crate::cli::shared::card_addresses::ReadersFlag;
 use crate::cli::shared::output::warn;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, names};
@@ -24,7 +25,7 @@ use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, names};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The command verifies the whole log, and prints the result as it was at the latest certification.
-The same version, time zone and paper size give the same bytes from every copy of the log. Without
+The same version, time zone and options give the same bytes from every copy of the log. Without
 a certification, every page says DRAFT.
 
 Exit codes: 1 if a figure, a name, the roster, a withdrawal or an outcome has changed since the
@@ -48,6 +49,8 @@ pub(crate) struct PrintStatement {
     #[arg(long, value_name = "ZONE", value_parser = time_zone::parse)]
     time_zone: Option<TimeZone>,
     #[command(flatten)]
+    readers: ReadersFlag,
+    #[command(flatten)]
     source: LogSource,
 }
 
@@ -61,6 +64,7 @@ impl PrintStatement {
         let mut document =
             document.ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))?;
         document.lists_precincts = self.precincts;
+        document.readers = self.readers.address();
         let statement = document
             .statement(self.paper.into())
             .or_fail(Exit::Failed, READ_ERROR)?;

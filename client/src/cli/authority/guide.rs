@@ -11,7 +11,9 @@ use client_core::chair;
 use jiff::Zoned;
 use pdf::{Guide as GuidePage, Section, banner};
 
-use crate::cli::shared::card_addresses::{ReportTelephoneFlag, SecondPagesFlag, web_address};
+use crate::cli::shared::card_addresses::{
+    ReadersFlag, ReportTelephoneFlag, SecondPagesFlag, web_address,
+};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{BundleFlags, Exit, Facts, OrFail, Outcome, Output, files, time, trust};
 
@@ -34,6 +36,8 @@ pub(crate) struct PrintGuide {
     pages: String,
     #[command(flatten)]
     second_pages: SecondPagesFlag,
+    #[command(flatten)]
+    readers: ReadersFlag,
     #[command(flatten)]
     telephone: ReportTelephoneFlag,
     /// The PDF to write; it must not exist.
@@ -81,7 +85,10 @@ impl PrintGuide {
         let base_url = addresses.first.as_str();
         let guide = GuideInputs {
             election: rules.title().to_owned(),
-            results_url: base_url.to_owned(),
+            results_url: self
+                .readers
+                .address()
+                .unwrap_or_else(|| base_url.to_owned()),
             report_url: chair::address_of(base_url),
             desk_url: format!("{base_url}/desk"),
             telephone: self

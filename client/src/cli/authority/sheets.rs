@@ -11,7 +11,7 @@ use receipt::{Election, Leaf};
 
 use crate::cli::block_on;
 use crate::cli::headquarters::publish;
-use crate::cli::shared::card_addresses::{ReportTelephoneFlag, web_address};
+use crate::cli::shared::card_addresses::{ReadersFlag, ReportTelephoneFlag, web_address};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Progress, ReadKeyFlag,
@@ -47,9 +47,11 @@ pub(crate) struct PrintSheets {
     /// Print this many spares that name no precinct. Without --county or --unit, print only these.
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u16).range(1..=1000))]
     blank: Option<u16>,
-    /// The address of the pages, such as `https://report.example`. The stub tells chairs to check their code there.
+    /// The address of the pages, such as `https://report.example`. Without --readers, the stub names it.
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
     pages: Option<String>,
+    #[command(flatten)]
+    readers: ReadersFlag,
     #[command(flatten)]
     telephone: ReportTelephoneFlag,
     /// The paper size.
@@ -68,8 +70,9 @@ impl PrintSheets {
         let roster = election.latest().roster();
         let units = roster_changes::meeting_units(roster, &self.fetch_leaves(output, &election)?);
         let mut sheets = self.sheets(roster, &units)?;
+        let site_url = self.readers.address().or_else(|| self.pages.clone());
         for sheet in &mut sheets {
-            sheet.site_url = self.pages.as_deref();
+            sheet.site_url = site_url.as_deref();
             sheet.telephone = self
                 .telephone
                 .report_telephone

@@ -101,16 +101,17 @@ impl Cluster {
             ("PAGES", shell::word(&card_addresses.first)),
         ];
         let lines = variables.map(|(name, value)| format!("export TALLY_{name}={value}\n"));
-        // The shell may still have the second address of another election.
-        let second = card_addresses.second.as_ref().map_or_else(
-            || "unset TALLY_SECOND_PAGES\n".to_owned(),
-            |second| format!("export TALLY_SECOND_PAGES={}\n", shell::word(second)),
-        );
-        let telephone = card_addresses.report_telephone.as_ref().map_or_else(
-            || "unset TALLY_REPORT_TELEPHONE\n".to_owned(),
-            |number| format!("export TALLY_REPORT_TELEPHONE={}\n", shell::word(number)),
-        );
-        Ok(lines.concat() + &second + &telephone + &self.lines_for_a_copy())
+        // The shell may still have the values of another election.
+        let optional = [
+            ("SECOND_PAGES", &card_addresses.second),
+            ("READERS", &card_addresses.readers),
+            ("REPORT_TELEPHONE", &card_addresses.report_telephone),
+        ];
+        let optional = optional.map(|(name, value)| match value {
+            Some(value) => format!("export TALLY_{name}={}\n", shell::word(value)),
+            None => format!("unset TALLY_{name}\n"),
+        });
+        Ok(lines.concat() + &optional.concat() + &self.lines_for_a_copy())
     }
 
     /// Bash and zsh say where the file is. Another shell finds it only in the current folder.

@@ -27,11 +27,14 @@ pub(super) fn cards_and_guides(
     output.say("drawing the cards and guides");
     files::make_folder(&folder.path("print"))?;
     let cards = Step::new("key cards").operand(folder.path(keys));
-    let volunteers_guide = Step::new("election guide volunteers");
+    let guide = |command| Step::new(command).options("--readers", &card_addresses.readers);
     for (step, file) in [
         (cards, CHAIRS_CARDS),
-        (Step::new("election guide chairs"), "print/guide-chairs.pdf"),
-        (volunteers_guide, "print/guide-volunteers.pdf"),
+        (guide("election guide chairs"), "print/guide-chairs.pdf"),
+        (
+            guide("election guide volunteers"),
+            "print/guide-volunteers.pdf",
+        ),
     ] {
         folder.remove(file)?;
         step.option("--bundle", folder.path("bundle"))
@@ -71,6 +74,7 @@ pub(super) fn sheets(
             .options("--blank", blank)
             .options("--read-key", read_key)
             .option("--pages", &card_addresses.first)
+            .options("--readers", &card_addresses.readers)
             .options("--report-telephone", &card_addresses.report_telephone)
             .option("--paper", Paper::from(paper).name())
             .option("--out", folder.path(file))

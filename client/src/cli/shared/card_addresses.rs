@@ -1,5 +1,5 @@
 //! The two addresses on cards and guides. A browser may try only one machine behind a name, so a first visit needs a
-//! second name that leads to other machines. Beside them stands the telephone number for reports.
+//! second name that leads to other machines. Beside them stand the public's address and the telephone number for reports.
 
 use caucus::Telephone;
 use clap::Args;
@@ -12,6 +12,8 @@ use super::{Failure, Outcome, args, warn};
 pub(crate) struct CardAddresses {
     pub(crate) first: String,
     pub(crate) second: Option<String>,
+    /// The address that setup passes to each [`ReadersFlag`].
+    pub(crate) readers: Option<String>,
     /// The number that setup passes to each [`ReportTelephoneFlag`].
     pub(crate) report_telephone: Option<String>,
 }
@@ -32,6 +34,25 @@ impl ReportTelephoneFlag {
             .as_ref()
             .or(public)
             .map(Telephone::as_str)
+    }
+}
+
+/// The flag of every command that prints where people check a code.
+#[derive(Debug, Args)]
+pub(crate) struct ReadersFlag {
+    /// The address for the press and the public, such as `https://results.example`. People check their codes there.
+    #[arg(
+        long,
+        env = "TALLY_READERS",
+        hide_env_values = true,
+        value_name = "URL"
+    )]
+    readers: Option<health::Site>,
+}
+
+impl ReadersFlag {
+    pub(crate) fn address(&self) -> Option<String> {
+        self.readers.as_ref().map(ToString::to_string)
     }
 }
 
@@ -73,6 +94,7 @@ impl SecondPagesFlag {
         Ok(CardAddresses {
             first,
             second,
+            readers: None,
             report_telephone: None,
         })
     }

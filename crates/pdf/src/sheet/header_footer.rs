@@ -133,7 +133,7 @@ impl SheetPage<'_> {
         let (address, code) = rest.split_top(14.0);
         canvas.text(Typeface::Plain, SMALL_TYPE, advice, words::STUB);
         let check_text = match self.sheet.site_url {
-            Some(url) => format!("{}/check", url.strip_prefix("https://").unwrap_or(url)),
+            Some(url) => format!("{url}/check"),
             None => words::CHECK_WITHOUT_HOST.to_owned(),
         };
         let telephone = self

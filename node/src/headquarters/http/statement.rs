@@ -39,7 +39,8 @@ pub(crate) async fn certified(
         let zone = core.publication_config.time_zone.as_ref();
         let zone = zone.and_then(|name| TimeZone::get(&name.0).ok());
         let certification = View::new(tables).certification()?;
-        Ok(certification.map(|_| draw(tables, &zone.unwrap_or(TimeZone::UTC), paper)))
+        let readers = core.publication_config.readers.clone();
+        Ok(certification.map(|_| draw(tables, &zone.unwrap_or(TimeZone::UTC), paper, readers)))
     });
     match reading.await? {
         Some(Ok(pdf)) => Ok(response::private(MEDIA_TYPE, pdf)),
@@ -58,10 +59,12 @@ fn draw(
     tables: &impl Tables,
     zone: &TimeZone,
     paper: Paper,
+    readers: Option<String>,
 ) -> Result<Vec<u8>, Box<dyn std::error::Error + Send + Sync>> {
     let log = CoveredLog::read(&View::new(tables))?;
     let state = ledger::state_at(tables, log.size.get().try_into()?)?;
     let view = View::new(&state);
-    let document = Document::read(&view, &log, zone)?.ok_or("the log is empty")?;
+    let mut document = Document::read(&view, &log, zone)?.ok_or("the log is empty")?;
+    document.readers = readers;
     Ok(document.statement(paper)?.to_pdf(paper)?)
 }

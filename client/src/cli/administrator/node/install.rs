@@ -13,6 +13,7 @@ use super::parse_node_id;
 use super::settings::{SLOWEST_ROUND_TRIP_MS, Settings, WitnessAddress};
 use crate::cli::administrator::etc_folder::EtcFolder;
 use crate::cli::shared::args::BundleFlags;
+use crate::cli::shared::card_addresses::ReadersFlag;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::zone_flag::ZoneFlag;
@@ -67,6 +68,8 @@ pub(crate) struct InstallNode {
     #[arg(long = "witness", value_name = "ID=URL", value_parser = WitnessAddress::parse)]
     witnesses: Vec<WitnessAddress>,
     #[command(flatten)]
+    readers: ReadersFlag,
+    #[command(flatten)]
     zone_flag: ZoneFlag,
     /// Another root folder, such as that of a disk image.
     #[arg(long, value_name = "DIR", default_value = "/")]
@@ -111,6 +114,7 @@ impl InstallNode {
             has_passphrase: passphrase.is_some(),
             proxies: &self.proxies,
             witnesses: &self.witnesses,
+            readers: self.readers.address(),
             calendar: self.zone_flag.day_and_zone(manifest.opens),
         };
         let mut files = credentials.into_files();

@@ -52,6 +52,7 @@ pub(super) struct Settings<'s> {
     pub(super) witnesses: &'s [WitnessAddress],
     /// The date and the time zone of the caucuses.
     pub(super) calendar: Option<(String, String)>,
+    pub(super) readers: Option<String>,
 }
 
 impl Settings<'_> {
@@ -98,13 +99,16 @@ impl Settings<'_> {
         format!("[desks]\nnetworks = {networks}")
     }
 
-    /// The date and time zone for published files and pages, or a commented example if none were given.
+    /// The date, the time zone and the address for published files and pages. A commented example stands for the first
+    /// two if they were not given.
     fn publisher_section(&self) -> String {
-        match &self.calendar {
-            Some((day, zone)) => format!("[publisher]\nday = \"{day}\"\ntime_zone = \"{zone}\""),
-            None => "# [publisher]\n# day = \"2028-01-31\"\n# time_zone = \"America/Chicago\""
-                .to_owned(),
-        }
+        let calendar = match &self.calendar {
+            Some((day, zone)) => format!("day = \"{day}\"\ntime_zone = \"{zone}\""),
+            None => "# day = \"2028-01-31\"\n# time_zone = \"America/Chicago\"".to_owned(),
+        };
+        let readers = self.readers.as_deref().map(toml::Value::from);
+        let readers = readers.map(|it| format!("\nreaders = {it}"));
+        format!("[publisher]\n{calendar}{}", readers.unwrap_or_default())
     }
 }
 

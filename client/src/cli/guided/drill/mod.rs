@@ -22,9 +22,9 @@ The drill plays the chairs, and your volunteers work at headquarters. It refuses
 To try it on this computer alone, run `tally rehearse --drill`.
 
 Examples:
-  tally drill plan --chairs sealed/chairs --players players.csv --minutes 60 --out drill
-  tally drill run drill
-  tally drill score drill")]
+  tally drill plan --chairs sealed/chairs --players players.csv --minutes 60 --out plan
+  tally drill run plan
+  tally drill score plan")]
 pub(crate) enum DrillCommand {
     Plan(Box<plan::PlanDrill>),
     Run(run::RunDrill),

@@ -1,4 +1,4 @@
-//! What was decided about a live election besides its roster and rules. It is kept in `setup.toml`.
+//! What was decided about an election besides its roster and rules. It is kept in `setup.toml`.
 
 use std::collections::BTreeSet;
 use std::str::FromStr;
@@ -42,6 +42,11 @@ pub(super) struct Answers {
     /// The first URL on the cards.
     pub(super) pages: String,
     pub(super) second_pages: Option<String>,
+    /// The address for the press and the public.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) readers: Option<String>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_drill: bool,
     /// The number for reports, which stands only on paper.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) report_telephone: Option<String>,
@@ -56,15 +61,17 @@ impl Answers {
         CardAddresses {
             first: self.pages.clone(),
             second: self.second_pages.clone(),
+            readers: self.readers.clone(),
             report_telephone: self.report_telephone.clone(),
         }
     }
 
-    /// Whether the other answers differ at most in the machines' host names, which nothing signed or printed has.
+    /// Whether the other answers differ at most in the machines' and the public's names, which are on no card.
     pub(super) fn has_same_manifest(&self, other: &Self) -> bool {
         let without_hosts = |it: &Self| Self {
             machines: vec![String::new(); it.machines.len()],
             spare: it.spare.as_ref().map(|_| String::new()),
+            readers: None,
             ..it.clone()
         };
         without_hosts(self) == without_hosts(other)
@@ -77,11 +84,11 @@ impl Answers {
             .collect()
     }
 
-    /// An address on the cards that names another port than 443.
+    /// An address that names another port than 443.
     pub(super) fn page_with_port(&self) -> Option<&String> {
         let has_port =
             |address: &&String| reqwest::Url::parse(address).is_ok_and(|it| it.port().is_some());
-        self.page_addresses().find(has_port)
+        self.page_addresses().chain(&self.readers).find(has_port)
     }
 
     pub(super) fn page_addresses(&self) -> impl Iterator<Item = &String> {

@@ -44,6 +44,7 @@ struct MachineMarker {
     /// The addresses on the cards. Earlier releases wrote none.
     #[serde(default)]
     pages: Vec<String>,
+    readers: Option<String>,
 }
 
 /// A node or the spare.
@@ -191,7 +192,7 @@ impl SetupRun<'_> {
         dir.write("ca.crt", &ca.pair().certificate)
     }
 
-    /// Gives the machines whose host names were corrected after signing new certificates, and saves the names.
+    /// Gives the machines whose host names were corrected after signing new certificates, and saves all names.
     pub(super) fn rename_machines(&self) -> Outcome<()> {
         let saved: Answers = self.folder.read_toml(ANSWERS_FILE)?;
         let machines = self
@@ -201,7 +202,7 @@ impl SetupRun<'_> {
             .filter(|(it, old_host)| it.host != *old_host)
             .collect();
         if renamed.is_empty() {
-            return Ok(());
+            return self.folder.write_toml(ANSWERS_FILE, &self.answers);
         }
         for (machine, old_host) in &renamed {
             if self.is_installed(&machine.id, machine.is_spare)? {
@@ -283,6 +284,7 @@ impl SetupRun<'_> {
             time_zone: self.answers.time_zone.clone(),
             fingerprint: fingerprint.to_string(),
             pages: self.answers.page_addresses().cloned().collect(),
+            readers: self.answers.readers.clone(),
         };
         dir.write_toml(MARKER_FILE, &marker)
     }
@@ -352,6 +354,7 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
         time_zone,
         fingerprint,
         pages,
+        readers,
     } = dir.read_toml(MARKER_FILE)?;
     output.say(&format!("this folder is for the machine {host}"));
     page_files::warn_if_missing();
@@ -369,6 +372,7 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
             .option("--host", &host)
             .option("--time-zone", time_zone)
             .options("--page", pages)
+            .options("--readers", readers)
             .options("--from", [keys.path(), dir.root()])
             .option("--bundle", dir.path("bundle"))
             .option("--fingerprint", &fingerprint)

@@ -295,11 +295,16 @@ pub(super) fn plan_text(answers: &Answers, origin: &str) -> String {
         closes,
         ..
     } = answers;
+    let kind = if answers.is_drill {
+        "rehearsal"
+    } else {
+        "live"
+    };
     format!(
         r#"# Until the manifest is signed, `tally election setup` writes this file from setup.toml.
 election = "{election}"
 origin = "{origin}"
-kind = "live"
+kind = "{kind}"
 opens = "{opens}"
 closes = "{closes}"
 threshold = {MIN_SIGNERS}

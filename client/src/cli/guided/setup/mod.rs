@@ -1,4 +1,4 @@
-//! `tally election setup`: leads through the steps of a live election.
+//! `tally election setup`: leads through the steps of a live election, or of a drill on its machines.
 //!
 //! ```text
 //! list ─► answers ─► holders' keys ─► machines' keys ─► manifest ─► signatures ─► cards ─► machines ─► start
@@ -48,12 +48,13 @@ to do that person's or machine's part. Holders' keys are encrypted with their pa
 With your user on the machines, it checks and installs them through `ssh`: firewall, node,
 certificate, backups and alerts. Each later run completes the machines, and says whether all is READY.
 It never restarts a node. In scripts, --yes also signs without a question, accepts the terms of
-Let's Encrypt, sends the test alert, and freezes the build on the eve.
+Let's Encrypt, deletes a drill on the machines, sends the test alert, and freezes the build on the eve.
 
 Examples:
   tally election setup precincts.xlsx
   tally election setup rehearsal
   tally election setup rehearsal --embargo --first-results '9:00 PM'
+  tally election setup rehearsal --drill
   tally election setup live
   tally election setup live --hand-in /media/stick/public-cleo-marsh.txt
   tally election setup live --ssh-user admin
@@ -62,8 +63,13 @@ pub(crate) struct Setup {
     /// A list of precincts, the folder of a rehearsal, or a folder that this command wrote.
     #[arg(value_name = "LIST|DIR")]
     source: PathBuf,
-    /// The folder of the election.
-    #[arg(long, value_name = "DIR", default_value = "live")]
+    /// The folder of the election; `drill` for a drill.
+    #[arg(
+        long,
+        value_name = "DIR",
+        default_value = "live",
+        default_value_if("drill", "true", "drill")
+    )]
     out: PathBuf,
     /// The public keys or signatures of a holder who works on another computer. Repeat it for each file.
     #[arg(long, value_name = "FILE")]
@@ -107,7 +113,8 @@ impl Setup {
             folder,
             answers,
         };
-        let is_after_opening = run.folder.is_done(CLUSTER_START_STEP) && run.has_opened();
+        let is_after_opening =
+            !run.answers.is_drill && run.folder.is_done(CLUSTER_START_STEP) && run.has_opened();
         let next = run.advance().map_err(|it| run.with_resume_hint(it))?;
         if is_after_opening {
             next.show_after_opening(output)
@@ -175,7 +182,9 @@ impl SetupRun<'_> {
             )?;
             self.keep_canary_key()
         })?;
-        self.folder.remove(CHAIRS_KEYS)?;
+        if !self.answers.is_drill {
+            self.folder.remove(CHAIRS_KEYS)?;
+        }
         self.print_sheets()?;
         self.start()
     }
@@ -185,13 +194,15 @@ impl SetupRun<'_> {
         questions::opening_time(&self.answers).is_ok_and(|(opens, _)| opens <= now)
     }
 
-    /// Sheets have no secret, so they are drawn again if they are missing or the bundle has a further amendment.
+    /// Sheets have no secret, so they are drawn again if they are missing or their content has changed.
     fn print_sheets(&self) -> Outcome<()> {
         let folder = &self.folder;
         if !folder.has(print::SHEETS_PDF) {
             folder.mark_undone("sheets")?;
         }
-        folder.run_if_changed("sheets", &folder.list("bundle").join(" "), || {
+        let inputs =
+            folder.list("bundle").join(" ") + self.answers.readers.as_deref().unwrap_or_default();
+        folder.run_if_changed("sheets", &inputs, || {
             let (card_addresses, paper) = (self.answers.addresses(), self.answers.paper);
             print::sheets(self.output, folder, None, None, &card_addresses, paper)
         })
@@ -225,5 +236,5 @@ impl SetupRun<'_> {
 /// The step that ends the start of the cluster, by making headquarters' cards.
 const CLUSTER_START_STEP: &str = "headquarters";
 
-/// The chairs' keys are on the disk only until their cards are drawn.
+/// The chairs' keys are on the disk only until their cards are drawn. A drill signs with them.
 const CHAIRS_KEYS: &str = "sealed/chairs";

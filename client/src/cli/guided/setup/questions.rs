@@ -38,6 +38,13 @@ pub(super) struct AnswerOptions {
     /// machine can keep chairs from opening the page.
     #[arg(long, value_name = "URL")]
     second_pages: Option<String>,
+    /// The address for the press and the public, such as `https://results.example.org`. It leads to every node, or to a
+    /// cache.
+    #[arg(long, value_name = "URL")]
+    readers: Option<String>,
+    /// Set up a drill: nothing counts, the chairs' keys are kept, and the next election replaces it on the machines.
+    #[arg(long)]
+    drill: bool,
     /// The telephone number for reports. It stands only on cards, sheets and guides, so that strangers cannot jam it.
     #[arg(long, value_name = "NUMBER")]
     report_telephone: Option<String>,
@@ -65,7 +72,7 @@ impl AnswerOptions {
             (self.opens.is_none(), "--opens '2028-01-31 7:00 PM'"),
             (
                 self.pages.is_none(),
-                "--pages https://report.example.org --second-pages https://report2.example.org",
+                "--pages https://report.example.org --second-pages https://report2.example.org --readers https://results.example.org",
             ),
             (
                 self.machines.is_none(),
@@ -97,12 +104,14 @@ impl AnswerOptions {
         };
         let question = "Short name of the election, such as straw-poll-2028";
         let election = preset(&self.election, |it| it.election.clone());
-        let election = ask_or_parse(election, question, parse_name)?;
+        let is_drill = self.drill || previous.is_some_and(|it| it.is_drill);
+        let election = ask_or_parse(election, question, |text| parse_name(text, is_drill))?;
         let question = "Time zone of the caucuses, such as America/Chicago";
         let zone_name = preset(&self.time_zone, |it| it.time_zone.clone());
         let zone = ask_or_parse(zone_name, question, parse_zone)?;
         let [opens, closes] = self.hours(&zone, previous)?;
         let (pages, second_pages) = self.addresses(output, previous)?;
+        let readers = self.readers(previous, [Some(&pages), second_pages.as_ref()])?;
         let question = "Host names of the three or five machines, separated by commas";
         let machines = preset(&self.machines, |it| it.machines.join(","));
         let machines = ask_or_parse(machines, question, parse_hosts)?;
@@ -121,6 +130,8 @@ impl AnswerOptions {
             closes,
             pages,
             second_pages,
+            readers,
+            is_drill,
             paper: paper.unwrap_or(PaperSize::Letter),
             machines,
             spare,
@@ -161,8 +172,23 @@ impl AnswerOptions {
             .or_else(|| previous?.second_pages.clone())
             .or_else(|| is_given.then(String::new));
         let question = "Second address, for when a machine behind the first is dead, such as report2.example.org";
-        let second = ask_or_parse(preset, question, |text| second_address(text, &first))?;
+        let second = ask_or_parse(preset, question, |text| further_address(text, [&first]))?;
         Ok((first, second))
+    }
+
+    /// A script that gives the cards' address is not asked.
+    fn readers(
+        &self,
+        previous: Option<&Answers>,
+        cards: [Option<&String>; 2],
+    ) -> Outcome<Option<String>> {
+        let preset = (self.readers.clone())
+            .or_else(|| previous?.readers.clone())
+            .or_else(|| (previous.is_some() || self.pages.is_some()).then(String::new));
+        let question = "Address for the press and the public, which leads to all machines, such as results.example.org";
+        ask_or_parse(preset, question, |text| {
+            further_address(text, cards.into_iter().flatten())
+        })
     }
 
     /// The beginning and the end, each with its distance from UTC.
@@ -228,6 +254,13 @@ pub(super) fn summary(answers: &Answers) -> Facts {
         .with("hours", hours.ok())
         .with("pages", &answers.pages)
         .with("second_pages", second_pages)
+        .with(
+            "readers",
+            answers
+                .readers
+                .as_deref()
+                .unwrap_or("none; add it with --readers URL"),
+        )
         .with("report_telephone", &answers.report_telephone)
         .with("machines", &answers.machines)
         .with("spare", &answers.spare)
@@ -265,8 +298,12 @@ fn default_end(opens: UnixSeconds) -> UnixSeconds {
     UnixSeconds::new(opens.get().saturating_add(DEFAULT_NIGHT_SECONDS))
 }
 
-fn parse_name(text: &str) -> Result<String, String> {
-    let name = text::words(text).join("-");
+/// A drill has a name of its own, so that neither a person nor a page takes its cards for the election's.
+fn parse_name(text: &str, is_drill: bool) -> Result<String, String> {
+    let mut name = text::words(text).join("-");
+    if is_drill && !name.is_empty() && !name.contains("drill") {
+        name += "-drill";
+    }
     if name == "rehearsal" {
         return Err("this election will count, so give it another name".to_owned());
     }
@@ -288,14 +325,18 @@ fn parse_address(text: &str) -> Result<String, String> {
     Ok(address.origin().ascii_serialization())
 }
 
-fn second_address(text: &str, first: &str) -> Result<Option<String>, String> {
-    let second = (!text.is_empty())
+fn further_address<'a>(
+    text: &str,
+    taken: impl IntoIterator<Item = &'a String>,
+) -> Result<Option<String>, String> {
+    let address = (!text.is_empty())
         .then(|| parse_address(text))
         .transpose()?;
-    if second.as_deref().and_then(host_of) == host_of(first) {
-        return Err("the second address needs a name of its own".to_owned());
+    let host = address.as_deref().and_then(host_of);
+    if taken.into_iter().any(|it| host_of(it) == host) {
+        return Err("each address needs a name of its own".to_owned());
     }
-    Ok(second)
+    Ok(address)
 }
 
 /// A log's name should be unique, so it begins with the party's host name if that fits.

@@ -1,6 +1,7 @@
 //! The steps after the signatures: waits for the machines, starts the cluster, and makes headquarters' cards.
 
 use admin::members::View;
+use client_core::shell;
 use receipt::Fingerprint;
 use receipt::leaf::Role;
 
@@ -213,6 +214,15 @@ impl SetupRun<'_> {
             print = self.folder.quoted("print"),
             lists = self.folder.quoted(LISTS_FILE),
         );
+        let text = if self.answers.is_drill {
+            format!(
+                include_str!("before_the_drill.txt"),
+                print = self.folder.quoted("print"),
+                folder = shell::path(self.folder.root())
+            )
+        } else {
+            text
+        };
         let lines = advice.lines().chain(text.lines());
         NextStep {
             state,
