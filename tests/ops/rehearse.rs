@@ -146,10 +146,20 @@ async fn quick_start_leads_to_receipts_and_continues_after_a_stop() {
 }
 
 #[tokio::test]
-async fn a_frozen_node_blocks_no_page_and_the_health_page_names_it() {
+async fn without_n1_only_first_visits_at_the_first_address_fail() {
     let laptop = Laptop::new();
     let rehearsal = laptop.rehearse("");
     let signal = |name| laptop.run(0, &format!("kill -{name} $(cat rehearsal/nodes/n1/pid)"));
+    let opens = || {
+        ["pages", "second_pages", "readers"].map(|link| {
+            let address = rehearsal.welcome[link].as_str().unwrap();
+            let mut curl = laptop.shell(&format!(
+                "curl -fso /dev/null --noproxy '*' {address}/report"
+            ));
+            curl.status().unwrap().success()
+        })
+    };
+    assert_eq!(opens(), [true; 3]);
     let wait_for = |link: &str, path: &str, text: &str| {
         let address = rehearsal.welcome[link].as_str().unwrap();
         format!(
@@ -163,11 +173,10 @@ async fn a_frozen_node_blocks_no_page_and_the_health_page_names_it() {
     signal("STOP");
     let mut waiting = laptop.shell("timeout 60 sh -c \"$WAITS\"");
     let status = waiting.env("WAITS", script.join("\n")).status().unwrap();
-    let health = rehearsal.welcome["health"].as_str().unwrap();
-    let page = laptop.run(0, &format!("curl -s --noproxy '*' {health}"));
-    signal("CONT");
-    assert!(!page.contains("does not open"), "{page}");
+    let while_frozen = opens();
+    signal("KILL");
     assert!(status.success(), "{status}");
+    assert_eq!([while_frozen, opens()], [[false, true, true]; 2]);
 }
 
 #[tokio::test]

@@ -12,12 +12,17 @@ use crate::cli::shared::{Exit, OrFail, Outcome, files, listener};
 /// Watches the rehearsal and serves the page until the runtime ends.
 pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy) -> Outcome<()> {
     let network = rehearsal.cluster().network()?;
-    let CardAddresses { first, second, .. } = proxy.addresses_on_cards();
+    let CardAddresses {
+        first,
+        second,
+        readers,
+        ..
+    } = proxy.addresses_on_cards();
     let monitor = Monitor::new(Targets {
         ca_pem: files::read(network.ca_file()?)?,
         nodes: network.nodes.clone(),
         card_sites: [first.parse().ok(), second.and_then(|it| it.parse().ok())],
-        results_site: first.parse().ok(),
+        results_site: readers.and_then(|it| it.parse().ok()),
         backups: None,
     });
     let monitor = monitor.or_fail(Exit::Failed, "cannot start the health page")?;

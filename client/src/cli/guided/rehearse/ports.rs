@@ -26,9 +26,9 @@ impl Ports {
         NodePlan::on_loopback(NODE_COUNT, self.0).unwrap_or_default()
     }
 
-    /// The two addresses that browsers open. Each leads to any node that runs.
-    pub(super) fn proxy_addresses(self) -> [SocketAddr; 2] {
-        [self.at_offset(3), self.at_offset(13)]
+    /// The addresses that browsers open: the two on the cards, and the public's.
+    pub(super) fn proxy_addresses(self) -> [SocketAddr; 3] {
+        [self.at_offset(3), self.at_offset(13), self.at_offset(5)]
     }
 
     /// The address of the health page.

@@ -1,5 +1,8 @@
-//! The two addresses of a rehearsal's pages. Each forwards a connection unchanged to a node that answers, so the nodes
-//! listen only on loopback. A page from here knows no other node, so this module also ends the connections to a frozen one.
+//! The addresses of a rehearsal's pages. Each forwards a connection unchanged, so the nodes listen only on loopback.
+//!
+//! As on the night, the cards' first address has its pages only from n1, the second from n2, and the public's from any
+//! node. On the night an open page calls the other nodes itself. A page from here knows none, so its calls go to any
+//! node that answers, and the connections to a frozen one are ended.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
@@ -26,6 +29,9 @@ const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 const PROBE_INTERVAL: Duration = Duration::from_millis(500);
 const FROZEN_AFTER: Duration = Duration::from_secs(2);
 
+/// The addresses on the cards come first.
+const CARD_ADDRESSES: usize = 2;
+
 const LAN_ADVICE: &str =
     "join the phones' network, or give this computer's address there with --lan-address ADDRESS";
 
@@ -48,7 +54,8 @@ pub(super) fn lan_address() -> Outcome<Ipv4Addr> {
 /// The listeners for browsers.
 #[derive(Debug)]
 pub(super) struct Proxy {
-    listeners: Vec<TcpListener>,
+    /// Each with the index of the one node that serves its pages, if there is one.
+    listeners: Vec<(TcpListener, Option<usize>)>,
     ports: Ports,
     lan: Option<Ipv4Addr>,
 }
@@ -61,11 +68,12 @@ impl Proxy {
                 .or_fail(Exit::Usage, format!("cannot listen on {address}"))
         };
         let mut listeners = Vec::new();
-        for address in ports.proxy_addresses() {
-            listeners.push(listen(address).await?);
+        for (index, address) in ports.proxy_addresses().into_iter().enumerate() {
+            let page_node = (index < CARD_ADDRESSES).then_some(index);
+            listeners.push((listen(address).await?, page_node));
             if let Some(lan) = lan {
                 let listener = listen((lan, address.port()).into()).await;
-                listeners.push(listener.advise(LAN_ADVICE)?);
+                listeners.push((listener.advise(LAN_ADVICE)?, page_node));
             }
         }
         Ok(Self {
@@ -81,10 +89,12 @@ impl Proxy {
 
     pub(super) fn addresses_on_cards(&self) -> CardAddresses {
         let addresses = self.ports.proxy_addresses();
-        let [first, second] = addresses.map(|it| format!("http://{}", self.public_address(it)));
+        let [first, second, readers] =
+            addresses.map(|it| format!("http://{}", self.public_address(it)));
         CardAddresses {
             first,
             second: Some(second),
+            readers: Some(readers),
             report_telephone: None,
         }
     }
@@ -101,12 +111,13 @@ impl Proxy {
             is_frozen: watch::Sender::new(false),
         });
         let nodes: Vec<Backend> = nodes.collect();
-        let accepted = self.listeners.into_iter().map(|listener| {
-            Box::pin(unfold(listener, async |listener| {
-                Some((accept(&listener).await, listener))
+        let accepted = self.listeners.into_iter().map(|(listener, page_node)| {
+            Box::pin(unfold(listener, move |listener| async move {
+                Some(((accept(&listener).await, page_node), listener))
             }))
         });
-        let forward = async |caller| drop(forward_one(caller, &nodes).await);
+        let forward =
+            async |(caller, page_node)| drop(forward_one(caller, page_node, &nodes).await);
         let forwarding = select_all(accepted).for_each_concurrent(MAX_CONNECTIONS, forward);
         tokio::join!(forwarding, join_all(nodes.iter().map(Backend::watch)));
     }
@@ -142,8 +153,17 @@ async fn accept(listener: &TcpListener) -> TcpStream {
     }
 }
 
-async fn forward_one(mut caller: TcpStream, nodes: &[Backend]) -> io::Result<()> {
-    for node in nodes.iter().filter(|node| !*node.is_frozen.borrow()) {
+async fn forward_one(
+    mut caller: TcpStream,
+    page_node: Option<usize>,
+    nodes: &[Backend],
+) -> io::Result<()> {
+    let own_node = page_node.and_then(|index| nodes.get(index));
+    let candidates = own_node.into_iter().map(|it| (it, true));
+    for (node, serves_pages) in candidates.chain(nodes.iter().map(|it| (it, own_node.is_none()))) {
+        if *node.is_frozen.borrow() || !serves_pages && !is_call(&caller).await? {
+            continue;
+        }
         let socket = socket_for(caller.peer_addr()?.ip())?;
         let Ok(mut stream) = socket.connect(node.address).await else {
             continue;
@@ -157,6 +177,13 @@ async fn forward_one(mut caller: TcpStream, nodes: &[Backend]) -> io::Result<()>
         };
     }
     Ok(())
+}
+
+/// Whether the connection begins with a call of the API, and not with a request for a page.
+async fn is_call(caller: &TcpStream) -> io::Result<bool> {
+    let mut start = [0; 16];
+    tokio::time::timeout(FROZEN_AFTER, caller.peek(&mut start)).await??;
+    Ok(start.windows(5).any(|it| it == b" /v1/"))
 }
 
 /// Nodes limit each calling address, so each phone gets its own loopback address where the system has them.

@@ -21,6 +21,8 @@ struct Welcome {
     fingerprint: String,
     pages: String,
     second_pages: Option<String>,
+    /// The address for the public.
+    readers: String,
     health: String,
     /// The first page of the manual, if it is on this computer.
     manual: Option<String>,
@@ -58,6 +60,7 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: M
     let CardAddresses {
         first: pages,
         second,
+        readers,
         ..
     } = proxy.addresses_on_cards();
     let fingerprint = rehearsal.cluster().fingerprint;
@@ -80,6 +83,7 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: M
         later_cards: reissued.iter().map(ToString::to_string).collect(),
         pages,
         second_pages: second,
+        readers: readers.unwrap_or_default(),
         health: format!("http://{health}/"),
         manual: installed_docs::manual_index().map(|page| page.display().to_string()),
     };
@@ -148,7 +152,7 @@ impl Welcome {
         format!(
             include_str!("welcome-drill.txt"),
             title = rehearsal.election.latest().rules().title(),
-            pages = self.pages,
+            readers = self.readers,
             health = self.health,
             desks = self.desks(),
             folder = shell::path(rehearsal.folder.root().components().as_path()),
@@ -187,7 +191,7 @@ impl Welcome {
             chair = self.chair,
             secretary = self.secretary,
             desks = self.desks(),
-            pages = self.pages,
+            readers = self.readers,
             health = self.health,
             phones = phones,
             manual = self.manual(),
