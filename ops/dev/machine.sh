@@ -6,7 +6,7 @@ set -euo pipefail
 packages=(systemd systemd-sysv dbus udev iproute2 iputils-ping procps curl ca-certificates adduser libstdc++6
     openssh-server openssh-client sudo)
 # For `apt-get install` on the machines.
-downloads=(prometheus prometheus-alertmanager haproxy chrony nftables poppler-utils certbot pebble nginx-light)
+downloads=(prometheus prometheus-alertmanager haproxy chrony nftables poppler-utils certbot pebble nginx-light ufw)
 
 # Runs on the machine. Root's key opens every other machine as the user admin. As in cloud images, root cannot log in.
 administrator='

@@ -1,4 +1,4 @@
-//! Follows `docs/drill.md` on the machines of `docs/by-hand.md`, with 1,765 precincts, and switches the leader off.
+//! Follows `docs/drill.md` with 1,765 precincts, and switches the leader off. Then the election replaces the drill.
 
 use std::time::Duration;
 
@@ -6,28 +6,25 @@ use serde_json::Value;
 use testkit::{Night, Scale};
 use tests::figures::Figures;
 
-use crate::guide::{BY_HAND, follow, install_by_hand, run};
+use crate::guide::{OPERATIONS, follow, run};
 use crate::machine::{Machine, wait_until};
-use crate::party::Party;
+use crate::party::{ANSWERS, Party, without_prompts};
 
 const PAGE: &str = include_str!("../../docs/drill.md");
 
-/// Installs a rehearsal with a full roster, which replaces the guide's three precincts.
-fn install(party: &Party) {
+/// Writes the files of a rehearsal with a full roster.
+fn rehearse(party: &Party) {
     let desk = &party.desk;
     let night = Night::generate(1, &Scale::iowa_2020()).with_invented_names();
     let roster = lists::import::with_canary(&night.roster, lists::import::Night::Iowa2020).unwrap();
     // These machines leave out the packages that `tally` recommends.
-    desk.run("apt-get install --yes -qq poppler-utils; mkdir ours");
-    desk.write("ours/roster.txt", &roster.to_string());
-    desk.write("ours/rules.txt", &night.rules.to_string());
-    desk.write("ours/staff.csv", &lists::import::staff(12));
+    desk.run("apt-get install --yes -qq poppler-utils; mkdir rehearsal");
+    desk.write("rehearsal/roster.txt", &roster.to_string());
+    desk.write("rehearsal/rules.txt", &night.rules.to_string());
     desk.write(
         "players.csv",
         "Name,Phone\nAna,515 555 0101\nBen,515 555 0102\n",
     );
-    let page = BY_HAND.replace("cat > election.toml", "cp ours/* .\ncat > election.toml");
-    install_by_hand(party, &page);
 }
 
 /// Waits for the line of `tally drill run` that has these words.
@@ -48,22 +45,22 @@ fn line_with(desk: &Machine, words: &str) -> String {
 #[test]
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
-    let mut party = Party::rent();
-    install(&party);
+    let mut party = Party::rent_from_providers();
+    rehearse(&party);
     let desk = &party.desk;
-    let page = PAGE
-        .replace(" --key=", " --yes --key=")
+    let page = without_prompts(PAGE)
+        .replace("players.csv", "~/players.csv")
         .replace("--minutes 60", "--minutes 4")
         .replace(
-            "drill run drill",
-            "drill run drill > output 2>&1 < /dev/null &",
+            "drill run plan",
+            "drill run plan > ~/output 2>&1 < /dev/null &",
         );
     follow(desk, "desk", &page, |section| {
         section.starts_with(['1', '2', '3'])
     });
     run(
         desk,
-        &line_with(desk, "headquarters chairs").replace("REGISTRAR", "registrar-1"),
+        &line_with(desk, "headquarters chairs").replace("REGISTRAR", "holders/ana/registrar"),
     );
 
     let cue = line_with(desk, "Switch off the leading node");
@@ -79,12 +76,12 @@ fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
         "{}",
         run(
             desk,
-            "cat output; tally drill score drill | tail --lines 30"
+            "cat ~/output; tally drill score plan | tail --lines 30"
         )
     );
 
     let score: Value =
-        serde_json::from_str(&run(desk, "tally drill score drill --json || test $? = 1")).unwrap();
+        serde_json::from_str(&run(desk, "tally drill score plan --json || test $? = 1")).unwrap();
     let number = |path: &str| score.pointer(path).unwrap().as_u64().unwrap();
     assert_eq!(
         [&score["system"], &score["headquarters"]],
@@ -105,4 +102,49 @@ fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
             Duration::from_millis(number("/receipt_longest_ms")),
         )
         .print();
+    party.machines.insert(leader, party.host.boot(leader));
+    the_election_replaces_the_drill(&party);
+}
+
+fn the_election_replaces_the_drill(party: &Party) {
+    run(&party.desk, "cd ~");
+    let output = party.install();
+    assert!(
+        output.contains("A drill runs on n1, n2, n3") && output.contains("NOT READY: 6 of 8"),
+        "{output}"
+    );
+    assert!(party.get_receipt() < 100);
+    for machine in party.machines.values() {
+        machine.run("test ! -e /etc/letsencrypt/archive/tally/cert2.pem; ! grep --recursive poll-drill /etc/tally");
+    }
+
+    // Nothing in the drill's folder, and no further drill, changes the election.
+    let state = || {
+        let script = "find /etc/tally -type f -exec sha256sum {} +; pgrep tally";
+        party
+            .machines
+            .values()
+            .map(|it| it.run(script))
+            .collect::<String>()
+    };
+    let before = state();
+    run(&party.desk, "cd ~/drill; . ./tally.env");
+    let (_, output) = party.try_setup(".");
+    assert!(
+        output.contains("n1: it serves another election"),
+        "{output}"
+    );
+    follow(
+        &party.desk,
+        "desk",
+        &OPERATIONS.replace("\ndone", " || true\ndone"),
+        |section| section == "Remove everything",
+    );
+    run(&party.desk, "cd ~");
+    let (code, output) = party.try_setup(&format!("precincts.csv --night vote --candidate Ash --candidate Elm {ANSWERS} --ssh-user admin --drill --out second"));
+    assert!(
+        code == Some(5) && output.contains("it serves another election"),
+        "{output}"
+    );
+    assert_eq!(state(), before);
 }

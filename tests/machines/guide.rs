@@ -9,7 +9,7 @@ use crate::machine::{Machine, wait_until};
 use crate::party::Party;
 
 pub(crate) const BY_HAND: &str = include_str!("../../docs/by-hand.md");
-const OPERATIONS: &str = include_str!("../../docs/operations.md");
+pub(crate) const OPERATIONS: &str = include_str!("../../docs/operations.md");
 
 /// The longest time until the health page shows a change.
 const ALERT: Duration = Duration::from_mins(2);
@@ -88,11 +88,15 @@ fn health_page_shows(monitor: &Machine, parts: &[&str]) {
     assert!(wait_until(ALERT, is_shown), "{}", page());
 }
 
-/// Follows the numbered steps of a page like `by-hand.md`.
-pub(crate) fn install_by_hand(party: &Party, page: &str) -> usize {
-    follow(&party.desk, "desk", page, |section| {
-        section.starts_with(|first: char| first.is_ascii_digit())
-    })
+/// Follows the numbered steps of `by-hand.md`. A small election stands in for the key holders' work.
+fn install_by_hand(party: &Party) -> usize {
+    let election = format!("```sh desk\n{}```\n\n## 5.", include_str!("election.sh"));
+    follow(
+        &party.desk,
+        "desk",
+        &BY_HAND.replace("## 5.", &election),
+        |section| section.starts_with(|first: char| first.is_ascii_digit()),
+    )
 }
 
 #[test]
@@ -100,7 +104,7 @@ pub(crate) fn install_by_hand(party: &Party, page: &str) -> usize {
 fn bare_machines_become_a_cluster_by_hand_and_bare_again() {
     let mut party = Party::rent();
     let started = Instant::now();
-    let blocks = install_by_hand(&party, BY_HAND);
+    let blocks = install_by_hand(&party);
     Figures::of("from bare machines to a cluster, by hand")
         .time("installed", started.elapsed())
         .count("blocks_pasted", blocks)
@@ -120,12 +124,17 @@ fn bare_machines_become_a_cluster_by_hand_and_bare_again() {
     );
     party.machines.insert("n2", party.host.boot("n2"));
 
+    remove_everything(&party);
+}
+
+pub(crate) fn remove_everything(party: &Party) {
     follow(&party.desk, "desk", OPERATIONS, |section| {
         section == "Remove everything"
     });
     for machine in party.machines.values() {
-        let left = machine
-            .try_run("pgrep tally || true; nft list tables; ls -d /etc/tally* /var/lib/tally*");
+        let left = machine.try_run(
+            "pgrep 'tally|nginx' || true; nft list tables | grep tally; ls -d /etc/tally* /var/lib/tally*",
+        );
         assert_eq!(String::from_utf8_lossy(&left.stdout), "");
     }
 }

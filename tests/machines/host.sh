@@ -24,8 +24,11 @@ identify() {
 10.32.0.14 n4.example n4
 10.32.0.15 desk.example desk
 10.32.0.16 outside.example outside acme.example ntfy.sh
-10.32.0.17 results.example results
+10.32.0.17 cache.example cache
 10.32.0.18 n5.example n5
+10.32.0.11 results.example
+10.32.0.12 results.example
+10.32.0.13 results.example
 END
     address=$(awk -v name="$name" '$3 == name { print $1 }' "$etc/hosts")
     printf '[Match]\nName=host0\n[Network]\nAddress=%s/24\nIPv6AcceptRA=no\n' "$address" >"$etc/systemd/network/10-host0.network"

@@ -58,8 +58,8 @@ impl Host {
         Self { process, folder }
     }
 
-    /// Boots a machine, `n1` to `n5`, `desk`, `outside` or `results`, from the bare root file system. A machine whose power was cut keeps its
-    /// disk.
+    /// Boots a machine, `n1` to `n5`, `desk`, `outside` or `cache`, from the bare root file system. A machine whose power
+    /// was cut keeps its disk.
     pub(crate) fn boot(&self, name: &'static str) -> Machine {
         self.order("boot", name);
         let folder = self.folder.join(name);
@@ -120,6 +120,24 @@ impl Machine {
             .args(["bash", "-eu", "-o", "pipefail", "-c", &script])
             .output()
             .unwrap()
+    }
+
+    /// A command of this computer that uses the machine's network, with a name server on its loopback.
+    pub(crate) fn with_network(&self, program: &str) -> Command {
+        self.write("resolv.conf", "nameserver 127.0.0.1\n");
+        let first = self.first_process().unwrap().as_raw_nonzero().to_string();
+        let resolver = self.folder.join("changes/root/resolv.conf");
+        let mut command = Command::new("nsenter");
+        command
+            .args([
+                "--target", &first, "--net", "unshare", "--mount", "sh", "-c",
+            ])
+            .arg(r#"mount --bind "$0" /etc/resolv.conf && exec "$@""#)
+            .arg(resolver)
+            .arg(program)
+            .env_clear()
+            .envs(std::env::vars().filter(|(name, _)| ["PATH", "HOME"].contains(&name.as_str())));
+        command
     }
 
     /// Copies a file of this computer to `path` on the machine. Relative paths start in the administrator's home, where

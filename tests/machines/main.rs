@@ -18,6 +18,10 @@ mod party;
 #[cfg(test)]
 mod proxy;
 #[cfg(test)]
+mod public_name;
+#[cfg(test)]
+mod recovery;
+#[cfg(test)]
 #[path = "../cluster/released_node.rs"]
 #[expect(dead_code, reason = "only the newest release is needed here")]
 mod released_node;

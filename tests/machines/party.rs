@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use client_core::clock::{Clock as _, SystemClock};
 use headquarters::{ChairRequest, Wish, text_to_sign};
 use note::SignedNote;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::guide::{RESUME, follow, run};
 use crate::internet::Internet;
@@ -19,7 +19,7 @@ export CREDENTIALS_DIRECTORY=~/typed";
 
 /// Stands in for the answers at the terminal. The night is tomorrow.
 pub(crate) const ANSWERS: &str = "--election poll --time-zone America/Chicago \
-    --opens \"$(date --date tomorrow --iso-8601=seconds)\" --pages report.example --second-pages report2.example \
+    --opens \"$(date --date tomorrow --iso-8601=seconds)\" --pages report.example --second-pages report2.example --readers results.example \
     --machines n1.example,n2.example,n3.example --spare n4.example --holder Ana --holder Ben --holder Cleo";
 
 pub(crate) const PRECINCTS: &str = "County,Precinct\nAlder,Library\nBirchwood,Library\n";
@@ -36,6 +36,16 @@ pub(crate) const WATCHERS: [&str; 2] = ["n3", "n2"];
 /// The volunteer's network lets only these ports out.
 const FIREWALL: &str = "apt-get install --yes -qq nftables
 nft 'table inet home { chain out { type filter hook output priority 0; oif host0 ct state new tcp dport != { 22, 80, 443 } reject; }; }'";
+
+/// A provider's image, in which the volunteer has opened the ports of `docs/install.md`.
+const UFW: &str = "apt-get install --yes -qq ufw
+for port in 22 80 443 7101 7102; do ufw allow $port/tcp; done
+ufw --force enable";
+
+/// The machine keeps the address of its name, and calls from another.
+const RESERVED_ADDRESS: &str = "sed --in-place 's,^Address=.*,Address=10.32.0.13/32\\nAddress=10.32.0.23/24,' /etc/systemd/network/10-host0.network
+networkctl reload
+timeout 20 sh -c 'until ip route get 10.32.0.11 2>&1 | grep -q \"src 10.32.0.23\"; do sleep 0.1; done'";
 
 /// The fields are dropped in this order, and the host ends all machines.
 pub(crate) struct Party {
@@ -81,6 +91,14 @@ impl Party {
             internet,
             host,
         }
+    }
+
+    /// As `rent`, but n1 has `ufw`, and n3 has a reserved address.
+    pub(crate) fn rent_from_providers() -> Self {
+        let party = Self::rent();
+        party.machines["n1"].run(UFW);
+        party.machines["n3"].run(RESERVED_ADDRESS);
+        party
     }
 
     /// Runs setup with these words. Returns its exit code and all that it has printed.
@@ -131,8 +149,15 @@ impl Party {
         self.host.destroy(self.machines.remove(name).unwrap());
     }
 
-    pub(crate) fn get_receipt(&self) {
-        run(&self.desk, "tally canary --key canary.key --reports 1");
+    /// Returns the index of its leaf.
+    pub(crate) fn get_receipt(&self) -> u64 {
+        let sent = run(
+            &self.desk,
+            "tally canary --key canary.key --reports 1 --json",
+        );
+        serde_json::from_str::<Value>(&sent).unwrap()["leaf_index"]
+            .as_u64()
+            .unwrap()
     }
 
     /// Gives each chair a new card, whose page reports that she has practised.

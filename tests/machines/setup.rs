@@ -4,21 +4,28 @@ use std::time::{Duration, Instant};
 
 use tests::figures::Figures;
 
-use crate::guide::{NEXT_RELEASE, RESUME, follow, run};
+use crate::guide::{NEXT_RELEASE, OPERATIONS, RESUME, follow, remove_everything, run};
 use crate::machine::wait_until;
 use crate::package;
 use crate::party::{ANSWERS, FROM_LIST, NODES, Party, WATCHERS, without_prompts};
+use crate::public_name::{certificate_at, first_visit, receipt_code, renew, without_power};
+use crate::recovery::RECOVERY;
 
-const OPERATIONS: &str = include_str!("../../docs/operations.md");
 const READERS: &str = include_str!("../../docs/readers.md");
-const RECOVERY: &str = include_str!("../../docs/recovery.md");
+
+const UNMET_DEPENDENCY: &str = "mkdir -p newer/DEBIAN
+dpkg-deb --field tally_1.deb | sed 's/^Depends: .*/Depends: adduser, libc6 (>= 99)/' > newer/DEBIAN/control
+dpkg-deb --build newer";
 
 const PATIENCE: Duration = Duration::from_mins(3);
 
 #[test]
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn setup_gets_past_faults_and_kills_to_ready_and_any_machine_may_die() {
-    let mut party = Party::rent();
+    let mut party = Party::rent_from_providers();
+    party.machines["n2"].run(
+        "printf 'Port 22\\nPort 2222\\n' > /etc/ssh/sshd_config.d/port.conf; systemctl restart ssh",
+    );
     all_faults_are_named_and_nothing_changes(&party);
     let started = Instant::now();
     setup_is_killed_after_each_machine(&party);
@@ -27,6 +34,7 @@ fn setup_gets_past_faults_and_kills_to_ready_and_any_machine_may_die() {
         .time("ready", started.elapsed())
         .print();
     strangers_need_only_the_public_authority(&party);
+    all_else_is_closed(&party);
     for name in NODES {
         a_power_cut_brings_a_receipt_and_an_alert(&mut party, name);
     }
@@ -36,12 +44,18 @@ fn setup_gets_past_faults_and_kills_to_ready_and_any_machine_may_die() {
 fn all_faults_are_named_and_nothing_changes(party: &Party) {
     let closed = "nft 'table inet provider { chain in { type filter hook input priority 0; tcp dport 80 drop; }; }'";
     party.machines["n3"].run(&format!("apt-get install --yes -qq nftables; {closed}"));
+    party.machines["n1"].run("ufw delete allow 7101/tcp");
+    party.desk.run(UNMET_DEPENDENCY);
     party.edit_names("s/ report2.example//; $a 2001:db8::99 n1.example");
-    let (code, output) = party.try_setup(&format!("{FROM_LIST} {ANSWERS} --ssh-user admin"));
+    let (code, output) = party.try_setup(&format!(
+        "{FROM_LIST} {ANSWERS} --ssh-user admin --package newer.deb"
+    ));
     assert_eq!(code, Some(5));
     for fault in [
         "report2.example leads nowhere; set this record in the DNS: report2.example CNAME n2.example",
         "n3: port 80 is closed",
+        "n1: port 7101 is closed to n2.example (no answer); run `sudo ufw allow 7101/tcp` there",
+        "n2: apt cannot install what the package needs (libc6 (>= 99)",
         "n1: n1.example has the AAAA record 2001:db8::99",
     ] {
         assert!(output.contains(fault), "{output}");
@@ -50,6 +64,8 @@ fn all_faults_are_named_and_nothing_changes(party: &Party) {
         machine.run("! test -e /etc/tally && ! dpkg --status tally 2>/dev/null");
     }
     party.machines["n3"].run("nft delete table inet provider");
+    party.machines["n1"].run("ufw allow 7101/tcp");
+    party.desk.run("rm live/tally.deb");
     party.edit_names("s/n2.example n2/& report2.example/; /2001:db8/d");
 }
 
@@ -61,11 +77,21 @@ fn setup_is_killed_after_each_machine(party: &Party) {
             &format!(
                 ": > output; {setup} > output 2>&1 &
                 while kill -0 $! && ! grep --quiet '✓ {name}' output; do sleep 0.1; done
-                sleep 1; kill -KILL $!; wait || true; cat output"
+                sleep 1; kill -KILL $! || true; wait || true; cat output"
             ),
         );
         assert!(output.contains(&format!("✓ {name}")), "{output}");
     }
+    // This firewall lets the first check pass, and blocks the path that is installed.
+    party.machines["n2"].run("nft 'table inet own { chain in { type filter hook input priority 0; tcp dport 7100 drop; }; }'");
+    let (code, output) = party.try_setup("live");
+    assert!(
+        code == Some(5)
+            && output.contains("n2: port 443 is closed")
+            && output.contains("allow 7100"),
+        "{output}"
+    );
+    party.machines["n2"].run("nft delete table inet own");
     let output = party.setup("live");
     assert!(output.contains("NOT READY: 6 of 8"), "{output}");
     run(
@@ -96,16 +122,59 @@ fn strangers_need_only_the_public_authority(party: &Party) {
         "{status}"
     );
     party.desk.run("tally results --nodes report.example:443");
+    for node in NODES {
+        certificate_at(party, node, "results.example");
+    }
+    for name in ["results", "report2"] {
+        let redirect = party.internet.open(&format!(
+            "--output /dev/null --write-out '%{{redirect_url}}' http://{name}.example/check"
+        ));
+        assert_eq!(redirect, format!("https://{name}.example/check"));
+    }
+}
+
+fn all_else_is_closed(party: &Party) {
+    let (n2, n3) = (&party.machines["n2"], &party.machines["n3"]);
+    n2.run("systemd-run systemd-socket-activate --listen 3000 --accept true; sleep 1; : <>/dev/tcp/127.0.0.1/3000");
+    let is_open = |port: u16| {
+        let connect = format!("timeout 1 bash -c ': <>/dev/tcp/n2.example/{port}'");
+        party.internet.outside.try_run(&connect).status.success()
+    };
+    assert_eq!([2222, 3000].map(is_open), [true, false]);
+    for service in ["canary", "backup"] {
+        let readable = n3.run(&format!(
+            "nsenter --mount --target $(systemctl show -P MainPID tally-{service}) setpriv --reuid tally --regid tally --clear-groups \
+             find /etc/tally /var/lib/tally /run/tally-{service} -type f -readable 2>/dev/null || true"
+        ));
+        assert!(
+            readable.contains("trusted.crt") && !readable.contains("n3"),
+            "{readable}"
+        );
+    }
+    // A machine answers for the others only under the public name.
+    n3.run("mkdir -p /var/www/html/.well-known/acme-challenge; echo n3 > /var/www/html/.well-known/acme-challenge/token");
+    for (name, status) in [("results", "200"), ("report", "404")] {
+        let ask = format!(
+            "curl --silent --output /dev/null --write-out '%{{http_code}}' --connect-to ::n1.example: http://{name}.example/.well-known/acme-challenge/token"
+        );
+        assert_eq!(party.internet.outside.run(&ask), status);
+    }
 }
 
 fn a_power_cut_brings_a_receipt_and_an_alert(party: &mut Party, name: &'static str) {
     party.internet.forget_alerts();
-    party.machines.remove(name).unwrap().cut_power();
-    party.get_receipt();
-    party
-        .internet
-        .alert_with(&["firing", &format!("{name}.example does not answer")]);
-    let machine = party.host.boot(name);
+    let code = receipt_code(party);
+    without_power(party, name, |party| {
+        party.get_receipt();
+        let visit = first_visit(party, "chromium", name, &code).unwrap();
+        Figures::of("a first visit to the public name without its first machine")
+            .time(name, visit)
+            .print();
+        party
+            .internet
+            .alert_with(&["firing", &format!("{name}.example does not answer")]);
+    });
+    let machine = &party.machines[name];
     let is_healthy = || {
         party
             .desk
@@ -119,15 +188,7 @@ fn a_power_cut_brings_a_receipt_and_an_alert(party: &mut Party, name: &'static s
             "! timeout 1 bash -c ': <>/dev/tcp/{name}.example/{port}'"
         ));
     }
-    let served = || {
-        party.internet.open(&format!(
-            "--write-out '%{{certs}}' --output /dev/null https://{name}.example/livez"
-        ))
-    };
-    let before = served();
-    machine.run("systemctl is-active certbot.timer; certbot renew --force-renewal --no-random-sleep-on-renew");
-    assert!(wait_until(PATIENCE, || served() != before));
-    party.machines.insert(name, machine);
+    renew(party, name, "results.example");
 }
 
 fn a_restore_of_all_machines_is_noticed(party: &Party) {
@@ -159,16 +220,28 @@ fn the_manual_brings_in_the_spare_and_upgrades() {
     let mut party = Party::rent();
     party.install();
     party.become_ready(WATCHERS);
-    let cache = party.internet.rent(&party.host, "results");
+    party.edit_names("s/^.* results.example/10.32.0.17 results.example/");
+    let cache = party.internet.rent(&party.host, "cache");
+    cache.run("sed --in-place 's/^.* results.example/10.32.0.17 results.example/' /etc/hosts");
     package::install(&cache);
     follow(&cache, "cache", READERS, |_| true);
+    cache.run("certbot renew --force-renewal --no-random-sleep-on-renew");
 
     party.destroy("n1");
+    for _ in NODES {
+        assert!(
+            party
+                .internet
+                .open("--location https://results.example/check")
+                .contains("/assets/")
+        );
+    }
     party.add_machine("n4");
     party.desk.run("echo 10.32.0.14 n4.example >> /etc/hosts");
     party.follow(RECOVERY, |section| section == "With a spare");
-    party.edit_names("s/n1 report.example/n1/; s/10.32.0.14 n4.example.*/& report.example/");
+    party.edit_names("s/^.* results.example/10.32.0.17 results.example/; s/n1 report.example/n1/; s/10.32.0.14 n4.example.*/& report.example/");
     party.expect_ready(".");
+    party.machines["n2"].run("test ! -e /etc/letsencrypt/live/tally-public");
     assert!(
         party
             .internet
@@ -193,42 +266,6 @@ fn the_manual_brings_in_the_spare_and_upgrades() {
         let version = machine.run("dpkg-query --show --showformat '${Version}' tally");
         assert!(version.contains("+9"), "{version}");
     }
-}
-
-#[test]
-#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
-fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
-    let mut party = Party::rent();
-    party.install();
-    party.destroy("n1");
-    party.add_machine("n5");
-    party.follow(RECOVERY, |section| section == "Without a spare");
-    assert!(run(&party.desk, "tally status").contains("n5.example:443"));
-
-    for name in ["n2", "n3", "n5"] {
-        party.destroy(name);
-        party.add_machine(name);
-    }
-    party.edit_names("s/n1 report.example/n1/; s/n5.example n5/& report.example/");
-    let output = party.setup(".");
-    assert!(output.contains("n2: its node's files are gone"), "{output}");
-    party.machines["n2"].run("! test -e /etc/tally");
-    party.follow(RECOVERY, |section| {
-        section.starts_with(|first: char| first.is_ascii_digit())
-    });
-    party.get_receipt();
-    let output = party.setup(".");
-    assert!(!output.contains("a recent backup"), "{output}");
-    assert!(
-        output.contains("it has kept all since its recovery"),
-        "{output}"
-    );
-    assert!(
-        party
-            .internet
-            .open("https://report.example/report")
-            .contains("/assets/")
-    );
 }
 
 #[test]
@@ -275,8 +312,10 @@ fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
 
 #[test]
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
-fn a_fourth_machine_watches_and_the_desks_are_closed() {
-    let mut party = Party::rent();
+fn a_fourth_machine_watches_the_desks_are_closed_and_all_is_removed() {
+    let mut party = Party::rent_from_providers();
+    party.add_machine("n4");
+    party.desk.run("echo 10.32.0.14 n4.example >> /etc/hosts");
     party.add_machine("n5");
     party.setup(&format!(
         "{FROM_LIST} {ANSWERS} --ssh-user admin --monitor n5.example --desk-network 192.0.2.0/24"
@@ -287,4 +326,6 @@ fn a_fourth_machine_watches_and_the_desks_are_closed() {
     party.machines["n3"].run("test ! -e /etc/tally/canary.env");
     let desk = "curl --silent --cacert public.crt --output /dev/null --write-out '%{http_code}' https://report.example/desk";
     assert_eq!(party.internet.outside.run(desk), "403");
+    party.machines["n4"].run("test -e /etc/tally/n4/log.key");
+    remove_everything(&party);
 }

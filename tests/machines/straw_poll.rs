@@ -12,7 +12,7 @@ const PAGE: &str = include_str!("../../docs/election.md");
 const NO_PAGES: &str = "has no pages";
 
 /// Puts the file `tally-node` into the desk's package, with an earlier version. Today's package is kept.
-const EARLIER_PACKAGE: &str = "mv tally_1.deb today.deb
+pub(crate) const EARLIER_PACKAGE: &str = "mv tally_1.deb today.deb
 dpkg-deb --raw-extract today.deb earlier
 install tally-node earlier/usr/bin
 sed --in-place 's/^Version: .*/Version: 1.0/' earlier/DEBIAN/control
@@ -55,7 +55,15 @@ fn setup_leads_from_a_rehearsal_to_the_statement() {
     follow(&party.desk, "desk", &page, |section| {
         section.starts_with(['6', '7', '8', '9'])
     });
-    run(&party.desk, "test -s statement.pdf");
+    party.desk.run("apt-get install --yes -qq poppler-utils");
+    for paper in ["statement", "print/sheets", "print/guide-chairs"] {
+        run(
+            &party.desk,
+            &format!(
+                "pdftotext {paper}.pdf - | grep --fixed-strings https://results.example/check"
+            ),
+        );
+    }
     let results = run(&party.desk, "tally results");
     assert!(results.contains("0 of 3 precincts reported"), "{results}");
     assert!(run(&party.desk, "cat results.csv").contains("Jo Parke"));
@@ -72,7 +80,8 @@ fn install_by_printed_lines(party: &Party) {
     let answer = run(
         &party.desk,
         &without_prompts(&format!(
-            "tally election setup {FROM_LIST} {ANSWERS} --json"
+            "tally election setup {FROM_LIST} {} --no-safeguards --json",
+            ANSWERS.replace("--readers results.example", "")
         )),
     );
     let answer: Value = serde_json::from_str(&answer).unwrap();

@@ -13,6 +13,7 @@ use client_core::clock::timestamp;
 use receipt::{ElectionKind, Fingerprint};
 use serde_json::{Value, json};
 
+pub(crate) use self::keep::unused_name;
 use crate::cli::auditor::log::source::temporary_folder;
 use crate::cli::auditor::log::verify::{VerifiedLog, verify_folder};
 use crate::cli::block_on;
@@ -138,7 +139,7 @@ impl VerifyBackup {
 }
 
 /// Unpacks a backup into a temporary folder and verifies it.
-pub(super) fn verify_file(file: &Path, trust: &BundleFlags) -> Outcome<(Inventory, VerifiedLog)> {
+pub(crate) fn verify_file(file: &Path, trust: &BundleFlags) -> Outcome<(Inventory, VerifiedLog)> {
     let temporary = temporary_folder()?;
     let inventory = read_backup(file, Keep::Passing(temporary.path()))?;
     let log = verify_unpacked(file, &inventory, temporary.path(), trust)?;

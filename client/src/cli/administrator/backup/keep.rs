@@ -109,7 +109,7 @@ fn backup_name(now: UnixSeconds) -> String {
 }
 
 /// The name for a new backup. If the clock was set back, the name may exist; then the next free second is used.
-fn unused_name(folder: &Path, now: UnixSeconds) -> String {
+pub(crate) fn unused_name(folder: &Path, now: UnixSeconds) -> String {
     let names =
         (0..3_600).map(|seconds| backup_name(UnixSeconds::new(now.get().saturating_add(seconds))));
     let mut unused = names.filter(|name| !folder.join(name).exists());

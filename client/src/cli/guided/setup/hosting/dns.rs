@@ -1,6 +1,9 @@
-//! Checks the DNS. Each name must lead to one machine, because only that machine can prove it to Let's Encrypt.
+//! Checks the DNS. A machine's name and a name on the cards lead to one machine, and the public name to every node.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, ToSocketAddrs as _};
+
+/// Such a proxy answers with addresses of its own, which the list of records does not show.
+const PROXY_ADVICE: &str = "if your DNS provider proxies this name, choose \"DNS only\"";
 
 /// A name with its addresses.
 #[derive(Debug, Clone)]
@@ -39,6 +42,11 @@ impl DnsName {
         }
     }
 
+    pub(super) fn addresses(&self) -> impl Iterator<Item = IpAddr> {
+        let ipv4 = self.ipv4.iter().copied().map(IpAddr::from);
+        ipv4.chain(self.ipv6.iter().copied().map(IpAddr::from))
+    }
+
     /// Its only IPv4 address.
     pub(super) fn address(&self) -> Option<Ipv4Addr> {
         self.ipv4.first().copied().filter(|_| self.ipv4.len() == 1)
@@ -61,7 +69,7 @@ impl DnsName {
             )),
             1 => None,
             _ => Some(format!(
-                "{name} leads to several machines; keep only one of its A records"
+                "{name} leads to several machines; keep only one of its A records; {PROXY_ADVICE}"
             )),
         }
     }
@@ -110,12 +118,46 @@ pub(super) fn card_name_faults(card_names: &[DnsName], servers: &[PageServer<'_>
             }
         };
         let target = unused.next().map_or("ANOTHER-NODE", |it| &it.name.text);
-        faults.push(format!(
-            "{name} {fault}; set this record in the DNS: {name} CNAME {target}",
-            name = card_name.text
-        ));
+        let name = &card_name.text;
+        let mut fault =
+            format!("{name} {fault}; set this record in the DNS: {name} CNAME {target}");
+        if server.is_none() && !card_name.ipv4.is_empty() {
+            fault.extend(["; ", PROXY_ADVICE]);
+        }
+        faults.push(fault);
     }
     faults
+}
+
+/// The records of the public name that must change. A name that leads to no node belongs to a cache.
+pub(super) fn public_name_faults(public: &DnsName, servers: &[PageServer<'_>]) -> Vec<String> {
+    let name = &public.text;
+    let nodes = servers
+        .iter()
+        .filter_map(|it| Some((it, it.name.address()?)));
+    if !public.ipv4.is_empty() && nodes.clone().all(|(_, it)| !public.ipv4.contains(&it)) {
+        return Vec::new();
+    }
+    let live_nodes =
+        nodes.filter_map(|(node, address)| Some((node, address, node.ipv6_addresses?)));
+    let is_live = |address: &IpAddr| {
+        live_nodes
+            .clone()
+            .any(|(_, ipv4, ipv6)| *address == ipv4 || ipv6.iter().any(|it| address == it))
+    };
+    let surplus = public.addresses().filter(|it| !is_live(it)).map(|address| {
+        format!("{name} leads to {address}, where no node's machine answers; unless one returns soon, delete that record in the DNS")
+    });
+    let missing = live_nodes
+        .clone()
+        .filter(|(_, it, _)| !public.ipv4.contains(it));
+    let missing = missing.map(|(node, address, _)| {
+        format!(
+            "{name} does not lead to {}; add this record to the DNS: {name} A {address}",
+            node.name.text
+        )
+    });
+    surplus.chain(missing).collect()
 }
 
 #[cfg(test)]
@@ -132,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn page_faults_names_a_free_machine_that_answers() {
+    fn faults_of_names_give_the_record_to_change() {
         let hosts = [1, 2, 3].map(|n| name(&format!("n{n}"), &format!("192.0.2.{n}")));
         let own_ipv6 = ["2001:db8::3".parse().unwrap()];
         let addresses = [Some(&[][..]), None, Some(&own_ipv6[..])];
@@ -161,6 +203,29 @@ mod tests {
             assert!(
                 faults.starts_with(expected) && faults.is_empty() == expected.is_empty(),
                 "{faults}"
+            );
+        }
+        for (public, expected) in [
+            ("192.0.2.1 192.0.2.3 2001:db8::3", &[][..]),
+            ("192.0.2.9", &[]),
+            ("", &["p A 192.0.2.1", "p A 192.0.2.3"]),
+            (
+                "192.0.2.1 192.0.2.2",
+                &["p leads to 192.0.2.2", "p A 192.0.2.3"],
+            ),
+            (
+                "192.0.2.1 192.0.2.3 2001:db8::9",
+                &["p leads to 2001:db8::9"],
+            ),
+        ] {
+            let faults = public_name_faults(&name("p", public), &servers);
+            assert_eq!(faults.len(), expected.len(), "{faults:?}");
+            assert!(
+                faults
+                    .iter()
+                    .zip(expected)
+                    .all(|(fault, it)| fault.contains(it)),
+                "{faults:?}"
             );
         }
     }

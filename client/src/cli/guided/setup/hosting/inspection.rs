@@ -1,27 +1,13 @@
 //! Looks at all machines, and lists all their faults at once. It changes nothing.
 
-use std::net::{SocketAddr, TcpStream};
-use std::time::Duration;
-
 use client_core::clock::{Clock as _, SystemClock};
 
 use super::dns::{DnsName, PageServer, card_name_faults};
 use super::machine_facts::{MachineFacts, Requirements};
+use super::ports::{self, Phase};
 use super::settings::{HostingSettings, Package};
 use super::ssh::{Prober, Ssh, SshError};
-use crate::cli::administrator::node::settings::SLOWEST_ROUND_TRIP_MS;
 use crate::cli::shared::Output;
-
-/// The ports for certbot and for phones.
-const PUBLIC_PORTS: [u16; 2] = [80, 443];
-
-/// The ports for consensus and for metrics.
-const PRIVATE_PORTS: [u16; 2] = [7101, 7102];
-
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
-
-/// A round trip is the shortest of so many, because a busy machine adds its own delay.
-const PING_COUNT: usize = 5;
 
 /// A machine of the cluster.
 pub(super) struct Server {
@@ -32,6 +18,9 @@ pub(super) struct Server {
     pub(super) name: DnsName,
     /// `None` until it has answered.
     pub(super) session: Option<(Ssh, MachineFacts)>,
+    pub(super) has_other_election: bool,
+    /// Whether this run has prepared it.
+    pub(super) is_prepared: bool,
     pub(super) faults: Vec<String>,
 }
 
@@ -43,6 +32,8 @@ impl Server {
             is_required,
             name,
             session: None,
+            has_other_election: false,
+            is_prepared: false,
             faults: Vec::new(),
         }
     }
@@ -59,12 +50,14 @@ impl Server {
         self.session.as_ref().map(|(_, facts)| facts)
     }
 
-    /// Whether it has answered, and lacks its node or its firewall.
+    /// Whether it has answered, and lacks this election's node or its firewall.
     pub(super) fn is_new(&self) -> bool {
         let id = self.id.as_ref();
         let lacks_node = |it: &MachineFacts| id.is_some_and(|id| !it.installed_nodes.contains(id));
-        self.facts()
-            .is_some_and(|it| !it.has_firewall || lacks_node(it))
+        self.has_other_election
+            || self
+                .facts()
+                .is_some_and(|it| !it.has_firewall || lacks_node(it))
     }
 }
 
@@ -72,7 +65,7 @@ impl Server {
 pub(super) struct Inspection {
     pub(super) servers: Vec<Server>,
     pub(super) card_names: Vec<DnsName>,
-    /// The slowest between two machines, as far as one of them is bare.
+    /// The slowest between two machines.
     pub(super) round_trip_ms: u64,
 }
 
@@ -80,7 +73,7 @@ pub(super) struct Inspection {
 pub(super) struct Inspector<'s> {
     pub(super) hosting: &'s HostingSettings,
     pub(super) package: &'s Package,
-    pub(super) fingerprint: &'s str,
+    pub(super) genesis: merkle::Hash,
     pub(super) output: Output,
 }
 
@@ -90,6 +83,7 @@ impl Inspector<'_> {
         mut servers: Vec<Server>,
         card_names: Vec<DnsName>,
     ) -> Inspection {
+        let arguments = self.arguments(&servers);
         let mut probers: Vec<Option<Prober>> = Vec::new();
         let mut names: Vec<DnsName> = Vec::new();
         for server in &mut servers {
@@ -103,21 +97,13 @@ impl Inspector<'_> {
             let fault = server.name.fault_as_host().or(duplicate);
             server.faults.extend(fault);
             names.push(server.name.clone());
-            let prober = server.faults.is_empty().then(|| self.inspect(server));
+            let prober = server
+                .faults
+                .is_empty()
+                .then(|| self.inspect(server, &arguments));
             probers.push(prober.flatten());
         }
-        let mut round_trip_ms = 0;
-        for (index, server) in servers.iter_mut().enumerate() {
-            check_public_ports(server);
-            for (other, (prober, source)) in probers.iter_mut().zip(&names).enumerate() {
-                if other != index
-                    && let Some(prober) = prober
-                {
-                    let measured = check_private_ports(server, prober, source);
-                    round_trip_ms = round_trip_ms.max(measured.unwrap_or_default());
-                }
-            }
-        }
+        let round_trip_ms = ports::check(&mut servers, probers, Phase::BeforeInstall);
         Inspection {
             servers,
             card_names,
@@ -125,10 +111,32 @@ impl Inspector<'_> {
         }
     }
 
-    fn inspect(&self, server: &mut Server) -> Option<Prober> {
+    /// Tries the ports of the nodes that this run has prepared, now with their firewalls.
+    pub(super) fn check_installed(&self, servers: &mut [Server]) {
+        let arguments = self.arguments(servers);
+        let probers = servers.iter_mut().map(|server| {
+            let (ssh, facts) = server.session.as_mut().filter(|_| server.is_prepared)?;
+            let (text, prober) = ssh.inspect(&arguments).ok()?;
+            (*facts, server.has_other_election) = (toml::from_str(&text).ok()?, false);
+            Some(prober)
+        });
+        let probers = probers.collect();
+        ports::check(servers, probers, Phase::AfterInstall);
+    }
+
+    fn arguments(&self, servers: &[Server]) -> Vec<String> {
+        let addresses = servers.iter().flat_map(|it| it.name.addresses());
+        let package = [&self.package.version, &self.package.depends].into_iter();
+        package
+            .cloned()
+            .chain(addresses.map(|it| it.to_string()))
+            .collect()
+    }
+
+    fn inspect(&self, server: &mut Server, arguments: &[String]) -> Option<Prober> {
         let (user, host) = (&self.hosting.ssh_user, &server.name.text);
         let login = Ssh::new(user, host, self.output.can_ask()).and_then(|ssh| {
-            let (text, prober) = ssh.inspect()?;
+            let (text, prober) = ssh.inspect(arguments)?;
             let facts =
                 toml::from_str(&text).map_err(|error| SshError::Command(error.to_string()))?;
             Ok((ssh, facts, prober))
@@ -142,11 +150,12 @@ impl Inspector<'_> {
         };
         let expected = Requirements {
             package: self.package,
-            fingerprint: self.fingerprint,
+            genesis: self.genesis,
             node: server.id.as_deref(),
             time: SystemClock::start().unix().get(),
         };
         server.faults.extend(facts.faults(&expected));
+        server.has_other_election = facts.has_other_election(&self.genesis);
         let ipv6_fault = server.name.ipv6_fault(&facts.ipv6_addresses);
         server.faults.extend(ipv6_fault);
         server.session = Some((ssh, facts));
@@ -162,82 +171,55 @@ impl Inspection {
             let faults = it.faults.iter();
             faults.map(|fault| format!("{}: {fault}", it.label()))
         });
+        let name_faults = card_name_faults(&self.card_names, &self.page_servers());
+        server_faults.chain(name_faults).collect()
+    }
+
+    pub(super) fn page_servers(&self) -> Vec<PageServer<'_>> {
         let servers = self.servers.iter();
         let nodes = servers.filter(|it| it.is_required && it.id.is_some());
         let nodes = nodes.map(|it| PageServer {
             name: &it.name,
             ipv6_addresses: it.facts().map(|facts| facts.ipv6_addresses.as_slice()),
         });
-        server_faults
-            .chain(card_name_faults(
-                &self.card_names,
-                &nodes.collect::<Vec<_>>(),
-            ))
-            .collect()
+        nodes.collect()
     }
 }
 
 fn login_fault(error: &SshError, user: &str, host: &str) -> String {
     let message = error.to_string();
-    let last_line = message.lines().last().unwrap_or_default();
+    let last_line = message.trim().lines().last().unwrap_or_default();
     let cause = last_line.trim_end_matches('.');
     match error {
-        SshError::Connection(_) => {
-            format!(
-                "no login ({cause}); start the machine, and try `ssh {user}@{host}` until it works"
-            )
-        }
-        SshError::Command(_) => format!(
+        SshError::Command(_) if cause.contains("sudo") => format!(
             "{user} cannot run commands as root ({cause}); as root there, install `sudo` and run: \
              echo '{user} ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/tally"
+        ),
+        SshError::Connection(_) | SshError::Command(_) => format!(
+            "no login ({cause}); try `ssh {user}@{host}` until it works, or name another user with --ssh-user"
         ),
     }
 }
 
-/// The ports among these on which `inspect.sh` listens.
-fn probed_ports(server: &Server, ports: [u16; 2]) -> Vec<u16> {
-    let listens = |port: &u16| {
-        server
-            .facts()
-            .is_some_and(|it| (*port == 80 || !it.has_firewall) && !it.busy_ports.contains(port))
-    };
-    ports.into_iter().filter(listens).collect()
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-fn check_public_ports(server: &mut Server) {
-    let (Some(address), true) = (server.name.address(), server.id.is_some()) else {
-        return;
-    };
-    for port in probed_ports(server, PUBLIC_PORTS) {
-        if TcpStream::connect_timeout(&SocketAddr::from((address, port)), CONNECT_TIMEOUT).is_err()
-        {
-            server.faults.push(format!(
-                "port {port} is closed; open it to everybody in your provider's firewall"
-            ));
+    #[test]
+    fn login_fault_quotes_the_answer_and_blames_sudo_only_if_it_spoke() {
+        for (answer, blames_sudo) in [
+            (
+                "Please login as the user \"admin\" rather than the user \"root\".\n\n",
+                false,
+            ),
+            ("sudo: a password is required", true),
+        ] {
+            let fault = login_fault(&SshError::Command(answer.to_owned()), "root", "n1");
+            assert!(
+                fault.contains(answer.trim().trim_end_matches('.')),
+                "{fault}"
+            );
+            assert_eq!(fault.contains("sudoers"), blames_sudo, "{fault}");
         }
     }
-}
-
-/// Returns the round trip in milliseconds, if a port is open.
-fn check_private_ports(server: &mut Server, prober: &mut Prober, source: &DnsName) -> Option<u64> {
-    let address = server.name.address().filter(|_| server.id.is_some())?;
-    let source = &source.text;
-    let mut times = Vec::new();
-    for port in probed_ports(server, PRIVATE_PORTS) {
-        let old_len = times.len();
-        times.extend((0..PING_COUNT).map_while(|_| prober.round_trip(address, port)));
-        if times.len() == old_len {
-            server.faults.push(format!(
-                "port {port} is closed to {source}; open it in your provider's firewall"
-            ));
-        }
-    }
-    let shortest = u64::try_from(times.into_iter().min()?.as_millis()).ok()?;
-    if shortest > SLOWEST_ROUND_TRIP_MS {
-        server.faults.push(format!(
-            "a round trip to {source} takes {shortest} ms, and {SLOWEST_ROUND_TRIP_MS} ms is the limit; rent machines that are closer together"
-        ));
-        return None;
-    }
-    Some(shortest)
 }

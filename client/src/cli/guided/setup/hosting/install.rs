@@ -33,10 +33,18 @@ impl Installer<'_> {
         let is_usable =
             |it: &Server| it.session.is_some() && (!it.is_new() || it.faults.is_empty());
         let usable = inspection.servers.iter().filter(|it| is_usable(it));
-        let hosts: Vec<&str> = usable.filter(|it| it.is_new()).map(Server::label).collect();
-        let passphrase = (!hosts.is_empty())
-            .then(|| self.confirm_install(&hosts))
+        let new: Vec<&Server> = usable.clone().filter(|it| it.is_new()).collect();
+        let passphrase = (!new.is_empty())
+            .then(|| self.confirm_install(&new))
             .transpose()?;
+        for server in usable {
+            let sources = server.facts().into_iter().flat_map(|it| &it.sources);
+            let host = server.name.text.clone();
+            self.hosting
+                .machines
+                .insert(host, sources.copied().collect());
+        }
+        self.save()?;
         for index in 0..inspection.servers.len() {
             let Some(server) = inspection.servers.get(index).filter(|it| is_usable(it)) else {
                 continue;
@@ -46,9 +54,9 @@ impl Installer<'_> {
                 self.setup.output.say(&message);
             }
             let mut files = self.common_files(server, inspection)?;
-            let is_other_version = server
-                .facts()
-                .is_some_and(|it| it.version != package.version);
+            let is_other_version = server.facts().is_some_and(|it| {
+                it.version != package.version && it.unmet_dependencies.is_empty()
+            });
             if is_other_version && (server.is_new() || self.options().package.is_some()) {
                 files.push(self.read_file(PACKAGE, PACKAGE)?);
             }
@@ -77,7 +85,7 @@ impl Installer<'_> {
     }
 
     /// Asks before the first change. Returns the machines' passphrase.
-    fn confirm_install(&mut self, hosts: &[&str]) -> Outcome<String> {
+    fn confirm_install(&mut self, servers: &[&Server]) -> Outcome<String> {
         let (setup, output) = (self.setup, self.setup.output);
         if !self.has_cluster_started() {
             output.say(&format!(
@@ -90,7 +98,17 @@ impl Installer<'_> {
         } else {
             format!(", and accept the terms of Let's Encrypt ({TERMS_URL})")
         };
-        let question = format!("Install Tally on {}{terms}?", hosts.join(", "));
+        let labels = |is_wanted: fn(&Server) -> bool| {
+            let wanted = servers.iter().filter(|it| is_wanted(it));
+            wanted.map(|it| it.label()).collect::<Vec<_>>().join(", ")
+        };
+        let drills = labels(|it| it.has_other_election);
+        if !drills.is_empty() {
+            output.say(&format!(
+                "A drill runs on {drills}. Installing deletes it, with its reports and photographs. Score it first."
+            ));
+        }
+        let question = format!("Install Tally on {}{terms}?", labels(|_| true));
         if !setup.options.import.yes && !output.ask(&question)? {
             let advice = "without a terminal, installing needs --yes";
             return Err(output.declined_failure("no machine was changed", advice));
@@ -132,6 +150,9 @@ impl Installer<'_> {
             self.hosting.installed.extend(server.id.clone());
             self.hosting.installed.sort();
             self.hosting.installed.dedup();
+            if let Some(server) = inspection.servers.get_mut(index) {
+                server.is_prepared = true;
+            }
             return self.save();
         };
         let log = "/var/log/tally-prepare.log on that machine has the whole output";
@@ -190,8 +211,14 @@ impl Installer<'_> {
         let names = certificate_names(server, inspection).join(" ");
         let variables = [
             ("FINGERPRINT", self.cluster.fingerprint.to_string()),
+            (
+                "KIND",
+                if answers.is_drill { "drill" } else { "" }.to_owned(),
+            ),
             ("NODES", self.cluster.nodes.join(",")),
             ("MACHINES", hosts.join(" ")),
+            ("SOURCES", self.sources(inspection).join(" ")),
+            ("READERS", answers.readers.clone().unwrap_or_default()),
             ("PAGES", answers.pages.clone()),
             ("SECOND_PAGES", second_pages),
             ("ID", server.id.clone().unwrap_or_default()),
@@ -206,12 +233,23 @@ impl Installer<'_> {
             .concat()
     }
 
+    /// The addresses from which the machines call, also those that do not answer now.
+    fn sources(&self, inspection: &Inspection) -> Vec<String> {
+        let servers = inspection.servers.iter();
+        let sources = servers.filter_map(|it| self.hosting.machines.get(&it.name.text));
+        sources.flatten().map(ToString::to_string).collect()
+    }
+
     fn node_options(&self, inspection: &Inspection) -> String {
         let mut networks = self.hosting.desk_networks.clone();
         if !networks.is_empty() {
             // Any machine may later run the canary, which reads headquarters' queues.
             let addresses = inspection.servers.iter().filter_map(|it| it.name.address());
-            networks.extend(addresses.map(|it| it.to_string()));
+            networks.extend(
+                addresses
+                    .map(|it| it.to_string())
+                    .chain(self.sources(inspection)),
+            );
         }
         let zone = format!("--time-zone {}", self.setup.answers.time_zone);
         let round_trip = format!("--round-trip {}", self.hosting.round_trip_ms);

@@ -1,7 +1,8 @@
 //! What a machine says about itself, and whether it can run Tally.
 
-use std::net::Ipv6Addr;
+use std::net::{IpAddr, Ipv6Addr};
 
+use receipt::Fingerprint;
 use serde::Deserialize;
 
 use super::settings::Package;
@@ -17,6 +18,7 @@ const MIN_RESOURCES: [u64; 3] = [2, 1_700, 5_000];
 
 /// The lines that `inspect.sh` prints.
 #[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 pub(super) struct MachineFacts {
     system: String,
     /// Empty for Debian's next release.
@@ -29,7 +31,15 @@ pub(super) struct MachineFacts {
     pub(super) version: String,
     /// Whether setup has prepared this machine before, and so installed its firewall.
     pub(super) has_firewall: bool,
+    pub(super) has_ufw: bool,
     pub(super) busy_ports: Vec<u16>,
+    /// What apt says about each dependency of the package that it cannot install.
+    pub(super) unmet_dependencies: Vec<String>,
+    pub(super) security_updates: Vec<String>,
+    /// The addresses from which it calls the other machines. They need not be those of its name.
+    pub(super) sources: Vec<IpAddr>,
+    /// The words of `/etc/tally/election`: a fingerprint, and perhaps `drill`. Release 1.2 wrote no such file.
+    election: Vec<String>,
     time: u64,
     pub(super) ipv6_addresses: Vec<Ipv6Addr>,
     pub(super) installed_nodes: Vec<String>,
@@ -40,8 +50,7 @@ pub(super) struct MachineFacts {
 /// What a machine must fit.
 pub(super) struct Requirements<'e> {
     pub(super) package: &'e Package,
-    /// The election's whole fingerprint, as in `node.toml`.
-    pub(super) fingerprint: &'e str,
+    pub(super) genesis: merkle::Hash,
     pub(super) node: Option<&'e str>,
     /// This computer's time when the facts came, in Unix seconds.
     pub(super) time: u64,
@@ -83,9 +92,30 @@ impl MachineFacts {
                 "another program uses port {port}; `sudo ss -ltnp` there names it; remove it"
             ));
         }
-        let mut fingerprints = self.fingerprints.iter();
-        if fingerprints.any(|it| it != expected.fingerprint) {
-            faults.push("it has a node of another election; follow \"Remove everything\" in operations.md there".to_owned());
+        if !self.unmet_dependencies.is_empty() {
+            faults.push(format!(
+                "apt cannot install what the package needs ({}); use the Debian release on which the package was built",
+                self.unmet_dependencies.join("; ")
+            ));
+        }
+        faults.extend(self.node_faults(expected));
+        faults
+    }
+
+    pub(super) fn has_other_election(&self, genesis: &merkle::Hash) -> bool {
+        let mut fingerprints = self.fingerprints.iter().chain(self.election.first());
+        fingerprints.any(|it| !Fingerprint::parse(it).is_ok_and(|it| it.matches(genesis)))
+    }
+
+    pub(super) fn has_drill(&self) -> bool {
+        self.election.iter().any(|it| it == "drill")
+    }
+
+    fn node_faults(&self, expected: &Requirements<'_>) -> Vec<String> {
+        let mut faults = Vec::new();
+        if self.has_other_election(&expected.genesis) {
+            let fault = "it serves another election; when that is over, follow \"Remove everything\" in operations.md from that election's folder";
+            faults.extend((!self.has_drill()).then(|| fault.to_owned()));
         } else {
             let nodes = self.enabled_nodes.iter();
             let other_nodes = nodes.filter(|id| Some(id.as_str()) != expected.node);
@@ -121,10 +151,12 @@ mod tests {
         let package = Package {
             version: "1".to_owned(),
             architecture: "amd64".to_owned(),
+            depends: String::new(),
         };
+        let genesis = merkle::sha256(b"ours");
         let expected = Requirements {
             package: &package,
-            fingerprint: "ours",
+            genesis,
             node: Some("n5"),
             time: 1_000,
         };
@@ -136,20 +168,32 @@ mod tests {
             memory_mib: 1_900,
             free_mib: 8_000,
             time: 1_003,
-            fingerprints: vec!["ours".to_owned()],
+            fingerprints: vec![note::b64::encode_hash(&genesis)],
             enabled_nodes: vec!["n5".to_owned()],
             ..MachineFacts::default()
         };
         assert_eq!(good().faults(&expected), [""; 0]);
-        let changes: [(Change, &str); 7] = [
+        let mut drill = good();
+        drill.election = vec!["other".to_owned(), "drill".to_owned()];
+        drill.enabled_nodes.push("n1".to_owned());
+        assert_eq!(drill.faults(&expected), [""; 0]);
+        let changes: [(Change, &str); 9] = [
             (|it| it.release = "11".to_owned(), "runs debian 11"),
             (|it| it.processor = "arm64".to_owned(), "is arm64"),
             (|it| it.memory_mib = 900, "900 MiB"),
             (|it| it.time = 900, "by 100 s"),
             (|it| it.busy_ports.push(80), "uses port 80"),
             (
-                |it| it.fingerprints.push("drill".to_owned()),
+                |it| it.fingerprints.push("other".to_owned()),
                 "another election",
+            ),
+            (
+                |it| it.election.push("other".to_owned()),
+                "another election",
+            ),
+            (
+                |it| it.unmet_dependencies.push("libc6 (>= 9)".to_owned()),
+                "(libc6 (>= 9))",
             ),
             (|it| it.enabled_nodes.push("n1".to_owned()), "tally-node@n1"),
         ];

@@ -1,28 +1,33 @@
 //! Installs the machines through `ssh`, and leads to READY. Each run inspects the machines, and completes them.
 //!
 //! ```text
-//! settings ─► inspection (DNS, facts) ─► install ─► start of the cluster ─► readiness
+//! settings ─► inspection (DNS, facts) ─► install ─► ports ─► start of the cluster ─► readiness ─► copies
 //! ```
 
+mod copies;
 mod dns;
 mod inspection;
 mod install;
 mod machine_facts;
 mod new_nodes;
+mod ports;
+mod public_name;
 mod readiness;
 mod settings;
 mod ssh;
 
+use std::collections::BTreeSet;
+
+use admin::members::View;
 use admin::members::view::RespondingNode;
 use health::Comparison;
-use note::b64;
 use receipt::Fingerprint;
 
 use self::dns::DnsName;
 use self::inspection::{Inspection, Inspector, Server};
 pub(super) use self::settings::HostingOptions;
 use self::settings::{HOSTING_FILE, HostingSettings, Package};
-use super::answers::{Answers, MACHINES};
+use super::answers::{Answers, MACHINES, host_of};
 use super::machines::read_host;
 use super::next_step::{NextStep, Stage};
 use super::questions::ask_or_parse;
@@ -51,7 +56,8 @@ impl HostingOptions {
             .iter()
             .chain(&answers.spare)
             .cloned()
-            .chain(answers.page_hosts());
+            .chain(answers.page_hosts())
+            .chain(answers.readers.as_deref().and_then(host_of));
         let mut addresses = hosts.filter(|it| it.parse::<std::net::IpAddr>().is_ok());
         let fault = addresses
             .next()
@@ -156,7 +162,7 @@ impl SetupRun<'_> {
         match (&installer.options().recover, &installer.options().new_node) {
             (Some(log_copy), _) => installer.recover(log_copy),
             (None, Some(host)) => installer.add_node(host),
-            (None, None) => installer.set_up_machines(&b64::encode_hash(genesis)),
+            (None, None) => installer.set_up_machines(*genesis),
         }
     }
 }
@@ -167,7 +173,20 @@ impl<'r> Installer<'r> {
     }
 
     fn save(&self) -> Outcome<()> {
-        self.setup.folder.write_toml(HOSTING_FILE, &self.hosting)
+        let (setup, hosting) = (self.setup, &self.hosting);
+        setup.folder.write_toml(HOSTING_FILE, hosting)?;
+        let exports = self.cluster.environment(&setup.answers.addresses())?;
+        let mut hosts = BTreeSet::from_iter(self.node_hosts()?);
+        hosts.extend(hosting.machines.keys().cloned());
+        let (user, hosts) = (&hosting.ssh_user, Vec::from_iter(hosts).join(" "));
+        setup.folder.write(
+            "tally.env",
+            format!("{exports}ssh_user={user}\nmachines='{hosts}'\n"),
+        )
+    }
+
+    fn has_majority(&self, view: &View) -> bool {
+        view.responding().count() > self.hosting.nodes.len() / 2
     }
 
     /// From then on one machine's fault does not keep setup from serving the others.
@@ -175,7 +194,7 @@ impl<'r> Installer<'r> {
         self.setup.folder.is_done(CLUSTER_START_STEP)
     }
 
-    fn set_up_machines(&mut self, full_fingerprint: &str) -> Outcome<NextStep> {
+    fn set_up_machines(&mut self, genesis: merkle::Hash) -> Outcome<NextStep> {
         let (setup, output) = (self.setup, self.setup.output);
         if self.has_cluster_started() {
             self.sync_members()?;
@@ -184,13 +203,14 @@ impl<'r> Installer<'r> {
             Stage::Machines.announce(output);
         }
         self.save()?;
-        let exports = self.cluster.environment(&setup.answers.addresses())?;
-        let text = format!("{exports}ssh_user={}\n", self.hosting.ssh_user);
-        setup.folder.write("tally.env", text)?;
         let package = Package::copy_into(self.options().package.as_deref(), &setup.folder, output)?;
-        let mut inspection = self.inspect_machines(&package, full_fingerprint)?;
+        let mut inspection = self.inspect_machines(&package, genesis)?;
         self.install(&mut inspection, &package)?;
+        self.inspector(&package, genesis)
+            .check_installed(&mut inspection.servers);
         if !self.has_cluster_started() {
+            let what = "the machines are installed, but cannot be used yet";
+            expect_no_faults(what, inspection.faults(|it| it.is_required))?;
             let view = self
                 .cluster
                 .wait_for_view(|view| view.responding().count() == view.nodes.len())?;
@@ -199,10 +219,25 @@ impl<'r> Installer<'r> {
             }
             self.start_monitoring(&mut inspection)?;
         }
-        Stage::Done.announce(output);
-        let checklist = self.check_readiness(&inspection)?;
+        self.report(&inspection)
+    }
+
+    fn report(&mut self, inspection: &Inspection) -> Outcome<NextStep> {
+        let setup = self.setup;
+        Stage::Done.announce(setup.output);
+        let checklist = self.check_readiness(inspection)?;
         let faults = inspection.faults(|_| true);
         let mut state: Vec<String> = faults.iter().map(|it| format!("✗ {it}")).collect();
+        state.extend(self.check_public_name(inspection)?);
+        state.extend(inspection.servers.iter().filter_map(|server| {
+            let packages = &server.facts()?.security_updates;
+            (!packages.is_empty()).then(|| format!(
+                "{} lacks security updates for {}. Install them by the eve: `sudo apt-get dist-upgrade`.",
+                server.label(),
+                packages.join(", ")
+            ))
+        }));
+        state.push(self.fetch_copies(inspection)?);
         state.push(self.compare_log()?);
         state.extend(setup.secret_reminders());
         state.extend(readiness::verdict_lines(&checklist, &setup.command()));
@@ -219,8 +254,21 @@ impl<'r> Installer<'r> {
         Ok(setup.final_step(&self.cluster, state, &advice))
     }
 
+    fn inspector<'i>(&'i self, package: &'i Package, genesis: merkle::Hash) -> Inspector<'i> {
+        Inspector {
+            hosting: &self.hosting,
+            package,
+            genesis,
+            output: self.setup.output,
+        }
+    }
+
     /// Checks all machines. Before the start, any fault ends the run.
-    fn inspect_machines(&mut self, package: &Package, fingerprint: &str) -> Outcome<Inspection> {
+    fn inspect_machines(
+        &mut self,
+        package: &Package,
+        genesis: merkle::Hash,
+    ) -> Outcome<Inspection> {
         let output = self.setup.output;
         output.say("checking the machines");
         let card_names = self.setup.answers.page_hosts();
@@ -228,12 +276,7 @@ impl<'r> Installer<'r> {
             .iter()
             .map(|host| DnsName::resolve(host))
             .collect();
-        let inspector = Inspector {
-            hosting: &self.hosting,
-            package,
-            fingerprint,
-            output,
-        };
+        let inspector = self.inspector(package, genesis);
         let mut inspection = inspector.inspect_all(self.servers()?, card_names);
         if self.has_cluster_started() {
             self.mark_lost_nodes(&mut inspection);
@@ -242,10 +285,10 @@ impl<'r> Installer<'r> {
             faults.extend(self.setup.answers.page_with_port().map(|page| {
                 format!("{page} has a port, and setup opens only 443; install by hand")
             }));
-            if !faults.is_empty() {
-                let what = "the machines are not ready; nothing was changed on them";
-                return Err(Failure::new(Exit::Unhealthy, what).why_each(faults));
-            }
+            expect_no_faults(
+                "the machines are not ready; nothing was changed on them",
+                faults,
+            )?;
         }
         let was_installed = |id| self.hosting.installed.contains(id);
         let is_uninstalled = |it: &Server| it.session.is_none() || it.is_new();
@@ -267,7 +310,11 @@ impl<'r> Installer<'r> {
         for server in inspection.servers.iter_mut().filter(|it| it.is_required) {
             let id = server.id.as_ref();
             let was_installed = id.is_some_and(|id| self.hosting.installed.contains(id));
-            if was_installed && server.is_new() {
+            if was_installed && server.has_other_election {
+                server
+                    .faults
+                    .push("another election has replaced this one there".to_owned());
+            } else if was_installed && server.is_new() {
                 let fault = format!("its node's files are gone; {REPLACE_ADVICE}");
                 server.faults.push(fault);
             } else if was_installed && server.session.is_none() {
@@ -367,4 +414,11 @@ impl<'r> Installer<'r> {
             .advise("follow /usr/share/tally/runbooks/TallyLogLost.md")),
         }
     }
+}
+
+fn expect_no_faults(what: &str, faults: Vec<String>) -> Outcome<()> {
+    if faults.is_empty() {
+        return Ok(());
+    }
+    Err(Failure::new(Exit::Unhealthy, what).why_each(faults))
 }

@@ -2,9 +2,11 @@
 
 use std::path::Path;
 
+use admin::members::View;
 use note::Origin;
 
 use super::Installer;
+use crate::cli::auditor::log::read_leaves;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup::answers::MACHINES;
 use crate::cli::guided::setup::machines::{LogKey, Machine, parse_passphrase};
@@ -46,7 +48,9 @@ impl Installer<'_> {
 
     pub(super) fn recover(&mut self, log_copy: &Path) -> Outcome<NextStep> {
         let (setup, folder) = (self.setup, &self.setup.folder);
-        if let Ok(leader) = self.cluster.wait_for_view(|_| true)?.leader() {
+        let view = self.cluster.wait_for_view(|_| true)?;
+        // A leader that has lost its majority may not know that yet.
+        if let (Ok(leader), true) = (view.leader(), self.has_majority(&view)) {
             let what = format!(
                 "the cluster still has a leader, {}; nothing was changed",
                 leader.status().node
@@ -55,6 +59,7 @@ impl Installer<'_> {
                 "replace single nodes instead; if the log itself is lost, stop all nodes first",
             ));
         }
+        expect_best_copy(log_copy, &view)?;
         let (hosts, first_ordinal) = (self.node_hosts()?, self.next_ordinal());
         let origin = format!("{}/r{first_ordinal}", setup.answers.origin);
         let parsed =
@@ -138,6 +143,19 @@ impl Installer<'_> {
             .filter_map(|id| id.strip_prefix('n')?.parse::<u64>().ok());
         ordinals.max().unwrap_or_default().saturating_add(1)
     }
+}
+
+fn expect_best_copy(log_copy: &Path, survivors: &View) -> Outcome<()> {
+    let copied = u64::try_from(read_leaves(log_copy)?.len()).unwrap_or(u64::MAX);
+    let Some(better) = survivors.statuses().find(|it| it.checkpoint_size > copied) else {
+        return Ok(());
+    };
+    let (node, size) = (&better.node, better.checkpoint_size);
+    let what =
+        format!("{node} still has {size} leaves, and the copy only {copied}; nothing was changed");
+    Err(Failure::usage(what).advise(
+        "run setup without --recover, and unpack the backup that it names; to give up that node's log, stop the node",
+    ))
 }
 
 fn next_step(state: String, section: &str) -> NextStep {

@@ -1,4 +1,4 @@
-//! The end of a run: proves that alerts arrive, offers the freeze, fetches backups, and gives the verdict.
+//! The end of a run: proves that alerts arrive, offers the freeze, and gives the verdict.
 
 use std::time::{Duration, Instant};
 
@@ -22,10 +22,6 @@ const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The freeze is offered from this long before the night.
 const FREEZE_LEAD_SECONDS: u64 = 48 * 3_600;
-
-/// Prints the name of the newest backup and its bytes, or nothing if there is none yet.
-const BACKUP_SCRIPT: &str = r#"cd /var/lib/tally-backups && name=$(ls tally-*.tar 2>/dev/null | tail --lines 1)
-if [ -n "$name" ]; then echo "$name" && cat "$name"; fi"#;
 
 /// A machine that sends alerts.
 struct Watcher<'w> {
@@ -75,7 +71,6 @@ impl Installer<'_> {
             }
             readiness = self.checklist(&watchers, self.signed_doctor_step()?)?;
         }
-        watchers.iter().try_for_each(|it| self.fetch_backup(it))?;
         Ok(readiness)
     }
 
@@ -222,24 +217,6 @@ impl Installer<'_> {
         let freeze = self.cluster.step("cluster freeze");
         let step = setup.with_signers(freeze, Role::Admin, 1, "to freeze the build")?;
         step.map_or(Ok(()), |step| step.run(setup.output))
-    }
-
-    /// The checklist names a machine that has no backup yet.
-    fn fetch_backup(&self, watcher: &Watcher<'_>) -> Outcome<()> {
-        let answer = watcher.ssh.run(BACKUP_SCRIPT).unwrap_or_else(|error| {
-            let label = watcher.label;
-            warn(&format!(
-                "the backup of {label} was not copied to this computer: {error}"
-            ));
-            Vec::new()
-        });
-        let mut parts = answer.splitn(2, |byte| *byte == b'\n');
-        let is_plain = |name: &&str| name.starts_with("tally-") && !name.contains('/');
-        let name = parts.next().and_then(|it| std::str::from_utf8(it).ok());
-        match (name.filter(is_plain), parts.next()) {
-            (Some(name), Some(bytes)) => self.setup.folder.write(&format!("backups/{name}"), bytes),
-            (None, _) | (_, None) => Ok(()),
-        }
     }
 }
 

@@ -1,6 +1,7 @@
 //! How the machines are reached and watched. It is kept in `hosting.toml`, and may change after signing.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -71,6 +72,9 @@ pub(in crate::cli::guided::setup) struct HostingSettings {
     pub(super) installed: Vec<String>,
     /// The hosts that save backups and send alerts. The first also runs the canary.
     pub(super) watchers: Vec<String>,
+    /// Each host that setup has changed, with the addresses from which it calls the others.
+    #[serde(default)]
+    pub(super) machines: BTreeMap<String, BTreeSet<IpAddr>>,
 }
 
 impl HostingSettings {
@@ -130,6 +134,7 @@ impl HostingSettings {
 pub(super) struct Package {
     pub(super) version: String,
     pub(super) architecture: String,
+    pub(super) depends: String,
 }
 
 impl Package {
@@ -183,7 +188,7 @@ impl Package {
 
     fn read(file: &Path) -> Outcome<Self> {
         let message = format!("`{}` is not Tally's Debian package", file.display());
-        let fields = "--showformat=${Package} ${Version} ${Architecture}";
+        let fields = "--showformat=${Package} ${Version} ${Architecture} ${Depends}";
         let result = Command::new("dpkg-deb")
             .args([fields, "--show", "--"])
             .arg(file)
@@ -191,10 +196,11 @@ impl Package {
         let what = "cannot run `dpkg-deb`, which every Debian computer has";
         let result = result.or_fail(Exit::Failed, what)?;
         let stdout = String::from_utf8_lossy(&result.stdout);
-        match stdout.split(' ').collect::<Vec<_>>()[..] {
-            ["tally", version, architecture] => Ok(Self {
+        match stdout.splitn(4, ' ').collect::<Vec<_>>()[..] {
+            ["tally", version, architecture, depends] => Ok(Self {
                 version: version.to_owned(),
                 architecture: architecture.to_owned(),
+                depends: depends.to_owned(),
             }),
             _ => {
                 Err(Failure::usage(message)

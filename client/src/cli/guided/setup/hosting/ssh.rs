@@ -11,6 +11,9 @@ use tempfile::TempDir;
 /// The exit code of `ssh` for its own errors.
 const SSH_FAILED: i32 = 255;
 
+/// A login may print a greeting, so an answer begins after this line.
+const ANSWER_MARK: &str = "# answer\n";
+
 /// A file for a machine: its name and its content.
 pub(super) type SentFile = (String, Vec<u8>);
 
@@ -28,6 +31,8 @@ pub(super) enum SshError {
     Connection(String),
     Command(String),
 }
+
+impl std::error::Error for SshError {}
 
 impl From<io::Error> for SshError {
     fn from(error: io::Error) -> Self {
@@ -50,7 +55,11 @@ impl Ssh {
 
     /// Runs lines of bash, and returns what they print.
     pub(super) fn run(&self, script: &str) -> Result<Vec<u8>, SshError> {
-        wait_for(self.start(script)?)
+        let mut answer = wait_for(self.start(&format!("printf '{ANSWER_MARK}'\n{script}"))?)?;
+        let mut windows = answer.windows(ANSWER_MARK.len());
+        let greeting = windows.position(|it| it == ANSWER_MARK.as_bytes());
+        let greeting = greeting.ok_or_else(|| SshError::Command("it gave no answer".to_owned()))?;
+        Ok(answer.split_off(greeting.saturating_add(ANSWER_MARK.len())))
     }
 
     /// Copies the files to the machine, and runs `prepare-machine` with them.
@@ -68,8 +77,10 @@ impl Ssh {
     }
 
     /// Starts `inspect.sh`, and returns the text of the machine's facts.
-    pub(super) fn inspect(&self) -> Result<(String, Prober), SshError> {
-        let mut child = self.start(include_str!("inspect.sh"))?;
+    pub(super) fn inspect(&self, arguments: &[String]) -> Result<(String, Prober), SshError> {
+        let words: Vec<String> = arguments.iter().map(|it| shell::word(it)).collect();
+        let script = format!("set -- {}\n{}", words.join(" "), include_str!("inspect.sh"));
+        let mut child = self.start(&script)?;
         let stdout = child.stdout.take();
         let stdout = stdout.ok_or_else(|| io::Error::from(io::ErrorKind::BrokenPipe))?;
         let mut answers = BufReader::new(stdout);
@@ -82,14 +93,18 @@ impl Ssh {
                 line => facts.extend([line, "\n"]),
             }
         }
-        wait_for(child)?;
-        Err(SshError::Command("it has printed no facts".to_owned()))
+        // A cloud image that refuses a user says so on its standard output.
+        match wait_for(child) {
+            Err(SshError::Command(message)) => Err(SshError::Command(facts + &message)),
+            Err(error @ SshError::Connection(_)) => Err(error),
+            Ok(_) => Err(SshError::Command(facts)),
+        }
     }
 
     /// Forwards a free port of this computer to a port that only the machine itself can reach.
     pub(super) fn tunnel(&self, port: u16) -> Result<SocketAddr, SshError> {
         // The shared connection may have ended during a question.
-        self.run("true")?;
+        wait_for(self.start("true")?)?;
         let local = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
         let ports = format!("{local}:127.0.0.1:{port}");
         wait_for(self.command(&["-O", "forward", "-L", &ports]).spawn()?)?;
@@ -145,18 +160,22 @@ pub(super) struct Prober {
 }
 
 impl Prober {
-    /// How long the machine takes to open a connection; `None` if it cannot.
-    pub(super) fn round_trip(&mut self, address: Ipv4Addr, port: u16) -> Option<Duration> {
-        writeln!(self.child.stdin.as_mut()?, "{address} {port}").ok()?;
+    /// How long the machine takes to open a connection, or why it cannot.
+    pub(super) fn round_trip(&mut self, address: Ipv4Addr, port: u16) -> Result<Duration, String> {
         let mut answer = String::new();
-        self.answers.read_line(&mut answer).ok()?;
-        answer.trim().parse().ok().map(Duration::from_micros)
+        if let Some(input) = &mut self.child.stdin {
+            let asked = writeln!(input, "{address} {port}");
+            let answered = asked.and_then(|()| self.answers.read_line(&mut answer));
+            answered.map_err(|error| error.to_string())?;
+        }
+        let micros = answer.trim().parse().map_err(|_| answer.trim().to_owned());
+        micros.map(Duration::from_micros)
     }
 }
 
 impl Drop for Prober {
     fn drop(&mut self) {
-        // Waiting closes the script's input. Port 80 must be free before certbot runs.
+        // Waiting closes the script's input. Port 80 must be free before nginx starts.
         let _ = self.child.wait();
     }
 }

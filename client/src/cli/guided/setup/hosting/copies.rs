@@ -1,0 +1,190 @@
+//! Keeps on this computer what the loss of the machines would take: the log, the photographs and the journals.
+
+use auditor::backup::{Inventory, Keep};
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::shell;
+
+use super::Installer;
+use super::inspection::{Inspection, Server};
+use super::ssh::Ssh;
+use crate::cli::administrator::backup::{unused_name, verify_file};
+use crate::cli::guided::setup::holders::READ_KEY;
+use crate::cli::shared::args::BundleFlags;
+use crate::cli::shared::{Exit, OrFail, Outcome, warn};
+
+/// Has only verified backups, each with more of the log than those before it. So a recovery takes the last.
+const BACKUPS: &str = "backups";
+
+/// A backup that is not verified yet.
+const CANDIDATE: &str = "backup.unverified";
+
+/// These have personal data, so they stay apart from the backups, which may be shared.
+const IMAGES: &str = "private/images";
+const JOURNALS: &str = "private/journals";
+
+const NEWEST_BACKUP_SCRIPT: &str =
+    r#"cat "$(ls /var/lib/tally-backups/tally-*.tar | tail --lines 1)""#;
+
+/// So many photographs are in memory at a time.
+const IMAGES_PER_CALL: usize = 32;
+
+/// A piece of a journal begins this long before the last one ended, because clocks differ.
+const JOURNAL_OVERLAP_SECONDS: u64 = 60;
+
+impl Installer<'_> {
+    /// Warns of each copy that fails. Returns a sentence about the backup that a recovery would use.
+    pub(super) fn fetch_copies(&self, inspection: &Inspection) -> Outcome<String> {
+        let is_saved = warn_unless_copied("the nodes' log", self.save_backup());
+        // Without a majority, the nodes that are left may be behind a backup on a machine.
+        let needs_files = !is_saved || !self.has_majority(&self.cluster.wait_for_view(|_| true)?);
+        let servers = inspection.servers.iter();
+        for server in servers.filter(|it| !it.is_new()) {
+            let (Some(ssh), label) = (server.ssh(), server.label()) else {
+                continue;
+            };
+            if needs_files && self.hosting.watchers.contains(&server.name.text) {
+                warn_unless_copied(&format!("the backup of {label}"), self.fetch_backup(ssh));
+            }
+            if let Some(id) = &server.id {
+                warn_unless_copied(
+                    &format!("a photograph of {label}"),
+                    self.fetch_images(ssh, id),
+                );
+            }
+            warn_unless_copied(
+                &format!("the journal of {label}"),
+                self.fetch_journal(ssh, server),
+            );
+        }
+        self.setup.folder.remove(CANDIDATE)?;
+        let Some((name, best)) = self.best_backup() else {
+            return Ok("✗ This computer has no backup of the log.".to_owned());
+        };
+        let folder = &self.setup.folder;
+        Ok(format!(
+            "The best backup on this computer is {}, with {} leaves. {} has the journals and {}.",
+            folder.quoted(&name),
+            best.size,
+            folder.quoted("private"),
+            caucus::counted(
+                folder.list(IMAGES).len().try_into().unwrap_or(u64::MAX),
+                "photograph"
+            ),
+        ))
+    }
+
+    fn save_backup(&self) -> Outcome<()> {
+        let folder = &self.setup.folder;
+        folder.remove(CANDIDATE)?;
+        let step = self.cluster.step("backup save");
+        step.option("--out", folder.path(CANDIDATE))
+            .options(
+                "--read-key",
+                folder.has(READ_KEY).then(|| folder.path(READ_KEY)),
+            )
+            .run(self.setup.output)?;
+        self.keep_if_better()
+    }
+
+    fn fetch_backup(&self, ssh: &Ssh) -> Outcome<()> {
+        self.setup
+            .folder
+            .write(CANDIDATE, run(ssh, NEWEST_BACKUP_SCRIPT)?)?;
+        self.keep_if_better()
+    }
+
+    fn keep_if_better(&self) -> Outcome<()> {
+        let folder = &self.setup.folder;
+        let trust = BundleFlags {
+            bundle: None,
+            fingerprint: Some(self.cluster.fingerprint),
+        };
+        let (new, _) = verify_file(&folder.path(CANDIDATE), &trust)?;
+        // A recovered log has a later manifest, and may be shorter than the one that it continues.
+        let rank = |it: &Inventory| (it.manifest, it.size);
+        if self
+            .best_backup()
+            .is_some_and(|(_, best)| rank(&best) >= rank(&new))
+        {
+            return Ok(());
+        }
+        let name = unused_name(&folder.path(BACKUPS), SystemClock::start().unix());
+        let bytes = std::fs::read(folder.path(CANDIDATE)).or_unreadable(folder.root())?;
+        folder.write(&format!("{BACKUPS}/{name}"), bytes)
+    }
+
+    /// The last backup, unless it is damaged.
+    fn best_backup(&self) -> Option<(String, Inventory)> {
+        let folder = &self.setup.folder;
+        let mut names = folder.list(BACKUPS).into_iter();
+        let name = format!("{BACKUPS}/{}", names.rfind(|it| it.starts_with("tally-"))?);
+        let inventory = auditor::backup::read(&folder.path(&name), Keep::Nothing).ok()?;
+        Some((name, inventory))
+    }
+
+    /// A photograph's name is its hash.
+    fn fetch_images(&self, ssh: &Ssh, id: &str) -> Outcome<()> {
+        let folder = &self.setup.folder;
+        let enter = format!(
+            "cd /var/lib/tally/{}/images 2>/dev/null || exit 0",
+            shell::word(id)
+        );
+        let listing = run(ssh, &format!("{enter}; find . -type f -printf '%f %s\\n'"))?;
+        let listing = String::from_utf8_lossy(&listing);
+        let images = listing.lines().filter_map(|line| {
+            let (name, size) = line.split_once(' ')?;
+            let is_hash = name.len() == 64 && name.bytes().all(|it| it.is_ascii_hexdigit());
+            let is_missing = is_hash && !folder.has(&format!("{IMAGES}/{name}"));
+            is_missing.then_some((name, size.parse().ok()?))
+        });
+        for batch in images
+            .collect::<Vec<(&str, usize)>>()
+            .chunks(IMAGES_PER_CALL)
+        {
+            let names: Vec<&str> = batch.iter().map(|(name, _)| *name).collect();
+            let answer = run(ssh, &format!("{enter}; cat {}", names.join(" ")))?;
+            let mut rest = answer.as_slice();
+            for (name, size) in batch {
+                match rest.split_off(..*size) {
+                    Some(image) if merkle::sha256(image).to_hex() == *name => {
+                        folder.write(&format!("{IMAGES}/{name}"), image)?;
+                    }
+                    Some(_) | None => warn(&format!("the photograph {name} is damaged on {id}")),
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Each run adds a file that is named by its time, so that no machine can change what was fetched.
+    fn fetch_journal(&self, ssh: &Ssh, server: &Server) -> Outcome<()> {
+        let (folder, now) = (&self.setup.folder, SystemClock::start().unix());
+        let pieces = format!("{JOURNALS}/{}", server.name.text);
+        let times = folder.list(&pieces).into_iter();
+        let last = times
+            .filter_map(|it| it.strip_suffix(".log")?.parse::<u64>().ok())
+            .max();
+        let since = last
+            .unwrap_or_default()
+            .saturating_sub(JOURNAL_OVERLAP_SECONDS);
+        let script = format!(
+            "journalctl --quiet --utc --output short-iso --since @{since} --unit 'tally-*' --unit ssh"
+        );
+        folder.write(&format!("{pieces}/{}.log", now.get()), run(ssh, &script)?)
+    }
+}
+
+fn run(ssh: &Ssh, script: &str) -> Outcome<Vec<u8>> {
+    ssh.run(script)
+        .or_fail(Exit::Failed, "the machine did not send it")
+}
+
+fn warn_unless_copied(what: &str, result: Outcome<()>) -> bool {
+    let warned = result.map_err(|failure| {
+        let reasons = [vec![failure.what], failure.why].concat().join(": ");
+        warn(&format!(
+            "{what} was not copied to this computer: {reasons}"
+        ));
+    });
+    warned.is_ok()
+}

@@ -1,0 +1,171 @@
+//! The one name for the public, which leads to every node.
+
+use std::time::Duration;
+
+use tests::figures::Figures;
+
+use crate::guide::{NEXT_RELEASE, run};
+use crate::machine::wait_until;
+use crate::party::{ANSWERS, FROM_LIST, NODES, Party};
+use crate::straw_poll::EARLIER_PACKAGE;
+
+const RENEW: &str = "certbot renew --force-renewal --no-random-sleep-on-renew";
+const PATIENCE: Duration = Duration::from_mins(1);
+
+fn address_of(node: &str) -> String {
+    node.replace('n', "10.32.0.1")
+}
+
+/// The certificate with which a node serves the results under this name. The test fails if a phone would refuse it.
+pub(crate) fn certificate_at(party: &Party, node: &str, name: &str) -> String {
+    party.internet.open(&format!(
+        "--resolve {name}:443:{} --write-out '%{{certs}}' --output /dev/null https://{name}/v1/page/totals",
+        address_of(node)
+    ))
+}
+
+/// Renews a machine's certificates as its timer would, and waits until its node serves a new one.
+pub(crate) fn renew(party: &Party, node: &str, name: &str) {
+    let before = certificate_at(party, node, name);
+    party.machines[node].run(&format!("systemctl is-active certbot.timer; {RENEW}"));
+    assert!(wait_until(PATIENCE, || certificate_at(party, node, name) != before));
+}
+
+/// How long a new browser needs for the results and the check of a receipt, if the DNS names this node first.
+pub(crate) fn first_visit(
+    party: &Party,
+    engine: &str,
+    first: &str,
+    code: &str,
+) -> Result<Duration, String> {
+    let mut nodes = NODES;
+    nodes.sort_by_key(|it| *it != first);
+    let mut visit = party.internet.outside.with_network("node");
+    let visit = visit
+        .arg(crate::root().join("client/web/test/public-name.mjs"))
+        .args([engine, "https://results.example", code])
+        .args(nodes.map(address_of));
+    let output = visit.output().unwrap();
+    let [printed, complaint] =
+        [output.stdout, output.stderr].map(|it| String::from_utf8(it).unwrap());
+    let milliseconds = printed
+        .trim()
+        .parse()
+        .map_err(|_| format!("{printed}{complaint}"));
+    milliseconds.map(Duration::from_millis)
+}
+
+pub(crate) fn receipt_code(party: &Party) -> String {
+    let leaf = party.get_receipt();
+    let script = format!(
+        "tally receipt fetch {leaf} --out ~/{leaf}.receipt >&2; tally receipt code ~/{leaf}.receipt --json"
+    );
+    let answer: serde_json::Value = serde_json::from_str(&run(&party.desk, &script)).unwrap();
+    answer["code"].as_str().unwrap().to_owned()
+}
+
+/// Does the work while a machine has no power. As across the internet, nobody tells the reader that it is gone.
+pub(crate) fn without_power(party: &mut Party, node: &'static str, work: impl FnOnce(&Party)) {
+    let (outside, address) = (&party.internet.outside, address_of(node));
+    party.machines.remove(node).unwrap().cut_power();
+    outside.run(&format!(
+        "ip neighbour replace {address} lladdr 02:00:00:00:00:01 dev host0 nud permanent"
+    ));
+    work(party);
+    outside.run(&format!("ip neighbour delete {address} dev host0"));
+    party.machines.insert(node, party.host.boot(node));
+}
+
+#[test]
+#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
+fn machines_of_release_1_2_renew_after_the_upgrade_and_the_public_name_blocks_nothing() {
+    let party = Party::rent();
+    let (desk, n1) = (&party.desk, &party.machines["n1"]);
+    let mut scripts = String::new();
+    for name in ["prepare-machine", "certbot-hook"] {
+        let git = testkit::Program::new("git").folder(crate::root());
+        desk.write(
+            name,
+            &git.line(&format!("show cc25e8dc:ops/{name}"))
+                .run()
+                .exits(0)
+                .stdout,
+        );
+        scripts.extend(["install ", name, " earlier/usr/share/tally\n"]);
+    }
+    desk.run(&EARLIER_PACKAGE.replace("install tally-node earlier/usr/bin", &scripts));
+    let answers = ANSWERS.replace("--readers results.example", "");
+    party.setup(&format!("{FROM_LIST} {answers} --ssh-user admin"));
+    n1.run("grep 'authenticator = standalone' /etc/letsencrypt/renewal/tally.conf");
+
+    // The authority gets an address at which nothing answers.
+    let outside = &party.internet.outside;
+    outside.run("cp /etc/hosts hosts; sed --in-place '/results.example/d' /etc/hosts; echo 10.32.0.15 results.example >> /etc/hosts");
+    desk.run(&format!("mv today.deb tally_1.deb; {NEXT_RELEASE}"));
+    let output = party.setup("live --package tally_*+9*.deb --readers results.example");
+    assert_eq!(
+        output
+            .matches("its certificate for this name was refused")
+            .count(),
+        3,
+        "{output}"
+    );
+    renew(&party, "n1", "report.example");
+
+    outside.run("cp hosts /etc/hosts");
+    let output = party.setup("live");
+    assert!(
+        output.contains("https://results.example opens on 3 machines"),
+        "{output}"
+    );
+    renew(&party, "n3", "results.example");
+
+    outside.run("sed --in-place /results.example/d /etc/hosts");
+    let own = || n1.run("cat /etc/letsencrypt/live/tally/fullchain.pem");
+    let before = own();
+    assert!(!n1.try_run(RENEW).status.success());
+    assert_ne!(own(), before);
+    certificate_at(&party, "n1", "results.example");
+    n1.run("cd /etc/letsencrypt/live/tally-public; openssl x509 -in cert.pem -key privkey.pem -days 6 -out ~/short; cat ~/short > cert.pem");
+    assert!(
+        !n1.try_run("certbot renew --no-random-sleep-on-renew")
+            .status
+            .success()
+    );
+    assert_eq!(n1.run("cat /etc/tally/n1/api.crt"), own());
+}
+
+/// Prints the figures of `docs/readers.md`.
+#[test]
+#[ignore = "runs with ./ops/test --only ops; runs with ./ops/test --nightly; needs root to run containers"]
+fn three_browsers_meet_a_dead_a_stopped_a_frozen_and_an_empty_node() {
+    let mut party = Party::rent();
+    party.install();
+    let code = receipt_code(&party);
+    let visit = |party: &Party, fault: &str| {
+        let mut figures = Figures::of("a first visit to the public name");
+        let visits = ["chromium", "firefox", "webkit"].map(|engine| {
+            if fault == "frozen" {
+                party.machines["n1"].run(
+                    "systemctl restart tally-node@n1; systemctl kill --signal STOP tally-node@n1",
+                );
+            }
+            (engine, first_visit(party, engine, "n1", &code))
+        });
+        for (engine, visit) in &visits {
+            match visit {
+                Ok(time) => figures = figures.time(&format!("{fault}_{engine}"), *time),
+                Err(why) => println!("{fault}, {engine}: {why}"),
+            }
+        }
+        figures.print();
+        visits.iter().all(|(_, it)| it.is_ok())
+    };
+    assert!(visit(&party, "sound"));
+    without_power(&mut party, "n1", |party| _ = visit(party, "dead"));
+    visit(&party, "frozen");
+    party.machines["n1"].run("systemctl stop tally-node@n1");
+    assert!(visit(&party, "stopped"));
+    party.machines["n1"].run("rm -r /var/lib/tally/n1; systemctl start tally-node@n1 || true");
+    visit(&party, "empty");
+}
