@@ -40,7 +40,7 @@ pub(crate) struct Browser {
     ca_certificates: Vec<Certificate>,
     certificate_reader: CertificateReader,
     /// By the name and the machine that they call. Making one reads all authorities from the disk.
-    clients: Mutex<BTreeMap<(String, Option<SocketAddr>), Client>>,
+    clients: Mutex<BTreeMap<(String, SocketAddr), Client>>,
     /// The node that last answered on each machine.
     nodes: Mutex<BTreeMap<SocketAddr, String>>,
     /// The election that the pages must belong to, in base64, once the nodes have named it.
@@ -117,7 +117,7 @@ impl Browser {
     }
 
     async fn load_page(&self, site: &Site, machine: SocketAddr) -> Result<(), String> {
-        let page = self.get(site, Some(machine), "/report").await?;
+        let page = self.get(site, machine, "/report").await?;
         let elections = page
             .headers()
             .get("tally-genesis")
@@ -138,9 +138,21 @@ impl Browser {
         Ok(node.to_owned())
     }
 
-    /// A cache keeps the header with the time at which a leader last confirmed the results.
+    /// The age of the oldest results. A reader may meet any machine behind the address, and some browsers try no other.
     pub(crate) async fn results_age(&self, site: &Site) -> Result<u64, String> {
-        let answer = with_retry(|| self.get(site, None, "/v1/page/totals")).await?;
+        let machines = resolve(site).await?;
+        let ages = join_all(machines.iter().map(|it| self.results_age_at(site, *it))).await;
+        machines
+            .iter()
+            .zip(ages)
+            .try_fold(0, |oldest, (machine, age)| {
+                Ok(oldest.max(age.map_err(|cause| format!("at {}, {cause}", machine.ip()))?))
+            })
+    }
+
+    /// A cache keeps the header with the time at which a leader last confirmed the results.
+    async fn results_age_at(&self, site: &Site, machine: SocketAddr) -> Result<u64, String> {
+        let answer = with_retry(|| self.get(site, machine, "/v1/page/totals")).await?;
         let as_of = answer.headers().get("tally-as-of");
         let as_of = as_of.and_then(|it| it.to_str().ok()?.parse().ok());
         let as_of = as_of.ok_or("the answer lacks the header `tally-as-of`")?;
@@ -148,16 +160,11 @@ impl Browser {
     }
 
     async fn text(&self, site: &Site, machine: SocketAddr, path: &str) -> Result<String, String> {
-        let answer = self.get(site, Some(machine), path).await?;
+        let answer = self.get(site, machine, path).await?;
         answer.text().await.map_err(describe_error)
     }
 
-    async fn get(
-        &self,
-        site: &Site,
-        machine: Option<SocketAddr>,
-        path: &str,
-    ) -> Result<Response, String> {
+    async fn get(&self, site: &Site, machine: SocketAddr, path: &str) -> Result<Response, String> {
         let request = self.client(site, machine)?.get(format!("{site}{path}"));
         let answer = request.send().await.map_err(describe_error)?;
         if answer.status().is_success() {
@@ -166,7 +173,7 @@ impl Browser {
         Err(format!("it answers {}", answer.status()))
     }
 
-    fn client(&self, site: &Site, machine: Option<SocketAddr>) -> Result<Client, String> {
+    fn client(&self, site: &Site, machine: SocketAddr) -> Result<Client, String> {
         let host = site.0.host_str().unwrap_or_default();
         let mut clients = self.clients.lock().unwrap_or_else(PoisonError::into_inner);
         let key = (host.to_owned(), machine);
@@ -178,12 +185,10 @@ impl Browser {
         Ok(clients.entry(key).or_insert(client).clone())
     }
 
-    /// The settings for a site, or for one machine behind it.
-    pub(crate) fn builder(&self, site: &Site, machine: Option<SocketAddr>) -> ClientBuilder {
-        let mut builder = Client::builder().no_proxy();
-        if let Some(machine) = machine {
-            builder = builder.resolve(site.0.host_str().unwrap_or_default(), machine);
-        }
+    /// The settings for one machine behind a site.
+    pub(crate) fn builder(&self, site: &Site, machine: SocketAddr) -> ClientBuilder {
+        let host = site.0.host_str().unwrap_or_default();
+        let builder = Client::builder().no_proxy().resolve(host, machine);
         match site.0.scheme() {
             "http" => builder.tls_certs_only([]),
             _ => builder.tls_certs_merge(self.ca_certificates.clone()),

@@ -38,7 +38,7 @@ pub async fn download(
     let browser = Browser::new(ca_pem);
     let mut downloads = Vec::new();
     for machine in resolve(site).await? {
-        let client = browser.builder(site, Some(machine)).build();
+        let client = browser.builder(site, machine).build();
         let client = client.map_err(describe_error)?;
         let requests = paths.iter().map(|path| get(&client, site, path));
         let requests: Vec<_> = requests.collect();

@@ -161,7 +161,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ if gt $value 0.0 }}Readers see results that are {{ $value | humanizeDuration }} old.{{ else }}The readers' address gives no results.{{ end }}"
+          summary: "{{ if gt $value 0.0 }}Readers see results that are {{ $value | humanizeDuration }} old.{{ else }}A machine behind the readers' address gives no results.{{ end }}"
           description: "Readers may still see figures that were withheld or corrected. Reporting is not affected."
           runbook: ops/runbooks/TallyResultsStale.md
           runbook_url: "{{ $externalURL }}/user/runbooks/TallyResultsStale.md"

@@ -101,7 +101,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page }
             exp_annotations:
-              summary: "The readers' address gives no results."
+              summary: "A machine behind the readers' address gives no results."
               description: "Readers may still see figures that were withheld or corrected. Reporting is not affected."
               runbook: ops/runbooks/TallyResultsStale.md
               runbook_url: "/user/runbooks/TallyResultsStale.md"

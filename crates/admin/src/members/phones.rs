@@ -58,7 +58,11 @@ pub async fn phones(servers: &[NodeAddress], are_page_servers: bool) -> Option<C
     };
     Some(super::checkup::check(
         "phones",
-        "phones accept the certificates of the pages",
+        if are_page_servers {
+            "phones accept the certificates of the pages"
+        } else {
+            "phones accept the certificates of the nodes that respond; --page checks an address on the cards"
+        },
         (Verdict::Warning, problems),
         "get a certificate of a public authority for the names that phones open, and lead each name to running machines of its own; docs/install.md says how",
     ))
