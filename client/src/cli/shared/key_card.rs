@@ -112,9 +112,10 @@ fn is_scanned(text: &str) -> bool {
     chair::secret_in(text).is_some()
 }
 
-/// Asks for each group until it is valid, so a misread group is corrected immediately. A scanner types the whole code
-/// at the prompt for the first group.
+/// Asks for each group until it is valid, so a misread group is corrected immediately. A scanner or a person may type
+/// the whole code at the prompt for the first group.
 fn ask_chunks(echo: bool) -> Outcome<String> {
+    let is_whole = |input: &str| is_scanned(input) || input.split_whitespace().count() > 5;
     let mut chunks: Vec<String> = Vec::new();
     // The first group determines how many groups follow.
     let mut form = None;
@@ -126,7 +127,7 @@ fn ask_chunks(echo: bool) -> Outcome<String> {
         };
         let validate = move |input: &String| match form {
             Some(form) => form.check_chunk(number, input),
-            None if is_scanned(input) => Ok(()),
+            None if is_whole(input) => Ok(()),
             None => CardForm::from_first_chunk(input).map(drop),
         };
         let input = if echo {
@@ -140,7 +141,7 @@ fn ask_chunks(echo: bool) -> Outcome<String> {
                 .validate_with(validate)
                 .interact()
         }?;
-        if is_scanned(&input) {
+        if is_whole(&input) {
             return Ok(input);
         }
         form = form.or_else(|| CardForm::from_first_chunk(&input).ok());
