@@ -92,8 +92,13 @@ fn setup_is_killed_after_each_machine(party: &Party) {
         "{output}"
     );
     party.machines["n2"].run("nft delete table inet own");
+    party.machines["n1"].run("sed --in-place '/^Package: libexpat1$/,/^$/ s/^Version: .*/Version: 2.5.0-1/' /var/lib/dpkg/status");
     let output = party.setup("live");
     assert!(output.contains("NOT READY: 6 of 8"), "{output}");
+    assert!(
+        output.contains("n1 lacks security updates for libexpat1."),
+        "{output}"
+    );
     run(
         &party.desk,
         "cd live; . ./tally.env; ls backups/tally-*.tar",
@@ -166,6 +171,11 @@ fn a_power_cut_brings_a_receipt_and_an_alert(party: &mut Party, name: &'static s
     let code = receipt_code(party);
     without_power(party, name, |party| {
         party.get_receipt();
+        let doctor = run(&party.desk, "tally doctor || true");
+        assert!(
+            doctor.contains("gives readers no current results: at 10.32.0.1"),
+            "{doctor}"
+        );
         let visit = first_visit(party, "chromium", name, &code).unwrap();
         Figures::of("a first visit to the public name without its first machine")
             .time(name, visit)

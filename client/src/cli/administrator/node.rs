@@ -25,7 +25,7 @@ use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 #[derive(Debug, Subcommand)]
 pub(crate) enum NodeCommand {
     Keygen(Keygen),
-    Install(install::InstallNode),
+    Install(Box<install::InstallNode>),
     Renew(renew::RenewCertificates),
     Service(Box<service::InstallService>),
 }

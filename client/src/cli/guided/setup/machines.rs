@@ -22,9 +22,7 @@ use crate::cli::administrator::node::settings::bracket_ipv6;
 use crate::cli::auditor::log::source::temporary_folder;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
-use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, page_files, secrets, warn,
-};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, page_files, secrets, warn};
 
 /// The file that marks a machine's folder.
 pub(super) const MARKER_FILE: &str = "machine.toml";
@@ -379,9 +377,7 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
             .run(output)?;
     }
     let service = format!("tally-node@{id}");
-    start_service(&service).advise(format!(
-        "`journalctl --unit {service}` says why; then run this command again"
-    ))?;
+    start_service(&service)?;
     let address = api_address(&host);
     let instructions = if is_spare {
         [
@@ -425,7 +421,11 @@ fn start_service(service: &str) -> Outcome<()> {
     if result.status.success() {
         return Ok(());
     }
-    Err(Failure::new(Exit::Failed, message).why(String::from_utf8_lossy(&result.stderr).trim()))
+    Err(Failure::new(Exit::Failed, message)
+        .why(String::from_utf8_lossy(&result.stderr).trim())
+        .advise(format!(
+            "`journalctl --unit {service}` says why; then run this command again"
+        )))
 }
 
 #[cfg(test)]

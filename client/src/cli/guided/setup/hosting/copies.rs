@@ -5,7 +5,8 @@ use client_core::clock::{Clock as _, SystemClock};
 use client_core::shell;
 
 use super::Installer;
-use super::inspection::{Inspection, Server};
+use super::inspection::Inspection;
+use super::server::Server;
 use super::ssh::Ssh;
 use crate::cli::administrator::backup::{unused_name, verify_file};
 use crate::cli::guided::setup::holders::READ_KEY;

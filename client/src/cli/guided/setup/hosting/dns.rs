@@ -119,8 +119,9 @@ pub(super) fn card_name_faults(card_names: &[DnsName], servers: &[PageServer<'_>
         };
         let target = unused.next().map_or("ANOTHER-NODE", |it| &it.name.text);
         let name = &card_name.text;
-        let mut fault =
-            format!("{name} {fault}; set this record in the DNS: {name} CNAME {target}");
+        let mut fault = format!(
+            "{name} {fault}; set this record in the DNS: {name} CNAME {target}; then run setup at once, because phones refuse the name until that machine has its certificate"
+        );
         if server.is_none() && !card_name.ipv4.is_empty() {
             fault.extend(["; ", PROXY_ADVICE]);
         }

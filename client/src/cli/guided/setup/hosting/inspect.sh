@@ -51,7 +51,7 @@ echo '# facts'
 if [ "$version" != "$1" ]; then unmet "$2" </dev/null; fi | list unmet_dependencies
 apt-get --simulate dist-upgrade </dev/null 2>/dev/null | awk '/^Inst .*-security/ { print $2 }' | list security_updates
 for peer in "${@:3}"; do ip route get "$peer" 2>/dev/null; done | sed -n '/^local/!s/.* src \([^ ]*\).*/\1/p' | list sources
-cat /etc/tally/election 2>/dev/null | xargs --no-run-if-empty --max-args 1 | list election
+xargs --no-run-if-empty --max-args 1 2>/dev/null </etc/tally/election | list election
 cat <<END
 system = "$ID"
 release = "${VERSION_ID:-}"

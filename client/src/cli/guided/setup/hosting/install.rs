@@ -3,7 +3,8 @@
 use client_core::shell;
 
 use super::Installer;
-use super::inspection::{Inspection, Server};
+use super::inspection::Inspection;
+use super::server::Server;
 use super::settings::{PACKAGE, Package};
 use super::ssh::SentFile;
 use crate::cli::guided::folder::Folder;

@@ -13,6 +13,7 @@ mod new_nodes;
 mod ports;
 mod public_name;
 mod readiness;
+mod server;
 mod settings;
 mod ssh;
 
@@ -24,7 +25,8 @@ use health::Comparison;
 use receipt::Fingerprint;
 
 use self::dns::DnsName;
-use self::inspection::{Inspection, Inspector, Server};
+use self::inspection::{Inspection, Inspector};
+use self::server::Server;
 pub(super) use self::settings::HostingOptions;
 use self::settings::{HOSTING_FILE, HostingSettings, Package};
 use super::answers::{Answers, MACHINES, host_of};
@@ -306,7 +308,6 @@ impl<'r> Installer<'r> {
 
     /// A node that began again with an empty disk would have forgotten what it has signed, so it is not installed.
     fn mark_lost_nodes(&self, inspection: &mut Inspection) {
-        const REPLACE_ADVICE: &str = "replace the node, as /usr/share/doc/tally/recovery.md says";
         for server in inspection.servers.iter_mut().filter(|it| it.is_required) {
             let id = server.id.as_ref();
             let was_installed = id.is_some_and(|id| self.hosting.installed.contains(id));
@@ -315,11 +316,11 @@ impl<'r> Installer<'r> {
                     .faults
                     .push("another election has replaced this one there".to_owned());
             } else if was_installed && server.is_new() {
-                let fault = format!("its node's files are gone; {REPLACE_ADVICE}");
-                server.faults.push(fault);
+                let fault = "its node's files are gone; replace the node, as /usr/share/doc/tally/recovery.md says";
+                server.faults.push(fault.to_owned());
             } else if was_installed && server.session.is_none() {
-                let fault = format!("if it is lost for good, {REPLACE_ADVICE}");
-                server.faults.push(fault);
+                let fault = "if it stays down, follow \"A machine is down\" in /usr/share/doc/tally/recovery.md";
+                server.faults.push(fault.to_owned());
             }
         }
     }

@@ -3,7 +3,7 @@
 use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
 
-use super::inspection::Server;
+use super::server::Server;
 use super::ssh::Prober;
 use crate::cli::administrator::node::settings::SLOWEST_ROUND_TRIP_MS;
 

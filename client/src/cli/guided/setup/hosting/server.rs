@@ -1,0 +1,56 @@
+//! A machine of the cluster, as one run has found it.
+
+use super::dns::DnsName;
+use super::machine_facts::MachineFacts;
+use super::ssh::Ssh;
+
+pub(super) struct Server {
+    /// Its node; `None` for the machine that only watches.
+    pub(super) id: Option<String>,
+    /// False for a spare, and for a new node that does not vote yet.
+    pub(super) is_required: bool,
+    pub(super) name: DnsName,
+    /// `None` until it has answered.
+    pub(super) session: Option<(Ssh, MachineFacts)>,
+    pub(super) has_other_election: bool,
+    /// Whether this run has prepared it.
+    pub(super) is_prepared: bool,
+    pub(super) faults: Vec<String>,
+}
+
+impl Server {
+    pub(super) fn new(id: Option<String>, host: &str, is_required: bool) -> Self {
+        let name = DnsName::resolve(host);
+        Self {
+            id,
+            is_required,
+            name,
+            session: None,
+            has_other_election: false,
+            is_prepared: false,
+            faults: Vec::new(),
+        }
+    }
+
+    pub(super) fn label(&self) -> &str {
+        self.id.as_deref().unwrap_or(&self.name.text)
+    }
+
+    pub(super) fn ssh(&self) -> Option<&Ssh> {
+        self.session.as_ref().map(|(ssh, _)| ssh)
+    }
+
+    pub(super) fn facts(&self) -> Option<&MachineFacts> {
+        self.session.as_ref().map(|(_, facts)| facts)
+    }
+
+    /// Whether it has answered, and lacks this election's node or its firewall.
+    pub(super) fn is_new(&self) -> bool {
+        let id = self.id.as_ref();
+        let lacks_node = |it: &MachineFacts| id.is_some_and(|id| !it.installed_nodes.contains(id));
+        self.has_other_election
+            || self
+                .facts()
+                .is_some_and(|it| !it.has_firewall || lacks_node(it))
+    }
+}
