@@ -121,11 +121,7 @@ fn the_election_replaces_the_drill(party: &Party) {
     // Nothing in the drill's folder, and no further drill, changes the election.
     let state = || {
         let script = "find /etc/tally -type f -exec sha256sum {} +; pgrep tally";
-        party
-            .machines
-            .values()
-            .map(|it| it.run(script))
-            .collect::<String>()
+        party.run_on_all(script)
     };
     let before = state();
     run(&party.desk, "cd ~/drill; . ./tally.env");

@@ -140,6 +140,11 @@ impl Party {
         }
     }
 
+    /// What a script prints on all rented machines.
+    pub(crate) fn run_on_all(&self, script: &str) -> String {
+        self.machines.values().map(|it| it.run(script)).collect()
+    }
+
     pub(crate) fn add_machine(&mut self, name: &'static str) {
         self.machines
             .insert(name, self.internet.rent(&self.host, name));

@@ -122,11 +122,7 @@ fn a_cluster_of_released_nodes_is_upgraded_and_setup_changes_nothing() {
     assert!(party.machines.values().all(|it| builds(it) != earlier));
     let state = || {
         let script = "find /etc/tally /etc/systemd/system -type f -exec sha256sum {} +; pgrep tally; dpkg-query --show";
-        party
-            .machines
-            .values()
-            .map(|it| it.run(script))
-            .collect::<String>()
+        party.run_on_all(script)
     };
     let before = state();
     assert!(before.contains("+9"), "{before}");
