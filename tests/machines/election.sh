@@ -6,7 +6,7 @@ county adair 12 3 3 Adair
 county canary 1 0 - Test line
 unit P-0001 precinct adair 7 Greenfield 1
 unit P-0002 precinct adair 5 Fontanelle
-unit canary precinct canary 1 Test line, where nobody comes
+unit canary precinct canary 1 Test line
 END
 cat > rules.txt <<END
 precinct-tally/rules/v1

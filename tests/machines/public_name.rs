@@ -64,7 +64,7 @@ pub(crate) fn receipt_code(party: &Party) -> String {
     answer["code"].as_str().unwrap().to_owned()
 }
 
-/// Does the work while a machine has no power. As across the internet, nobody tells the reader that it is gone.
+/// Does the work while a machine has no power. The reader's packets to it vanish, as on the internet.
 pub(crate) fn without_power(party: &mut Party, node: &'static str, work: impl FnOnce(&Party)) {
     let (outside, address) = (&party.internet.outside, address_of(node));
     party.machines.remove(node).unwrap().cut_power();

@@ -11,7 +11,7 @@ use super::ssh::Ssh;
 use crate::cli::administrator::backup::{unused_name, verify_file};
 use crate::cli::guided::setup::holders::READ_KEY;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Exit, OrFail, Outcome, warn};
+use crate::cli::shared::{Exit, OrFail, Outcome, files, warn};
 
 /// Has only verified backups, each with more of the log than those before it. So a recovery takes the last.
 const BACKUPS: &str = "backups";
@@ -110,7 +110,7 @@ impl Installer<'_> {
             return Ok(());
         }
         let name = unused_name(&folder.path(BACKUPS), SystemClock::start().unix());
-        let bytes = std::fs::read(folder.path(CANDIDATE)).or_unreadable(folder.root())?;
+        let bytes = files::read(&folder.path(CANDIDATE))?;
         folder.write(&format!("{BACKUPS}/{name}"), bytes)
     }
 

@@ -22,7 +22,7 @@ unmet() {
     rm -rf "$lists"
 }
 
-# An installation goes on after its setup was stopped, and would take the ports during the check.
+# prepare-machine continues after setup was stopped. Wait for it, because it takes the ports that this script tries.
 if [ -e /run/tally-prepare.lock ]; then flock --timeout 900 /run/tally-prepare.lock true; fi
 
 # Behind Tally's firewall, the other ports are the node's. Once Tally serves port 80, there is none to try.

@@ -164,9 +164,9 @@ impl Prober {
     pub(super) fn round_trip(&mut self, address: Ipv4Addr, port: u16) -> Result<Duration, String> {
         let mut answer = String::new();
         if let Some(input) = &mut self.child.stdin {
-            let asked = writeln!(input, "{address} {port}");
-            let answered = asked.and_then(|()| self.answers.read_line(&mut answer));
-            answered.map_err(|error| error.to_string())?;
+            let written = writeln!(input, "{address} {port}");
+            let bytes_read = written.and_then(|()| self.answers.read_line(&mut answer));
+            bytes_read.map_err(|error| error.to_string())?;
         }
         let micros = answer.trim().parse().map_err(|_| answer.trim().to_owned());
         micros.map(Duration::from_micros)
