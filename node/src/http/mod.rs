@@ -114,6 +114,7 @@ fn pages() -> Vec<(&'static str, Policy, MethodRouter<AppState>)> {
         ("/assets/{*path}", page, get(static_files::page)),
         ("/worker.js", page, get(static_files::page)),
         ("/tally.webmanifest", page, get(static_files::page)),
+        ("/runbooks/{name}", page, get(runbooks::serve)),
         ("/livez", probe, get(async || "ok\n")),
         ("/readyz", probe, get(node_status::readyz)),
     ]
