@@ -382,6 +382,11 @@ impl<S: State> Replica<S> {
         self.inner.links.link_map()
     }
 
+    /// How long the last probe to this member took; `None` if it has failed.
+    pub fn round_trip(&self, member: u64) -> Option<Duration> {
+        self.inner.links.round_trip(member)
+    }
+
     /// Resolves when the replica has failed, with the reason: the process then ends. Never
     /// resolves after an orderly [`shutdown`](Self::shutdown).
     pub async fn wait_for_failure(&self) -> Error {

@@ -50,6 +50,8 @@ struct LinkState {
     membership: Membership,
     /// How many probes in a row have failed, for each member whose last probe did.
     failures: BTreeMap<u64, u32>,
+    /// How long the last probe took, for each member that has answered it.
+    round_trips: BTreeMap<u64, Duration>,
     /// The last report of each node, and when it came.
     peer_reports: BTreeMap<u64, (LinkReport, Instant)>,
     /// What this node has last said about its work, and when.
@@ -121,8 +123,13 @@ impl Links {
         drop(timeout(self.period, map.wait_for(|map| map.can_lead(node))).await);
     }
 
-    fn record_answer(&self, node: u64, report: LinkReport) {
+    pub(crate) fn round_trip(&self, node: u64) -> Option<Duration> {
+        lock(&self.state).round_trips.get(&node).copied()
+    }
+
+    fn record_answer(&self, node: u64, report: LinkReport, round_trip: Duration) {
         self.update(|state| {
+            state.round_trips.insert(node, round_trip);
             state.failures.remove(&node);
             state.peer_reports.insert(node, (report, Instant::now()));
         });
@@ -130,6 +137,7 @@ impl Links {
 
     fn record_failure(&self, node: u64) {
         self.update(|state| {
+            state.round_trips.remove(&node);
             let failures = state.failures.entry(node).or_default();
             *failures = failures.saturating_add(1);
         });

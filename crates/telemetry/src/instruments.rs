@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use prometheus::core::Collector;
 use prometheus::{
-    Gauge as FloatGauge, Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGauge,
+    Gauge as FloatGauge, GaugeVec, Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGauge,
     IntGaugeVec, Opts, Registry,
 };
 
@@ -33,6 +33,10 @@ pub struct Gauge(IntGauge);
 /// The current value of a duration or a time, in seconds.
 #[derive(Debug, Clone)]
 pub struct DurationGauge(FloatGauge);
+
+/// The current value of a duration for each name, in seconds.
+#[derive(Debug, Clone)]
+pub struct DurationGaugeByName(GaugeVec);
 
 /// A distribution of durations.
 #[derive(Debug, Clone)]
@@ -87,6 +91,14 @@ impl DurationGauge {
     /// Sets a duration.
     pub fn set(&self, duration: Duration) {
         self.0.set(duration.as_secs_f64());
+    }
+}
+
+impl DurationGaugeByName {
+    /// Sets a duration. One that is unknown is not a number, so that a chart has a gap.
+    pub fn set(&self, name: &str, duration: Option<Duration>) {
+        let seconds = duration.map_or(f64::NAN, |it| it.as_secs_f64());
+        self.0.with_label_values(&[name]).set(seconds);
     }
 }
 
@@ -164,6 +176,21 @@ impl Builder<'_> {
     ) -> Result<DurationGauge, MetricsError> {
         self.register(FloatGauge::new(name, help))
             .map(DurationGauge)
+    }
+
+    pub(crate) fn named_duration_gauge(
+        &self,
+        name: &str,
+        label: &str,
+        values: &[&str],
+        help: &str,
+    ) -> Result<DurationGaugeByName, MetricsError> {
+        let gauge =
+            DurationGaugeByName(self.register(GaugeVec::new(Opts::new(name, help), &[label]))?);
+        for value in values {
+            gauge.set(value, None);
+        }
+        Ok(gauge)
     }
 
     pub(crate) fn timer(&self, name: &str, help: &str) -> Result<Timer, MetricsError> {

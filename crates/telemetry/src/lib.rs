@@ -15,7 +15,8 @@ pub mod traces;
 
 pub use error::MetricsError;
 pub use instruments::{
-    Counter, CounterByEnum, CounterByName, DurationGauge, Gauge, GaugeByEnum, GaugeByName, Timer,
+    Counter, CounterByEnum, CounterByName, DurationGauge, DurationGaugeByName, Gauge, GaugeByEnum,
+    GaugeByName, Timer,
 };
 pub use labels::{
     CertificateUse, CosignResult, DeskAccess, ExportFormat, ForwardResult, ImageRefusal, Label,

@@ -7,8 +7,8 @@ use prometheus::{Registry, TextEncoder};
 
 use crate::error::MetricsError;
 use crate::instruments::{
-    Builder, Counter, CounterByEnum, CounterByName, DurationGauge, Gauge, GaugeByEnum, GaugeByName,
-    Timer,
+    Builder, Counter, CounterByEnum, CounterByName, DurationGauge, DurationGaugeByName, Gauge,
+    GaugeByEnum, GaugeByName, Timer,
 };
 use crate::labels::{
     CertificateUse, CosignResult, DeskAccess, ExportFormat, ForwardResult, ImageRefusal, Label,
@@ -139,6 +139,8 @@ metrics! { |names|
         "Times that another node's state differed from this node's after the same log entry, found again by a second comparison.";
     split_view_evidence: Counter = counter("tally_split_view_evidence_total"),
         "Evidence files written about two views of one log.";
+    peer_round_trip: DurationGaugeByName = named_duration_gauge("tally_peer_round_trip_seconds", "peer", names.peers),
+        "How long the last probe to a peer and its answer took, with 9 kB each; NaN if it failed.";
     peer_clock_skew: GaugeByName = named_gauge("tally_peer_clock_skew_seconds", "peer", names.peers),
         "How far a peer's clock leads this node's.";
     units: GaugeByEnum<Standing> = gauge_by("tally_units", "standing"),
@@ -225,6 +227,8 @@ The canary (port 7310) and the backups (port 7320) have their own:
 
 | metric | kind | meaning |
 | --- | --- | --- |
+| `tally_canary_verdict` | gauge | The health page's verdict, with its `headline`: 0 is good, 1 a warning, 2 a failure. |
+| `tally_canary_problem` | gauge | 1 for each of its problems, by `runbook` and `node`. |
 | `tally_canary_reports_total` | counter | Reports, by whether a valid receipt came. |
 | `tally_canary_failed_since_success` | gauge | Reports without a receipt since the last one with one. |
 | `tally_canary_last_success_timestamp_seconds` | gauge | When the last receipt came. |

@@ -13,12 +13,31 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 /// The pause after a hand-over has failed.
 const RETRY_PAUSE: Duration = Duration::from_secs(5);
 
+/// A leader is slow if no probe of it comes back sooner. Setup allows 80 ms, and followers fail checks from about here.
+const SLOW_ROUND_TRIP: Duration = Duration::from_millis(300);
+
+/// A leader that is slow in so many checks in a row, for 20 seconds, hands over.
+const SLOW_CHECKS: u32 = 80;
+
+/// After that it does not hand over for this reason for so long, because all links may be slow.
+const SLOW_PAUSE: Duration = Duration::from_mins(10);
+
 /// Checks for as long as the node runs. A node that stops hands over by itself.
 pub(crate) async fn run(core: Arc<Core>) {
     let mut tick = every(CHECK_INTERVAL);
-    let mut has_failed = false;
+    let (mut has_failed, mut slow_checks, mut paused_until) = (false, 0_u32, Duration::ZERO);
     while !core.shutdown.is_cancelled() {
-        if let Some(why) = reason_not_to_lead(&core).filter(|_| core.is_leader()) {
+        let is_slow =
+            core.uptime() >= paused_until && core.is_leader() && has_only_slow_links(&core);
+        slow_checks = slow_checks.saturating_add(1) * u32::from(is_slow);
+        let slowness = (slow_checks >= SLOW_CHECKS).then_some("all links of this node are slow");
+        if slowness.is_some() {
+            paused_until = core.uptime().saturating_add(SLOW_PAUSE);
+        }
+        if let Some(why) = reason_not_to_lead(&core)
+            .or(slowness)
+            .filter(|_| core.is_leader())
+        {
             let result = core.replica.transfer_leadership().await;
             match &result {
                 Ok(()) => tracing::warn!("{why}; leadership was handed over"),
@@ -33,6 +52,23 @@ pub(crate) async fn run(core: Arc<Core>) {
         }
         tick.tick().await;
     }
+}
+
+/// Whether the other voters that run are a majority, and this node reaches none of them quickly.
+fn has_only_slow_links(core: &Core) -> bool {
+    let (links, voters) = (
+        core.replica.links(),
+        core.replica.read_status(|it| it.members.voters.clone()),
+    );
+    let others = voters
+        .iter()
+        .filter(|it| **it != core.whoami.ordinal && links.has_link_report(**it));
+    let is_slow = |voter: &u64| {
+        core.replica
+            .round_trip(*voter)
+            .is_none_or(|it| it >= SLOW_ROUND_TRIP)
+    };
+    others.clone().count() > voters.len() / 2 && others.into_iter().all(is_slow)
 }
 
 /// Why this node could not use the lead.

@@ -191,6 +191,9 @@ fn measure_consensus(core: &Core, status: &ReplicaStatus) {
         let lag = if leads { lag(status, peer) } else { 0 };
         let lag = i64::try_from(lag).unwrap_or(i64::MAX);
         metrics.raft_replication_lag.set(&node.name, lag);
+        metrics
+            .peer_round_trip
+            .set(&node.name, core.replica.round_trip(peer));
     }
 }
 

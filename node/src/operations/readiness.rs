@@ -14,6 +14,7 @@ use std::time::Duration;
 use proto::health::{Cause, Severity};
 use proto::raft::cosign_response::Refusal;
 use replica::{PeerNode, ReplicaStatus};
+use runbooks::limits;
 use telemetry::{CertificateUse, Label, NodeCheck};
 use witness::gossip::Stand;
 
@@ -25,12 +26,8 @@ use clock::ClockLead;
 /// A node whose state lags by more log entries than this is not ready, because it shows figures too late.
 const MAX_LAG: u64 = 1_000;
 
-/// Reports that wait longer for their receipt cause a warning. A round of cosigning takes a fraction of this time.
-const MAX_RECEIPT_WAIT: Duration = Duration::from_secs(10);
-
-/// A disk that finishes no write for this long has stalled. `TallyDiskStalled` has the same limit. So has a
-/// log in which nothing is committed.
-const STALL_LIMIT: Duration = Duration::from_secs(3);
+const MAX_RECEIPT_WAIT: Duration = Duration::from_secs(limits::PENDING_SECONDS);
+const STALL_LIMIT: Duration = Duration::from_secs(limits::STALL_SECONDS);
 
 /// A node whose flushes take this long signs too late, and a receipt that needs it takes seconds.
 const SLOW_FLUSH: Duration = Duration::from_millis(500);

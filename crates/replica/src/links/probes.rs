@@ -73,7 +73,7 @@ async fn probe<S: State, T: Transport>(
         };
         match answer {
             Ok(report) => {
-                links.record_answer(to, wire::decode_link_report(report));
+                links.record_answer(to, wire::decode_link_report(report), start.elapsed());
                 if was_unreached {
                     tracing::info!(peer = to, address, "a member answers again");
                 }
