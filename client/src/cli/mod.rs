@@ -64,6 +64,7 @@ Environment:
   TALLY_OUTBOX       folder that keeps signed reports and their receipts
   TALLY_PAGES        address of the pages, printed on cards and guides
   TALLY_SECOND_PAGES their second address, on other machines
+  TALLY_STATE        folder in which this computer remembers the log's newest checkpoint
   An election's folder has them in the file tally.env. Source it in your shell.
   TALLY_READ_KEY     under an embargo: the secret key that reads figures; not in tally.env
 

@@ -26,7 +26,7 @@ test("a first visit brings a receipt whichever machine fails, and operations see
     console.log(`figures ${JSON.stringify(visit)}`);
     const said = JSON.stringify({ visit, problems });
     assert.ok(visit.seconds <= MOST_SECONDS, said);
-    const cause = visit.fault === "public port hangs" ? "runs and works with the other nodes" : "does not answer";
+    const cause = visit.fault === "public port hangs" ? "runs and works with the other nodes" : "does not respond";
     assert.ok(problems[0].says.startsWith(`n${visit.machine} ${cause}`), said);
     assert.match(problems[1].says, new RegExp(`does not open on 10.75.0.${visit.machine}`), said);
     assert.equal(problems.length, 2, said);

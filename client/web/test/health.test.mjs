@@ -50,9 +50,9 @@ isolatedTest("the health page names each fault, outlives the nodes, and never st
   const names = await page.locator("h1, h2, .rows .name").allTextContents();
   for (const name of names) assert.ok(stdout.includes(name), `${name}: ${stdout}`);
   await page.getByRole("link", { name: "What to do" }).first().click();
-  await headline("TallyNodeDown");
+  await headline("A node is down");
   await hold(page, "health-runbook");
-  await page.getByRole("link", { name: "Back to the health page" }).click();
+  await page.goBack();
 
   await cluster.stop();
   await headline("Chairs probably get no receipts: no node answers");

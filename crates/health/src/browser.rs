@@ -5,11 +5,13 @@ use std::net::SocketAddr;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use admin::members::View;
 use admin::members::phones::{CertificateReader, machines_behind};
 use client_core::cause;
 use client_core::clock::{Clock as _, SystemClock};
 use futures::future::join_all;
 use reqwest::{Certificate, Client, ClientBuilder, Response};
+use runbooks::limits;
 use tokio::time::timeout;
 
 use crate::observation::{MachineProbe, SiteProbe};
@@ -19,13 +21,10 @@ use crate::wording;
 /// How long a machine may take to send a page.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(4);
 
-/// The limit of the alert `TallyResultsStale`. Pages warn their readers after the same time.
-pub(crate) const STALE_SECONDS: u64 = 30;
-
 /// Checks that readers get current results at this address. The error says what they get instead.
 pub async fn check_results(site: &Site, ca_pem: &[u8]) -> Result<(), String> {
     match Browser::new(ca_pem).results_age(site).await {
-        Ok(age) if age > STALE_SECONDS => Err(format!(
+        Ok(age) if age > limits::RESULTS_AGE_SECONDS => Err(format!(
             "the results are {} old",
             wording::duration_text(age)
         )),
@@ -44,7 +43,7 @@ pub(crate) struct Browser {
     /// The node that last answered on each machine.
     nodes: Mutex<BTreeMap<SocketAddr, String>>,
     /// The election that the pages must belong to, in base64, once the nodes have named it.
-    pub(crate) genesis: Option<String>,
+    genesis: Option<String>,
 }
 
 impl Browser {
@@ -58,10 +57,15 @@ impl Browser {
         }
     }
 
-    /// From now on it refuses the nodes' private certificates, as phones do.
-    pub(crate) fn distrust_private_ca(&mut self) {
-        if !std::mem::take(&mut self.ca_certificates).is_empty() {
+    /// From now on it refuses the pages of other elections. In a live election it also refuses the nodes' private
+    /// certificates, as phones do.
+    pub(crate) fn expect_election_of(&mut self, view: &View) {
+        let is_live = view.statuses().any(|it| it.tree_size > 0 && !it.rehearsal);
+        if is_live && !std::mem::take(&mut self.ca_certificates).is_empty() {
             self.clients = Mutex::default();
+        }
+        if let Some(genesis) = view.genesis() {
+            self.genesis = Some(note::b64::encode(&genesis));
         }
     }
 

@@ -2,13 +2,13 @@
 
 use serde::Serialize;
 
-/// Whether chairs get receipts, and all that needs attention.
+use crate::verdict::Verdict;
+
+/// The verdict, with the details behind it.
 #[derive(Debug, Serialize)]
 pub struct Health {
-    pub(crate) state: State,
-    pub(crate) headline: String,
-    /// Causes come before their effects.
-    pub(crate) problems: Vec<Problem>,
+    #[serde(flatten)]
+    pub(crate) verdict: Verdict,
     pub(crate) title: String,
     pub(crate) is_rehearsal: bool,
     /// The time of the poll, in the election's zone.
@@ -31,17 +31,6 @@ pub(crate) enum State {
     NotChecked,
     Warning,
     Failed,
-}
-
-#[derive(Debug, Clone, Serialize)]
-pub(crate) struct Problem {
-    #[serde(rename = "says")]
-    pub(crate) message: String,
-    /// The name of a file in `ops/runbooks`.
-    pub(crate) runbook: &'static str,
-    /// The id that takes the place of `ID` in the runbook.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) node: Option<String>,
 }
 
 #[derive(Debug, Serialize)]

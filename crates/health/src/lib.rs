@@ -4,10 +4,11 @@
 //! ```text
 //! monitor    asks the nodes (`members`), the addresses on the cards and for readers (`browser`), and the backups' folder
 //! history    remembers the last hour, and when each node last answered
-//! diagnosis  turns one observation into `Health`: a headline, problems with their runbooks, and rows
+//! diagnosis  turns one observation into `Health`: the verdict, and rows
+//! verdict    the headline, and the problems with their runbooks
 //! text       `Health` for a terminal
-//! page       `Health` as a web page, and the runbooks
-//! metrics    what Prometheus cannot learn from the nodes
+//! page       `Health` as a web page
+//! metrics    the verdict, and what Prometheus cannot learn from the nodes
 //! server     serves the newest poll
 //! download   fetches the pages from every machine behind an address
 //! ```
@@ -25,6 +26,7 @@ mod page;
 mod server;
 mod site;
 mod text;
+mod verdict;
 mod wording;
 
 pub use browser::check_results;
@@ -34,3 +36,4 @@ pub use monitor::{Monitor, Targets};
 pub use observation::{CanaryState, Comparison, Comparisons};
 pub use server::LatestHealth;
 pub use site::Site;
+pub use verdict::Verdict;

@@ -8,7 +8,7 @@ use client_core::connection::{Connections, Error, NodeAddress};
 use proto::v1::activity_client::ActivityClient;
 use proto::v1::{GetActivityRequest, NodeStatus};
 
-use crate::observation::NodeObservation;
+use crate::observation::Observation;
 
 /// As long as a request for the status may take.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
@@ -36,40 +36,37 @@ impl Members {
     }
 
     /// Asks every node, and once more if the answers name other voters.
-    pub(crate) async fn fetch(&mut self) -> (View, Vec<NodeObservation>) {
-        let answers = self.fetch_known().await;
-        let voters = self.update_voters(&answers.0);
+    pub(crate) async fn fetch(&mut self) -> Observation {
+        let observation = self.fetch_known(MAX_SELF_TEST_AGE_SECONDS).await;
+        let voters = self.update_voters(&observation.view);
         if self.connections.addresses().eq(&voters) {
-            return answers;
+            return observation;
         }
         let Ok(connections) = Connections::open(&voters, &self.ca_pem) else {
-            return answers;
+            return observation;
         };
         self.connections = connections;
-        self.fetch_known().await
+        self.fetch_known(MAX_SELF_TEST_AGE_SECONDS).await
     }
 
-    async fn fetch_known(&self) -> (View, Vec<NodeObservation>) {
+    pub(crate) async fn fetch_known(&self, test_age_seconds: u64) -> Observation {
         let activity = |channel| async move {
             let mut client = ActivityClient::new(channel);
             client.get_activity(GetActivityRequest {}).await
         };
         let (view, activities) = futures::join!(
-            View::fetch_with_recent_self_test(&self.connections, MAX_SELF_TEST_AGE_SECONDS),
+            View::fetch_with_recent_self_test(&self.connections, test_age_seconds),
             self.connections.all(STATUS_TIMEOUT, activity)
         );
-        let nodes = view.nodes.iter().zip(activities);
-        let nodes = nodes.map(|((address, status), (_, activity))| {
-            let name = status.as_ref().ok().map(|status| &status.node);
-            let name = name.or_else(|| self.names.get(address.as_str())).cloned();
-            let known = || admin::members::links::name_at(&view, address).map(str::to_owned);
-            NodeObservation {
-                name: name.or_else(known).unwrap_or_else(|| address.to_string()),
-                activity: activity.ok(),
+        let activities = activities.into_iter().map(|(_, it)| it.ok());
+        let mut observation = Observation::of_nodes(view, activities.collect());
+        // A node that only has its address as a name may have told its id earlier.
+        for node in &mut observation.nodes {
+            if let Some(name) = self.names.get(&node.name) {
+                node.name.clone_from(name);
             }
-        });
-        let nodes = nodes.collect();
-        (view, nodes)
+        }
+        observation
     }
 
     /// The addresses of the voters; empty if no node knows them. A given address is preferred to the one in the member

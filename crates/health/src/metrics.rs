@@ -1,10 +1,13 @@
-//! The answers from outside the nodes, in Prometheus' text format.
+//! The verdict and the answers from outside the nodes, in Prometheus' text format.
 
+use std::collections::BTreeSet;
 use std::fmt::Display;
 
+use crate::health::State;
 use crate::observation::{Comparison, Observation, SiteProbe};
+use crate::verdict::Verdict;
 
-pub(crate) fn encode(observation: &Observation) -> String {
+pub(crate) fn encode(observation: &Observation, verdict: &Verdict) -> String {
     let (external, comparisons) = (&observation.external, &observation.comparisons);
     let card_sites = || external.card_sites.iter().flatten();
     let diff_series = |it: &Comparison| (String::new(), it.differs().into());
@@ -14,6 +17,7 @@ pub(crate) fn encode(observation: &Observation) -> String {
         .map(|it| (String::new(), it.is_ok().into()));
     let age = results_age.flatten().map(|age| (String::new(), *age));
     [
+        encode_verdict(verdict),
         gauge(
             "tally_canary_machine_up",
             "1 if the chairs' page loads from this machine behind an address of the cards.",
@@ -51,6 +55,28 @@ pub(crate) fn encode(observation: &Observation) -> String {
         ),
     ]
     .concat()
+}
+
+fn encode_verdict(verdict: &Verdict) -> String {
+    let state = match verdict.state {
+        State::Good => 0,
+        State::NotChecked | State::Warning => 1,
+        State::Failed => 2,
+    };
+    let headline = format!("{{headline={:?}}}", verdict.headline);
+    let problems = verdict.problems.iter().map(|it| {
+        let node = it.node.as_deref().unwrap_or_default();
+        (format!("{{runbook={:?},node={node:?}}}", it.runbook), 1)
+    });
+    let problems: BTreeSet<_> = problems.collect();
+    let help = "The health page's verdict: 0 is good, 1 a warning, 2 a failure.";
+    let state = gauge(
+        "tally_canary_verdict",
+        help,
+        [(headline, state)].into_iter(),
+    );
+    let help = "1 for each problem of the verdict.";
+    state + &gauge("tally_canary_problem", help, problems.into_iter())
 }
 
 /// A name that leads to no machine has one series, so that it raises the same alert.

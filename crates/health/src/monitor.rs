@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
+use admin::members::View;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::{Error, NodeAddress};
 use futures::future::OptionFuture;
@@ -14,9 +15,10 @@ use crate::browser::Browser;
 use crate::health::Health;
 use crate::history::History;
 use crate::members::Members;
-use crate::observation::{BackupState, CanaryState, Comparisons, ExternalChecks, Observation};
+use crate::observation::{BackupState, CanaryState, Comparisons, ExternalChecks};
 use crate::server::LatestHealth;
 use crate::site::Site;
+use crate::verdict::Verdict;
 use crate::{diagnosis, metrics};
 
 /// The pause between two visits of the addresses. Each costs the machines new connections.
@@ -87,27 +89,32 @@ impl Monitor {
         let is_due = last_probe.is_none_or(|(at, _)| at.elapsed() >= PROBE_INTERVAL);
         let probing = is_due.then(|| Box::pin(probe_external(&self.browser, &self.targets)));
         let fetching = Box::pin(self.members.fetch());
-        let ((view, nodes), probed) = futures::join!(fetching, OptionFuture::from(probing));
+        let (mut observation, probed) = futures::join!(fetching, OptionFuture::from(probing));
         if let Some(external) = probed {
             self.external = Some((Instant::now(), external));
         }
-        if view.statuses().any(|it| it.tree_size > 0 && !it.rehearsal) {
-            self.browser.distrust_private_ca();
-        }
-        if let Some(genesis) = view.genesis() {
-            self.browser.genesis = Some(note::b64::encode(&genesis));
-        }
-        let observation = Observation {
-            now: SystemClock::start().unix().get(),
-            view,
-            nodes,
-            external: self.external.clone().map(|(_, it)| it).unwrap_or_default(),
-            canary,
-            comparisons: self.comparisons.borrow().clone(),
-        };
+        self.browser.expect_election_of(&observation.view);
+        observation.external = self.external.clone().map(|(_, it)| it).unwrap_or_default();
+        observation.canary = canary;
+        observation.comparisons = self.comparisons.borrow().clone();
         self.history.add(&observation);
         let health = diagnosis::evaluate(&observation, &self.history);
-        self.latest.replace(health, metrics::encode(&observation))
+        let metrics = metrics::encode(&observation, &health.verdict);
+        self.latest.replace(health, metrics)
+    }
+
+    /// Asks only the given addresses, once and with a fresh self-test, while the caller makes its comparisons.
+    pub async fn look(mut self, comparing: impl Future<Output = Comparisons>) -> (View, Verdict) {
+        let observing = async {
+            let mut observation = self.members.fetch_known(1).await;
+            self.browser.expect_election_of(&observation.view);
+            observation.external = probe_external(&self.browser, &self.targets).await;
+            observation
+        };
+        let (mut observation, comparisons) = futures::join!(Box::pin(observing), comparing);
+        observation.comparisons = comparisons;
+        let health = diagnosis::evaluate(&observation, &self.history);
+        (observation.view, health.verdict)
     }
 }
 

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use admin::members::View;
+use admin::members::links::name_at;
+use client_core::clock::{Clock as _, SystemClock};
 use proto::v1::{NodeActivity, NodeStatus};
 
 use crate::site::Site;
@@ -118,6 +120,27 @@ pub struct CanaryState {
 }
 
 impl Observation {
+    /// The nodes' answers, and nothing from around them. `activities` are in the order of the view, and may be missing.
+    pub(crate) fn of_nodes(view: View, activities: Vec<Option<NodeActivity>>) -> Self {
+        let mut activities = activities.into_iter();
+        let nodes = view.nodes.iter().map(|(address, status)| {
+            let name = status.as_ref().ok().map(|status| status.node.as_str());
+            let name = name.or_else(|| name_at(&view, address));
+            NodeObservation {
+                name: name.unwrap_or(address.as_str()).to_owned(),
+                activity: activities.next().flatten(),
+            }
+        });
+        Self {
+            now: SystemClock::start().unix().get(),
+            nodes: nodes.collect(),
+            view,
+            external: ExternalChecks::default(),
+            canary: None,
+            comparisons: Comparisons::default(),
+        }
+    }
+
     /// The nodes that have sent both their status and their activity.
     pub(crate) fn activities(&self) -> impl Iterator<Item = (&NodeStatus, &NodeActivity)> {
         let nodes = self.view.responding();

@@ -4,13 +4,13 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
 
 use axum::Router;
-use axum::extract::{Path, RawQuery, State};
-use axum::http::{StatusCode, header};
+use axum::extract::State;
+use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 
 use crate::health::Health;
-use crate::page::{self, MAX_AGE, runbooks};
+use crate::page::{self, MAX_AGE};
 
 const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; \
                       base-uri 'none'; form-action 'none'";
@@ -34,7 +34,7 @@ impl LatestHealth {
         let script = async || response("text/javascript", page::SCRIPT);
         Router::new()
             .route("/", get(health_page))
-            .route("/runbooks/{name}", get(runbook))
+            .route("/runbooks/{name}", get(runbooks::serve))
             .route("/health.css", get(style))
             .route("/health.js", get(script))
             .with_state(self.clone())
@@ -65,14 +65,6 @@ async fn health_page(State(latest): State<LatestHealth>) -> Response {
     let current = latest.current();
     let with_age = current.as_ref().map(|it| (&*it.health, it.at.elapsed()));
     response(HTML_TYPE, page::health(with_age).into_string())
-}
-
-async fn runbook(Path(name): Path<String>, RawQuery(query): RawQuery) -> Response {
-    let node = query.as_deref().and_then(|it| it.strip_prefix("node="));
-    match runbooks::page(name.trim_end_matches(".md"), node) {
-        Some(page) => response(HTML_TYPE, page.into_string()),
-        None => (StatusCode::NOT_FOUND, "there is no such runbook\n").into_response(),
-    }
 }
 
 fn response(content_type: &'static str, body: impl IntoResponse) -> Response {

@@ -8,15 +8,7 @@ use crate::health::{Badge, Health, Row};
 
 impl fmt::Display for Health {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{} {}", self.state.mark(), self.headline)?;
-        for problem in &self.problems {
-            writeln!(f, "  {}", problem.message)?;
-            let (runbook, id) = (problem.runbook, problem.node.as_ref());
-            let id = id
-                .map(|id| format!(", with {id} as ID"))
-                .unwrap_or_default();
-            writeln!(f, "    What to do: ops/runbooks/{runbook}.md{id}")?;
-        }
+        writeln!(f, "{}", self.verdict)?;
         let rehearsal = if self.is_rehearsal {
             " (rehearsal)"
         } else {

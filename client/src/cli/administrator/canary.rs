@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use admin::members::poll_until;
-use caucus::{Kind, Roster, Rules, Unit, Worksheet};
+use caucus::{Kind, Refusal, Roster, Rules, SubmissionId, Unit, Worksheet};
 use clap::Args;
 use client_core::Client;
 use client_core::clock::{Clock as _, SystemClock};
@@ -16,7 +16,7 @@ use client_core::random::SystemRandom;
 use client_core::retry::Delivery;
 use client_core::{bundle, chair};
 use health::{CanaryState, Monitor};
-use note::SignerKey;
+use note::{SignedNote, SignerKey};
 use receipt::{Election, Fingerprint, Receipt};
 use serde::Serialize;
 
@@ -33,6 +33,12 @@ use crate::cli::shared::{
 /// How long the canary waits for a node that knows its last report. No node answers while there is no leader.
 const LEADER_CHANGE_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// The longest pause after a failure. A repair then shows at once, and so does a lasting fault.
+const RETRY_SECONDS: u64 = 10;
+
+/// How often a report is signed again because another canary was first.
+const MAX_COLLISIONS: usize = 8;
+
 /// Report an empty sheet every minute, as a chair would, and verify its receipt.
 #[derive(Debug, Args)]
 #[command(after_help = "\
@@ -40,9 +46,10 @@ The key belongs to the chair of a unit that exists only for this purpose: a prec
 county, which sends no delegates anywhere, and holds no caucus. Its sheet is all zeros and
 changes no sum. `docs/ceremony.md` has the two lines for the roster.
 
-The command continues after errors and ends with Ctrl-C. With --json each report is one line.
-With --metrics or --listen it also watches the nodes and the given addresses, for the health page.
-It then remembers the newest checkpoint, and demands proof that the log still begins with it.
+Several canaries may share the key. The command continues after errors and ends with Ctrl-C.
+With --json each report is one line. With --metrics or --listen it also watches the nodes and the
+given addresses, for the health page. It then remembers the newest checkpoint, and demands proof
+that the log still begins with it.
 
 Examples:
   tally canary --key chairs/canary.key --metrics 127.0.0.1:7310 --pages report.example
@@ -106,7 +113,8 @@ impl Canary {
         };
         let stats = SharedStats::default();
         self.serve(output, &stats).await?;
-        repeat(output, (self.every, self.reports), &stats, report).await
+        let schedule = (self.every, self.every.min(RETRY_SECONDS), self.reports);
+        repeat(output, schedule, &stats, report).await
     }
 
     /// Starts the health page and the metrics, if they have an address.
@@ -203,6 +211,27 @@ impl Canary {
 impl Reporter<'_> {
     /// Sends the empty sheet as a correction of the previous one, and waits for the receipt.
     async fn report(&self) -> Outcome<ReceiptedReport> {
+        let mut collisions = 0..MAX_COLLISIONS;
+        loop {
+            let note = self.sign_next().await?;
+            let started_at = self.clock.monotonic();
+            let delivery = self.client.submit_signed(&note).await;
+            let is_late = matches!(&delivery, Delivery::Refused { refusal, .. } if refusal.code == Refusal::IdReuse.code());
+            if is_late && collisions.next().is_some() {
+                continue;
+            }
+            let elapsed = self.clock.monotonic().saturating_sub(started_at);
+            return Ok(ReceiptedReport {
+                unit: self.unit.id.to_string(),
+                leaf_index: receipt_of(delivery)?.index().get(),
+                milliseconds: u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX),
+            });
+        }
+    }
+
+    /// A correction's id follows from the report that it corrects. So if two canaries correct the same one, the nodes
+    /// refuse the second. With an id of its own, that one would be a rival, which puts the test line under review.
+    async fn sign_next(&self) -> Outcome<SignedNote> {
         let election = self.client.election();
         let rules = election.latest().rules().of_unit(&self.unit);
         let find = async || current_report::find(self.client.connections(), &self.unit.id).await;
@@ -216,24 +245,19 @@ impl Reporter<'_> {
             ))
             .advise("give the key of a unit that exists only for the canary"));
         }
-        let header = chair::header(election, &mut SystemRandom, self.clock.unix());
+        let mut header = chair::header(election, &mut SystemRandom, self.clock.unix());
+        let previous = current
+            .as_ref()
+            .map_or(election.genesis().as_bytes(), |it| it.hash.as_bytes());
+        header.id = SubmissionId::from_bytes(previous.first_chunk().copied().unwrap_or_default());
         let seq = current.as_ref().map_or(1, |it| it.seq.saturating_add(1));
         let report = chair::Report {
             seq,
             supersedes: current.map(|report| report.hash),
             ..chair::Report::first(self.unit.id.clone(), empty_sheet(rules))
         };
-        let note = chair::report(header, report, self.key)
-            .or_fail(Exit::Failed, "the empty sheet cannot be signed")?;
-        let started_at = self.clock.monotonic();
-        let delivery = self.client.submit_signed(&note).await;
-        let elapsed = self.clock.monotonic().saturating_sub(started_at);
-        let receipt = receipt_of(delivery)?;
-        Ok(ReceiptedReport {
-            unit: self.unit.id.to_string(),
-            leaf_index: receipt.index().get(),
-            milliseconds: u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX),
-        })
+        chair::report(header, report, self.key)
+            .or_fail(Exit::Failed, "the empty sheet cannot be signed")
     }
 }
 

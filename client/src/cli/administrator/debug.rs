@@ -60,12 +60,13 @@ impl DebugBundle {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
         let view = View::fetch_with_self_test(&connections).await;
-        let checkup = Checkup::run(&connections, &view, &[]).await;
+        let checkup =
+            Checkup::run(&connections, &view, ::health::Verdict::of_nodes(&view), &[]).await;
         // If no node answers, there may be an embargo.
         let is_embargoed = view
             .statuses()
             .all(|it| it.embargo.is_some() || it.tree_size == 0);
-        let status = StatusReport::new(view).json();
+        let status = StatusReport::of_nodes(view).json();
         let mut texts = vec![
             ("doctor.json".to_owned(), format!("{:#}\n", checkup.json())),
             ("status.json".to_owned(), format!("{status:#}\n")),

@@ -25,8 +25,8 @@ use note::UnixSeconds;
 use proto::v1::EarlyReport;
 use serde_json::{Value, json};
 
-use super::script_check;
 use super::status::{health_exit, not_checked_line, restartable_line};
+use super::{script_check, verdict};
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{
     Outcome, Output, Wording, effect, files, installed_docs, warnings, without_nulls,
@@ -65,6 +65,7 @@ pub(crate) struct Doctor {
 
 pub(crate) struct Checkup {
     checks: Vec<Check>,
+    verdict: ::health::Verdict,
     restartable: Vec<String>,
     /// The nodes that have not tested the path of a report.
     not_checked: Vec<String>,
@@ -94,7 +95,7 @@ impl Doctor {
         view: &View,
         checkup: &Checkup,
     ) -> Outcome<Readiness> {
-        let results = (view, checkup.checks.as_slice());
+        let results = (view, checkup);
         let checklist = self
             .readiness_flags
             .checklist(output, &self.network, &self.pages, results);
@@ -105,8 +106,9 @@ impl Doctor {
 
     async fn run_checks(&self, output: Output) -> Outcome<(View, Checkup)> {
         let connections = self.network.connect()?;
-        let view = View::fetch_with_self_test(&connections).await;
-        let mut checkup = Checkup::run(&connections, &view, &self.pages).await;
+        let card_sites = self.pages.iter().filter_map(|it| it.as_str().parse().ok());
+        let (view, verdict) = verdict::look(&self.network, card_sites.collect()).await?;
+        let mut checkup = Checkup::run(&connections, &view, verdict, &self.pages).await;
         let ca_pem = files::read(self.network.ca_file()?)?;
         let scripts = script_check::check(&self.pages, &ca_pem, &view).await;
         checkup.checks.extend(scripts);
@@ -125,6 +127,7 @@ impl Checkup {
     pub(crate) async fn run(
         connections: &Connections,
         view: &View,
+        verdict: ::health::Verdict,
         page_hosts: &[NodeAddress],
     ) -> Self {
         let now = SystemClock::start().unix();
@@ -148,6 +151,7 @@ impl Checkup {
         let untested = untested_nodes(view);
         Self {
             checks,
+            verdict,
             restartable: checkup::restartable(view),
             not_checked: untested.into_iter().map(str::to_owned).collect(),
             early_reports,
@@ -165,7 +169,7 @@ impl Checkup {
 
     fn is_healthy(&self) -> bool {
         let mut checks = self.checks.iter();
-        checks.all(|check| check.verdict != Verdict::Failed)
+        checks.all(|check| check.verdict != Verdict::Failed) && self.verdict.faults().is_empty()
     }
 
     pub(crate) fn json(&self) -> Value {
@@ -177,6 +181,7 @@ impl Checkup {
         };
         json!({
             "healthy": self.is_healthy(),
+            "health": self.verdict,
             "checks": self.checks.iter().map(check).collect::<Vec<_>>(),
             "restartable": self.restartable,
             "not_checked": self.not_checked,
@@ -196,7 +201,10 @@ impl Checkup {
         });
         let restart = restartable_line(&self.restartable);
         let lines = lines.chain(not_checked_line(&self.not_checked));
-        lines.chain([restart]).collect::<Vec<_>>().join("\n")
+        lines
+            .chain([verdict::text(&self.verdict), restart])
+            .collect::<Vec<_>>()
+            .join("\n")
     }
 }
 

@@ -18,4 +18,5 @@ mod script_check;
 pub(crate) mod status;
 pub(crate) mod top;
 mod totals_check;
+mod verdict;
 mod watch_flags;

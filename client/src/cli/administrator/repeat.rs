@@ -61,11 +61,11 @@ impl SharedStats {
     }
 }
 
-/// Calls `work` every `interval` seconds, even after failures, until it was called `max_runs` times or Ctrl-C is pressed.
-/// `work` returns the measure of a success.
+/// Calls `work` until it was called `max_runs` times or Ctrl-C is pressed. It pauses for `interval` seconds after a success,
+/// and for `retry_interval` after a failure. `work` returns the measure of a success.
 pub(super) async fn repeat(
     output: Output,
-    (interval, max_runs): (u64, Option<u64>),
+    (interval, retry_interval, max_runs): (u64, u64, Option<u64>),
     stats: &SharedStats,
     mut work: impl AsyncFnMut() -> Outcome<u64>,
 ) -> Outcome {
@@ -89,7 +89,8 @@ pub(super) async fn repeat(
             if max_runs.is_some_and(|max_runs| runs >= max_runs) {
                 return Ok(exit);
             }
-            clock.sleep(Duration::from_secs(interval)).await;
+            let seconds = measure.map_or(retry_interval, |_| interval);
+            clock.sleep(Duration::from_secs(seconds)).await;
         }
     };
     tokio::select! {

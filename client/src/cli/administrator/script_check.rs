@@ -46,7 +46,7 @@ pub(super) async fn check(page_hosts: &[NodeAddress], ca_pem: &[u8], view: &View
     Some(to_check(&differences, must_match))
 }
 
-/// Compares these sites until it is dropped, and tells each result. Other scripts are expected during an upgrade.
+/// Compares these sites until it is dropped, and tells each result.
 pub(super) async fn watch(
     sites: Vec<Site>,
     ca_pem: Vec<u8>,
@@ -54,26 +54,34 @@ pub(super) async fn watch(
     on_result: impl Fn(Comparison),
 ) -> Infallible {
     loop {
-        let before = View::fetch(&connections).await;
-        let named_sites = sites.iter().map(|it| (it.to_string(), Ok(it.clone())));
-        let differences = differences(named_sites.collect(), &ca_pem).await;
-        let must_match = must_serve_our_scripts(&before)
-            && must_serve_our_scripts(&View::fetch(&connections).await);
-        let check = to_check(&differences, must_match);
-        let files_differ = differences
-            .iter()
-            .any(|(_, it)| matches!(it, Difference::Files(_)));
-        on_result(match check.verdict {
-            Verdict::Passed => {
-                Comparison::Same(format!("those of version {}", client_core::VERSION))
-            }
-            Verdict::Failed => Comparison::Differs(check.message().to_owned()),
-            Verdict::Warning if files_differ => Comparison::Unknown(
-                "the canary and the nodes do not all run one version".to_owned(),
-            ),
-            Verdict::Warning => Comparison::Unknown("not every machine has sent them".to_owned()),
-        });
+        on_result(compare_once(&sites, &ca_pem, &connections).await);
         tokio::time::sleep(CHECK_INTERVAL).await;
+    }
+}
+
+/// Other scripts are expected during an upgrade.
+pub(super) async fn compare_once(
+    sites: &[Site],
+    ca_pem: &[u8],
+    connections: &Connections,
+) -> Comparison {
+    let named_sites = sites.iter().map(|it| (it.to_string(), Ok(it.clone())));
+    let comparing = differences(named_sites.collect(), ca_pem);
+    let (before, differences) = futures::join!(View::fetch(connections), comparing);
+    let files_differ = differences
+        .iter()
+        .any(|(_, it)| matches!(it, Difference::Files(_)));
+    let must_match = files_differ
+        && must_serve_our_scripts(&before)
+        && must_serve_our_scripts(&View::fetch(connections).await);
+    let check = to_check(&differences, must_match);
+    match check.verdict {
+        Verdict::Passed => Comparison::Same(format!("those of version {}", client_core::VERSION)),
+        Verdict::Failed => Comparison::Differs(check.message().to_owned()),
+        Verdict::Warning if files_differ => {
+            Comparison::Unknown("the canary and the nodes do not all run one version".to_owned())
+        }
+        Verdict::Warning => Comparison::Unknown("not every machine has sent them".to_owned()),
     }
 }
 

@@ -2,29 +2,31 @@
 
 use std::borrow::Borrow;
 
+use ::health::Verdict;
 use admin::members::outage::Outage;
 use admin::members::{View, checkup, faults, health, links};
 use clap::Args;
 use client_core::answer::Trouble;
 use client_core::connection::NodeAddress;
-use proto::health::Cause;
 use proto::v1::NodeStatus;
 use serde_json::{Value, json};
 
+use super::verdict;
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{Exit, Outcome, Output, hex, table, without_nulls};
 
-/// Show every node: the leader, the progress of each, and whether they agree.
+/// Show whether chairs get receipts, and the progress of every node.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Each node first tests the path of a report and opens new connections to the others. The test adds
-nothing to the public log.
+nothing to the public log. With the variables of the election's tally.env, the command also loads
+the chairs' page, and compares the log with what this computer has seen.
 
 Exit codes: 0 if every node responds without problems, one leads with a majority, and all agree and
 cosign; 5 if any of this is not true; 3 if no node responds.
 
 Example:
-  tally status --json | jq '.healthy, .problems'")]
+  tally status --json | jq '.healthy, .health.headline, .problems'")]
 pub(crate) struct ShowStatus {
     #[command(flatten)]
     network: NetworkFlags,
@@ -33,27 +35,44 @@ pub(crate) struct ShowStatus {
 /// The status of every node, and the problems.
 pub(super) struct StatusReport {
     view: View,
-    problems: Vec<String>,
+    verdict: Verdict,
+    /// Nodes that were asked and have no vote.
+    outsiders: Vec<String>,
     /// The nodes that may be stopped now, one at a time.
     restartable: Vec<String>,
 }
 
 impl ShowStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let connections = self.network.connect()?;
-        let report = StatusReport::new(View::fetch_with_self_test(&connections).await);
+        let (view, verdict) = verdict::look(&self.network, Vec::new()).await?;
+        let report = StatusReport::new(view, verdict);
         output.result("tally.status/v1", &report.json(), || report.text())?;
-        Ok(health_exit(report.problems.is_empty(), &report.view))
+        Ok(health_exit(report.problems().is_empty(), &report.view))
     }
 }
 
 impl StatusReport {
-    pub(super) fn new(view: View) -> Self {
+    pub(super) fn of_nodes(view: View) -> Self {
+        let verdict = Verdict::of_nodes(&view);
+        Self::new(view, verdict)
+    }
+
+    fn new(view: View, verdict: Verdict) -> Self {
+        let voters = health::voters(&view);
+        let is_outsider = |it: &&NodeStatus| !voters.is_empty() && !voters.contains(&it.ordinal);
+        let outsiders = view.statuses().filter(is_outsider);
         Self {
-            problems: problems(&view),
+            outsiders: outsiders
+                .map(|it| format!("{} is {} and has no vote", it.node, it.role))
+                .collect(),
             restartable: checkup::restartable(&view),
+            verdict,
             view,
         }
+    }
+
+    fn problems(&self) -> Vec<String> {
+        [self.verdict.faults(), self.outsiders.clone()].concat()
     }
 
     pub(super) fn json(&self) -> Value {
@@ -68,10 +87,11 @@ impl StatusReport {
             json!({ "seconds": it.seconds(), "stop": it.node_to_stop(), "verdict": it.to_string() })
         });
         without_nulls(json!({
-            "healthy": self.problems.is_empty(),
+            "healthy": self.problems().is_empty(),
+            "health": self.verdict,
             "outage": outage,
             "not_checked": health::untested_nodes(&self.view),
-            "problems": self.problems,
+            "problems": self.problems(),
             "restartable": self.restartable,
             "nodes": nodes.collect::<Vec<_>>(),
         }))
@@ -113,21 +133,14 @@ impl StatusReport {
                 hex(&status.root).chars().take(12).collect(),
             ]
         };
-        let problems = self.problems.iter().map(|problem| format!("! {problem}"));
         let not_checked = not_checked_line(&health::untested_nodes(&self.view));
-        let verdict = not_checked.as_ref().map_or("healthy", |_| "no fault found");
-        let healthy = format!("{verdict}: every node answers, one leads, all agree and cosign");
+        let word = not_checked.as_ref().map_or("healthy", |_| "no fault found");
+        let healthy = format!("{word}: every node answers, one leads, all agree and cosign");
         let mut lines = vec![table(header, self.view.nodes.iter().map(row))];
-        lines.extend(problems.chain(self.problems.is_empty().then_some(healthy)));
+        lines.extend(self.outsiders.iter().map(|it| format!("! {it}")));
+        lines.push(verdict::text(&self.verdict));
+        lines.extend(self.problems().is_empty().then_some(healthy));
         lines.extend(not_checked);
-        if !links::faults(&self.view).is_empty() {
-            lines.push(links::REMEDY.to_owned());
-        }
-        let drained = self.view.responding().filter(|it| it.status().draining);
-        lines.extend(drained.map(|it| {
-            let node = &it.status().node;
-            format!("{node} is drained; `tally cluster resume {node} --key ADMIN.key` ends that")
-        }));
         lines.push(restartable_line(&self.restartable));
         lines.join("\n")
     }
@@ -203,48 +216,6 @@ fn node_json(address: &NodeAddress, status: &NodeStatus) -> Value {
     }))
 }
 
-/// Everything that is wrong with the cluster, one sentence each.
-pub(crate) fn problems(view: &View) -> Vec<String> {
-    let mut problems = health::cluster_problems(view);
-    let leaderless = health::leaderless(view);
-    let members = || view.statuses().flat_map(|status| &status.members);
-    let is_member = |status: &NodeStatus| members().any(|it| it.ordinal == status.ordinal);
-    for (address, answer) in &view.nodes {
-        match answer {
-            Ok(status) if status.role == "uninitialized" && is_member(status) => {
-                problems.push(format!(
-                    "{0} is uninitialized, although it is a member: put its own data directory back, never a copy, or \
-                     run `tally cluster replace {0} --by SPARE`",
-                    status.node
-                ));
-            }
-            Ok(status) => problems.extend(node_problems(status, leaderless.is_some())),
-            Err(why) => problems.push(health::not_responding(view, address, why)),
-        }
-    }
-    problems.extend(health::leads_silently(view));
-    problems.extend(links::faults(view));
-    problems.extend(health::disagreements(view));
-    problems
-}
-
-/// The problems that a node reports about itself.
-fn node_problems(status: &NodeStatus, leaderless: bool) -> Vec<String> {
-    let node = &status.node;
-    if matches!(status.role.as_str(), "uninitialized" | "stopped") {
-        return vec![format!("{node} is {}", status.role)];
-    }
-    let local_faults = health::local_faults(status, leaderless);
-    let problems = local_faults.map(|it| format!("{node}: {}", it.sentence));
-    let mut problems: Vec<String> = problems.collect();
-    let is_listed = faults::find(status, &[Cause::CosigningStopped]).is_some();
-    if !status.cosigning_stopped.is_empty() && !is_listed {
-        let why = &status.cosigning_stopped;
-        problems.push(format!("{node} does not cosign: {why}"));
-    }
-    problems
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -255,6 +226,7 @@ mod tests {
             ordinal,
             leader: 1,
             role: if ordinal == 1 { "leader" } else { "follower" }.to_owned(),
+            ready: true,
             tree_size: 7,
             root: vec![root; 32].into(),
             ..NodeStatus::default()
@@ -264,7 +236,7 @@ mod tests {
     fn cluster(statuses: [Result<NodeStatus, Trouble>; 3]) -> StatusReport {
         let address = NodeAddress::parse("127.0.0.1:1").unwrap();
         let nodes = statuses.map(|status| (address.clone(), status));
-        StatusReport::new(View {
+        StatusReport::of_nodes(View {
             nodes: nodes.into(),
         })
     }
@@ -272,16 +244,16 @@ mod tests {
     #[test]
     fn three_nodes_that_agree_are_healthy() {
         let cluster = cluster([Ok(status(1, 1)), Ok(status(2, 1)), Ok(status(3, 1))]);
-        assert!(cluster.problems.is_empty(), "{:?}", cluster.problems);
+        assert!(cluster.problems().is_empty(), "{:?}", cluster.problems());
     }
 
     #[test]
     fn two_roots_of_one_size_are_a_contradiction() {
         let cluster = cluster([Ok(status(1, 1)), Ok(status(2, 2)), Ok(status(3, 1))]);
         assert!(
-            cluster.problems[0].starts_with("CONTRADICTION"),
+            cluster.problems()[0].starts_with("CONTRADICTION"),
             "{:?}",
-            cluster.problems
+            cluster.problems()
         );
     }
 
@@ -292,7 +264,7 @@ mod tests {
             ..status(3, 9)
         };
         let cluster = cluster([Ok(status(1, 1)), Ok(status(2, 1)), Ok(behind)]);
-        assert!(cluster.problems.is_empty(), "{:?}", cluster.problems);
+        assert!(cluster.problems().is_empty(), "{:?}", cluster.problems());
     }
 
     #[test]
@@ -302,7 +274,7 @@ mod tests {
             ..status(2, 1)
         };
         let cluster = cluster([Ok(status(1, 1)), Ok(stopped), Err(Trouble::TimedOut)]);
-        assert_eq!(cluster.problems.len(), 2, "{:?}", cluster.problems);
+        assert_eq!(cluster.problems().len(), 2, "{:?}", cluster.problems());
     }
 
     /// Problems that a node reports about itself are shown even if it is ready.
@@ -318,8 +290,8 @@ mod tests {
         };
         let cluster = cluster([Ok(status(1, 1)), Ok(drained), Ok(slow)]);
         assert_eq!(
-            cluster.problems,
-            ["n3: clock: 3600 s behind the other nodes' clocks"]
+            cluster.problems(),
+            ["n3 fails its check \"clock\": 3600 s behind the other nodes' clocks."]
         );
     }
 
@@ -327,12 +299,16 @@ mod tests {
     fn the_last_leader_is_not_called_one() {
         let last = NodeStatus {
             has_leader: Some(false),
+            ready: false,
             problems: vec!["leader: no majority: nothing can be recorded".to_owned()],
             ..status(1, 1)
         };
         let cluster = cluster([Ok(last), Err(Trouble::TimedOut), Err(Trouble::TimedOut)]);
-        assert_eq!(cluster.problems[0], "no majority: nothing can be recorded");
-        assert_eq!(cluster.problems.len(), 3, "{:?}", cluster.problems);
+        assert_eq!(
+            cluster.problems()[2],
+            "No majority: nothing can be recorded."
+        );
+        assert_eq!(cluster.problems().len(), 3, "{:?}", cluster.problems());
         let text = cluster.text();
         assert!(text.contains("was leader"), "{text}");
     }

@@ -5,11 +5,11 @@ use std::time::{Duration, Instant};
 
 use admin::members::View;
 use client_core::shell;
+use health::Verdict;
 use receipt::Fingerprint;
 
 use super::folder::Folder;
 use super::step::Step;
-use crate::cli::administrator::status;
 use crate::cli::block_on;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, Output};
@@ -75,8 +75,8 @@ impl Cluster {
 
     /// Waits for the nodes to become healthy, and returns the problems that remain.
     pub(super) fn wait_until_healthy(&self) -> Outcome<Vec<String>> {
-        let view = self.wait_for_view(|view| status::problems(view).is_empty())?;
-        Ok(status::problems(&view))
+        let view = self.wait_for_view(|view| Verdict::of_nodes(view).faults().is_empty())?;
+        Ok(Verdict::of_nodes(&view).faults())
     }
 
     /// Writes `tally.env`, with which a shell uses this cluster from any folder.
@@ -98,6 +98,7 @@ impl Cluster {
             ("BUNDLE", absolute(&self.folder.path("bundle"))?),
             ("FINGERPRINT", shell::word(&self.fingerprint.to_string())),
             ("OUTBOX", absolute(&self.folder.path("outbox"))?),
+            ("STATE", absolute(&self.folder.path("checkpoints"))?),
             ("PAGES", shell::word(&card_addresses.first)),
         ];
         let lines = variables.map(|(name, value)| format!("export TALLY_{name}={value}\n"));
@@ -122,6 +123,7 @@ impl Cluster {
 tally_folder=$(CDPATH= cd -- "$(dirname -- "${{BASH_SOURCE:-$0}}")" && pwd)
 if grep -qsF -- "$TALLY_FINGERPRINT" "$tally_folder/tally.env"; then
   TALLY_CA="$tally_folder"/{} TALLY_BUNDLE="$tally_folder/bundle" TALLY_OUTBOX="$tally_folder/outbox"
+  TALLY_STATE="$tally_folder/checkpoints"
 fi
 "#,
             shell::path(ca)

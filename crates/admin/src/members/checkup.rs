@@ -6,21 +6,17 @@ use std::collections::BTreeSet;
 use client_core::clock::timestamp;
 use note::UnixSeconds;
 use proto::health::Cause;
+use runbooks::limits;
 use serde::Serialize;
 
 use super::majority::{Loss, Voters};
 use super::outage::Outage;
 use super::view::{self, RespondingNode, View};
-use super::{faults, health, links};
+use super::{faults, health, links, slow_leader};
 
 /// How many seconds a node's clock may differ from this machine's. A node that is further ahead of the
 /// others signs nothing.
 const MAX_SKEW_SECONDS: u64 = 60;
-/// A whole night needs less than a tenth of this.
-const MIN_FREE_BYTES: u64 = 1 << 30;
-/// Certificates are renewed by people, who need some time for it.
-const MIN_CERTIFICATE_DAYS: u64 = 14;
-const DAY_SECONDS: u64 = 86_400;
 
 /// One check with its result.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -81,15 +77,16 @@ pub fn run_with_closing_time(
     let outage = Outage::detect(view);
     let mut checks: Vec<Check> = outage.iter().map(check_receipts).collect();
     checks.push(check_nodes(view));
-    checks.extend(check_links(view));
+    let slow_leader = check_slow_leader(view);
+    checks.extend(slow_leader.clone().or_else(|| check_links(view)));
     checks.extend(check_drained(view));
-    // These two would advise against the verdict.
-    if outage.as_ref().and_then(Outage::node_to_stop).is_none() {
+    // These would advise against the verdict.
+    if outage.as_ref().and_then(Outage::node_to_stop).is_none() && slow_leader.is_none() {
         checks.extend([check_leader(view), check_margin(view)]);
     }
+    checks.push(check_agreement(view));
+    checks.extend(slow_leader.is_none().then(|| check_faults(view)));
     checks.extend([
-        check_agreement(view),
-        check_faults(view),
         check_clocks(view, now),
         check_disks(view),
         check_certificates(view, now, closes),
@@ -104,6 +101,12 @@ fn check_receipts(outage: &Outage) -> Check {
     let problems = (Verdict::Failed, vec![outage.to_string()]);
     let remedy = "ops/runbooks/TallyReceiptsPending.md has the commands";
     check("receipts", "", problems, remedy)
+}
+
+fn check_slow_leader(view: &View) -> Option<Check> {
+    let problems = vec![slow_leader::sentence(slow_leader::detect(view)?)];
+    let remedy = "ops/runbooks/TallyLeaderSlow.md has the commands";
+    Some(check("leader", "", (Verdict::Failed, problems), remedy))
 }
 
 fn check_drained(view: &View) -> Option<Check> {
@@ -140,11 +143,13 @@ fn check_embargo(view: &View) -> Option<Check> {
 
 /// The voters that may be stopped now, one at a time, with the leader last. A majority with nearly the
 /// whole log always remains. Empty if there is no leader, or if one more loss would stop reporting. If the
-/// leader does not answer or gets no work done, only it may be stopped. A node whose files were deleted would
+/// leader does not answer, is slow or gets no work done, only it may be stopped. A node whose files were deleted would
 /// not start again, and one in a refill would take new reports.
 /// The answer rests on a self-test only if the view comes from [`View::fetch_with_self_test`].
 pub fn restartable(view: &View) -> Vec<String> {
-    if let Some(leader) = Outage::detect(view).as_ref().and_then(Outage::node_to_stop) {
+    let outage = Outage::detect(view);
+    let stuck_leader = outage.as_ref().and_then(Outage::node_to_stop);
+    if let Some(leader) = stuck_leader.or_else(|| slow_leader::detect(view)) {
         return vec![leader.to_owned()];
     }
     let Ok(leader) = view.leader() else {
@@ -316,7 +321,7 @@ fn check_clocks(view: &View, now: UnixSeconds) -> Check {
 fn check_disks(view: &View) -> Check {
     let problems = view.statuses().filter_map(|status| {
         let free = status.free_bytes?;
-        (free < MIN_FREE_BYTES)
+        (free < limits::FREE_BYTES)
             .then(|| format!("{} has {} MiB left on its disk", status.node, free >> 20))
     });
     check(
@@ -330,7 +335,7 @@ fn check_disks(view: &View) -> Check {
 /// Certificates must be valid for two more weeks, and until the election has closed.
 fn check_certificates(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Check {
     let closes = closes.map_or(0, UnixSeconds::get);
-    let min_expiry = now.get().saturating_add(MIN_CERTIFICATE_DAYS * DAY_SECONDS);
+    let min_expiry = now.get().saturating_add(limits::CERTIFICATE_SECONDS);
     let problems = view.statuses().filter_map(|status| {
         let expiry = status.certificate_expires?;
         let (node, day) = (&status.node, format_day(expiry));
@@ -409,6 +414,7 @@ mod tests {
     use client_core::answer::Trouble;
     use client_core::connection::NodeAddress;
 
+    const DAY_SECONDS: u64 = 86_400;
     const NOW: UnixSeconds = UnixSeconds::new(1_000_000);
 
     /// Three nodes: n1 leads, and those in `silent` do not answer it.
@@ -430,7 +436,7 @@ mod tests {
             members: (1..=3).map(member).collect(),
             version: "1.0.0".to_owned(),
             time: Some(NOW.get()),
-            free_bytes: Some(MIN_FREE_BYTES),
+            free_bytes: Some(limits::FREE_BYTES),
             certificate_expires: Some(NOW.get() + 90 * DAY_SECONDS),
             ..NodeStatus::default()
         };

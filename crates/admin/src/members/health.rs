@@ -41,6 +41,13 @@ pub fn untested_nodes(view: &View) -> Vec<&str> {
     untested.map(|it| it.node.as_str()).collect()
 }
 
+/// The ordinals of the voters, by the newest member list of a node that has a log. Empty if there is none.
+pub fn voters(view: &View) -> BTreeSet<u64> {
+    let started = view.statuses().filter(|it| it.tree_size > 0);
+    let newest = started.max_by_key(|it| it.membership_index);
+    newest.map(view::voters).unwrap_or_default()
+}
+
 /// Whether a leader with a majority has answered this node recently. An earlier version reports only
 /// which node it believes to lead.
 pub fn has_leader(status: &NodeStatus) -> bool {

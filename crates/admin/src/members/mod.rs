@@ -8,6 +8,7 @@
 //! health           which of these faults are causes, and what they mean for the cluster
 //! receipt_wait     whether a majority waits for receipts
 //! outage           the verdict while no receipts come, with the node to stop
+//! slow_leader      a leader that gives receipts, but holds up its followers
 //! links            which node or link is to blame for failing probes
 //! signing          which of these faults keep a node from signing
 //! checkup          the faults as a list of checks, with what to do
@@ -36,6 +37,7 @@ mod receipt_wait;
 pub mod replace;
 pub mod restart;
 pub mod signing;
+pub mod slow_leader;
 pub mod view;
 
 use std::time::Duration;

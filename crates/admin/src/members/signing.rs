@@ -19,10 +19,7 @@ const REASONS: [(Cause, &str); 13] = [
         Cause::DiskFailed,
         "check the disk, then start the node again",
     ),
-    (
-        Cause::DiskStalled,
-        "follow ops/runbooks/TallyDiskStalled.md",
-    ),
+    (Cause::DiskStalled, "follow ops/runbooks/TallyDiskSlow.md"),
     (Cause::ClockAhead, CLOCK_ADVICE),
     (Cause::Unreachable, NETWORK_ADVICE),
     (Cause::NoMajority, NETWORK_ADVICE),

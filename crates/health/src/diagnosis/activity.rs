@@ -2,18 +2,12 @@
 
 use caucus::with_commas;
 use proto::v1::node_activity::{Desks, Queue};
+use runbooks::limits;
 
 use super::{Diagnosis, Impact};
 use crate::health::{Badge, Row, State};
 use crate::observation::Observation;
 use crate::wording::{counted, duration_text};
-
-/// The limits of `TallyReportsRefused`, `TallyReportsStopped`, `TallyQueueUnattended` and `TallyMailboxUnread`.
-const MIN_REFUSALS: u64 = 10;
-const STALLED_SECONDS: u64 = 900;
-const MAX_CALL_WAIT_SECONDS: u64 = 900;
-const MAX_SHEET_WAIT_SECONDS: u64 = 600;
-const MAX_UNREAD_SECONDS: u64 = 120;
 
 pub(super) fn refusals_row(observation: &Observation, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Refusals";
@@ -23,18 +17,6 @@ pub(super) fn refusals_row(observation: &Observation, diagnosis: &mut Diagnosis)
     let counts = answers.refusals.values().copied();
     let refused = counts.fold(0, u64::saturating_add);
     let total = refused.saturating_add(answers.receipts);
-    // A change of leader leaves some calls without an answer, and their pages get a receipt at the next attempt.
-    if answers.unanswered >= MIN_REFUSALS
-        && answers.unanswered > total
-        && diagnosis.impact < Impact::NoReceipts
-    {
-        diagnosis.raise_impact(Impact::SomeUnanswered);
-        let message = format!(
-            "in the last minute the nodes could not take a report {}",
-            counted(answers.unanswered, "time")
-        );
-        diagnosis.add("TallySubmissionsFailing", &message);
-    }
     let message = format!(
         "{} of {} in the last minute",
         with_commas(&refused),
@@ -42,7 +24,7 @@ pub(super) fn refusals_row(observation: &Observation, diagnosis: &mut Diagnosis)
     );
     let commonest = answers.refusals.iter().max_by_key(|(_, count)| **count);
     match commonest {
-        Some((code, _)) if refused >= MIN_REFUSALS && refused > answers.receipts => {
+        Some((code, _)) if refused >= limits::REFUSALS && refused > answers.receipts => {
             diagnosis.raise_impact(Impact::Refused);
             let problem = format!("{message} were refusals, most with the code \"{code}\"");
             diagnosis.add("TallyReportsRefused", &problem);
@@ -53,12 +35,41 @@ pub(super) fn refusals_row(observation: &Observation, diagnosis: &mut Diagnosis)
     }
 }
 
+/// A page turns to another node if one does not take its report, so only a majority of such nodes makes chairs wait.
+pub(super) fn check_waits(observation: &Observation, diagnosis: &mut Diagnosis) {
+    let minutes = || {
+        let activities = observation.activities();
+        activities.filter_map(|(_, it)| it.last_minute.as_ref())
+    };
+    let failing = minutes().filter(|it| it.unanswered > it.receipts);
+    let Some(answers) = observation.answer_counts() else {
+        return;
+    };
+    let seconds = answers.longest_wait_ms / 1_000;
+    // A change of leader leaves some calls without an answer, and their pages get a receipt at the next attempt.
+    let mostly_fail =
+        answers.unanswered >= limits::REFUSALS && answers.unanswered > answers.receipts;
+    if diagnosis.impact >= Impact::NoReceipts {
+        return;
+    }
+    if mostly_fail && failing.count() > minutes().count() / 2 {
+        diagnosis.raise_impact(Impact::SomeUnanswered);
+        let times = counted(answers.unanswered, "time");
+        let message = format!("in the last minute the nodes could not take a report {times}");
+        diagnosis.add("TallyNoLeader", &message);
+    } else if seconds >= limits::SLOW_RECEIPT_SECONDS {
+        diagnosis.raise_impact(Impact::Slow);
+        let message = format!("in the last minute a report waited {seconds} s for its receipt");
+        diagnosis.add("TallyLeaderSlow", &message);
+    }
+}
+
 pub(super) fn check_stall(observation: &Observation, diagnosis: &mut Diagnosis) {
     let ready_nodes = observation.activities().filter(|(status, _)| status.ready);
     let longest = ready_nodes
         .map(|(_, it)| it)
         .max_by_key(|it| it.stalled_seconds);
-    if let Some(activity) = longest.filter(|it| it.stalled_seconds > STALLED_SECONDS) {
+    if let Some(activity) = longest.filter(|it| it.stalled_seconds > limits::NO_REPORT_SECONDS) {
         let missing = activity.precincts.saturating_sub(activity.reported);
         let missing = counted(missing, "precinct");
         let message = format!(
@@ -80,14 +91,19 @@ pub(super) fn queue_rows(observation: &Observation, diagnosis: &mut Diagnosis) -
         return unchecked_rows("this machine is outside the nodes' `desks.networks`");
     };
     let mut rows = vec![
-        queue_row("call", desks.calls, MAX_CALL_WAIT_SECONDS, diagnosis),
+        queue_row("call", desks.calls, limits::CALL_WAIT_SECONDS, diagnosis),
         queue_row(
             "photograph",
             desks.photographs,
-            MAX_SHEET_WAIT_SECONDS,
+            limits::SHEET_WAIT_SECONDS,
             diagnosis,
         ),
-        queue_row("review", desks.reviews, MAX_SHEET_WAIT_SECONDS, diagnosis),
+        queue_row(
+            "review",
+            desks.reviews,
+            limits::SHEET_WAIT_SECONDS,
+            diagnosis,
+        ),
     ];
     rows.extend(mailbox_row(desks, diagnosis));
     rows
@@ -112,7 +128,7 @@ fn queue_row(noun: &str, queue: Option<Queue>, max_seconds: u64, diagnosis: &mut
 fn mailbox_row(desks: &Desks, diagnosis: &mut Diagnosis) -> Option<Row> {
     let unread_seconds = desks.mailbox_silent_seconds?;
     let message = format!("unread for {}", duration_text(unread_seconds));
-    if unread_seconds <= MAX_UNREAD_SECONDS {
+    if unread_seconds <= limits::UNREAD_SECONDS {
         return Some(Badge::GOOD.row("Mailbox", message));
     }
     let problem = format!("the mailbox of photographs has been {message}");

@@ -1,14 +1,13 @@
 //! Judges the two addresses on the cards.
 
+use runbooks::limits;
+
 use super::{Diagnosis, Impact};
 use crate::health::{Badge, Row, State};
 use crate::observation::{ExternalChecks, MachineProbe, Observation, SiteProbe};
 use crate::wording::duration_text;
 
 const RUNBOOK: &str = "TallyAddressUnreachable";
-
-/// The limit of `TallyAddressCertificateExpiring`.
-const MIN_VALID_SECONDS: u64 = 7 * 86_400;
 
 pub(super) fn diagnose(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Vec<Row> {
     let rows = ["first", "second"].into_iter().zip(&external.card_sites);
@@ -42,12 +41,14 @@ pub(super) fn check_expiry(observation: &Observation, diagnosis: &mut Diagnosis)
     for site_probe in observation.external.card_and_results_sites() {
         for machine in machines(site_probe) {
             let remaining = machine.expiry.map(|it| it.saturating_sub(observation.now));
-            if let Some(remaining) = remaining.filter(|remaining| *remaining < MIN_VALID_SECONDS) {
+            if let Some(remaining) =
+                remaining.filter(|remaining| *remaining < limits::CERTIFICATE_SECONDS)
+            {
                 let (site, machine) = (&site_probe.site, machine_name(machine));
                 let remaining = duration_text(remaining);
                 let message =
                     format!("the certificate of {site} on {machine} expires in {remaining}");
-                diagnosis.add("TallyAddressCertificateExpiring", &message);
+                diagnosis.add("TallyCertificateExpiring", &message);
             }
         }
     }

@@ -1,5 +1,5 @@
-//! Judges an observation. The faults of nodes are those that the nodes report themselves. The other limits are those
-//! of the alerts in `ops/prometheus/rules`, so that the page and the pager agree.
+//! Judges an observation. The faults of nodes are those that the nodes report themselves. The other limits are in
+//! `runbooks::limits`.
 
 mod activity;
 mod addresses;
@@ -10,15 +10,17 @@ mod tests;
 
 use admin::members::health::awaits_init;
 
-use crate::health::{ChartData, Health, Problem, Progress, State};
+use crate::health::{ChartData, Health, Progress, State};
 use crate::history::{CHART_MINUTES, History};
 use crate::observation::Observation;
+use crate::verdict::{Problem, UNKNOWN_HEADLINE, Verdict};
 use crate::wording;
 
 /// The problems so far, and the worst effect on chairs.
 #[derive(Debug, Default)]
 struct Diagnosis {
     problems: Vec<Problem>,
+    fault_count: usize,
     impact: Impact,
 }
 
@@ -30,6 +32,8 @@ enum Impact {
     Stalled,
     SomeCannotOpen,
     NoMargin,
+    Slow,
+    Unknown,
     SomeUnanswered,
     TestsFail,
     Refused,
@@ -50,7 +54,7 @@ impl Diagnosis {
         self.problems.push(Problem {
             message: wording::sentence(message),
             runbook,
-            node: node.map(str::to_owned),
+            node: node.filter(|it| runbooks::is_id(it)).map(str::to_owned),
         });
     }
 
@@ -72,6 +76,8 @@ impl Diagnosis {
                 "Chairs get receipts, but some need their card's other address",
             ),
             Impact::NoMargin => (warning, "Chairs get receipts, but no further node may fail"),
+            Impact::Slow => (warning, "Chairs get receipts, but slowly"),
+            Impact::Unknown => (State::NotChecked, UNKNOWN_HEADLINE),
             Impact::SomeUnanswered => (failed, "Some chairs wait for their receipts"),
             Impact::TestsFail => (failed, "Chairs may get no receipts: the test reports fail"),
             Impact::Refused => (failed, "Most reports are refused and get no receipt"),
@@ -85,7 +91,7 @@ impl Diagnosis {
             ),
             Impact::NoReceipts => (failed, "Chairs get no receipts"),
             Impact::NoAnswer => (failed, "Chairs probably get no receipts: no node answers"),
-            Impact::FalseTotals => (failed, "One node publishes other totals than the rest."),
+            Impact::FalseTotals => (failed, "One node publishes other totals than the rest"),
             Impact::ChangedScripts => (
                 failed,
                 "Phones get a changed page, which could steal their keys",
@@ -112,6 +118,7 @@ pub(crate) fn evaluate(observation: &Observation, history: &History) -> Health {
         services::backup_row(&observation.external, diagnosis),
     ]);
     services.extend(services::witness_rows(observation, diagnosis));
+    activity::check_waits(observation, diagnosis);
     activity::check_stall(observation, diagnosis);
     let headquarters = activity::queue_rows(observation, diagnosis);
     let (state, headline) = diagnosis.headline(observation);
@@ -124,9 +131,12 @@ pub(crate) fn evaluate(observation: &Observation, history: &History) -> Health {
         )
     };
     Health {
-        state,
-        headline: headline.to_owned(),
-        problems: std::mem::take(&mut diagnosis.problems),
+        verdict: Verdict {
+            state,
+            headline,
+            problems: std::mem::take(&mut diagnosis.problems),
+            fault_count: diagnosis.fault_count,
+        },
         title: history.title.clone(),
         is_rehearsal: history.is_rehearsal,
         time: wording::time(observation.now, &zone, "%-I:%M:%S %p %Z"),

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use admin::members::checkup::{self, Verdict};
 use admin::members::majority::Voters;
 use admin::members::outage::{self, Outage};
-use admin::members::{View, faults, health, links, signing, view};
+use admin::members::{View, faults, health, links, signing, slow_leader, view};
 use client_core::answer::Trouble;
 use note::UnixSeconds;
 use proto::health::Cause;
@@ -15,7 +15,7 @@ use super::{Diagnosis, Impact};
 use crate::health::{Badge, NodePanel, Row, State};
 use crate::history::History;
 use crate::observation::{NodeObservation, Observation};
-use crate::wording::{counted, duration_text, plain_cause, time};
+use crate::wording::{duration_text, plain_cause, time};
 
 /// Faults of a node that has lost the leader. Their sentences claim too much while other nodes record.
 const LEADER_LOST: [Cause; 3] = [Cause::NoMajority, Cause::NoLeader, Cause::Unconfirmed];
@@ -32,9 +32,9 @@ const SHARED_CAUSES: [Cause; 4] = [
 const RUNBOOKS: [(Cause, &str); 9] = [
     (Cause::DiskFull, "TallyDiskFilling"),
     (Cause::DiskSlow, "TallyDiskSlow"),
-    (Cause::DiskStalled, "TallyDiskStalled"),
-    (Cause::DiskFailed, "TallyDiskStalled"),
-    (Cause::TestUnwritten, "TallyDiskStalled"),
+    (Cause::DiskStalled, "TallyDiskSlow"),
+    (Cause::DiskFailed, "TallyDiskSlow"),
+    (Cause::TestUnwritten, "TallyDiskSlow"),
     (Cause::ReceiptsPending, "TallyReceiptsPending"),
     (Cause::LogTimeAhead, "TallyLogTimeAhead"),
     (Cause::BuildExcluded, "TallyBuildExcluded"),
@@ -47,18 +47,32 @@ pub(super) fn diagnose(
     diagnosis: &mut Diagnosis,
 ) -> Vec<NodePanel> {
     let (view, outage) = (&observation.view, Outage::detect(&observation.view));
-    let culprit = outage.as_ref().and_then(Outage::node_to_stop);
+    let stuck_leader = outage.as_ref().and_then(Outage::node_to_stop);
     if let Some(outage) = &outage {
         diagnosis.raise_impact(Impact::NoReceipts);
-        diagnosis.add_for_node(culprit, outage::RUNBOOK, &outage.to_string());
+        diagnosis.add_for_node(stuck_leader, outage::RUNBOOK, &outage.to_string());
     }
-    for contradiction in health::state_mismatches(view) {
-        diagnosis.add("TallyRootMismatch", &contradiction);
+    let slow_leader = slow_leader::detect(view);
+    if let Some(leader) = slow_leader {
+        diagnosis.raise_impact(Impact::Slow);
+        let message = slow_leader::sentence(leader);
+        diagnosis.add_for_node(slow_leader, "TallyLeaderSlow", &message);
     }
-    if let Some(culprit) = culprit {
+    let mismatches = health::state_mismatches(view);
+    for disagreement in health::disagreements(view) {
+        let is_mismatch = mismatches.contains(&disagreement);
+        let runbook = if is_mismatch {
+            "TallyRootMismatch"
+        } else {
+            "TallyNoLeader"
+        };
+        diagnosis.add(runbook, &disagreement);
+    }
+    if let Some(culprit) = stuck_leader.or(slow_leader) {
         // The other faults of the nodes follow from this one, and their runbooks would lead elsewhere.
-        let nodes = observation.nodes.iter();
-        return nodes.map(|it| outage_panel(it, culprit)).collect();
+        diagnosis.fault_count = diagnosis.problems.len();
+        let panel = |it| culprit_panel(it, culprit, slow_leader.is_some());
+        return observation.nodes.iter().map(panel).collect();
     }
     let mut peer_only_count = 0;
     let mut panels = Vec::new();
@@ -72,33 +86,44 @@ pub(super) fn diagnose(
             Err(failure) => unreachable_panel(node, failure, observation, history, diagnosis),
         });
     }
+    if let Some(message) = health::leads_silently(view) {
+        diagnosis.add("TallyAddressUnreachable", &message);
+    }
     add_node_faults(view, diagnosis);
     for fault in links::faults(view) {
         diagnosis.add("TallyLinkBroken", &fault);
     }
-    add_early_warnings(observation, diagnosis);
     check_majority(view, peer_only_count, diagnosis);
+    diagnosis.fault_count = diagnosis.problems.len();
+    add_early_warnings(observation, diagnosis);
     panels
 }
 
-fn outage_panel(node: &NodeObservation, culprit: &str) -> NodePanel {
-    let (badge, line) = if node.name == culprit {
-        let badge = State::Failed.badge("Stop this node");
-        (badge, "It leads and gets no work done")
-    } else {
-        let badge = State::Warning.badge("Waits");
-        (badge, "It gets no receipts from the leader")
+fn culprit_panel(node: &NodeObservation, culprit: &str, is_slow: bool) -> NodePanel {
+    let (state, label, line) = match (node.name == culprit, is_slow) {
+        (true, false) => (
+            State::Failed,
+            "Stop this node",
+            "It leads and gets no work done",
+        ),
+        (true, true) => (
+            State::Failed,
+            "Slow",
+            "It leads and holds up the other nodes",
+        ),
+        (false, _) => (State::Warning, "Waits", "It waits for the leader"),
     };
     NodePanel {
         name: node.name.clone(),
-        badge,
+        badge: state.badge(label),
         lines: vec![line.to_owned()],
     }
 }
 
 /// Which node leads. A leader that has lost its majority does not count, unless it is the cause of an outage.
 pub(super) fn leader_text(view: &View) -> String {
-    let is_blamed = Outage::detect(view).is_some_and(|it| it.node_to_stop().is_some());
+    let is_blamed = Outage::detect(view).is_some_and(|it| it.node_to_stop().is_some())
+        || slow_leader::detect(view).is_some();
     match health::named_leader(view) {
         _ if view.responding().next().is_none() => "It is not known which node leads.".to_owned(),
         Some(node) if is_blamed || health::leaderless(view).is_none() => format!("{node} leads."),
@@ -215,22 +240,19 @@ fn unreachable_panel(
     diagnosis: &mut Diagnosis,
 ) -> NodePanel {
     let (name, last_answer) = (node.name.clone(), history.last_answers.get(&node.name));
-    let silent_seconds = last_answer.map(|it| observation.now.saturating_sub(it.unix_seconds));
-    let silence = match silent_seconds {
-        Some(seconds) => format!("has not answered for {}", duration_text(seconds)),
-        None => "does not answer".to_owned(),
-    };
     let error = failure.to_string();
-    let cause = match error.to_lowercase() {
-        _ if matches!(failure, Trouble::Misbehaved(_)) => format!("its machine {error}"),
-        it if it.contains("refused") => {
+    let cause = match failure {
+        Trouble::Misbehaved(why) => why.clone(),
+        _ if error.to_lowercase().contains("refused") => {
             "its machine runs, but the node's program has stopped".to_owned()
         }
-        it if it.contains("certificate") => plain_cause(&error),
-        _ if has_just_stopped(node, history) => "the cause is not known yet".to_owned(),
-        _ => "the node is frozen, or its machine is off or cut off".to_owned(),
+        Trouble::TimedOut if has_just_stopped(node, history) => {
+            "the cause is not known yet".to_owned()
+        }
+        Trouble::TimedOut => "the node is frozen, or its machine is off or cut off".to_owned(),
+        _ => plain_cause(&error),
     };
-    let message = format!("{name} {silence}: {cause}");
+    let message = format!("{name} does not respond: {cause}");
     diagnosis.add_for_node(Some(&name), "TallyNodeDown", &message);
     let last_heard = last_answer.map(|it| {
         let role = if it.was_leader { ", when it led" } else { "" };
@@ -260,12 +282,21 @@ fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
     };
     let is_leaderless = health::leaderless(view).is_some();
     let mut listed_causes = BTreeSet::new();
-    for status in view.statuses() {
+    let voters = health::voters(view);
+    for status in voting_statuses(view) {
         let node = &status.node;
-        if status.draining {
-            let drained =
-                format!("{node} takes no reports, because an administrator has drained it");
-            diagnosis.add_for_node(Some(node), "TallyNodeUnwell", &drained);
+        if status.role == "uninitialized" && !voters.is_empty() {
+            let message = format!(
+                "{node} is uninitialized, although it is a member: put its own data directory back, never a copy, or \
+                 run `tally cluster replace {node} --by SPARE`"
+            );
+            diagnosis.add_for_node(Some(node), "TallyNodeDown", &message);
+            continue;
+        }
+        // Earlier releases do not list this among their faults.
+        if !status.cosigning_stopped.is_empty() && !signing::refuses(status) {
+            let message = format!("{node} does not cosign: {}", status.cosigning_stopped);
+            diagnosis.add_for_node(Some(node), "TallyNodeUnwell", &message);
         }
         for fault in health::local_faults(status, is_leaderless) {
             let (check, why) = (fault.name, fault.reason());
@@ -285,9 +316,23 @@ fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
     }
 }
 
-/// The checks of `tally doctor` that warn before a node fails.
+/// Leaves out spares and replaced nodes.
+fn voting_statuses(view: &View) -> impl Iterator<Item = &NodeStatus> {
+    let voters = health::voters(view);
+    let statuses = view.statuses();
+    statuses.filter(move |it| voters.is_empty() || voters.contains(&it.ordinal))
+}
+
+/// Drained nodes, and the checks of `tally doctor` that warn before a node fails.
 fn add_early_warnings(observation: &Observation, diagnosis: &mut Diagnosis) {
     let view = &observation.view;
+    for NodeStatus { node, .. } in view.statuses().filter(|it| it.draining) {
+        let message = format!("{node} is drained, and takes no reports");
+        diagnosis.add_for_node(Some(node), "TallyNodeUnwell", &message);
+    }
+    if diagnosis.impact == Impact::NoMargin && diagnosis.problems.is_empty() {
+        diagnosis.add("TallyNodeDown", "a node lags behind the leader");
+    }
     let is_listed = |cause| {
         view.statuses()
             .any(|it| faults::find(it, &[cause]).is_some())
@@ -307,46 +352,41 @@ fn add_early_warnings(observation: &Observation, diagnosis: &mut Diagnosis) {
     }
 }
 
-/// `peer_only_count` nodes do not answer here, but vote and sign.
+/// `peer_only_count` nodes do not answer here, but vote and sign. So may the voters whose addresses were not given.
 fn check_majority(view: &View, peer_only_count: usize, diagnosis: &mut Diagnosis) {
-    let statuses = || view.statuses();
-    let (total, needed) = (view.nodes.len(), view.nodes.len() / 2 + 1);
-    let responding = statuses().count();
-    let signing = statuses().filter(|it| !signing::refuses(it)).count() + peer_only_count;
+    let statuses = || voting_statuses(view);
+    let total = Some(health::voters(view).len()).filter(|it| *it > 0);
+    let total = total.unwrap_or(view.nodes.len());
+    let (needed, unasked) = (total / 2 + 1, total.saturating_sub(view.nodes.len()));
+    let unseen = peer_only_count + unasked;
+    let signing = statuses().filter(|it| !signing::refuses(it)).count() + unseen;
+    let ready = statuses().filter(|it| it.ready).count();
     let is_waiting =
         |it: &NodeStatus| it.ready && faults::find(it, &[Cause::ReceiptsPending]).is_some();
-    let nodes = |count: usize| counted(count.try_into().unwrap_or(u64::MAX), "node");
-    if responding == 0 {
+    if statuses().next().is_none() {
         diagnosis.raise_impact(Impact::NoAnswer);
         let message = "if the nodes run, the machine that checks them has lost its network";
         diagnosis.add("TallyNoLeader", message);
-    } else if !statuses().any(|it| it.ready) {
+    } else if ready == 0 && unasked >= needed {
+        diagnosis.raise_impact(Impact::Unknown);
+        if let Some(why) = health::leaderless(view) {
+            diagnosis.add("TallyNoLeader", &why);
+        }
+    } else if ready == 0 {
         diagnosis.raise_impact(Impact::NoReceipts);
-        let (runbook, message) = match health::leaderless(view) {
-            Some(_) if responding < needed => (
-                "TallyNoLeader",
-                format!(
-                    "a receipt needs {needed} of the {total} nodes, and this page reaches {}",
-                    nodes(responding)
-                ),
-            ),
-            Some(why) => ("TallyNoLeader", why),
-            None => ("TallyNoNodeReady", "no node can record reports".to_owned()),
-        };
-        diagnosis.add(runbook, &message);
+        let why = health::leaderless(view);
+        diagnosis.add(
+            "TallyNoLeader",
+            why.as_deref().unwrap_or("no node can record reports"),
+        );
     } else if signing < needed || statuses().any(is_waiting) {
         diagnosis.raise_impact(Impact::NoReceipts);
         let message = "reports are recorded, but too few nodes sign their receipts";
         diagnosis.add("TallyReceiptsPending", message);
     } else {
-        let ready = || statuses().filter(|it| it.ready).count();
-        let healthy = Voters::of(view).map_or_else(ready, |it| it.healthy.len().min(ready()))
-            + peer_only_count;
+        let healthy = Voters::of(view).map_or(ready, |it| it.healthy.len().min(ready)) + unseen;
         if healthy <= needed && healthy < total {
             diagnosis.raise_impact(Impact::NoMargin);
-            if diagnosis.problems.is_empty() {
-                diagnosis.add("TallyQuorumAtRisk", "a node lags behind the leader");
-            }
         }
     }
 }

@@ -1,17 +1,14 @@
 //! Judges the programs around the nodes: the canary, the readers' cache, the backups and the witnesses.
 
+use runbooks::limits;
+
 use super::{Diagnosis, Impact};
-use crate::browser::STALE_SECONDS;
 use crate::health::{Badge, Row, State};
 use crate::observation::{BackupState, Comparison, Comparisons, ExternalChecks, Observation};
 use crate::wording::{counted, duration_text};
 
 /// A canary is overdue after this many seconds more than its usual pause.
 const CANARY_LATE_SECONDS: u64 = 120;
-/// The limits of `TallyCanaryFailing`, `TallyBackupStale` and `TallyWitnessLagging`.
-const MAX_FAILED_TESTS: u64 = 2;
-const MAX_BACKUP_AGE_SECONDS: u64 = 3_600;
-const MAX_WITNESS_LAG_SECONDS: u64 = 120;
 
 /// The rows for the log, the scripts and the totals.
 pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) -> [Row; 3] {
@@ -50,7 +47,7 @@ pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) 
 /// Without a canary in this process, the nodes tell when the log got the last test report.
 pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Test report";
-    const RUNBOOK: &str = "TallyCanaryFailing";
+    const RUNBOOK: &str = "TallyNoLeader";
     let (age, interval, failure_streak) = if let Some(canary) = observation.canary {
         let age = canary
             .last_receipt
@@ -61,7 +58,7 @@ pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnos
         (activity.and_then(|it| it.test_report_seconds), 60, 0)
     };
     if failure_streak > 0 {
-        if failure_streak >= MAX_FAILED_TESTS {
+        if failure_streak >= limits::FAILED_TESTS {
             diagnosis.raise_impact(Impact::TestsFail);
         }
         let failures = counted(failure_streak, "test report");
@@ -82,7 +79,8 @@ pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnos
     };
     let message = format!("receipt {} ago", duration_text(age));
     if age > interval.saturating_add(CANARY_LATE_SECONDS) {
-        diagnosis.add(RUNBOOK, &format!("the canary got its last {message}"));
+        let problem = format!("the canary got its last {message}");
+        diagnosis.add("TallyWatcherMissing", &problem);
         return State::Warning.badge("Overdue").row(NAME, message);
     }
     // An earlier receipt says nothing about a cluster that has failed since.
@@ -99,7 +97,7 @@ pub(super) fn results_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) 
     let site = &external.results_url;
     match &external.results_age {
         None => Badge::NOT_CHECKED.row(NAME, "no address was given"),
-        Some(Ok(age)) if *age <= STALE_SECONDS => {
+        Some(Ok(age)) if *age <= limits::RESULTS_AGE_SECONDS => {
             Badge::GOOD.row(NAME, format!("{} old", duration_text(*age)))
         }
         Some(Ok(age)) => {
@@ -123,7 +121,7 @@ pub(super) fn backup_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -
         Some(BackupState::Unreadable) => {
             return Badge::NOT_CHECKED.row(NAME, "its folder cannot be read here");
         }
-        Some(BackupState::AgeSeconds(age)) if age <= MAX_BACKUP_AGE_SECONDS => {
+        Some(BackupState::AgeSeconds(age)) if age <= limits::BACKUP_AGE_SECONDS => {
             return Badge::GOOD.row(NAME, format!("{} old", duration_text(age)));
         }
         Some(BackupState::AgeSeconds(age)) => (
@@ -155,7 +153,7 @@ pub(super) fn witness_rows(observation: &Observation, diagnosis: &mut Diagnosis)
             let problem = format!("{name} may have signed another history of the log");
             diagnosis.add("TallyWitnessConflict", &problem);
             State::Failed.badge("Conflict").row(name, "refuses the log")
-        } else if witness.waiting_seconds > MAX_WITNESS_LAG_SECONDS {
+        } else if witness.waiting_seconds > limits::WITNESS_LAG_SECONDS {
             let problem = format!("{name} has signed nothing for {waited}");
             diagnosis.add("TallyWitnessLagging", &problem);
             State::Warning

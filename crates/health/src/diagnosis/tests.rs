@@ -42,7 +42,7 @@ fn address(name: &str, machines: &[u8]) -> SiteProbe {
         address: ([192, 0, 2, *number], 443).into(),
         node: Some(format!("n{number}")),
         fault: None,
-        expiry: Some(NOW + 8 * 86_400),
+        expiry: Some(NOW + 15 * 86_400),
     };
     SiteProbe {
         site: name.parse().unwrap(),
@@ -144,12 +144,16 @@ fn check(fault: impl FnOnce(&mut Observation), expected: [&str; 3]) -> Health {
     );
     history.add(&observation);
     let health = evaluate(&observation, &history);
-    let first = health.problems.first();
+    let first = health.verdict.problems.first();
     let (runbook, says) = first.map_or(("", ""), |it| (it.runbook, &it.message));
     let [headline, own_runbook, part] = expected;
-    assert!(health.headline.ends_with(headline), "{health}");
+    assert!(health.verdict.headline.ends_with(headline), "{health}");
     assert!(runbook == own_runbook && says.contains(part), "{health}");
-    assert_eq!(health.state == State::Good, first.is_none(), "{health}");
+    assert_eq!(
+        health.verdict.state == State::Good,
+        first.is_none(),
+        "{health}"
+    );
     health
 }
 
@@ -160,7 +164,7 @@ const ATTENTION: &str = "something needs attention";
 
 #[test]
 fn health_tells_a_stopped_program_from_a_frozen_node_and_a_closed_port() {
-    let stopped = "n3 has not answered for 2 minutes: its machine runs";
+    let stopped = "n3 does not respond: its machine runs";
     check(|it| it.kill(2), [NO_MARGIN, "TallyNodeDown", stopped]);
     let time_out = |it: &mut Observation| it.view.nodes[2].1 = Err(Trouble::TimedOut);
     let freeze = |it: &mut Observation| {
@@ -198,7 +202,7 @@ fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
     );
     let stuck = |it: &mut Observation| it.fail(&[0, 1, 2], "commits: 2 entries wait");
     let health = check(stuck, [NO_RECEIPTS, "TallyNodeUnwell", "commits"]);
-    assert_eq!(health.problems.len(), 2, "{health}");
+    assert_eq!(health.verdict.problems.len(), 2, "{health}");
 }
 
 #[test]
@@ -209,7 +213,10 @@ fn health_says_which_leader_to_stop_and_counts_the_open_wait() {
     };
     let verdict = "No receipt for 41 s. n1 leads and gets no work done. Stop n1.";
     let health = check(wait, [NO_RECEIPTS, "TallyReceiptsPending", verdict]);
-    assert_eq!((health.problems.len(), &*health.leader), (1, "n1 leads."));
+    assert_eq!(
+        (health.verdict.problems.len(), &*health.leader),
+        (1, "n1 leads.")
+    );
     let minute = health.charts.minutes.last().unwrap();
     assert_eq!(minute.longest_wait_ms, Some(41_000));
     let page = crate::page::health(Some((&health, std::time::Duration::ZERO)));
@@ -217,6 +224,80 @@ fn health_says_which_leader_to_stop_and_counts_the_open_wait() {
         page.into_string()
             .contains("/TallyReceiptsPending.md?node=n1")
     );
+}
+
+const LATE: &str = "linearizable_read: no leader confirmed the state within a second";
+
+#[test]
+fn health_blames_a_slow_leader_only_if_its_followers_are_sound_and_linked() {
+    let slow = [
+        "but slowly",
+        "TallyLeaderSlow",
+        "n1 leads and is slow. Move the lead",
+    ];
+    let health = check(|it| it.fail(&[1, 2], LATE), slow);
+    assert_eq!(health.verdict.faults().len(), 1, "{health}");
+    check(
+        |it| it.fail(&[2], LATE),
+        [NO_MARGIN, "TallyLinkBroken", "n3"],
+    );
+    let unlinked = |it: &mut Observation| {
+        it.fail(&[1, 2], LATE);
+        it.view.nodes[1].1.as_mut().unwrap().members[2].unreached = true;
+    };
+    check(unlinked, [NO_MARGIN, "TallyLinkBroken", "n2"]);
+}
+
+#[test]
+fn health_follows_the_waits_of_chairs_and_not_the_calls_of_one_node() {
+    let minutes = |counts: [(u64, u64); 3], longest_wait_ms| {
+        move |it: &mut Observation| {
+            for (node, (receipts, unanswered)) in it.nodes.iter_mut().zip(counts) {
+                let minute = LastMinute {
+                    receipts,
+                    unanswered,
+                    longest_wait_ms,
+                    ..LastMinute::default()
+                };
+                node.activity.as_mut().unwrap().last_minute = Some(minute);
+            }
+        }
+    };
+    check(minutes([(0, 90), (9, 0), (9, 0)], 100), NO_PROBLEM);
+    let waiting = ["wait for their receipts", "TallyNoLeader", "90 times"];
+    check(minutes([(0, 45), (0, 45), (9, 0)], 100), waiting);
+    check(
+        minutes([(9, 0); 3], 13_000),
+        ["but slowly", "TallyLeaderSlow", "waited 13 s"],
+    );
+}
+
+#[test]
+fn health_claims_no_outage_for_nodes_that_it_did_not_ask() {
+    let mut observation = healthy();
+    observation.fail(&[2], "commits: 2 entries wait");
+    observation.view.nodes.drain(..2);
+    assert_eq!(
+        Verdict::of_nodes(&observation.view).headline,
+        UNKNOWN_HEADLINE
+    );
+}
+
+#[test]
+fn health_names_only_runbooks_that_exist() {
+    let here = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
+    for file in std::fs::read_dir(here.join("src/diagnosis")).unwrap() {
+        let source = std::fs::read_to_string(file.unwrap().path()).unwrap();
+        for name in source
+            .split('"')
+            .filter(|it| it.starts_with("Tally") && it.len() > 5)
+        {
+            assert!(
+                here.join(format!("../../ops/runbooks/{name}.md")).exists(),
+                "{name}"
+            );
+        }
+    }
 }
 
 #[test]
@@ -307,7 +388,7 @@ fn health_warns_beyond_the_limits_of_the_alerts() {
     });
     check(
         |it| it.canary = canary,
-        ["the test reports fail", "TallyCanaryFailing", "last 2 test"],
+        ["the test reports fail", "TallyNoLeader", "last 2 test"],
     );
 }
 
@@ -320,27 +401,33 @@ fn health_names_a_lost_log_before_all_else() {
     observation.comparisons.log = Some(Comparison::Differs("it is shorter".to_owned()));
     let health = evaluate(&observation, &History::default());
     assert_eq!(
-        health.headline,
+        health.verdict.headline,
         "The log has lost entries that had receipts"
     );
-    let runbooks: Vec<_> = health.problems.iter().map(|it| it.runbook).collect();
+    let runbooks: Vec<_> = health
+        .verdict
+        .problems
+        .iter()
+        .map(|it| it.runbook)
+        .collect();
     assert_eq!(runbooks[..2], ["TallyLogLost", "TallyScriptsChanged"]);
 }
 
 #[test]
-fn health_names_a_certificate_in_its_last_week() {
+fn health_names_a_certificate_that_ends_soon() {
     let mut observation = healthy();
     assert!(
         evaluate(&observation, &History::default())
+            .verdict
             .problems
             .is_empty()
     );
     let second = observation.external.card_sites[1].as_mut().unwrap();
     second.machines.as_mut().unwrap()[0].expiry = Some(NOW + 3 * 86_400);
-    let problems = evaluate(&observation, &History::default()).problems;
+    let problems = evaluate(&observation, &History::default()).verdict.problems;
     let expected = "The certificate of https://b.example on n3 (192.0.2.3) expires in 3 days.";
     assert_eq!(problems[0].message, expected);
     observation.external.results_probe = observation.external.card_sites[1].take();
-    let problems = evaluate(&observation, &History::default()).problems;
+    let problems = evaluate(&observation, &History::default()).verdict.problems;
     assert_eq!(problems[0].message, expected);
 }

@@ -1,17 +1,17 @@
 //! The health page. The server draws all of it; its script only fetches it again, and hides it when it gets old.
 
 mod chart;
-pub(crate) mod runbooks;
 
 use std::time::Duration;
 
 use caucus::with_commas;
 use maud::{DOCTYPE, Markup, html};
 
-use crate::health::{Badge, Health, NodePanel, Problem, Progress, Row, State};
+use crate::health::{Badge, Health, NodePanel, Progress, Row, State};
 use crate::text::{
     NO_FIGURE, PROGRESS_TITLE, QUEUES_TITLE, RECEIPTS_TITLE, SERVICES_TITLE, WAIT_TITLE,
 };
+use crate::verdict::{Problem, UNKNOWN_HEADLINE};
 
 /// An older poll is not shown. A poll takes up to ten seconds if names and machines do not answer.
 pub(crate) const MAX_AGE: Duration = Duration::from_secs(15);
@@ -25,38 +25,27 @@ pub(crate) const SCRIPT: &str = include_str!("health.js");
 /// The page for a poll of this age, or the page that says that there is no current one.
 pub(crate) fn health(current: Option<(&Health, Duration)>) -> Markup {
     let remaining = current.map_or(Duration::ZERO, |(_, age)| MAX_AGE.saturating_sub(age));
-    let head = html! {
-        script type="module" src="health.js" {}
-        noscript { meta http-equiv="refresh" content="10"; }
-    };
-    let body = html! {
-        div #view data-valid-ms=(remaining.as_millis()) {
-            @match current {
-                Some((health, _)) => (health_view(health)),
-                None => (unknown_view()),
-            }
-        }
-        template #unknown { (unknown_view()) }
-    };
-    let headline = current.map_or(UNKNOWN_HEADLINE, |(health, _)| &health.headline);
-    document(headline, "", &head, &body)
-}
-
-const UNKNOWN_HEADLINE: &str = "It is not known whether chairs get receipts";
-
-/// `root` leads from the page to the server's root.
-fn document(title: &str, root: &str, head: &Markup, body: &Markup) -> Markup {
+    let headline = current.map_or(UNKNOWN_HEADLINE, |(health, _)| health.verdict.headline);
     html! {
         (DOCTYPE)
         html lang="en" {
             head {
                 meta charset="utf-8";
                 meta name="viewport" content="width=device-width, initial-scale=1";
-                title { (title) " – Tally health" }
-                link rel="stylesheet" href={ (root) "health.css" };
-                (head)
+                title { (headline) " – Tally health" }
+                link rel="stylesheet" href="health.css";
+                script type="module" src="health.js" {}
+                noscript { meta http-equiv="refresh" content="10"; }
             }
-            body { (body) }
+            body {
+                div #view data-valid-ms=(remaining.as_millis()) {
+                    @match current {
+                        Some((health, _)) => (health_view(health)),
+                        None => (unknown_view()),
+                    }
+                }
+                template #unknown { (unknown_view()) }
+            }
         }
     }
 }
@@ -80,7 +69,7 @@ fn unknown_view() -> Markup {
         message: "This page has no current data. Its program has stopped or has just started, or this device has lost its \
                connection. The page keeps trying."
             .to_owned(),
-        runbook: "TallyCanaryFailing",
+        runbook: "TallyWatcherMissing",
         node: None,
     };
     let parts = [html! {}, problems(&[problem]), html! {}];
@@ -108,8 +97,9 @@ fn health_view(health: &Health) -> Markup {
             }
         }
     };
-    let parts = [heading, problems(&health.problems), details];
-    frame(health.state, &health.headline, parts)
+    let verdict = &health.verdict;
+    let parts = [heading, problems(&verdict.problems), details];
+    frame(verdict.state, verdict.headline, parts)
 }
 
 fn problems(problems: &[Problem]) -> Markup {

@@ -77,7 +77,7 @@ impl KeepBackups {
             let routes = stats.metrics_route(move |it| encode_metrics(it) + &loss_gauge());
             listener::serve(address, routes).await?;
         }
-        repeat(output, (self.every, None), &stats, save).await
+        repeat(output, (self.every, self.every, None), &stats, save).await
     }
 
     /// Saves a backup, removes the oldest ones, and returns the number of leaves. `saved_names` has the names of the backups

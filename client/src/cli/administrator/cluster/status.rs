@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use ::health::Verdict;
 use admin::members::view::{self, RespondingNode};
 use admin::members::{View, health, links};
 use clap::Args;
@@ -9,6 +10,7 @@ use proto::v1::{self, NodeStatus};
 use serde::Serialize;
 
 use crate::cli::administrator::status::health_exit;
+use crate::cli::administrator::verdict;
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{Outcome, Output, table};
 
@@ -16,7 +18,7 @@ use crate::cli::shared::{Outcome, Output, table};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Give the addresses of the spares too. A spare with an empty directory is shown as waiting, which
-is not a problem. `tally status` compares trees and checkpoints.
+is not a problem.
 
 Exit codes: 0 if every voter is healthy and one of them may fail, 5 if there is a problem, 3 if no
 node responds.
@@ -32,6 +34,9 @@ pub(crate) struct ClusterStatus {
 struct ClusterSummary {
     #[serde(rename = "well")]
     is_healthy: bool,
+    #[serde(rename = "health")]
+    verdict: Verdict,
+    /// The verdict's faults, then those of the member list.
     problems: Vec<String>,
     leader: Option<String>,
     term: u64,
@@ -76,9 +81,8 @@ struct MemberRow {
 
 impl ClusterStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let connections = self.network.connect()?;
-        let view = View::fetch_with_self_test(&connections).await;
-        let summary = ClusterSummary::new(&view);
+        let (view, verdict) = verdict::look(&self.network, Vec::new()).await?;
+        let summary = ClusterSummary::new(&view, verdict);
         output.result("tally.cluster-status/v1", &summary, || summary.text())?;
         Ok(health_exit(summary.is_healthy, &view))
     }
@@ -148,7 +152,7 @@ fn unreachable_status(member: &v1::node_status::Member) -> NodeStatus {
 }
 
 impl ClusterSummary {
-    fn new(view: &View) -> ClusterSummary {
+    fn new(view: &View, verdict: Verdict) -> ClusterSummary {
         // If the leader does not answer, a follower knows the members too.
         let silent_leader = health::silent_leader(view);
         let follower =
@@ -166,7 +170,7 @@ impl ClusterSummary {
             .extend(others.map(|other| {
                 MemberRow::new(&other.api_address, unreachable_status(other), leader)
             }));
-        let problems = problems(view, &members);
+        let problems = [verdict.faults(), membership_problems(view, &members)].concat();
         let voters = members.iter().filter(|member| member.is_voter);
         let empty_status = NodeStatus::default();
         let status = leader.unwrap_or(&empty_status);
@@ -187,6 +191,7 @@ impl ClusterSummary {
                 way_back_seconds: status.way_back_seconds,
             },
             voters: voters.map(|member| member.status.node.clone()).collect(),
+            verdict,
             problems,
             members,
         }
@@ -210,7 +215,9 @@ impl ClusterSummary {
         ));
         lines.push(self.builds_text());
         lines.extend(self.rules.text());
-        lines.extend(self.problems.iter().map(|problem| format!("! {problem}")));
+        let own_problems = self.problems.iter().skip(self.verdict.faults().len());
+        lines.extend(own_problems.map(|problem| format!("! {problem}")));
+        lines.push(verdict::text(&self.verdict));
         lines.join("\n")
     }
 
@@ -252,10 +259,9 @@ impl RuleLevel {
     }
 }
 
-fn problems(view: &View, members: &[MemberRow]) -> Vec<String> {
-    let leaderless = health::leaderless(view);
-    let mut problems = health::cluster_problems(view);
-    problems.extend(health::silent(view));
+/// What keeps administrators from changing the members, beside the faults of the verdict.
+fn membership_problems(view: &View, members: &[MemberRow]) -> Vec<String> {
+    let mut problems = Vec::new();
     let level = view.statuses().map(|it| it.rule_level).max();
     for status in view.statuses() {
         let node = &status.node;
@@ -264,33 +270,24 @@ fn problems(view: &View, members: &[MemberRow]) -> Vec<String> {
                 "{node}: its release applies older rules than the others: install the same release"
             ));
         }
-        // Nodes without a vote may still be behind, so their problems are not listed.
-        if view::member(status, status.ordinal).is_some_and(|member| member.voter) {
-            let faults = health::of_node(status, leaderless.is_some()).into_iter();
-            problems.extend(faults.map(|fault| format!("{node}: {fault}")));
+        if status.draining && health::voters(view).contains(&status.ordinal) {
+            problems.push(format!("{node}: drained by an administrator"));
         }
     }
-    problems.extend(links::connection_faults(view));
-    let voters = members.iter().filter(|member| member.is_voter);
     let Ok(leader) = view.leader() else {
-        if leaderless.is_none() && view.responding().next().is_some() {
-            let is_unknown = health::silent_leader(view).is_none();
-            problems.extend(is_unknown.then(|| "the leader's address was not given".to_owned()));
-            problems.extend(health::leads_silently(view));
-        }
+        let is_unasked =
+            view.statuses().any(health::has_leader) && health::silent_leader(view).is_none();
+        problems.extend(is_unasked.then(|| "the leader's address was not given".to_owned()));
         return problems;
     };
     let has_address = |node: &str| {
         let mut addresses = view.nodes.iter();
         addresses.any(|(address, _)| links::name_at(view, address) == Some(node))
     };
+    let voters = members.iter().filter(|member| member.is_voter);
     for NodeStatus { node, role, .. } in voters.map(|member| &member.status) {
-        match role.as_str() {
-            "silent" if !has_address(node) => problems.push(format!("{node} does not respond")),
-            "waiting" => problems.push(format!(
-                "{node} has lost its data directory and must be replaced: `tally cluster replace {node} --by SPARE`"
-            )),
-            _ => {}
+        if role == "silent" && !has_address(node) {
+            problems.push(format!("{node} does not respond"));
         }
     }
     let in_manifest = |member: &&MemberRow| member.manifest_role == "node";
@@ -330,10 +327,26 @@ mod tests {
             ordinal,
             role: role.to_owned(),
             last_log_index: 9,
+            leader: 1,
+            tree_size: u64::from(role != "uninitialized"),
             ready: true,
             members: (1..=3).map(member).collect(),
             ..NodeStatus::default()
         }
+    }
+
+    fn summary_of(nodes: Vec<(NodeAddress, Result<NodeStatus, Trouble>)>) -> ClusterSummary {
+        let view = View { nodes };
+        ClusterSummary::new(&view, Verdict::of_nodes(&view))
+    }
+
+    #[test]
+    fn two_roots_of_one_size_are_a_problem() {
+        let mut nodes =
+            [(1, "leader"), (2, "follower"), (3, "follower")].map(|it| status(it.0, it.1));
+        nodes[2].root = vec![7; 32].into();
+        let summary = summary_of(nodes.map(|it| (address(), Ok(it))).into());
+        assert!(!summary.is_healthy && summary.text().contains("CONTRADICTION"));
     }
 
     #[test]
@@ -349,9 +362,7 @@ mod tests {
             (address(), Ok(status(3, "follower"))),
             (address(), Ok(spare)),
         ];
-        let summary = ClusterSummary::new(&View {
-            nodes: nodes.clone(),
-        });
+        let summary = summary_of(nodes.clone());
         assert!(summary.is_healthy, "{:?}", summary.problems);
         assert_eq!(summary.members[1].behind, Some(1));
         assert_eq!(summary.members[3].status.role, "waiting");
@@ -361,9 +372,7 @@ mod tests {
             ..status(3, "uninitialized")
         };
         nodes[2].1 = Ok(emptied);
-        let summary = ClusterSummary::new(&View {
-            nodes: nodes.clone(),
-        });
+        let summary = summary_of(nodes.clone());
         assert!(summary.text().contains("to be replaced"));
         let advice = "`tally cluster replace n3 --by SPARE`";
         assert!(
@@ -372,7 +381,7 @@ mod tests {
             summary.problems
         );
         nodes[2].1 = Err(Trouble::TimedOut);
-        let summary = ClusterSummary::new(&View { nodes });
+        let summary = summary_of(nodes);
         assert!(!summary.is_healthy);
         let unreachable = summary
             .members

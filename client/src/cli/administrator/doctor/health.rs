@@ -5,6 +5,7 @@ use admin::members::checkup::{self, Verdict};
 use client_core::connection::NodeAddress;
 use headquarters::readiness::{Check, Topic};
 
+use super::Checkup;
 use super::script_check::SCRIPTS_CHECK;
 
 const PHONES_CHECK: &str = "phones";
@@ -14,13 +15,21 @@ fn is_page_check(check: &checkup::Check) -> bool {
 }
 
 /// Whether the cluster is healthy. The remedy is that of the first problem, because others may follow from it.
-pub(super) fn check_nodes(checks: &[checkup::Check], view: &View) -> Check {
+pub(super) fn check_nodes(checkup: &Checkup, view: &View) -> Check {
     let has_failed = |it: &&checkup::Check| !is_page_check(it) && it.verdict != Verdict::Passed;
-    let failed: Vec<_> = checks.iter().filter(has_failed).collect();
-    if let Some(first_failed) = failed.first() {
-        let messages: Vec<&str> = failed.iter().map(|it| it.message()).collect();
-        let remedy = first_failed.remedy().unwrap_or_default();
-        return Check::missing(Topic::Nodes, messages.join("; "), remedy);
+    let failed: Vec<_> = checkup.checks.iter().filter(has_failed).collect();
+    let (headline, mut faults) = (checkup.verdict.headline, checkup.verdict.faults());
+    if faults.is_empty() {
+        faults.extend(failed.iter().map(|it| format!("{}.", it.message())));
+    }
+    if !faults.is_empty() {
+        let remedy = failed.first().and_then(|it| it.remedy());
+        let remedy = remedy.unwrap_or("run `tally status`, which names the runbook");
+        return Check::missing(
+            Topic::Nodes,
+            format!("{headline}: {}", faults.join(" ")),
+            remedy,
+        );
     }
     let leader = view.leader().into_iter();
     let members = leader.flat_map(|leader| &leader.status().members);
@@ -33,7 +42,10 @@ pub(super) fn check_nodes(checks: &[checkup::Check], view: &View) -> Check {
         let remedy = "name every node in --nodes or TALLY_NODES";
         return Check::not_checked(Topic::Nodes, message, remedy);
     }
-    let message = format!("{} pass every check of `tally doctor`", voters.join(", "));
+    let message = format!(
+        "{headline}: {} pass every check of `tally doctor`",
+        voters.join(", ")
+    );
     let caveat = "that they have separate power and networks";
     Check::proven(Topic::Nodes, message, caveat)
 }

@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
+use admin::members::View;
 use admin::members::view::RespondingNode;
-use admin::members::{View, checkup};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::NodeAddress;
@@ -13,7 +13,7 @@ use note::{SignerKey, b64};
 use proto::v1::NodeStatus;
 
 use super::alerts::AlertFlags;
-use super::{backups, checklist, health, with_doc_paths};
+use super::{Checkup, backups, checklist, health, with_doc_paths};
 use crate::cli::administrator::status::health_exit;
 use crate::cli::headquarters::desk_failure;
 use crate::cli::shared::args::NetworkFlags;
@@ -47,13 +47,13 @@ impl ReadinessFlags {
         output: Output,
         network: &NetworkFlags,
         page_hosts: &[NodeAddress],
-        (view, checks): (&View, &[checkup::Check]),
+        (view, checkup): (&View, &Checkup),
     ) -> Outcome<Readiness> {
         let connections = network.connect()?;
         let open = |file: &PathBuf| self.passphrases.signer(output, file);
         let key = self.key.as_ref().map(open).transpose()?;
-        let mut own_checks = vec![health::check_nodes(checks, view)];
-        own_checks.extend(health::check_phones(checks, page_hosts));
+        let mut own_checks = vec![health::check_nodes(checkup, view)];
+        own_checks.extend(health::check_phones(&checkup.checks, page_hosts));
 
         let node_with_log = view.responding().find(|node| node.status().tree_size > 0);
         let Some(node) = view.leader().ok().or(node_with_log) else {

@@ -1,0 +1,70 @@
+//! Gets the verdict for a command. Beside the nodes it checks what the election's `tally.env` names, as a canary would.
+
+use std::str::FromStr;
+
+use admin::members::View;
+use futures::future::OptionFuture;
+use health::{Comparisons, Monitor, Site, Targets, Verdict};
+use receipt::Fingerprint;
+
+use super::doctor::with_doc_paths;
+use super::log_monitor::LogMonitor;
+use super::script_check;
+use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, files};
+
+/// Asks the nodes. If `card_sites` is empty, the cards' addresses are those of the environment.
+pub(super) async fn look(
+    network: &NetworkFlags,
+    mut card_sites: Vec<Site>,
+) -> Outcome<(View, Verdict)> {
+    let (connections, ca_pem) = (network.connect()?, files::read(network.ca_file()?)?);
+    if card_sites.is_empty() {
+        card_sites.extend(
+            ["TALLY_PAGES", "TALLY_SECOND_PAGES"]
+                .into_iter()
+                .filter_map(variable),
+        );
+    }
+    let monitor = Monitor::new(Targets {
+        nodes: network.nodes.clone(),
+        ca_pem: ca_pem.clone(),
+        card_sites: [card_sites.first().cloned(), card_sites.get(1).cloned()],
+        results_site: variable("TALLY_READERS"),
+        backups: None,
+    });
+    let fingerprint =
+        variable::<String>("TALLY_FINGERPRINT").and_then(|it| Fingerprint::parse(&it).ok());
+    let memory = variable("TALLY_STATE").zip(fingerprint);
+    let mut log_monitor = memory
+        .map(|(folder, fingerprint)| LogMonitor::new(folder, connections.clone(), fingerprint));
+    let comparing = async {
+        let log = OptionFuture::from(log_monitor.as_mut().map(LogMonitor::check));
+        let scripts = (!card_sites.is_empty())
+            .then(|| script_check::compare_once(&card_sites, &ca_pem, &connections));
+        let (log, scripts) = futures::join!(log, OptionFuture::from(scripts));
+        Comparisons {
+            log,
+            scripts,
+            totals: None,
+        }
+    };
+    let monitor = monitor.or_fail(Exit::Usage, "cannot set up the connections")?;
+    Ok(monitor.look(Box::pin(comparing)).await)
+}
+
+/// The verdict's lines, with the runbooks' paths on this machine.
+pub(super) fn text(verdict: &Verdict) -> String {
+    with_doc_paths(
+        &verdict.to_string(),
+        &std::env::current_exe().unwrap_or_default(),
+    )
+}
+
+/// A value that cannot be used leaves out its check. It must not keep a command from judging the nodes.
+fn variable<T: FromStr>(name: &str) -> Option<T> {
+    std::env::var(name)
+        .ok()
+        .filter(|it| !it.is_empty())?
+        .parse()
+        .ok()
+}

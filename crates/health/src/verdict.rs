@@ -1,0 +1,68 @@
+//! The one answer to "do chairs get receipts?". The health page, the commands and the canary's metrics only print it.
+
+use std::fmt;
+
+use admin::members::View;
+use serde::Serialize;
+
+use crate::health::State;
+use crate::history::History;
+use crate::observation::Observation;
+
+pub(crate) const UNKNOWN_HEADLINE: &str = "It is not known whether chairs get receipts";
+
+/// Whether chairs get receipts, and all that needs attention.
+#[derive(Debug, Serialize)]
+pub struct Verdict {
+    pub(crate) state: State,
+    /// What chairs meet.
+    pub headline: &'static str,
+    /// Causes come before their effects.
+    pub(crate) problems: Vec<Problem>,
+    /// So many of the first problems are faults of the nodes or of what they serve.
+    #[serde(skip)]
+    pub(crate) fault_count: usize,
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub(crate) struct Problem {
+    #[serde(rename = "says")]
+    pub(crate) message: String,
+    /// The name of a file in `ops/runbooks`.
+    pub(crate) runbook: &'static str,
+    /// The id that takes the place of `ID` in the runbook.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) node: Option<String>,
+}
+
+impl Verdict {
+    /// Judges the nodes' answers alone.
+    pub fn of_nodes(view: &View) -> Self {
+        let nodes = view.nodes.clone();
+        let observation = Observation::of_nodes(View { nodes }, Vec::new());
+        crate::diagnosis::evaluate(&observation, &History::default()).verdict
+    }
+
+    /// The faults that make the cluster unhealthy. Early warnings and problems around the nodes are not among them.
+    pub fn faults(&self) -> Vec<String> {
+        let faults = self.problems.iter().take(self.fault_count);
+        faults.map(|it| it.message.clone()).collect()
+    }
+}
+
+impl fmt::Display for Verdict {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.state.mark(), self.headline)?;
+        for problem in &self.problems {
+            let (message, runbook) = (&problem.message, problem.runbook);
+            write!(
+                f,
+                "\n  {message}\n    What to do: ops/runbooks/{runbook}.md"
+            )?;
+            if let Some(id) = &problem.node {
+                write!(f, ", with {id} as ID")?;
+            }
+        }
+        Ok(())
+    }
+}
