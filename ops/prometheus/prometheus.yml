@@ -1,10 +1,12 @@
 # Prometheus for a Tally cluster. Use this file unchanged, as described in docs/monitoring.md. The addresses are in
 # files in /etc/prometheus/tally. Prometheus reads them again when they change:
 #
-#   nodes.yml             the nodes' metrics: `- targets: [n1.example:7102, n2.example:7102]`
+#   nodes.yml             the nodes' metrics: `- targets: [n1.example:7102, n2.example:7102]`. With a node's
+#                         `labels: { site: "https://n1.example" }`, alerts link to the runbooks that it serves.
 #   protected-nodes.yml   the same for nodes that require TLS and a token; needs `token` and `ca.crt` in the same folder
 #   canaries.yml          the addresses of `tally canary --metrics`
 #   backups.yml           the addresses of `tally backup keep --metrics`
+#   watchers.yml          where the two machines that send alerts serve Prometheus' `/federate`
 #
 # Files of earlier releases next to this one (`targets`, `canaries`, `backups`, `alertmanagers`) are read as well.
 global:
@@ -56,3 +58,21 @@ scrape_configs:
     file_sd_configs:
       - files: [/etc/prometheus/tally/backups.yml, backups/*.json]
         refresh_interval: 10s
+
+  - job_name: tally-alertmanager
+    static_configs:
+      - targets: ["127.0.0.1:9093"]
+    metric_relabel_configs: [{ source_labels: [__name__], action: drop }]
+
+  # Whether each watcher's Prometheus answers, and what it knows about its canary and its Alertmanager.
+  - job_name: tally-watcher
+    metrics_path: /federate
+    params: { "match[]": ['up{job=~"tally-(canary|alertmanager)"}'] }
+    honor_timestamps: false
+    file_sd_configs:
+      - files: [/etc/prometheus/tally/watchers.yml]
+        refresh_interval: 10s
+    relabel_configs:
+      - source_labels: [instance, __address__]
+        regex: ";(.+):[0-9]+"
+        target_label: instance

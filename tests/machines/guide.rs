@@ -110,17 +110,19 @@ fn bare_machines_become_a_cluster_by_hand_and_bare_again() {
         .count("blocks_pasted", blocks)
         .print();
 
-    health_page_shows(
-        &party.machines["n3"],
-        &[">Chairs get receipts<", "receipt "],
-    );
+    for watcher in ["n2", "n3"] {
+        health_page_shows(
+            &party.machines[watcher],
+            &[">Chairs get receipts<", "receipt "],
+        );
+    }
     report(&party.desk, "P-0001", [33, 4], [27, 3]);
     party.machines.remove("n2").unwrap().cut_power();
     report(&party.desk, "P-0002", [30, 3], [20, 2]);
-    party.internet.alert_with(&["n2.example does not answer"]);
+    party.internet.alert_with(&["n2.example does not respond"]);
     health_page_shows(
         &party.machines["n3"],
-        &["n2 has not answered", "no machine serves the page"],
+        &["n2 does not respond", "no machine serves the page"],
     );
     party.machines.insert("n2", party.host.boot("n2"));
 

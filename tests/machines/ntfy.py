@@ -10,7 +10,7 @@ class Topic(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"])).decode().strip()
         with Path("heard").open("a", encoding="utf-8") as heard:
-            heard.write(f"{self.client_address[0]} {unquote(self.path)} {body}\n")
+            heard.write(f"{self.client_address[0]} {unquote(self.path.replace('%0A', ' '))} {body}\n")
         self.send_response(200)
         self.end_headers()
 

@@ -217,7 +217,7 @@ impl Party {
             let before = format!("from {name}. The code is ");
             let alert = self
                 .internet
-                .alert_with(&["/tally-", "tpl=yes", "p=urgent", &before]);
+                .alert_with(&["/tally-", "tpl=yes", "}}5{{else}}", &before]);
             let (_, rest) = alert.split_once(&before).unwrap();
             format!("--alert-code {}", rest.get(..6).unwrap())
         })

@@ -182,7 +182,7 @@ fn a_power_cut_brings_a_receipt_and_an_alert(party: &mut Party, name: &'static s
             .print();
         party
             .internet
-            .alert_with(&["firing", &format!("{name}.example does not answer")]);
+            .alert_with(&["firing", &format!("{name}.example does not respond")]);
     });
     let machine = &party.machines[name];
     let is_healthy = || {
@@ -307,7 +307,6 @@ fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
     let before = terms();
     assert_eq!(before.lines().count(), 3);
     let seconds = std::env::var("TALLY_BUSY_SECONDS").map_or(600, |it| it.parse().unwrap());
-    party.machines["n3"].run("systemctl stop tally-canary");
     let reports = run(
         &party.desk,
         &format!("tally canary --key canary.key --every 1 --reports {seconds}"),
@@ -318,6 +317,54 @@ fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
         .count("receipts", seconds)
         .count("elections", 0)
         .print();
+}
+
+/// The watchers are n5, which has no node, and n3.
+fn the_phone_hears_of_each_missing_watcher(party: &mut Party) {
+    party
+        .desk
+        .run("systemd-run --unit health-page --setenv HOME=/root sh /root/live/health-page.sh");
+    let page_opens = |party: &Party| {
+        let page = || {
+            party.desk.try_run(
+                "curl --silent --max-time 3 http://127.0.0.1:7310/ | grep '>Chairs get receipts'",
+            )
+        };
+        assert!(
+            wait_until(PATIENCE, || page().status.success()),
+            "{}",
+            party.desk.run("journalctl -u health-page")
+        );
+    };
+    page_opens(party);
+    let heard = party.internet.outside.run("cat heard");
+    assert!(
+        heard
+            .lines()
+            .all(|it| it.contains("TallyTestAlert") || it.contains("TallyCardsUnopened")),
+        "{heard}"
+    );
+    without_power(party, "n5", |party| {
+        let alert = party
+            .internet
+            .alert_with(&["The monitoring on n5.example does not work"]);
+        let link = alert
+            .split("\"runbook_url\":\"")
+            .nth(1)
+            .and_then(|it| it.split('"').next());
+        assert!(
+            party
+                .internet
+                .open(link.unwrap())
+                .contains("A watcher is missing")
+        );
+        page_opens(party);
+        party.machines["n3"].run("systemctl stop prometheus");
+        party
+            .internet
+            .alert_with(&["The monitoring works on no machine"]);
+    });
+    party.desk.run("systemctl stop health-page");
 }
 
 #[test]
@@ -332,8 +379,7 @@ fn a_fourth_machine_watches_the_desks_are_closed_and_all_is_removed() {
     ));
     run(&party.desk, "cd live; . ./tally.env");
     party.become_ready(["n5.example", "n3"]);
-    party.machines["n5"].run("systemctl is-active tally-canary");
-    party.machines["n3"].run("test ! -e /etc/tally/canary.env");
+    the_phone_hears_of_each_missing_watcher(&mut party);
     let desk = "curl --silent --cacert public.crt --output /dev/null --write-out '%{http_code}' https://report.example/desk";
     assert_eq!(party.internet.outside.run(desk), "403");
     party.machines["n4"].run("test -e /etc/tally/n4/log.key");

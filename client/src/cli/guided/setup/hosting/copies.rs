@@ -38,7 +38,7 @@ impl Installer<'_> {
         let is_saved = warn_unless_copied("the nodes' log", self.save_backup());
         // Without a majority, the nodes that are left may be behind a backup on a machine.
         let needs_files = !is_saved || !self.has_majority(&self.cluster.wait_for_view(|_| true)?);
-        let servers = inspection.servers.iter();
+        let (servers, mut journals) = (inspection.servers.iter(), 0_u64);
         for server in servers.filter(|it| !it.is_new()) {
             let (Some(ssh), label) = (server.ssh(), server.label()) else {
                 continue;
@@ -52,10 +52,11 @@ impl Installer<'_> {
                     self.fetch_images(ssh, id),
                 );
             }
-            warn_unless_copied(
+            let journal = self.fetch_journal(ssh, server);
+            journals += u64::from(warn_unless_copied(
                 &format!("the journal of {label}"),
-                self.fetch_journal(ssh, server),
-            );
+                journal,
+            ));
         }
         self.setup.folder.remove(CANDIDATE)?;
         let Some((name, best)) = self.best_backup() else {
@@ -63,10 +64,11 @@ impl Installer<'_> {
         };
         let folder = &self.setup.folder;
         Ok(format!(
-            "The best backup on this computer is {}, with {} leaves. {} has the journals and {}.",
+            "The best backup on this computer is {}, with {} leaves. {} has {} of this run, and {}.",
             folder.quoted(&name),
             best.size,
             folder.quoted("private"),
+            caucus::counted(journals, "journal"),
             caucus::counted(
                 folder.list(IMAGES).len().try_into().unwrap_or(u64::MAX),
                 "photograph"

@@ -15,15 +15,6 @@ use crate::cli::shared::{Exit, Failure, Outcome, files};
 
 const TERMS_URL: &str = "https://letsencrypt.org/repository/";
 
-/// The part of a machine in the monitoring.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum WatcherRole {
-    /// Backups and alerts.
-    Backups,
-    /// Backups, alerts and the canary.
-    Canary,
-}
-
 impl Installer<'_> {
     /// Prepares every machine that answers. A new machine with a fault is left out.
     pub(super) fn install(
@@ -76,7 +67,7 @@ impl Installer<'_> {
         self.setup.output.say("adding backups and alerts");
         for index in 0..inspection.servers.len() {
             if let Some(server) = inspection.servers.get(index)
-                && self.role_of(server).is_some()
+                && server.is_prepared
             {
                 let files = self.common_files(server, inspection)?;
                 self.prepare(inspection, index, &files)?;
@@ -139,8 +130,7 @@ impl Installer<'_> {
                     !certificate_names(server, inspection).is_empty(),
                     "certificate",
                 ),
-                (self.role_of(server).is_some(), "backups, alerts"),
-                (self.role_of(server) == Some(WatcherRole::Canary), "canary"),
+                (self.is_watcher(server), "backups, alerts, canary"),
             ];
             let parts: Vec<&str> = parts
                 .into_iter()
@@ -170,15 +160,17 @@ impl Installer<'_> {
         Ok(())
     }
 
-    fn role_of(&self, server: &Server) -> Option<WatcherRole> {
-        let mut watchers = self.hosting.watchers.iter();
-        let index = watchers.position(|it| *it == server.name.text)?;
-        let role = if index == 0 {
-            WatcherRole::Canary
+    /// The machines with a canary, backups and alerts. There are none until the cluster has started.
+    fn watchers(&self) -> &[String] {
+        if self.has_cluster_started() {
+            &self.hosting.watchers
         } else {
-            WatcherRole::Backups
-        };
-        self.has_cluster_started().then_some(role)
+            &[]
+        }
+    }
+
+    fn is_watcher(&self, server: &Server) -> bool {
+        self.watchers().contains(&server.name.text)
     }
 
     fn read_file(&self, name: &str, path: &str) -> Outcome<SentFile> {
@@ -186,11 +178,11 @@ impl Installer<'_> {
     }
 
     fn common_files(&self, server: &Server, inspection: &Inspection) -> Outcome<Vec<SentFile>> {
-        let (folder, role) = (&self.setup.folder, self.role_of(server));
+        let (folder, is_watcher) = (&self.setup.folder, self.is_watcher(server));
         let bundle = folder.list("bundle");
         let mut names: Vec<String> = bundle.iter().map(|it| format!("bundle/{it}")).collect();
-        names.extend((role == Some(WatcherRole::Canary)).then(|| "canary.key".to_owned()));
-        names.extend((role.is_some() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
+        names.extend(is_watcher.then(|| "canary.key".to_owned()));
+        names.extend((is_watcher && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
         let settings = self.settings(server, inspection).into_bytes();
         let settings = ("settings".to_owned(), settings);
         let files = names.iter().map(|name| self.read_file(name, name));
@@ -204,10 +196,11 @@ impl Installer<'_> {
         let answers = &self.setup.answers;
         let servers = inspection.servers.iter();
         let hosts: Vec<&str> = servers.map(|it| it.name.text.as_str()).collect();
-        let role = self.role_of(server).map_or("", |role| match role {
-            WatcherRole::Backups => "backups",
-            WatcherRole::Canary => "canary",
-        });
+        let role = if self.is_watcher(server) {
+            "canary"
+        } else {
+            ""
+        };
         let second_pages = answers.second_pages.clone().unwrap_or_default();
         let names = certificate_names(server, inspection).join(" ");
         let variables = [
@@ -227,6 +220,7 @@ impl Installer<'_> {
             ("NODE_OPTIONS", self.node_options(inspection)),
             ("CERTIFICATE_NAMES", names),
             ("WATCH", role.to_owned()),
+            ("WATCHERS", self.watchers().join(" ")),
             ("ALERTS", self.hosting.alerts.clone()),
         ];
         variables

@@ -21,6 +21,7 @@ use std::collections::BTreeSet;
 
 use admin::members::View;
 use admin::members::view::RespondingNode;
+use client_core::shell;
 use health::Comparison;
 use receipt::Fingerprint;
 
@@ -42,6 +43,9 @@ use crate::cli::shared::{Exit, Failure, Outcome, files, warn};
 
 /// The private authority and the system's, so that programs reach a node before and after it has a public certificate.
 const TRUSTED_CA_FILE: &str = "ca/trusted.crt";
+
+/// Opens the health page.
+const HEALTH_SCRIPT: &str = "health-page.sh";
 
 /// A run that installs the machines itself.
 struct Installer<'r> {
@@ -181,6 +185,11 @@ impl<'r> Installer<'r> {
         let mut hosts = BTreeSet::from_iter(self.node_hosts()?);
         hosts.extend(hosting.machines.keys().cloned());
         let (user, hosts) = (&hosting.ssh_user, Vec::from_iter(hosts).join(" "));
+        let (watchers, script) = (hosting.watchers.join(" "), include_str!("health-page.sh"));
+        let variables = format!("ssh_user={user} watchers={}", shell::word(&watchers));
+        setup
+            .folder
+            .write(HEALTH_SCRIPT, format!("{variables}\n{script}"))?;
         setup.folder.write(
             "tally.env",
             format!("{exports}ssh_user={user}\nmachines='{hosts}'\n"),
@@ -252,7 +261,13 @@ impl<'r> Installer<'r> {
                 networks.join(", ")
             ),
         };
-        let advice = format!("{}.\n{desks}\n", self.alerts_destination_text());
+        let (alerts, script) = (
+            self.alerts_destination_text(),
+            shell::path(setup.folder.path(HEALTH_SCRIPT)),
+        );
+        let advice = format!(
+            "{alerts}.\nThis opens the health page, whichever machine is down:\n  sh {script}\n{desks}\n"
+        );
         Ok(setup.final_step(&self.cluster, state, &advice))
     }
 
