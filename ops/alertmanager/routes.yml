@@ -7,7 +7,8 @@ route:
   # first.
   group_by: ['...']
   group_wait: 0s
-  group_interval: 10s
+  # A message that was refused is sent again after this time. ntfy.sh bans addresses that try too often.
+  group_interval: 1m
   repeat_interval: 1h
   routes:
     # This alert is sent once a minute as long as alerts work. Its receiver raises the alarm when the messages stop, so
@@ -29,7 +30,10 @@ route:
 inhibit_rules:
   # These alerts follow from a missing leader, so one call is enough.
   - source_matchers: ['alertname = "TallyNoLeader"']
-    target_matchers: ['alertname =~ "TallyNoNodeReady|TallyNodeUnwell|TallyQuorumAtRisk|TallyReceiptsPending|TallyReceiptsSlow|TallyResultsStale|TallySubmissionsFailing|TallyWitnessLagging"']
+    target_matchers: ['alertname =~ "TallyCanaryFailing|TallyNoNodeReady|TallyNodeUnwell|TallyQuorumAtRisk|TallyReceiptsPending|TallyReceiptsSlow|TallyResultsStale|TallySubmissionsFailing|TallyWitnessLagging"']
+  # This alert is for failures that no other alert names.
+  - source_matchers: ['alertname =~ "TallyCanaryFailing|TallyLogLost|TallyNoLeader|TallyNoNodeReady|TallyReceiptsPending|TallyReportsRefused|TallyScriptsChanged|TallySubmissionsFailing|TallyTotalsDiffer"']
+    target_matchers: ['alertname = "TallyHealthFailed"']
   # A node that is cut off fails other checks as well.
   - source_matchers: ['alertname = "TallyLinkBroken"']
     target_matchers: ['alertname = "TallyNodeUnwell"', 'check =~ "caught_up|commits|leader"']

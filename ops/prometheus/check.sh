@@ -11,7 +11,7 @@ for tool in promtool amtool; do
         exit 69
     fi
 done
-promtool check config --syntax-only prometheus.yml
+promtool check config --syntax-only prometheus.yml reserve.yml
 promtool check rules rules/*.yml
 # With the default, Go spends a third of the time on collecting garbage.
 GOGC=800 promtool test rules tests/*.yml

@@ -1,10 +1,12 @@
 //! Checks the alert rules and the dashboards. Every metric that they use must exist, every alert must have a runbook,
 //! and every runbook an alert.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
 use std::fs;
 use std::time::Duration;
 
+use ::runbooks::limits;
 use testkit::Program;
 use tests::figures::Figures;
 use tests::stage::Stage;
@@ -58,45 +60,39 @@ fn every_metric_asked_for_exists() {
     assert_eq!(missing, Vec::<&String>::new());
 }
 
+/// The text of each rule, by the alert's name.
+fn rules() -> BTreeMap<String, String> {
+    let rules = fs::read_to_string(xtask::root().join("ops/prometheus/rules/alerts.yml")).unwrap();
+    let rules = rules.split("- alert: ").skip(1);
+    rules
+        .map(|it| (it.lines().next().unwrap().to_owned(), it.to_owned()))
+        .collect()
+}
+
 /// An alert without a runbook wakes people who do not know what to do. A runbook without an alert is never read.
 #[test]
-fn every_alert_has_a_runbook() {
-    let root = xtask::root();
-    let rules = fs::read_to_string(root.join("ops/prometheus/rules/alerts.yml")).unwrap();
-    let alerts: BTreeSet<String> = rules
-        .lines()
-        .filter_map(|line| line.trim().strip_prefix("- alert: "))
-        .map(str::to_owned)
-        .collect();
-    let runbooks: BTreeSet<String> = fs::read_dir(root.join("ops/runbooks"))
-        .unwrap()
-        .map(|entry| {
-            entry
-                .unwrap()
-                .path()
-                .file_stem()
-                .unwrap()
-                .to_string_lossy()
-                .into_owned()
-        })
-        .filter(|name| name != "README")
-        .collect();
-    assert_eq!(alerts, runbooks);
-    for rule in rules.split("- alert: ").skip(1) {
-        let alert = rule.lines().next().unwrap();
-        for link in [
-            format!("runbook: ops/runbooks/{alert}.md"),
-            format!("runbook_url: \"{{{{ $externalURL }}}}/user/runbooks/{alert}.md\""),
-        ] {
-            assert!(rule.contains(&link), "{alert} lacks `{link}`");
-        }
-    }
-    let index = fs::read_to_string(root.join("ops/runbooks/README.md")).unwrap();
-    for alert in &alerts {
-        assert!(index.contains(&format!("[{alert}]({alert}.md)")), "{alert}");
-        let page = fs::read_to_string(root.join(format!("ops/runbooks/{alert}.md"))).unwrap();
+fn every_alert_has_a_first_step_and_a_runbook() {
+    let folder = xtask::root().join("ops/runbooks");
+    let index = fs::read_to_string(folder.join("README.md")).unwrap();
+    let mut files = BTreeSet::from([OsString::from("README.md")]);
+    for (alert, rule) in rules() {
+        let (_, file) = rule.split_once("runbook: ops/runbooks/").unwrap();
+        let file = file.lines().next().unwrap();
         for part in [
-            "Meaning",
+            "description: ",
+            "first_step: ",
+            &format!("{{{{ end }}}}/runbooks/{file}"),
+        ] {
+            assert!(rule.contains(part), "{alert} lacks `{part}`");
+        }
+        assert!(index.contains(&format!("]({file})")), "{file}");
+        let page = fs::read_to_string(folder.join(file)).unwrap();
+        let opening = page.split("\n\n").nth(1).unwrap();
+        assert!(
+            opening.starts_with("**You see.**") && opening.contains(&format!("`{alert}`")),
+            "{file}"
+        );
+        for part in [
             "Impact on the night",
             "Diagnose",
             "Act",
@@ -105,9 +101,60 @@ fn every_alert_has_a_runbook() {
         ] {
             assert!(
                 page.contains(&format!("**{part}.**")),
-                "{alert} does not say: {part}"
+                "{file} does not say: {part}"
             );
         }
+        assert!(!page.contains("tally_"), "{file} needs Prometheus");
+        files.insert(file.into());
+    }
+    let present = fs::read_dir(folder)
+        .unwrap()
+        .map(|it| it.unwrap().file_name());
+    assert_eq!(files, present.collect());
+}
+
+#[test]
+fn alerts_have_the_limits_of_the_verdict() {
+    let rules = rules();
+    for (alert, comparison, limit) in [
+        ("TallyCertificateExpiring", "<", limits::CERTIFICATE_SECONDS),
+        (
+            "TallyAddressCertificateExpiring",
+            "<",
+            limits::CERTIFICATE_SECONDS,
+        ),
+        ("TallyDiskFilling", "<", limits::FREE_BYTES),
+        ("TallyDiskStalled", ">=", limits::STALL_SECONDS),
+        ("TallyReceiptsSlow", ">", limits::SLOW_RECEIPT_SECONDS),
+        ("TallyReceiptsPending", ">", limits::PENDING_SECONDS),
+        ("TallyCanaryFailing", ">=", limits::FAILED_TESTS),
+        ("TallyReportsRefused", ">=", limits::REFUSALS),
+        ("TallyReportsStopped", ">", limits::NO_REPORT_SECONDS),
+        ("TallyResultsStale", ">", limits::RESULTS_AGE_SECONDS),
+        ("TallyBackupStale", ">", limits::BACKUP_AGE_SECONDS),
+        ("TallyWitnessLagging", ">", limits::WITNESS_LAG_SECONDS),
+        (
+            "TallyQueueUnattended",
+            "calls\"}) >",
+            limits::CALL_WAIT_SECONDS,
+        ),
+        (
+            "TallyQueueUnattended",
+            "review\"}) >",
+            limits::SHEET_WAIT_SECONDS,
+        ),
+        ("TallyMailboxUnread", ">", limits::UNREAD_SECONDS),
+    ] {
+        let expression = rules[alert]
+            .lines()
+            .nth(1)
+            .unwrap()
+            .replace(&format!("{limit})"), &format!("{limit} "))
+            + " ";
+        assert!(
+            expression.contains(&format!("{comparison} {limit} ")),
+            "{alert}: {limit}"
+        );
     }
 }
 

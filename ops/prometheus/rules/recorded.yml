@@ -25,3 +25,15 @@ groups:
       # The unopened cards of each county in which fewer than half are opened.
       - record: county:tally_chairs_unopened:behind
         expr: max by (county, name) (tally_chairs{job="tally"}) - max by (county, name) (tally_chairs_opened{job="tally"}) > max by (county, name) (tally_chairs_opened{job="tally"})
+
+      # The node that serves the runbooks for the alerts' links. One that is ready is preferred.
+      - record: site:tally_runbooks:best
+        expr: topk(1, max by (site) (tally_ready{job="tally", site!=""} + 2 or up{job="tally", site!=""}))
+
+      # Whether a machine's monitoring works. A Prometheus that has no list of watchers knows only its canaries.
+      - record: instance:tally_watcher:up
+        expr: min by (instance) (up{job="tally-watcher"} or up{job="tally-canary"} unless on () up{job="tally-watcher"})
+
+      # A slow leader makes sound nodes fail their checks. Only the verdict tells that from their own faults.
+      - record: node:tally_leader_slow:recent
+        expr: max by (node) (max_over_time(tally_canary_problem{job="tally-canary", runbook="TallyLeaderSlow", node!=""}[15s]))

@@ -22,7 +22,8 @@ tests:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No node knows a leader: no report can be recorded."
-              description: "Chairs' outboxes keep every report and retry; nothing is lost, but nothing is received either."
+              description: "Chairs get no receipts. Their pages keep every report and try again."
+              first_step: "Open the health page, and start the nodes that do not respond."
               runbook: ops/runbooks/TallyNoLeader.md
               runbook_url: "/user/runbooks/TallyNoLeader.md"
 
@@ -47,9 +48,10 @@ tests:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No node can record reports."
-              description: "Every node fails one of its checks. `tally status` names the node or the link that is to blame."
-              runbook: ops/runbooks/TallyNoNodeReady.md
-              runbook_url: "/user/runbooks/TallyNoNodeReady.md"
+              description: "Chairs get no receipts. Their pages keep every report and try again."
+              first_step: "Open the health page, and follow its first problem."
+              runbook: ops/runbooks/TallyNoLeader.md
+              runbook_url: "/user/runbooks/TallyNoLeader.md"
       - eval_time: 70s
         alertname: TallyNoNodeReady
         exp_alerts: []
@@ -75,7 +77,8 @@ tests:
           - exp_labels: { severity: page, instance: n1 }
             exp_annotations:
               summary: "n1 runs, but its link to another node is broken."
-              description: "Large messages do not pass in one direction or both. If the alert names one node, the fault is there; if it names two, it is between them."
+              description: "Chairs get receipts as long as a majority of the nodes reach each other."
+              first_step: "Check the firewall for port 7101 on that machine."
               runbook: ops/runbooks/TallyLinkBroken.md
               runbook_url: "/user/runbooks/TallyLinkBroken.md"
       - eval_time: 60s
@@ -98,22 +101,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page }
             exp_annotations: &canary
-              summary: "A chair who reports now gets no receipt."
-              description: "The canary's last reports, sent through the public door like anybody's, brought none, or the canary itself is gone."
-              runbook: ops/runbooks/TallyCanaryFailing.md
-              runbook_url: "/user/runbooks/TallyCanaryFailing.md"
-
-  - name: the canary is gone
-    interval: 5s
-    input_series:
-      - series: up{job="tally-canary", instance="canary"}
-        values: 1 0x20
-    alert_rule_test:
-      - eval_time: 40s
-        alertname: TallyCanaryFailing
-        exp_alerts:
-          - exp_labels: { severity: page }
-            exp_annotations: *canary
+              summary: "The last test reports got no receipt."
+              description: "A chair who reports now probably gets none either. Her page keeps the report and tries again."
+              first_step: "Open the health page, and follow its first problem."
+              runbook: ops/runbooks/TallyNoLeader.md
+              runbook_url: "/user/runbooks/TallyNoLeader.md"
 
   - name: nobody opens the photographs, and callers are served in time
     interval: 15s
@@ -134,7 +126,8 @@ tests:
           - exp_labels: { severity: page, queue: photos }
             exp_annotations:
               summary: "The oldest of the photos has waited for 11m 0s, and nobody has taken it."
-              description: "Chairs are on hold, or sheets lie unread. Headquarters has to move people to this queue."
+              description: "Chairs are on hold, or their sheets lie unread."
+              first_step: "Tell a supervisor to move people to this queue."
               runbook: ops/runbooks/TallyQueueUnattended.md
               runbook_url: "/user/runbooks/TallyQueueUnattended.md"
 
@@ -163,7 +156,8 @@ tests:
           - exp_labels: { severity: page }
             exp_annotations:
               summary: "The release of the figures is 11m 0s late."
-              description: "The embargo lasts until two publishers show all results. The public has no figures."
+              description: "Chairs are not affected. The public has no figures until two publishers show them."
+              first_step: "Ask the publishers whether they wait on purpose."
               runbook: ops/runbooks/TallyEmbargoOverdue.md
               runbook_url: "/user/runbooks/TallyEmbargoOverdue.md"
       - eval_time: 3m
@@ -188,6 +182,7 @@ tests:
             exp_annotations:
               summary: "No program has looked into the mailbox of photographs for 2m 35s."
               description: "What chairs mail lies unread, and no queue shows it."
+              first_step: "On the mailbox's machine, run: sudo journalctl -u tally-mailbox"
               runbook: ops/runbooks/TallyMailboxUnread.md
               runbook_url: "/user/runbooks/TallyMailboxUnread.md"
 
@@ -210,7 +205,8 @@ tests:
           - exp_labels: { severity: ticket }
             exp_annotations:
               summary: "Many sign-ins at headquarters were refused in the last ten minutes."
-              description: "Somebody may be guessing the PINs of cards. The nodes' journals name the cards."
+              description: "Chairs are not affected. Somebody may be guessing the PINs of cards."
+              first_step: "Ask a supervisor whose cards fail."
               runbook: ops/runbooks/TallySignInsFailing.md
               runbook_url: "/user/runbooks/TallySignInsFailing.md"
 
@@ -240,7 +236,8 @@ tests:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "Prometheus reaches no node."
-              description: "Either all nodes are down, or their operations port cannot be reached from there. `tally status` asks the nodes on another port."
+              description: "Either all nodes are down and chairs get no receipts, or only the monitoring is cut off."
+              first_step: "Open the health page, and start the nodes that do not respond."
               runbook: ops/runbooks/TallyNoLeader.md
               runbook_url: "/user/runbooks/TallyNoLeader.md"
 
@@ -258,8 +255,9 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: tally, instance: n2 }
             exp_annotations:
-              summary: "n2 does not answer."
-              description: "Reporting goes on as long as a majority of nodes answers."
+              summary: "The node on n2 does not respond."
+              description: "Chairs get receipts as long as a majority of the nodes works."
+              first_step: "Log in to that machine and restart its node. If you cannot, start the machine."
               runbook: ops/runbooks/TallyNodeDown.md
               runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 60s
@@ -291,9 +289,10 @@ tests:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "One more failure stops reporting."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs still get receipts, but one node is missing or faulty."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
 
   - name: a leader that was cut off goes on leading by its own word, and the real one has nodes to spare
     interval: 5s
@@ -337,9 +336,10 @@ tests:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "One more failure stops reporting."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs still get receipts, but one node is missing or faulty."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
 
   - name: two of three nodes go, the leader stays; somebody is awake all the time
     interval: 5s
@@ -360,90 +360,100 @@ tests:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "One more failure stops reporting."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs still get receipts, but one node is missing or faulty."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 55s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "One more failure stops reporting."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs still get receipts, but one node is missing or faulty."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 60s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "One more failure stops reporting."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs still get receipts, but one node is missing or faulty."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 65s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No majority of nodes answers: reporting has stopped."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 70s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No majority of nodes answers: reporting has stopped."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 75s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No majority of nodes answers: reporting has stopped."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 80s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No majority of nodes answers: reporting has stopped."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 85s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No majority of nodes answers: reporting has stopped."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 90s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No majority of nodes answers: reporting has stopped."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 120s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No majority of nodes answers: reporting has stopped."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 70s
         alertname: TallyNoLeader
         exp_alerts: []
@@ -453,7 +463,8 @@ tests:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No node knows a leader: no report can be recorded."
-              description: "Chairs' outboxes keep every report and retry; nothing is lost, but nothing is received either."
+              description: "Chairs get no receipts. Their pages keep every report and try again."
+              first_step: "Open the health page, and start the nodes that do not respond."
               runbook: ops/runbooks/TallyNoLeader.md
               runbook_url: "/user/runbooks/TallyNoLeader.md"
 
@@ -479,106 +490,118 @@ tests:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "One more failure stops reporting."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs still get receipts, but one node is missing or faulty."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 60s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "One more failure stops reporting."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs still get receipts, but one node is missing or faulty."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 65s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "One more failure stops reporting."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs still get receipts, but one node is missing or faulty."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 70s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "One more failure stops reporting."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs still get receipts, but one node is missing or faulty."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 75s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No majority of nodes answers: reporting has stopped."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 80s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No majority of nodes answers: reporting has stopped."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 90s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No majority of nodes answers: reporting has stopped."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 120s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "Prometheus reaches no node."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 125s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "Prometheus reaches no node."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 130s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "Prometheus reaches no node."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 150s
         alertname: TallyQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "Prometheus reaches no node."
-              description: "The leader hears from no more nodes than a bare majority."
-              runbook: ops/runbooks/TallyQuorumAtRisk.md
-              runbook_url: "/user/runbooks/TallyQuorumAtRisk.md"
+              description: "Chairs probably get no receipts."
+              first_step: "Open the health page to see which node to repair. Restart no other node."
+              runbook: ops/runbooks/TallyNodeDown.md
+              runbook_url: "/user/runbooks/TallyNodeDown.md"
       - eval_time: 90s
         alertname: TallyNoLeader
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "No node knows a leader: no report can be recorded."
-              description: "Chairs' outboxes keep every report and retry; nothing is lost, but nothing is received either."
+              description: "Chairs get no receipts. Their pages keep every report and try again."
+              first_step: "Open the health page, and start the nodes that do not respond."
               runbook: ops/runbooks/TallyNoLeader.md
               runbook_url: "/user/runbooks/TallyNoLeader.md"
       - eval_time: 130s
@@ -587,7 +610,8 @@ tests:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "Prometheus reaches no node."
-              description: "Either all nodes are down, or their operations port cannot be reached from there. `tally status` asks the nodes on another port."
+              description: "Either all nodes are down and chairs get no receipts, or only the monitoring is cut off."
+              first_step: "Open the health page, and start the nodes that do not respond."
               runbook: ops/runbooks/TallyNoLeader.md
               runbook_url: "/user/runbooks/TallyNoLeader.md"
 
@@ -634,7 +658,8 @@ tests:
           - exp_labels: { severity: page }
             exp_annotations:
               summary: "7 recorded reports wait for their receipts."
-              description: "Reports are recorded, but no majority of nodes has cosigned for more than ten seconds."
+              description: "Chairs wait, because too few nodes sign. Nothing is lost."
+              first_step: "Open the health page, and follow its first problem."
               runbook: ops/runbooks/TallyReceiptsPending.md
               runbook_url: "/user/runbooks/TallyReceiptsPending.md"
 
@@ -718,7 +743,8 @@ tests:
           - exp_labels: { severity: page, instance: n3 }
             exp_annotations:
               summary: "n3 saw two histories of the log."
-              description: "Two signed tree heads contradict each other. The evidence is in that node's data directory. A node that a majority contradicts has stopped cosigning."
+              description: "Chairs get receipts as long as a majority of the nodes agrees on one history."
+              first_step: "Delete nothing. Wake the administrators."
               runbook: ops/runbooks/TallyRootMismatch.md
               runbook_url: "/user/runbooks/TallyRootMismatch.md"
 
@@ -737,7 +763,8 @@ tests:
           - exp_labels: { severity: page, instance: n3 }
             exp_annotations:
               summary: "n3 and another node have different states."
-              description: "Their digests differ after the same log entry, and did so again when they were compared a second time. A node that a majority contradicts has stopped cosigning; `tally cluster cosigning` names it."
+              description: "Chairs get receipts as long as a majority signs. One node may show wrong totals."
+              first_step: "Run: tally cluster cosigning"
               runbook: ops/runbooks/TallyStateMismatch.md
               runbook_url: "/user/runbooks/TallyStateMismatch.md"
       - eval_time: 7m
@@ -759,7 +786,8 @@ tests:
           - exp_labels: { severity: ticket, instance: n2 }
             exp_annotations:
               summary: "n2 found its state database damaged and made it again."
-              description: "The damaged one is kept under `damaged` in the data directory. The disk has altered what was written to it."
+              description: "Chairs are not affected. The disk has altered what was written to it."
+              first_step: "Plan to replace that node."
               runbook: ops/runbooks/TallyStateSetAside.md
               runbook_url: "/user/runbooks/TallyStateSetAside.md"
 
@@ -780,7 +808,8 @@ tests:
           - exp_labels: { severity: ticket, instance: n2 }
             exp_annotations:
               summary: "n2 runs a build that the freeze excludes."
-              description: "It keeps running. If it stops, it does not start again."
+              description: "Chairs are not affected while it runs. If it stops, it may not start again."
+              first_step: "Do not restart it. Run: tally cluster status"
               runbook: ops/runbooks/TallyBuildExcluded.md
               runbook_url: "/user/runbooks/TallyBuildExcluded.md"
 
@@ -809,7 +838,8 @@ tests:
           - exp_labels: { severity: ticket, witness: w1 }
             exp_annotations:
               summary: "The outside witness w1 has not signed for 40 published leaves."
-              description: "Reports go on being receipted; receipts of the final level wait for a witness."
+              description: "Chairs still get receipts. These become final only when a witness signs."
+              first_step: "Tell the campaign that runs it."
               runbook: ops/runbooks/TallyWitnessLagging.md
               runbook_url: "/user/runbooks/TallyWitnessLagging.md"
 
@@ -847,7 +877,8 @@ tests:
           - exp_labels: { severity: page, witness: w1 }
             exp_annotations:
               summary: "The outside witness w1 may have signed another history of the log."
-              description: "It refuses a tree that continues the one it reported. Either it is broken, or somebody was shown two histories."
+              description: "Chairs still get receipts. Either the witness is broken, or somebody was shown two histories."
+              first_step: "Restart nothing and delete nothing. Wake the administrators."
               runbook: ops/runbooks/TallyWitnessConflict.md
               runbook_url: "/user/runbooks/TallyWitnessConflict.md"
 
@@ -868,7 +899,8 @@ tests:
           - exp_labels: { severity: page }
             exp_annotations:
               summary: "Headquarters' time is ahead of the nodes' clocks, and stands still."
-              description: "Sessions, PIN locks and waiting items do not age; `tally status` says for how long."
+              description: "Chairs still get receipts. At headquarters, sessions, locks and waiting items do not age."
+              first_step: "Find the wrong clock with: tally doctor"
               runbook: ops/runbooks/TallyLogTimeAhead.md
               runbook_url: "/user/runbooks/TallyLogTimeAhead.md"
 
@@ -892,7 +924,8 @@ tests:
           - exp_labels: { severity: ticket, instance: n2, check: clock }
             exp_annotations:
               summary: "n2 is running but not healthy: clock."
-              description: "Its own check `clock` does not pass; `/readyz?verbose` and `tally status` say why."
+              description: "Chairs get receipts as long as a majority of the nodes is healthy."
+              first_step: "Open the health page, which says why the check fails."
               runbook: ops/runbooks/TallyNodeUnwell.md
               runbook_url: "http://prometheus.example/user/runbooks/TallyNodeUnwell.md"
 
@@ -911,9 +944,10 @@ tests:
           - exp_labels: { severity: ticket, job: tally }
             exp_annotations:
               summary: "The leader has changed 11 times in ten minutes."
-              description: "Each change costs chairs a moment without receipts. A slow disk, a busy processor or a network that loses packets does this."
-              runbook: ops/runbooks/TallyLeaderFlapping.md
-              runbook_url: "/user/runbooks/TallyLeaderFlapping.md"
+              description: "Each change costs chairs some seconds without receipts."
+              first_step: "Open the health page, and look for a slow or restarting node."
+              runbook: ops/runbooks/TallyLeaderSlow.md
+              runbook_url: "/user/runbooks/TallyLeaderSlow.md"
       - eval_time: 22m
         alertname: TallyLeaderFlapping
         exp_alerts: []
@@ -935,9 +969,10 @@ tests:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "20% of the reports that chairs send are not accepted."
-              description: "Their pages and outboxes keep every report and try again; they wait meanwhile."
-              runbook: ops/runbooks/TallySubmissionsFailing.md
-              runbook_url: "/user/runbooks/TallySubmissionsFailing.md"
+              description: "Chairs may wait. Their pages keep every report and try again."
+              first_step: "Open the health page, and follow its first problem."
+              runbook: ops/runbooks/TallyNoLeader.md
+              runbook_url: "/user/runbooks/TallyNoLeader.md"
       - eval_time: 6m
         alertname: TallySubmissionsFailing
         exp_alerts: []
@@ -961,7 +996,8 @@ tests:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
               summary: "Reports of known chairs were turned away 5 times in five minutes."
-              description: "The nodes are at a limit of theirs: calls at once, entries not yet applied, or room on the disk."
+              description: "Their pages try again, so receipts come later. The limit is in_flight."
+              first_step: "Look up that limit in the runbook."
               runbook: ops/runbooks/TallyChairsTurnedAway.md
               runbook_url: "/user/runbooks/TallyChairsTurnedAway.md"
 
@@ -986,9 +1022,10 @@ tests:
           - exp_labels: { severity: ticket, job: tally }
             exp_annotations:
               summary: "One chair in a hundred waits 10 s for a receipt."
-              description: "Reports are recorded and receipted, but too slowly for somebody who holds a phone."
-              runbook: ops/runbooks/TallyReceiptsSlow.md
-              runbook_url: "/user/runbooks/TallyReceiptsSlow.md"
+              description: "Chairs still get receipts. They take too long for somebody who holds a phone."
+              first_step: "Open the health page, and follow its first problem."
+              runbook: ops/runbooks/TallyLeaderSlow.md
+              runbook_url: "/user/runbooks/TallyLeaderSlow.md"
       - eval_time: 6m
         alertname: TallyReceiptsSlow
         exp_alerts: []
@@ -1017,8 +1054,9 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: tally, instance: n2 }
             exp_annotations:
-              summary: "n2 takes 99.5ms to make its log durable."
-              description: "Every report waits for a majority of disks, and beyond a third of the shortest election leaders begin to change."
+              summary: "The disk of n2 takes 99.5ms for some writes."
+              description: "Chairs are not affected while a majority of the nodes have fast disks."
+              first_step: "Look for another program that uses that disk."
               runbook: ops/runbooks/TallyDiskSlow.md
               runbook_url: "/user/runbooks/TallyDiskSlow.md"
 
@@ -1036,9 +1074,10 @@ tests:
           - exp_labels: { severity: page, instance: n1 }
             exp_annotations:
               summary: "The disk of n1 finished no write for 6s."
-              description: "The other nodes give the receipts meanwhile. In a cluster of three, one more failure stops reporting."
-              runbook: ops/runbooks/TallyDiskStalled.md
-              runbook_url: "/user/runbooks/TallyDiskStalled.md"
+              description: "The other nodes give chairs their receipts. In a cluster of three, one more failure stops that."
+              first_step: "Look for a snapshot or another program that blocks that disk."
+              runbook: ops/runbooks/TallyDiskSlow.md
+              runbook_url: "/user/runbooks/TallyDiskSlow.md"
       - eval_time: 90s
         alertname: TallyDiskStalled
         exp_alerts: []
@@ -1062,9 +1101,10 @@ tests:
           - exp_labels: { severity: page, instance: n1 }
             exp_annotations:
               summary: "n1 no longer stores photographs of sheets."
-              description: "Its disk has no room for them, or fails. Reports go on."
-              runbook: ops/runbooks/TallyPhotographsRefused.md
-              runbook_url: "/user/runbooks/TallyPhotographsRefused.md"
+              description: "Chairs still get receipts. The other nodes take their photographs."
+              first_step: "Check the free room on that machine's disk."
+              runbook: ops/runbooks/TallyDiskFilling.md
+              runbook_url: "/user/runbooks/TallyDiskFilling.md"
 
   - name: a certificate has six days left, another has ninety
     interval: 5s
@@ -1086,7 +1126,8 @@ tests:
           - exp_labels: { severity: ticket, instance: n1, use: api }
             exp_annotations:
               summary: "The api certificate of n1 expires in 6d 0h 0m 0s."
-              description: "From then on phones (`api`) or the other nodes (`peers`) refuse it."
+              description: "Chairs are not affected until then. Afterwards that node is as good as down."
+              first_step: "Renew the certificate."
               runbook: ops/runbooks/TallyCertificateExpiring.md
               runbook_url: "/user/runbooks/TallyCertificateExpiring.md"
 
@@ -1119,9 +1160,10 @@ tests:
           - exp_labels: { severity: ticket, instance: n1, use: api }
             exp_annotations:
               summary: "n1 cannot use the new files of its api certificate."
-              description: "It goes on with the older one until that expires or the node is started again."
-              runbook: ops/runbooks/TallyCertificateUnusable.md
-              runbook_url: "/user/runbooks/TallyCertificateUnusable.md"
+              description: "Chairs are not affected. The node goes on with the older certificate."
+              first_step: "Do not restart it. Install valid files first."
+              runbook: ops/runbooks/TallyCertificateExpiring.md
+              runbook_url: "/user/runbooks/TallyCertificateExpiring.md"
       - eval_time: 3m
         alertname: TallyCertificateUnusable
         exp_alerts: []
@@ -1137,8 +1179,9 @@ tests:
             exp_annotations:
               summary: "Alerts are being delivered."
               description: "This alert always fires. Its receiver must raise an alarm when it stops arriving."
-              runbook: ops/runbooks/Watchdog.md
-              runbook_url: "/user/runbooks/Watchdog.md"
+              first_step: "Nothing, as long as it arrives."
+              runbook: ops/runbooks/TallyWatcherMissing.md
+              runbook_url: "/user/runbooks/TallyWatcherMissing.md"
       - eval_time: 10m
         alertname: Watchdog
         exp_alerts:
@@ -1146,5 +1189,6 @@ tests:
             exp_annotations:
               summary: "Alerts are being delivered."
               description: "This alert always fires. Its receiver must raise an alarm when it stops arriving."
-              runbook: ops/runbooks/Watchdog.md
-              runbook_url: "/user/runbooks/Watchdog.md"
+              first_step: "Nothing, as long as it arrives."
+              runbook: ops/runbooks/TallyWatcherMissing.md
+              runbook_url: "/user/runbooks/TallyWatcherMissing.md"

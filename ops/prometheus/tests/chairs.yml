@@ -21,7 +21,8 @@ tests:
           - exp_labels: { severity: page, address: "https://report.example", machine: 192.0.2.1 }
             exp_annotations:
               summary: "https://report.example does not open on the machine 192.0.2.1."
-              description: "A first visit may hang there, until the chair follows her card to the other address."
+              description: "A chair's first visit may hang there, until she tries her card's other address."
+              first_step: "If that machine's node is down, start it. Otherwise check its port 443."
               runbook: ops/runbooks/TallyAddressUnreachable.md
               runbook_url: "/user/runbooks/TallyAddressUnreachable.md"
 
@@ -48,6 +49,7 @@ tests:
             exp_annotations:
               summary: "Most reports are refused, usually as wrong_election."
               description: "Refused reports are not recorded. Chairs may hold cards of another election."
+              first_step: "Ask a chair what her page says."
               runbook: ops/runbooks/TallyReportsRefused.md
               runbook_url: "/user/runbooks/TallyReportsRefused.md"
 
@@ -73,6 +75,7 @@ tests:
             exp_annotations:
               summary: "Many precincts are missing, and none has reported for 16m 0s."
               description: "Chairs may not reach the nodes, even if these are healthy."
+              first_step: "Scan a spare card with a phone on a mobile network."
               runbook: ops/runbooks/TallyReportsStopped.md
               runbook_url: "/user/runbooks/TallyReportsStopped.md"
 
@@ -93,7 +96,8 @@ tests:
           - exp_labels: { severity: page }
             exp_annotations:
               summary: "Readers see results that are 2m 0s old."
-              description: "Readers may still see figures that were withheld or corrected. Reporting is not affected."
+              description: "Chairs are not affected by this. Readers may get no figures, or figures that were withheld or corrected."
+              first_step: "If a node is down, start it. Otherwise check the readers' cache."
               runbook: ops/runbooks/TallyResultsStale.md
               runbook_url: "/user/runbooks/TallyResultsStale.md"
       - eval_time: 130s
@@ -102,7 +106,8 @@ tests:
           - exp_labels: { severity: page }
             exp_annotations:
               summary: "A machine behind the readers' address gives no results."
-              description: "Readers may still see figures that were withheld or corrected. Reporting is not affected."
+              description: "Chairs are not affected by this. Readers may get no figures, or figures that were withheld or corrected."
+              first_step: "If a node is down, start it. Otherwise check the readers' cache."
               runbook: ops/runbooks/TallyResultsStale.md
               runbook_url: "/user/runbooks/TallyResultsStale.md"
 
@@ -121,7 +126,8 @@ tests:
           - exp_labels: { severity: page }
             exp_annotations:
               summary: "The log has lost entries that had receipts."
-              description: "Machines may have been restored from snapshots. The nodes cannot notice that. Delete nothing."
+              description: "Reports that chairs have sent are missing from the results. Machines may have been restored from snapshots."
+              first_step: "Delete nothing and restore nothing. Wake the administrators."
               runbook: ops/runbooks/TallyLogLost.md
               runbook_url: "/user/runbooks/TallyLogLost.md"
 
@@ -140,7 +146,8 @@ tests:
           - exp_labels: { severity: page }
             exp_annotations:
               summary: "The log has lost entries that had receipts."
-              description: "Machines may have been restored from snapshots. The nodes cannot notice that. Delete nothing."
+              description: "Reports that chairs have sent are missing from the results. Machines may have been restored from snapshots."
+              first_step: "Delete nothing and restore nothing. Wake the administrators."
               runbook: ops/runbooks/TallyLogLost.md
               runbook_url: "/user/runbooks/TallyLogLost.md"
 
@@ -159,7 +166,8 @@ tests:
           - exp_labels: { severity: page }
             exp_annotations:
               summary: "An address on the cards serves a changed page."
-              description: "A changed script can steal the key of every card that is opened there."
+              description: "A changed script can steal the key of every chair who opens her card there."
+              first_step: "Open the health page, which names the machine. Wake the administrators."
               runbook: ops/runbooks/TallyScriptsChanged.md
               runbook_url: "/user/runbooks/TallyScriptsChanged.md"
 
@@ -178,7 +186,8 @@ tests:
           - exp_labels: { severity: page }
             exp_annotations:
               summary: "One node publishes other totals than the rest."
-              description: "Its readers may see false results."
+              description: "Chairs still get receipts. That node's readers may see false results."
+              first_step: "Open the health page, and switch off the machine that it names."
               runbook: ops/runbooks/TallyTotalsDiffer.md
               runbook_url: "/user/runbooks/TallyTotalsDiffer.md"
 
@@ -197,6 +206,7 @@ tests:
           - exp_labels: { severity: ticket, address: "https://report.example", machine: 192.0.2.1 }
             exp_annotations:
               summary: "The certificate of https://report.example on 192.0.2.1 expires in 1d 0h 0m 0s."
-              description: "From then on phones refuse to open the page there."
-              runbook: ops/runbooks/TallyAddressCertificateExpiring.md
-              runbook_url: "/user/runbooks/TallyAddressCertificateExpiring.md"
+              description: "From then on chairs' phones refuse to open the page there."
+              first_step: "On that machine, run: sudo certbot renew"
+              runbook: ops/runbooks/TallyCertificateExpiring.md
+              runbook_url: "/user/runbooks/TallyCertificateExpiring.md"

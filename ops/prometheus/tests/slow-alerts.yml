@@ -23,7 +23,8 @@ tests:
           - exp_labels: { severity: ticket, instance: n2, format: nist }
             exp_annotations:
               summary: "n2 cannot offer the results as nist."
-              description: "A file failed its check and is withheld. Reports go on being recorded and receipted."
+              description: "Chairs are not affected. Readers lack that file on that node."
+              first_step: "Offer readers another format."
               runbook: ops/runbooks/TallyExportFailing.md
               runbook_url: "/user/runbooks/TallyExportFailing.md"
       - eval_time: 20m
@@ -49,7 +50,8 @@ tests:
           - exp_labels: { severity: page, instance: n1 }
             exp_annotations:
               summary: "n1 has 7.264GiB left on its disk."
-              description: "Below `limits.free_bytes_floor` (64 MiB) it turns submissions away. It has less than a gigabyte, or will be full within four hours."
+              description: "Chairs still get receipts. When the disk is full, that node takes no more reports."
+              first_step: "Find large files on that machine. Delete none of the node's data."
               runbook: ops/runbooks/TallyDiskFilling.md
               runbook_url: "/user/runbooks/TallyDiskFilling.md"
 
@@ -72,7 +74,8 @@ tests:
           - exp_labels: { severity: ticket }
             exp_annotations: &backup
               summary: "There is no backup of the last hour."
-              description: "The log is on every node all the same; a backup is for the day on which their disks are gone."
+              description: "Chairs are not affected. Every node still has the whole log."
+              first_step: "On each watcher, run: sudo journalctl -u tally-backup"
               runbook: ops/runbooks/TallyBackupStale.md
               runbook_url: "/user/runbooks/TallyBackupStale.md"
 
@@ -145,6 +148,7 @@ tests:
             exp_annotations:
               summary: "Few chairs have opened their cards in Polk (157 unopened), Linn (86 unopened), Scott (32 unopened), Story (23 unopened), Lee (18 unopened)."
               description: "Counties with fewer than half of their cards opened: 6. The caucuses begin within five days."
+              first_step: "Have a supervisor call those chairs."
               runbook: ops/runbooks/TallyCardsUnopened.md
               runbook_url: "/user/runbooks/TallyCardsUnopened.md"
       - eval_time: 77m
@@ -154,6 +158,7 @@ tests:
             exp_annotations:
               summary: "Few chairs have opened their cards in Linn (86 unopened), Scott (32 unopened), Story (23 unopened), Lee (18 unopened), Adair (3 unopened)."
               description: "Counties with fewer than half of their cards opened: 5. The caucuses begin within five days."
+              first_step: "Have a supervisor call those chairs."
               runbook: ops/runbooks/TallyCardsUnopened.md
               runbook_url: "/user/runbooks/TallyCardsUnopened.md"
       - eval_time: 86m
