@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::time::Duration;
 
-use testkit::Program;
+use tests::ports;
+use tests::process::NodeProcess;
 use tests::watching::Watching;
 
 use crate::canary::CanaryNight;
+use crate::outside::watch;
 
 /// The longest time until a panel has data. Some need two scrapes or the changes of a minute.
 const PATIENCE: Duration = Duration::from_mins(1);
@@ -32,9 +34,21 @@ fn the_files_are_what_the_code_says() {
 #[ignore = "needs Prometheus"]
 async fn every_panel_has_data_and_every_figure_is_true() {
     let night = CanaryNight::start(PRECINCTS, 0).await;
-    let _canary = night.run_canary("--every 5");
-    let watching = Watching::start(&night.cluster, &night.path("watching"))
-        .await
+    let (second, readers) = (night.cluster.made.plan.nodes[2].api, night.pages[0]);
+    let sites = format!(
+        "--pages http://{readers} --second-pages https://{second} --readers http://{readers}"
+    );
+    let canary = night.run_canary_for(&format!("--every 5 {sites}"));
+    let backups = ports::reserve(1).unwrap()[0];
+    let keep = night
+        .cluster
+        .tally()
+        .line(&format!("backup keep --metrics {backups} --to"));
+    let keep = keep.word(night.path("backups")).into_command();
+    let _keep = NodeProcess::spawn(keep.into(), &night.path("backups.log")).unwrap();
+    let watching = watch(&night).await;
+    watching
+        .list("backups.yml", &[("backups".to_owned(), backups)])
         .unwrap();
     for index in 0..night.generated.reports.len() {
         night.send(index, |_| {}).await;
@@ -44,7 +58,7 @@ async fn every_panel_has_data_and_every_figure_is_true() {
     let expect = async |what: &str, expected: &[(&str, &str)]| {
         let mut shown = BTreeMap::new();
         let waited = night.cluster.wait(what, PATIENCE, async || {
-            shown = figures(&watching).await;
+            shown = watching.figures().await.unwrap();
             let is_shown = |(title, end): &(&str, &str)| shown[*title].ends_with(end);
             expected.iter().all(is_shown).then_some(())
         });
@@ -63,10 +77,24 @@ async fn every_panel_has_data_and_every_figure_is_true() {
         ("Without an answer", "0% green"),
         ("Receipts waiting", "0 blue"),
     ];
-    assert_eq!(
-        expect("a healthy night", &healthy).await.len(),
-        healthy.len()
-    );
+    let top = "Do chairs get receipts?";
+    let outside = [
+        (top, "Chairs get receipts green"),
+        ("Last test receipt", " green"),
+        ("Cards' machines down", "0 green"),
+        ("Changed scripts or totals", "0 green"),
+        ("Lost log", "0 green"),
+        ("Age of readers' results", " green"),
+        ("Age of the backup", " green"),
+    ];
+    let all = [healthy.as_slice(), &outside].concat();
+    assert_eq!(expect("a healthy night", &all).await.len(), all.len());
+    canary.kill().await.unwrap();
+    let unknown = [
+        (top, "It is not known whether chairs get receipts red"),
+        ("Last test receipt", "No data red"),
+    ];
+    expect("no canary", &unknown).await;
     let leader = night.cluster.leader().await.unwrap();
     night.cluster.kill(leader % 3 + 1).await.unwrap();
     healthy[0].1 = "0 orange";
@@ -86,18 +114,10 @@ async fn held(watching: &Watching) -> String {
     }
 }
 
-/// The text and the colour of each figure, by its title.
-async fn figures(watching: &Watching) -> BTreeMap<String, String> {
-    let node = Program::new("node").word(xtask::root().join("tests/grafana/figures.mjs"));
-    let node = node.word(watching.page().trim_end_matches("/alerts"));
-    let answer = node.variable("LC_ALL", "en_US").run_async().await;
-    serde_json::from_str(&answer.exits(0).stdout).unwrap()
-}
-
 async fn every_panel_has_data(night: &CanaryNight, watching: &Watching) {
     let mut asked = xtask::dashboards::all_expressions(&xtask::root()).unwrap();
-    // These queries have no result as long as no alert fires.
-    asked.retain(|expression| !expression.contains("ALERTS{"));
+    // These queries have no result as long as nothing is wrong.
+    asked.retain(|it| !it.contains("(ALERTS{alertstate") && !it.contains("tally_canary_problem"));
     assert!(asked.len() > 40, "{asked:?}");
     let all_answered = night.cluster.wait("every panel", PATIENCE, async || {
         let mut empty = Vec::new();

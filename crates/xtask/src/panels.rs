@@ -16,6 +16,9 @@ pub(crate) struct Dashboard {
     pub(crate) panels: Vec<Panel>,
 }
 
+/// A title, and a description that says what the panel shows and what is normal.
+type Caption = [&'static str; 2];
+
 /// One panel.
 #[derive(Debug)]
 pub(crate) struct Panel {
@@ -35,6 +38,8 @@ pub(crate) struct Panel {
 enum PanelKind {
     /// One large number.
     Stat,
+    /// One sentence, coloured by a number.
+    Headline,
     /// Lines over time.
     TimeSeries,
     /// A row for each node or alert, as it is now.
@@ -48,10 +53,10 @@ struct Query {
 }
 
 impl Panel {
-    const fn new(title: &'static str, kind: PanelKind, size: (u64, u64)) -> Self {
+    const fn new([title, description]: Caption, kind: PanelKind, size: (u64, u64)) -> Self {
         Self {
             title,
-            description: "",
+            description,
             size,
             kind,
             unit: "locale",
@@ -63,33 +68,42 @@ impl Panel {
 
     /// One whole number as it is now, in a colour that judges nothing. While no node answers there is none, although
     /// rates and defaults would still give one.
-    pub(crate) fn stat(title: &'static str, expression: &str) -> Self {
-        let current = format!("({expression}) and on () max(up{{job=\"tally\"}}) == 1");
-        let mut panel = Self::new(title, PanelKind::Stat, (4, 4)).query(&current, "");
+    pub(crate) fn stat(caption: Caption, expression: &str) -> Self {
+        Self::outside_stat(
+            caption,
+            &format!("({expression}) and on () max(up{{job=\"tally\"}}) == 1"),
+        )
+    }
+
+    /// The same for a figure that needs no node.
+    pub(crate) fn outside_stat(caption: Caption, expression: &str) -> Self {
+        let mut panel = Self::new(caption, PanelKind::Stat, (4, 4)).query(expression, "");
         panel.thresholds = vec![(None, "blue")];
         panel.decimals(0)
     }
 
+    /// The label `headline` of one series over the whole width: green for 0, red from 2 on, and orange between.
+    pub(crate) fn headline(caption: Caption, expression: &str) -> Self {
+        let panel = Self::new(caption, PanelKind::Headline, (GRID_WIDTH, 4));
+        panel
+            .query(expression, "{{headline}}")
+            .low_is_good(0.5, 2.0)
+    }
+
     /// Lines over time, two panels a row.
-    pub(crate) const fn time_series(title: &'static str) -> Self {
-        Self::new(title, PanelKind::TimeSeries, (12, 8))
+    pub(crate) const fn time_series(caption: Caption) -> Self {
+        Self::new(caption, PanelKind::TimeSeries, (12, 8))
     }
 
     /// A table of current values, over the whole width.
-    pub(crate) const fn table(title: &'static str) -> Self {
-        Self::new(title, PanelKind::Table, (GRID_WIDTH, 6))
+    pub(crate) const fn table(caption: Caption) -> Self {
+        Self::new(caption, PanelKind::Table, (GRID_WIDTH, 6))
     }
 
     /// Adds an expression. `legend` may use labels, as `{{instance}}`.
     pub(crate) fn query(mut self, expression: &str, legend: &'static str) -> Self {
         let expression = expression.to_owned();
         self.queries.push(Query { expression, legend });
-        self
-    }
-
-    /// Sets the explanation, for people who see the panel for the first time.
-    pub(crate) const fn description(mut self, description: &'static str) -> Self {
-        self.description = description;
         self
     }
 
@@ -133,7 +147,7 @@ impl Panel {
         json!({
             "id": id,
             "type": match self.kind {
-                PanelKind::Stat => "stat",
+                PanelKind::Stat | PanelKind::Headline => "stat",
                 PanelKind::TimeSeries => "timeseries",
                 PanelKind::Table => "table",
             },
@@ -142,10 +156,10 @@ impl Panel {
             "gridPos": { "x": x, "y": y, "w": w, "h": h },
             "datasource": { "type": "prometheus", "uid": "${datasource}" },
             "fieldConfig": { "defaults": self.field_defaults(), "overrides": self.column_overrides() },
-            "options": if self.kind == PanelKind::Stat {
-                json!({ "colorMode": "background", "reduceOptions": { "calcs": ["last"] } })
-            } else {
-                json!({})
+            "options": match self.kind {
+                PanelKind::Stat => json!({ "colorMode": "background", "reduceOptions": { "calcs": ["last"] } }),
+                PanelKind::Headline => json!({ "colorMode": "background", "textMode": "name", "reduceOptions": { "calcs": ["last"] } }),
+                PanelKind::TimeSeries | PanelKind::Table => json!({}),
             },
             // One row for each node or alert, with a column for each expression.
             "transformations": if is_table { json!([{ "id": "merge", "options": {} }]) } else { json!([]) },
@@ -155,7 +169,7 @@ impl Panel {
 
     /// How values are shown. A figure without a value is red.
     fn field_defaults(&self) -> Value {
-        if self.kind != PanelKind::Stat {
+        if self.thresholds.is_empty() {
             return json!({ "unit": self.unit });
         }
         let thresholds = self.thresholds.iter();
@@ -194,7 +208,7 @@ impl Panel {
             "matcher": { "id": "byName", "options": "alertname" },
             "properties": [{ "id": "links", "value": [{
                 "title": "What to do",
-                "url": "${prometheus}/user/runbooks/${__value.raw}.md",
+                "url": "http://127.0.0.1:7310/runbooks/${__value.raw}",
                 "targetBlank": true,
             }] }],
         });
@@ -226,28 +240,28 @@ impl Dashboard {
             "refresh": "5s",
             "time": { "from": "now-30m", "to": "now" },
             "timezone": "",
-            "templating": { "list": variables() },
+            "templating": { "list": self.variables() },
             "annotations": { "list": [leader_annotation()] },
             "links": [{ "type": "dashboards", "title": "Tally", "tags": ["tally"], "asDropdown": false }],
             "panels": panels,
         })
     }
-}
 
-/// The variables that can be chosen above a board.
-fn variables() -> Value {
-    json!([
-        { "name": "datasource", "type": "datasource", "query": "prometheus", "label": "Data source" },
-        {
+    /// The selectors above the board. That of a node is there only if a query uses it.
+    fn variables(&self) -> Vec<Value> {
+        let source = json!({ "name": "datasource", "type": "datasource", "query": "prometheus", "label": "Data source" });
+        let node = json!({
             "name": "instance", "type": "query", "label": "Node", "query": "label_values(up{job=\"tally\"}, instance)",
             "datasource": { "type": "prometheus", "uid": "${datasource}" },
             "includeAll": true, "allValue": ".+", "current": { "text": "All", "value": "$__all" }, "refresh": 2,
-        },
-        {
-            "name": "prometheus", "type": "textbox", "label": "Runbooks at", "query": "http://localhost:9090",
-            "current": { "text": "http://localhost:9090", "value": "http://localhost:9090" },
-        },
-    ])
+        });
+        let mut queries = self.panels.iter().flat_map(|it| &it.queries);
+        let has_nodes = queries.any(|it| it.expression.contains("$instance"));
+        [source]
+            .into_iter()
+            .chain(has_nodes.then_some(node))
+            .collect()
+    }
 }
 
 /// Marks the times at which another node begins to lead.

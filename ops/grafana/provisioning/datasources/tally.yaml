@@ -1,4 +1,4 @@
-# The Prometheus on the same machine. The dashboards let people choose another data source.
+# A watcher's Prometheus, through the tunnel of docs/health.md. The dashboards let people choose another data source.
 apiVersion: 1
 datasources:
   - name: Prometheus
