@@ -16,6 +16,7 @@ mod newsroom;
 mod packets;
 mod search;
 mod traffic;
+mod watched;
 
 use std::time::Duration;
 

@@ -169,3 +169,34 @@ async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
         .await
         .unwrap();
 }
+
+/// Two canaries that start together correct the same report at the same moment.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn two_canaries_get_every_receipt_and_leave_no_rival() {
+    let night = CanaryNight::start(3, 0).await;
+    let run = || {
+        let canary = night
+            .cluster
+            .tally()
+            .line("canary --every 1 --reports 4 --key");
+        canary
+            .word(night.path("election/chairs/canary.key"))
+            .run_async()
+    };
+    for answer in futures::future::join_all([run(), run()]).await {
+        assert_eq!(
+            answer.stdout.matches("its receipt").count(),
+            4,
+            "{}",
+            answer.printed()
+        );
+    }
+    let trace = night
+        .cluster
+        .tally()
+        .line("--json trace canary")
+        .run_async()
+        .await;
+    assert_eq!(trace.json["findings"], serde_json::json!([]));
+    assert_eq!(trace.json["figures_leaf"], 8, "{}", trace.printed());
+}

@@ -28,6 +28,7 @@ pub mod succession;
 pub mod trace;
 pub mod usage;
 pub mod volume;
+pub mod watchers;
 pub mod watching;
 
 pub use testkit::ports;

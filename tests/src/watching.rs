@@ -45,7 +45,10 @@ pub struct Watching {
     client: Client,
     clock: Arc<SystemClock>,
     heard: watch::Receiver<Vec<Notification>>,
-    processes: [NodeProcess; 2],
+    folder: PathBuf,
+    alertmanager: SocketAddr,
+    /// Empty while it is stopped.
+    processes: Vec<NodeProcess>,
     _ear: AbortOnDropHandle<()>,
 }
 
@@ -60,6 +63,12 @@ pub struct Notification {
     pub instance: Option<String>,
     /// The summary that people read first.
     pub summary: String,
+    /// What it means for chairs.
+    pub description: String,
+    /// What to do first.
+    pub first_step: String,
+    /// The address of its runbook.
+    pub link: String,
     /// Whether the alert is active. False if it has ended.
     pub firing: bool,
     /// When it arrived, by [`Watching::now`].
@@ -79,39 +88,97 @@ struct Alert {
     annotations: BTreeMap<String, String>,
 }
 
+/// Receives the notifications of one or more Alertmanagers.
 #[derive(Debug, Clone)]
-struct Ear {
+pub(crate) struct Phone {
     clock: Arc<SystemClock>,
     heard: watch::Sender<Vec<Notification>>,
+}
+
+impl Phone {
+    pub(crate) fn new() -> Self {
+        Self {
+            clock: Arc::new(SystemClock::start()),
+            heard: watch::Sender::default(),
+        }
+    }
 }
 
 impl Watching {
     /// Starts both programs. They keep their data in `folder`.
     pub async fn start(cluster: &Cluster, folder: &Path) -> anyhow::Result<Self> {
-        let clock = Arc::new(SystemClock::start());
-        let (tell, heard) = watch::channel(Vec::new());
-        let (address, ear) = listen(Ear {
-            clock: Arc::clone(&clock),
-            heard: tell,
-        })
-        .await?;
+        Self::start_for(Phone::new(), cluster, folder, "prometheus.yml").await
+    }
+
+    /// The same with this file of `ops/prometheus`, and with a phone that others may send to as well.
+    pub(crate) async fn start_for(
+        phone: Phone,
+        cluster: &Cluster,
+        folder: &Path,
+        config: &str,
+    ) -> anyhow::Result<Self> {
+        let (clock, heard) = (Arc::clone(&phone.clock), phone.heard.subscribe());
+        let (address, ear) = listen(phone).await?;
         let [prometheus, alertmanager] = ports::reserve(2)?
             .try_into()
             .map_err(|_| anyhow::anyhow!("two ports"))?;
-        configure_prometheus(cluster, folder, alertmanager)?;
+        configure_prometheus(cluster, folder, config, alertmanager)?;
         configure_alertmanager(folder, address)?;
-        let processes = [
-            start_alertmanager(folder, alertmanager)?,
-            start_prometheus(folder, prometheus)?,
-        ];
-        Ok(Self {
+        let mut watching = Self {
             prometheus,
             client: Client::builder().build()?,
             clock,
             heard,
-            processes,
+            folder: folder.to_owned(),
+            alertmanager,
+            processes: Vec::new(),
             _ear: ear,
-        })
+        };
+        watching.resume()?;
+        Ok(watching)
+    }
+
+    pub(crate) fn kill(&mut self) {
+        self.processes.clear();
+    }
+
+    pub(crate) fn resume(&mut self) -> anyhow::Result<()> {
+        self.processes = vec![
+            start_alertmanager(&self.folder, self.alertmanager)?,
+            start_prometheus(&self.folder, self.prometheus)?,
+        ];
+        Ok(())
+    }
+
+    /// Prometheus' address.
+    pub const fn address(&self) -> SocketAddr {
+        self.prometheus
+    }
+
+    /// Writes one of the lists that `prometheus.yml` names, with the label `instance` for each address.
+    pub fn list(&self, file: &str, targets: &[(String, SocketAddr)]) -> anyhow::Result<()> {
+        let targets = targets
+            .iter()
+            .map(|(name, address)| json!({ "targets": [address], "labels": { "instance": name } }));
+        Ok(fs::write(
+            self.folder.join(file),
+            Value::from_iter(targets).to_string(),
+        )?)
+    }
+
+    /// All notifications so far.
+    pub fn heard(&self) -> Vec<Notification> {
+        self.heard.borrow().clone()
+    }
+
+    /// The text and the colour of each single figure on the dashboards, by its title.
+    pub async fn figures(&self) -> anyhow::Result<BTreeMap<String, String>> {
+        let mut node = Command::new("node");
+        node.arg(ops().join("../tests/grafana/figures.mjs"))
+            .arg(format!("http://{}", self.prometheus));
+        let answer = node.env("LC_ALL", "en_US").output().await?;
+        serde_json::from_slice(&answer.stdout)
+            .with_context(|| String::from_utf8_lossy(&answer.stderr).into_owned())
     }
 
     /// The page where Prometheus shows its alerts.
@@ -180,7 +247,7 @@ impl Watching {
 }
 
 /// Starts the server that receives alerts.
-async fn listen(ear: Ear) -> anyhow::Result<(SocketAddr, AbortOnDropHandle<()>)> {
+async fn listen(ear: Phone) -> anyhow::Result<(SocketAddr, AbortOnDropHandle<()>)> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
     let address = listener.local_addr()?;
     let routes = axum::Router::new()
@@ -194,7 +261,7 @@ async fn listen(ear: Ear) -> anyhow::Result<(SocketAddr, AbortOnDropHandle<()>)>
 }
 
 async fn take(
-    State(ear): State<Ear>,
+    State(ear): State<Phone>,
     UrlPath(receiver): UrlPath<String>,
     Json(told): Json<Webhook>,
 ) {
@@ -204,6 +271,9 @@ async fn take(
         alert: alert.labels.remove("alertname").unwrap_or_default(),
         instance: alert.labels.remove("instance"),
         summary: alert.annotations.remove("summary").unwrap_or_default(),
+        description: alert.annotations.remove("description").unwrap_or_default(),
+        first_step: alert.annotations.remove("first_step").unwrap_or_default(),
+        link: alert.annotations.remove("runbook_url").unwrap_or_default(),
         firing: alert.status == "firing",
         at,
     });
@@ -214,6 +284,7 @@ async fn take(
 fn configure_prometheus(
     cluster: &Cluster,
     folder: &Path,
+    config: &str,
     alertmanager: SocketAddr,
 ) -> anyhow::Result<()> {
     let ops = ops().join("prometheus");
@@ -222,19 +293,19 @@ fn configure_prometheus(
         let rules = rules?;
         fs::copy(rules.path(), folder.join("rules").join(rules.file_name()))?;
     }
-    let mut shipped = fs::read_to_string(ops.join("prometheus.yml"))?;
+    let mut shipped = fs::read_to_string(ops.join(config))?;
     let here = folder.display().to_string();
     for (there, here) in [
         (ADDRESSES, here),
         (ALERTMANAGER_ADDRESS, alertmanager.to_string()),
     ] {
-        ensure!(shipped.contains(there), "prometheus.yml lacks `{there}`");
+        ensure!(shipped.contains(there), "{config} lacks `{there}`");
         shipped = shipped.replace(there, &here);
     }
     fs::write(folder.join("prometheus.yml"), shipped)?;
-    let targets = cluster.ordinals().into_iter().map(|node| {
+    let targets = cluster.ordinals().into_iter().zip(&cluster.made.plan.nodes).map(|(node, plan)| {
         let address = cluster.operations(node)?.to_string();
-        Ok(json!({ "targets": [address], "labels": { "instance": format!("n{node}") } }))
+        Ok(json!({ "targets": [address], "labels": { "instance": format!("n{node}"), "site": format!("https://{}", plan.api) } }))
     });
     let targets: Vec<Value> = targets.collect::<anyhow::Result<_>>()?;
     // JSON is also valid YAML.

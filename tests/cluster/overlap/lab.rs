@@ -72,6 +72,37 @@ impl Lab {
         outcome.with_context(|| format!("the nodes' output is in {}", folder.keep().display()))
     }
 
+    /// Like [`Self::run`], for faults that break the promises. The traffic ends before `work`, and nothing is checked.
+    pub(super) async fn run_idle<T>(
+        settings: &str,
+        work: impl AsyncFnOnce(&Self) -> anyhow::Result<T>,
+    ) -> anyhow::Result<T> {
+        let folder = tempfile::Builder::new().prefix("tally-faults-").tempdir()?;
+        let (lab, spares) = Self::prepare(folder.path(), 3, 0, settings)?;
+        let supervised = try_join_all(lab.machines.values().map(Machine::supervise));
+        let fill_log = async {
+            while View::fetch(&lab.connections)
+                .await
+                .statuses()
+                .all(|it| it.tree_size < 64)
+            {
+                sleep(Duration::from_millis(200)).await;
+            }
+            lab.traffic.end();
+            Ok(())
+        };
+        let run = async {
+            lab.initialize(&spares).await?;
+            tokio::try_join!(fill_log, lab.traffic.run(&lab.stage))?;
+            work(&lab).await
+        };
+        let outcome = tokio::select! {
+            Err(error) = supervised => Err(error.context("a node has ended")),
+            outcome = Box::pin(run) => outcome,
+        };
+        outcome.with_context(|| format!("the nodes' output is in {}", folder.keep().display()))
+    }
+
     fn prepare(
         folder: &Path,
         nodes: u64,
@@ -284,6 +315,13 @@ impl Lab {
                     only_opening: true,
                 });
             }
+        }
+    }
+
+    /// Every packet from `node` to another member comes this much later.
+    pub(super) fn delay(&self, node: u64, delay: Duration) {
+        for other in self.members() {
+            self.network.set(node, other, Link::slow(delay));
         }
     }
 

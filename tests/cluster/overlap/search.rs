@@ -25,7 +25,7 @@ const LEADER: usize = 0;
 const FOLLOWER: usize = 1;
 
 /// The bits of `hanging_calls` in `faults/machine.c`.
-const CALLS: [(&str, i64); 3] = [("reads", 1), ("writes", 2), ("flushes", 4)];
+pub(super) const CALLS: [(&str, i64); 3] = [("reads", 1), ("writes", 2), ("flushes", 4)];
 
 /// The faults of one cluster. A node checks every leaf when it starts, so restarts become slow in a long log.
 const FAULTS_PER_CLUSTER: usize = 12;
@@ -35,7 +35,7 @@ const ONSET: Duration = Duration::from_secs(1);
 
 /// A fault of one node.
 #[derive(Debug, Clone)]
-enum Harm {
+pub(super) enum Harm {
     /// The thread with this name stops, the oldest one first.
     Thread(String, usize),
     /// These calls hang on the files with this part of a path.
@@ -200,7 +200,7 @@ async fn try_harm(lab: &Lab, harm: &Harm, place: usize) -> anyhow::Result<Durati
     Ok(gap.max(lab.repair().await?))
 }
 
-async fn begin(lab: &Lab, harm: &Harm, node: u64) -> anyhow::Result<()> {
+pub(super) async fn begin(lab: &Lab, harm: &Harm, node: u64) -> anyhow::Result<()> {
     let (machine, inside) = (&lab.machines[&node], lab.machines[&node].inside()?);
     match harm {
         Harm::Thread(name, rank) => {
@@ -223,7 +223,7 @@ async fn begin(lab: &Lab, harm: &Harm, node: u64) -> anyhow::Result<()> {
         Harm::Order(verb) => order(lab, verb, &format!("n{node}")).await,
         Harm::WrongTree => {
             lab.has_wrong_tree.set(true);
-            machine.flip_bit(first_subtree(lab).await?.as_bytes())
+            machine.flip_bit(first_subtree(lab, node).await?.as_bytes())
         }
     }
 }
@@ -249,9 +249,10 @@ async fn order(lab: &Lab, verb: &OrderVerb, id: &str) -> anyhow::Result<()> {
 }
 
 /// The root of the largest complete subtree. Every root depends on it until the tree has doubled, which is not soon.
-async fn first_subtree(lab: &Lab) -> anyhow::Result<merkle::Hash> {
+async fn first_subtree(lab: &Lab, node: u64) -> anyhow::Result<merkle::Hash> {
     loop {
-        let entries = auditor::log::fetch::fetch_log(&lab.connections, 0).await;
+        let entries =
+            auditor::log::fetch::fetch_log(&lab.connections, usize::try_from(node - 1)?).await;
         let mut entries = entries.map_err(|trouble| anyhow!("{trouble}"))?;
         let size = 1 << entries.len().ilog2();
         if entries.len() + 30 < 2 * size {

@@ -24,7 +24,8 @@ use testkit::{Night, Scale};
 use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};
 use crate::ports;
 use crate::process::NodeProcess;
-use crate::watching::Watching;
+use crate::stage::with_canary;
+use crate::watchers::Watchers;
 
 pub use options::{DemoOptions, Kind};
 pub use summary::Summary;
@@ -51,11 +52,6 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     let cluster = prepare_cluster(options, &night, &place)?;
     let pages = cluster.show_pages()?;
     let mut cluster = cluster.begin().await?;
-    let watching = if options.observe {
-        Some(Watching::start(&cluster, &place.path.join("watching")).await?)
-    } else {
-        None
-    };
     let outbox = place.path.join("outbox");
     let course = night::hold(&mut cluster, &night, &outbox, options).await?;
     let idle = check::IdleNodes::wait_for(&cluster, &night).await?;
@@ -76,8 +72,11 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
         options.say("\nrecounting with the second verifier");
         summary.recount = Some(recount.await??);
     }
-    if let Some(watching) = &watching {
-        summary.observed = Some(observe::lose_nodes(&cluster, watching, options).await?);
+    let mut watching = None;
+    if options.observe {
+        let watchers = observe::start_watchers(&cluster, &place.path, &pages, options).await?;
+        let watchers = watching.insert(watchers);
+        summary.observed = Some(observe::lose_machines(&cluster, watchers, options).await?);
     }
     summary.elapsed_ms = night::millis(clock.monotonic());
     if options.keep {
@@ -97,12 +96,17 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
 }
 
 fn prepare_cluster(options: &DemoOptions, night: &Night, place: &Place) -> anyhow::Result<Cluster> {
+    let roster = if options.observe {
+        with_canary(&night.roster).map_err(anyhow::Error::msg)?
+    } else {
+        night.roster.clone()
+    };
     let spec = Spec {
         log_keys: LogKeys::Shared,
         network: None,
         witnesses: Vec::new(),
         nodes: options.nodes,
-        roster: night.roster.clone(),
+        roster,
         rules: night.rules.clone(),
         seed: options.seed,
         folder: place.path.join("election"),
@@ -156,7 +160,7 @@ impl Place {
     }
 }
 
-/// Starts the health page. The demo's roster has no unit for a canary, so `tally top` serves it.
+/// Starts the health page. Without `--observe` the roster has no unit for a canary, so `tally top` serves it.
 fn serve_health(
     cluster: &Cluster,
     pages: &[SocketAddr],
@@ -178,7 +182,7 @@ fn serve_health(
 /// Leaves the cluster running, and adds to the summary how to use and stop it.
 fn keep(
     cluster: Cluster,
-    watching: Option<Watching>,
+    watching: Option<Watchers>,
     place: Place,
     pages: &[SocketAddr],
     receipt: &Path,
@@ -210,7 +214,7 @@ fn keep(
     processes.push(top.leave_running()?);
     let mut watched = None;
     if let Some(watching) = watching {
-        watched = Some(watching.page());
+        watched = watching.running().next().map(|(it, _)| it.page());
         processes.extend(watching.leave_running()?);
     }
     let ids: Vec<String> = processes.iter().map(u32::to_string).collect();

@@ -1,15 +1,18 @@
-//! Kills nodes, and measures the time from the kill until the alert arrives.
+//! Kills machines, shows what the phone and the health page say, and measures the time until the alert arrives.
 
 use std::fmt;
+use std::net::SocketAddr;
+use std::path::Path;
 use std::time::Duration;
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use serde::Serialize;
 
 use super::night::millis;
 use super::options::DemoOptions;
 use crate::cluster::Cluster;
-use crate::watching::{Notification, Watching};
+use crate::watchers::{Watchers, first_problem, headline};
+use crate::watching::Notification;
 
 /// How long each step may take.
 const PATIENCE: Duration = Duration::from_secs(90);
@@ -30,67 +33,126 @@ pub(super) struct AlertTimes {
     all_clear_ms: u64,
 }
 
-/// Kills one node, then enough others to lose the majority, and starts them again.
-pub(super) async fn lose_nodes(
+/// The cards' addresses lead to the first two nodes, as after setup.
+pub(super) async fn start_watchers(
     cluster: &Cluster,
-    watching: &Watching,
+    folder: &Path,
+    pages: &[SocketAddr],
+    options: &DemoOptions,
+) -> anyhow::Result<Watchers> {
+    options.say("\nStarting two watchers, each with a canary, a health page and alerts.");
+    let card_sites = pages.first_chunk().context("two nodes must show pages")?;
+    let card_sites = card_sites.map(|page| format!("http://{page}"));
+    Watchers::start(cluster, &folder.join("watching"), card_sites).await
+}
+
+/// Kills a watcher's machine, then enough others to lose the majority, and starts them again.
+pub(super) async fn lose_machines(
+    cluster: &Cluster,
+    watchers: &mut Watchers,
     options: &DemoOptions,
 ) -> anyhow::Result<AlertTimes> {
     let mut nodes = cluster.ordinals();
-    watching.is_quiet(nodes.len(), PATIENCE).await?;
-    let leader = cluster.leader().await.context("no node leads")?;
-    // The leader is killed last.
-    nodes.sort_by_key(|node| *node == leader);
-    let (first, more) = nodes.split_first().context("there are no nodes")?;
+    let count = nodes.len();
+    wait_until_good(cluster, watchers, options).await?;
+    let first = nodes.pop().context("there are no nodes")?;
+    nodes.truncate(count.div_ceil(2) - 1);
 
-    options.say(&format!("n{first} is killed; waiting for the alert."));
-    let killed = watching.now();
-    cluster.kill(*first).await?;
-    let node = format!("n{first}");
-    let is_named = |heard: &Notification| {
-        let instance = heard.instance.as_ref();
-        heard.firing && heard.alert == "TallyNodeDown" && instance == Some(&node)
-    };
-    let named = watching.hears("TallyNodeDown", PATIENCE, |heard| {
-        heard.at >= killed && is_named(heard)
-    });
-    let node_down = named.await?.at.saturating_sub(killed);
+    options.say(&format!(
+        "\nThe machine of n{first} dies, with its watcher."
+    ));
+    let killed = watchers.phone()?.now();
+    watchers.kill(first)?;
+    cluster.kill(first).await?;
+    let node_down = hear(watchers, "TallyNodeDown", killed, options).await?;
+    ensure!(
+        node_down.instance == Some(format!("n{first}")),
+        "{node_down:?}"
+    );
+    let node_down = node_down.at.saturating_sub(killed);
+    hear(watchers, "TallyWatcherMissing", killed, options).await?;
+    show_page(watchers, options).await?;
 
-    options.say("A majority is killed; waiting for the pager.");
-    let lost = more.iter().rev().take(nodes.len().div_ceil(2) - 1);
-    let lost: Vec<u64> = lost.copied().collect();
-    for node in &lost {
+    options.say("\nThe majority is lost.");
+    for node in &nodes {
+        watchers.kill(*node)?;
         cluster.kill(*node).await?;
     }
-    let killed = watching.now();
-    let woken = watching.hears("TallyNoLeader", PATIENCE, |heard| {
-        heard.at >= killed && heard.firing && heard.alert == "TallyNoLeader"
-    });
-    let woken = woken.await?;
-    anyhow::ensure!(
-        woken.receiver == "pager",
-        "the alert went to {}",
-        woken.receiver
-    );
+    let killed = watchers.phone()?.now();
+    let woken = hear(watchers, "TallyNoLeader", killed, options).await?;
+    ensure!(woken.receiver == "pager", "{woken:?}");
+    show_page(watchers, options).await?;
 
-    options.say("They are started again.");
-    let started = watching.now();
-    cluster.start_node(*first)?;
-    for node in &lost {
-        cluster.start_node(*node)?;
+    options.say("\nThe machines start again.");
+    let started = watchers.phone()?.now();
+    for node in nodes.into_iter().chain([first]) {
+        cluster.start_node(node)?;
+        watchers.resume(node)?;
     }
     for alert in ["TallyNoLeader", "TallyNodeDown"] {
-        let over = watching.hears("the end of an alert", PATIENCE, |heard| {
-            heard.at >= started && !heard.firing && heard.alert == alert
-        });
-        over.await?;
+        let is_over = |it: &Notification| it.at >= started && !it.firing && it.alert == alert;
+        let over = watchers
+            .phone()?
+            .hears("the end of an alert", PATIENCE, is_over)
+            .await?;
+        options.say(&format!(
+            "  phone: Good news: an alert is over. It said: {}",
+            over.summary
+        ));
     }
-    watching.is_quiet(nodes.len(), PATIENCE).await?;
+    wait_until_good(cluster, watchers, options).await?;
     Ok(AlertTimes {
         node_down_ms: millis(node_down),
         majority_lost_ms: millis(woken.at.saturating_sub(killed)),
-        all_clear_ms: millis(watching.now().saturating_sub(started)),
+        all_clear_ms: millis(watchers.phone()?.now().saturating_sub(started)),
     })
+}
+
+async fn hear(
+    watchers: &Watchers,
+    alert: &str,
+    since: Duration,
+    options: &DemoOptions,
+) -> anyhow::Result<Notification> {
+    let is_it = |it: &Notification| it.at >= since && it.firing && it.alert == alert;
+    let heard = watchers.phone()?.hears(alert, PATIENCE, is_it).await?;
+    options.say(&format!(
+        "  phone: {} {}\n         First step: {}\n         What to do: {}",
+        heard.summary, heard.description, heard.first_step, heard.link
+    ));
+    Ok(heard)
+}
+
+async fn show_page(watchers: &Watchers, options: &DemoOptions) -> anyhow::Result<()> {
+    let (_, page) = watchers.running().next().context("no watcher runs")?;
+    let problem = first_problem(page).await.unwrap_or_default();
+    let problem = problem.replace("&quot;", "\"");
+    options.say(&format!(
+        "  health page: {}. {problem}",
+        headline(page).await?
+    ));
+    Ok(())
+}
+
+/// Waits until no watcher has an alert, or a headline that doubts the receipts.
+async fn wait_until_good(
+    cluster: &Cluster,
+    watchers: &Watchers,
+    options: &DemoOptions,
+) -> anyhow::Result<()> {
+    for (watching, page) in watchers.running() {
+        watching
+            .is_quiet(cluster.ordinals().len(), PATIENCE)
+            .await?;
+        let is_good = async || {
+            headline(page)
+                .await
+                .ok()
+                .filter(|it| it.starts_with("Chairs get receipts"))
+        };
+        cluster.wait("the health page", PATIENCE, is_good).await?;
+    }
+    show_page(watchers, options).await
 }
 
 impl fmt::Display for AlertTimes {
