@@ -16,8 +16,8 @@ const RETRY_PAUSE: Duration = Duration::from_secs(5);
 /// A leader is slow if no probe of it comes back sooner. Setup allows 80 ms, and followers fail checks from about here.
 const SLOW_ROUND_TRIP: Duration = Duration::from_millis(300);
 
-/// A leader that is slow in so many checks in a row, for 20 seconds, hands over.
-const SLOW_CHECKS: u32 = 80;
+/// A leader that is slow in so many checks, for 15 seconds, hands over.
+const SLOW_CHECKS: u32 = 60;
 
 /// After that it does not hand over for this reason for so long, because all links may be slow.
 const SLOW_PAUSE: Duration = Duration::from_mins(10);
@@ -27,9 +27,13 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut tick = every(CHECK_INTERVAL);
     let (mut has_failed, mut slow_checks, mut paused_until) = (false, 0_u32, Duration::ZERO);
     while !core.shutdown.is_cancelled() {
-        let is_slow =
-            core.uptime() >= paused_until && core.is_leader() && has_only_slow_links(&core);
-        slow_checks = slow_checks.saturating_add(1) * u32::from(is_slow);
+        let is_watched = core.uptime() >= paused_until && core.is_leader();
+        match has_only_slow_links(&core) {
+            Some(true) if is_watched => slow_checks = slow_checks.saturating_add(1),
+            // Slow links lose probes too.
+            None if is_watched => {}
+            Some(_) | None => slow_checks = 0,
+        }
         let slowness = (slow_checks >= SLOW_CHECKS).then_some("all links of this node are slow");
         if slowness.is_some() {
             paused_until = core.uptime().saturating_add(SLOW_PAUSE);
@@ -54,8 +58,8 @@ pub(crate) async fn run(core: Arc<Core>) {
     }
 }
 
-/// Whether the other voters that run are a majority, and this node reaches none of them quickly.
-fn has_only_slow_links(core: &Core) -> bool {
+/// Whether this node reaches no other voter quickly. `None` if too few of them are known to run to form a majority.
+fn has_only_slow_links(core: &Core) -> Option<bool> {
     let (links, voters) = (
         core.replica.links(),
         core.replica.read_status(|it| it.members.voters.clone()),
@@ -68,7 +72,9 @@ fn has_only_slow_links(core: &Core) -> bool {
             .round_trip(*voter)
             .is_none_or(|it| it >= SLOW_ROUND_TRIP)
     };
-    others.clone().count() > voters.len() / 2 && others.into_iter().all(is_slow)
+    let is_majority = others.clone().count() > voters.len() / 2;
+    let are_slow = others.into_iter().all(is_slow);
+    (is_majority || !are_slow).then_some(are_slow)
 }
 
 /// Why this node could not use the lead.
