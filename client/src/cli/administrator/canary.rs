@@ -234,8 +234,16 @@ impl Reporter<'_> {
     async fn sign_next(&self) -> Outcome<SignedNote> {
         let election = self.client.election();
         let rules = election.latest().rules().of_unit(&self.unit);
-        let find = async || current_report::find(self.client.connections(), &self.unit.id).await;
-        let current = poll_until(&self.clock, LEADER_CHANGE_TIMEOUT, find).await?;
+        let (connections, unit) = (self.client.connections(), &self.unit.id);
+        let find = async || current_report::find(connections, unit).await;
+        let current = match poll_until(&self.clock, LEADER_CHANGE_TIMEOUT, find).await {
+            Ok(current) => current,
+            // A slow leader confirms no read in time, but chairs still get receipts.
+            Err(failure) => {
+                let stale = current_report::fetch(connections, unit, true).await;
+                Some(stale.ok().flatten().ok_or(failure)?)
+            }
+        };
         if let Some(current) = &current
             && !current.worksheet.is_zero()
         {

@@ -39,7 +39,16 @@ pub(crate) async fn find(
     connections: &Connections,
     unit: &UnitId,
 ) -> Outcome<Option<CurrentReport>> {
-    let trace = fetch_trace(connections, unit, false)
+    fetch(connections, unit, false).await
+}
+
+/// As [`find`]. With `allow_stale` the first node's answer counts, which needs no leader.
+pub(crate) async fn fetch(
+    connections: &Connections,
+    unit: &UnitId,
+    allow_stale: bool,
+) -> Outcome<Option<CurrentReport>> {
+    let trace = fetch_trace(connections, unit, allow_stale)
         .await
         .map_err(|error| trust::no_answer("fetch the unit's current report", &error))?;
     let (Some(result), Some(report)) = (&trace.result, &trace.head) else {
