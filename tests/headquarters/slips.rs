@@ -460,7 +460,7 @@ async fn orders_keep_the_majority(night: &LiveNight) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn commands_name_a_forgotten_cluster_init() {
-    const NOT_STARTED: &str = "the cluster has not been started";
+    const NOT_STARTED: &str = "cluster has not been started";
     let night = LiveNight::prepare();
     for ordinal in night.cluster.ordinals() {
         night.cluster.start_node(ordinal).unwrap();

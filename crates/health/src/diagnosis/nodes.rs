@@ -89,7 +89,9 @@ pub(super) fn diagnose(
     if let Some(message) = health::leads_silently(view) {
         diagnosis.add("TallyAddressUnreachable", &message);
     }
-    add_node_faults(view, diagnosis);
+    if !health::awaits_init(view) {
+        add_node_faults(view, diagnosis);
+    }
     for fault in links::faults(view) {
         diagnosis.add("TallyLinkBroken", &fault);
     }
