@@ -86,6 +86,7 @@ async fn without_a_majority_no_leader_is_named() {
     for leader_stays in [true, false] {
         stage.report(usize::from(leader_stays)).await.unwrap();
         is_well(&stage).await;
+        let sentence = "No majority: nothing can be recorded";
         let leader = stage.cluster.leader().await.unwrap();
         let left = if leader_stays { leader } else { leader % 3 + 1 };
         let mut killed = stage.cluster.ordinals();
@@ -93,8 +94,8 @@ async fn without_a_majority_no_leader_is_named() {
         for ordinal in &killed {
             stage.cluster.kill(*ordinal).await.unwrap();
         }
-        names(&stage, &["status"], &nodes, &[nothing]).await;
-        let answer = names(&stage, &["cluster", "status"], &nodes, &[nothing]).await;
+        names(&stage, &["status"], &nodes, &[sentence]).await;
+        let answer = names(&stage, &["cluster", "status"], &nodes, &[sentence]).await;
         assert_eq!(answer.json["leader"], Value::Null, "{}", answer.json);
         let failed = format!("[-]leader failed: {nothing}");
         shows(&stage, left, "/readyz?verbose", &failed).await;
@@ -140,7 +141,7 @@ async fn a_wrong_clock_is_named() {
             &stage,
             &["status"],
             &addresses(&stage),
-            &["n2: clock: ", side],
+            &["n2 fails its check \"clock\": ", side],
         )
         .await;
         shows(&stage, 2, "/readyz?verbose", "[!]clock warning: ").await;
@@ -196,7 +197,7 @@ async fn a_node_under_another_address_is_named_before_it_lacks_anything() {
     let mut nodes = addresses(&stage);
     nodes[index] = free[0].to_string();
     let (name, old, new) = (
-        format!("n{moved}: address: "),
+        format!("n{moved} fails its check \"address\": "),
         plan.peers.to_string(),
         free[1].to_string(),
     );
@@ -207,7 +208,7 @@ async fn a_node_under_another_address_is_named_before_it_lacks_anything() {
 
     // After the next report it is behind, and reports that.
     stage.report(1).await.unwrap();
-    let behind = format!("n{moved}: caught_up: ");
+    let behind = format!("n{moved} fails its check \"caught_up\": ");
     names(&stage, &["status"], &nodes, &[&behind, "behind the leader"]).await;
 }
 
@@ -241,14 +242,14 @@ async fn receipts_that_wait_are_named_also_before_the_first() {
         &stage,
         &["status"],
         &nodes,
-        &["n3: receipts: ", "have waited"],
+        &["n3 fails its check \"receipts\": ", "have waited"],
     )
     .await;
     names(
         &stage,
         &["status"],
         &nodes,
-        &["n1: cosigning: for this test"],
+        &["n1 fails its check \"cosigning\": for this test"],
     )
     .await;
 }

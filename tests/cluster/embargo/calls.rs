@@ -159,6 +159,7 @@ impl Targets<'_> {
             "level" => &["final"],
             "act" => &["publish"],
             "paper" => &["a4"],
+            "name" => &["TallyNodeDown"],
             // `calls_for_contests` adds it.
             "contest" => &[],
             other => panic!("give values for the parameter `{other}`"),

@@ -156,7 +156,10 @@ async fn headquarters_works(stage: &Stage) {
     for (number, queue) in [(1, Queue::Calls), (2, Queue::Photos)] {
         let person = desks.sign_in(number, "desk").await.unwrap();
         assert!(person.next(queue).await.unwrap().item.is_some());
-        assert_eq!(person.image(b"%PDF a sheet").await.unwrap(), b"a sheet");
+        assert_eq!(
+            person.image(b"%PDF a sheet").await.unwrap(),
+            b"%PDF a sheet"
+        );
     }
     printed(
         stage,
