@@ -101,6 +101,10 @@ impl Watchers {
         let mut canary = Command::new(beside_this_program("tally")?);
         canary
             .envs(self.variables.clone())
+            .env(
+                "TALLY_PROMETHEUS",
+                self.machines[&node].address().to_string(),
+            )
             .env("TALLY_STATE", &state);
         canary.args(["canary", &format!("--metrics={page}")]);
         self.canaries.insert(

@@ -32,6 +32,8 @@ pub struct Comparisons {
     pub scripts: Option<Comparison>,
     /// Whether all nodes publish the same totals.
     pub totals: Option<Comparison>,
+    /// Whether every machine that should send alerts can do so.
+    pub watchers: Option<Comparison>,
 }
 
 /// The result of one check, with its sentence.

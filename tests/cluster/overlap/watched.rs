@@ -34,6 +34,7 @@ const BUSY_RAFT: &str =
     "\n[raft]\nheartbeat_ms = 320\nelection_min_ms = 1000\nelection_max_ms = 1400\n";
 
 const GOOD: &str = "Chairs get receipts";
+const ATTENTION: &str = "Chairs get receipts, but something needs attention";
 const NO_MARGIN: &str = "Chairs get receipts, but no further node may fail";
 const SLOW: &str = "Chairs get receipts, but slowly";
 const STOPPED: &str = "Chairs get no receipts";
@@ -105,7 +106,7 @@ fn table() -> Vec<(Fault, Expected, Option<Expected>)> {
         (Fault::Death(1), at_risk, death),
         (Fault::Death(2), (NO_MARGIN, "TallyWatcherMissing"), death),
         (Fault::Death(3), at_risk, death),
-        (Fault::Monitor(3), (GOOD, "TallyWatcherMissing"), None),
+        (Fault::Monitor(3), (ATTENTION, "TallyWatcherMissing"), None),
         (Fault::SlowLeader, (SLOW, "TallyLeaderSlow"), None),
         (Fault::EmptyNode, at_risk, outage),
         (Fault::LostLog, lost, Some(lost)),
@@ -374,7 +375,8 @@ impl<'l> Night<'l> {
         if screens.values().any(|it| it != expected) {
             return Ok(screens);
         }
-        let is_healthy = expected == GOOD;
+        // The commands cannot see the watchers, and must say that chairs get receipts.
+        let is_healthy = [GOOD, ATTENTION].contains(&expected);
         for command in ["status", "cluster status", "doctor", "doctor --readiness"] {
             let answer = self.tally()?.line(command).run_async().await;
             let readiness = answer.json["checks"][0]["says"]
@@ -384,6 +386,8 @@ impl<'l> Night<'l> {
             let is_refuted = !is_healthy && command == "cluster status" && answer.code == 0;
             let headline = if is_refuted {
                 "exit code 0"
+            } else if is_healthy && headline == Some(GOOD) {
+                expected
             } else {
                 headline.unwrap_or(&answer.stderr)
             };
@@ -391,7 +395,7 @@ impl<'l> Night<'l> {
         }
         let colour = match expected {
             GOOD => " green",
-            NO_MARGIN | SLOW => " orange",
+            ATTENTION | NO_MARGIN | SLOW => " orange",
             _ => " red",
         };
         for (watching, _) in self.watchers.running() {

@@ -96,7 +96,7 @@ pub(super) async fn lose_machines(
             .hears("the end of an alert", PATIENCE, is_over)
             .await?;
         options.say(&format!(
-            "  phone: Good news: an alert is over. It said: {}",
+            "  phone: Good news: an alert is over. It was: {}",
             over.summary
         ));
     }
@@ -125,11 +125,12 @@ async fn hear(
 
 async fn show_page(watchers: &Watchers, options: &DemoOptions) -> anyhow::Result<()> {
     let (_, page) = watchers.running().next().context("no watcher runs")?;
-    let problem = first_problem(page).await.unwrap_or_default();
-    let problem = problem.replace("&quot;", "\"");
+    let (headline, problem) = (headline(page).await?, first_problem(page).await?);
+    // Every page ends with the hidden text for a lost connection.
+    let problem = Some(problem.replace("&quot;", "\"")).filter(|it| !it.starts_with("This page"));
     options.say(&format!(
-        "  health page: {}. {problem}",
-        headline(page).await?
+        "  health page: {headline}. {}",
+        problem.unwrap_or_default()
     ));
     Ok(())
 }

@@ -20,6 +20,7 @@ use note::{SignedNote, SignerKey};
 use receipt::{Election, Fingerprint, Receipt};
 use serde::Serialize;
 
+use super::doctor::monitoring::{ApiClient, parse_url};
 use super::log_monitor::LogMonitor;
 use super::repeat::{RunStats, SharedStats, gauge, repeat};
 use super::watch_flags::WatchFlags;
@@ -35,6 +36,9 @@ const LEADER_CHANGE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The longest pause after a failure. A repair then shows at once, and so does a lasting fault.
 const RETRY_SECONDS: u64 = 10;
+
+/// Prometheus looks at the watchers equally often.
+const WATCHERS_INTERVAL: Duration = Duration::from_secs(5);
 
 /// How often a report is signed again because another canary was first.
 const MAX_COLLISIONS: usize = 8;
@@ -70,6 +74,9 @@ pub(crate) struct Canary {
     /// The folder in which it remembers the log [default: ~/.local/share/tally/canary].
     #[arg(long, env = "TALLY_STATE", value_name = "DIR", hide_env_values = true)]
     state: Option<PathBuf>,
+    /// This machine's Prometheus. The health page then shows a watcher that is missing.
+    #[arg(long, env = "TALLY_PROMETHEUS", value_name = "URL", value_parser = parse_url, hide_env_values = true)]
+    prometheus: Option<reqwest::Url>,
     #[command(flatten)]
     retry: RetryFlag,
     #[command(flatten)]
@@ -162,6 +169,17 @@ impl Canary {
             };
             let check = script_check::watch(card_sites, ca_pem, network.connect()?, on_result);
             tokio::spawn(check);
+        }
+        if let Some(address) = self.prometheus.clone() {
+            let (prometheus, comparisons) =
+                (ApiClient::prometheus(address)?, monitor.comparisons());
+            tokio::spawn(async move {
+                loop {
+                    let watchers = prometheus.check_watchers().await;
+                    comparisons.send_modify(|comparisons| comparisons.watchers = Some(watchers));
+                    tokio::time::sleep(WATCHERS_INTERVAL).await;
+                }
+            });
         }
         Ok(())
     }

@@ -6,7 +6,7 @@ mod alerts;
 mod backups;
 pub(crate) mod checklist;
 mod health;
-mod monitoring;
+pub(super) mod monitoring;
 mod readiness;
 
 use std::path::Path;

@@ -45,7 +45,7 @@ pub(super) async fn look(
         Comparisons {
             log,
             scripts,
-            totals: None,
+            ..Comparisons::default()
         }
     };
     let monitor = monitor.or_fail(Exit::Usage, "cannot set up the connections")?;

@@ -116,6 +116,7 @@ pub(crate) fn evaluate(observation: &Observation, history: &History) -> Health {
         services::test_report_row(observation, diagnosis),
         services::results_row(&observation.external, diagnosis),
         services::backup_row(&observation.external, diagnosis),
+        services::watchers_row(&observation.comparisons, diagnosis),
     ]);
     services.extend(services::witness_rows(observation, diagnosis));
     activity::check_waits(observation, diagnosis);

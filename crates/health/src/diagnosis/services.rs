@@ -44,6 +44,20 @@ pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) 
     )
 }
 
+pub(super) fn watchers_row(results: &Comparisons, diagnosis: &mut Diagnosis) -> Row {
+    const NAME: &str = "Watchers";
+    match &results.watchers {
+        Some(Comparison::Same(sentence)) => Badge::GOOD.row(NAME, sentence),
+        Some(Comparison::Differs(sentence)) => {
+            diagnosis.add("TallyWatcherMissing", sentence);
+            State::Warning.badge("Missing").row(NAME, "see above")
+        }
+        Some(Comparison::Unknown(_)) | None => {
+            Badge::NOT_CHECKED.row(NAME, "no Prometheus was given")
+        }
+    }
+}
+
 /// Without a canary in this process, the nodes tell when the log got the last test report.
 pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Test report";

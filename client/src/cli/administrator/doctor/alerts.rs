@@ -107,14 +107,9 @@ async fn prometheus_fault(
         let remedy = "start every node, and list each in /etc/prometheus/tally/nodes.yml";
         return Ok(Some(Check::missing(Topic::Alerts, message, remedy)));
     }
-    let query = "count(instance:tally_watcher:up == 0)";
-    if let Some(missing) = prometheus.query_number(query).await? {
-        let message = format!("{missing} of the machines that send alerts cannot be seen working");
-        return Ok(Some(Check::missing(
-            Topic::Alerts,
-            message,
-            "follow ops/runbooks/TallyWatcherMissing.md",
-        )));
+    if let health::Comparison::Differs(message) = prometheus.check_watchers().await {
+        let remedy = "follow ops/runbooks/TallyWatcherMissing.md";
+        return Ok(Some(Check::missing(Topic::Alerts, message, remedy)));
     }
     // Other sets of rules have a `Watchdog` too.
     let query = [("type", "alert")];

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use health::Comparison;
 use proto::v1::NodeStatus;
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Client, RequestBuilder, Url};
@@ -14,14 +15,14 @@ use crate::cli::shared::{Exit, OrFail, Outcome};
 const HTTP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A Prometheus or an Alertmanager.
-pub(super) struct ApiClient {
+pub(crate) struct ApiClient {
     program: &'static str,
     address: Url,
     client: Client,
 }
 
 /// Parses `http://monitor:9090`, or the same without `http://`.
-pub(super) fn parse_url(text: &str) -> Result<Url, &'static str> {
+pub(crate) fn parse_url(text: &str) -> Result<Url, &'static str> {
     let scheme = if text.contains("://") { "" } else { "http://" };
     let address = Url::parse(&format!("{scheme}{text}")).ok();
     let address = address.filter(|it| matches!(it.scheme(), "http" | "https"));
@@ -40,7 +41,7 @@ pub(super) async fn watched_nodes(
 }
 
 impl ApiClient {
-    pub(super) fn prometheus(address: Url) -> Outcome<Self> {
+    pub(crate) fn prometheus(address: Url) -> Outcome<Self> {
         let client = Client::builder().timeout(HTTP_TIMEOUT).no_proxy().build();
         Ok(Self {
             program: "Prometheus",
@@ -62,6 +63,24 @@ impl ApiClient {
             address: address_override.cloned().unwrap_or(active),
             client: self.client.clone(),
         }))
+    }
+
+    /// Whether this Prometheus sees every watcher work.
+    pub(crate) async fn check_watchers(&self) -> Comparison {
+        let query = [("query", "instance:tally_watcher:up == 0")];
+        let answer: Value = match self.json("api/v1/query", &query).await {
+            Ok(answer) => answer,
+            Err(cause) => {
+                return Comparison::Differs(format!("this watcher sends no alerts: {cause}"));
+            }
+        };
+        let series = answer.pointer("/data/result").and_then(Value::as_array);
+        let names = series.into_iter().flatten();
+        let names = names.filter_map(|it| it.pointer("/metric/instance")?.as_str());
+        match names.collect::<Vec<_>>().join(" and ") {
+            names if names.is_empty() => Comparison::Same("none is missing".to_owned()),
+            names => Comparison::Differs(format!("the monitoring on {names} does not work")),
+        }
     }
 
     /// The whole number that a query gives; `None` if it has no result.
