@@ -57,7 +57,7 @@ groups:
           severity: ticket
         annotations:
           summary: "The node on {{ $labels.instance }} does not respond."
-          description: "Chairs get receipts as long as a majority of the nodes works."
+          description: "One such node stops no receipt. Two of three stop them all."
           first_step: "Log in to that machine and restart its node. If you cannot, start the machine."
           runbook: ops/runbooks/TallyNodeDown.md
           runbook_url: '{{ range query "site:tally_runbooks:best" }}{{ .Labels.site }}{{ else }}{{ $externalURL }}/user{{ end }}/runbooks/TallyNodeDown.md'
@@ -70,7 +70,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ if lt $value -50.0 }}Prometheus reaches no node.{{ else if lt $value 0.0 }}No majority of nodes answers: reporting has stopped.{{ else }}One more failure stops reporting.{{ end }}"
+          summary: "{{ if lt $value -50.0 }}Prometheus reaches no node.{{ else if lt $value 0.0 }}No majority of nodes answers: reporting has stopped.{{ else }}Reporting works, but would stop with one more failure.{{ end }}"
           description: "{{ if lt $value 0.0 }}Chairs probably get no receipts.{{ else }}Chairs still get receipts, but one node is missing or faulty.{{ end }}"
           first_step: "Open the health page to see which node to repair. Restart no other node."
           runbook: ops/runbooks/TallyNodeDown.md
@@ -136,7 +136,7 @@ groups:
         annotations:
           summary: "The monitoring works on no machine."
           description: "You may get no further alert. If two of three machines are down, chairs get no receipts."
-          first_step: "Run: tally status"
+          first_step: 'Start these machines, or their monitoring:{{ range query "instance:tally_watcher:up" | sortByLabel "instance" }} {{ .Labels.instance }}{{ end }}'
           runbook: ops/runbooks/TallyWatcherMissing.md
           runbook_url: '{{ range query "site:tally_runbooks:best" }}{{ .Labels.site }}{{ else }}{{ $externalURL }}/user{{ end }}/runbooks/TallyWatcherMissing.md'
 
@@ -227,7 +227,7 @@ groups:
         annotations:
           summary: "{{ if gt $value 0.0 }}Readers see results that are {{ $value | humanizeDuration }} old.{{ else }}A machine behind the readers' address gives no results.{{ end }}"
           description: "Chairs are not affected by this. Readers may get no figures, or figures that were withheld or corrected."
-          first_step: "If a node is down, start it. Otherwise check the readers' cache."
+          first_step: "Fix first what the health page says about a node. Otherwise check the readers' cache."
           runbook: ops/runbooks/TallyResultsStale.md
           runbook_url: '{{ range query "site:tally_runbooks:best" }}{{ .Labels.site }}{{ else }}{{ $externalURL }}/user{{ end }}/runbooks/TallyResultsStale.md'
 
@@ -424,7 +424,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the reports that chairs send are not accepted."
+          summary: "{{ $value | humanizePercentage }} of the last minute's reports, also test reports, were not accepted."
           description: "Chairs may wait. Their pages keep every report and try again."
           first_step: "Open the health page, and follow its first problem."
           runbook: ops/runbooks/TallyNoLeader.md
@@ -509,7 +509,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "There is no backup of the last hour."
+          summary: "Backups have stopped, or keep failing."
           description: "Chairs are not affected. Every node still has the whole log."
           first_step: "On each watcher, run: sudo journalctl -u tally-backup"
           runbook: ops/runbooks/TallyBackupStale.md

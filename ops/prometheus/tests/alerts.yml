@@ -256,7 +256,7 @@ tests:
           - exp_labels: { severity: ticket, job: tally, instance: n2 }
             exp_annotations:
               summary: "The node on n2 does not respond."
-              description: "Chairs get receipts as long as a majority of the nodes works."
+              description: "One such node stops no receipt. Two of three stop them all."
               first_step: "Log in to that machine and restart its node. If you cannot, start the machine."
               runbook: ops/runbooks/TallyNodeDown.md
               runbook_url: "/user/runbooks/TallyNodeDown.md"
@@ -288,7 +288,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
-              summary: "One more failure stops reporting."
+              summary: "Reporting works, but would stop with one more failure."
               description: "Chairs still get receipts, but one node is missing or faulty."
               first_step: "Open the health page to see which node to repair. Restart no other node."
               runbook: ops/runbooks/TallyNodeDown.md
@@ -335,7 +335,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
-              summary: "One more failure stops reporting."
+              summary: "Reporting works, but would stop with one more failure."
               description: "Chairs still get receipts, but one node is missing or faulty."
               first_step: "Open the health page to see which node to repair. Restart no other node."
               runbook: ops/runbooks/TallyNodeDown.md
@@ -359,7 +359,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
-              summary: "One more failure stops reporting."
+              summary: "Reporting works, but would stop with one more failure."
               description: "Chairs still get receipts, but one node is missing or faulty."
               first_step: "Open the health page to see which node to repair. Restart no other node."
               runbook: ops/runbooks/TallyNodeDown.md
@@ -369,7 +369,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
-              summary: "One more failure stops reporting."
+              summary: "Reporting works, but would stop with one more failure."
               description: "Chairs still get receipts, but one node is missing or faulty."
               first_step: "Open the health page to see which node to repair. Restart no other node."
               runbook: ops/runbooks/TallyNodeDown.md
@@ -379,7 +379,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
-              summary: "One more failure stops reporting."
+              summary: "Reporting works, but would stop with one more failure."
               description: "Chairs still get receipts, but one node is missing or faulty."
               first_step: "Open the health page to see which node to repair. Restart no other node."
               runbook: ops/runbooks/TallyNodeDown.md
@@ -489,7 +489,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
-              summary: "One more failure stops reporting."
+              summary: "Reporting works, but would stop with one more failure."
               description: "Chairs still get receipts, but one node is missing or faulty."
               first_step: "Open the health page to see which node to repair. Restart no other node."
               runbook: ops/runbooks/TallyNodeDown.md
@@ -499,7 +499,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
-              summary: "One more failure stops reporting."
+              summary: "Reporting works, but would stop with one more failure."
               description: "Chairs still get receipts, but one node is missing or faulty."
               first_step: "Open the health page to see which node to repair. Restart no other node."
               runbook: ops/runbooks/TallyNodeDown.md
@@ -509,7 +509,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
-              summary: "One more failure stops reporting."
+              summary: "Reporting works, but would stop with one more failure."
               description: "Chairs still get receipts, but one node is missing or faulty."
               first_step: "Open the health page to see which node to repair. Restart no other node."
               runbook: ops/runbooks/TallyNodeDown.md
@@ -519,7 +519,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
-              summary: "One more failure stops reporting."
+              summary: "Reporting works, but would stop with one more failure."
               description: "Chairs still get receipts, but one node is missing or faulty."
               first_step: "Open the health page to see which node to repair. Restart no other node."
               runbook: ops/runbooks/TallyNodeDown.md
@@ -968,7 +968,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: tally }
             exp_annotations:
-              summary: "20% of the reports that chairs send are not accepted."
+              summary: "20% of the last minute's reports, also test reports, were not accepted."
               description: "Chairs may wait. Their pages keep every report and try again."
               first_step: "Open the health page, and follow its first problem."
               runbook: ops/runbooks/TallyNoLeader.md

@@ -97,7 +97,7 @@ tests:
             exp_annotations:
               summary: "Readers see results that are 2m 0s old."
               description: "Chairs are not affected by this. Readers may get no figures, or figures that were withheld or corrected."
-              first_step: "If a node is down, start it. Otherwise check the readers' cache."
+              first_step: "Fix first what the health page says about a node. Otherwise check the readers' cache."
               runbook: ops/runbooks/TallyResultsStale.md
               runbook_url: "/user/runbooks/TallyResultsStale.md"
       - eval_time: 130s
@@ -107,7 +107,7 @@ tests:
             exp_annotations:
               summary: "A machine behind the readers' address gives no results."
               description: "Chairs are not affected by this. Readers may get no figures, or figures that were withheld or corrected."
-              first_step: "If a node is down, start it. Otherwise check the readers' cache."
+              first_step: "Fix first what the health page says about a node. Otherwise check the readers' cache."
               runbook: ops/runbooks/TallyResultsStale.md
               runbook_url: "/user/runbooks/TallyResultsStale.md"
 

@@ -73,7 +73,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket }
             exp_annotations: &backup
-              summary: "There is no backup of the last hour."
+              summary: "Backups have stopped, or keep failing."
               description: "Chairs are not affected. Every node still has the whole log."
               first_step: "On each watcher, run: sudo journalctl -u tally-backup"
               runbook: ops/runbooks/TallyBackupStale.md

@@ -86,7 +86,7 @@ tests:
             exp_annotations:
               summary: "The monitoring works on no machine."
               description: "You may get no further alert. If two of three machines are down, chairs get no receipts."
-              first_step: "Run: tally status"
+              first_step: "Start these machines, or their monitoring: monitor n2"
               runbook: ops/runbooks/TallyWatcherMissing.md
               runbook_url: "/user/runbooks/TallyWatcherMissing.md"
 
@@ -129,6 +129,6 @@ tests:
             exp_annotations:
               summary: "The monitoring works on no machine."
               description: "You may get no further alert. If two of three machines are down, chairs get no receipts."
-              first_step: "Run: tally status"
+              first_step: "Start these machines, or their monitoring: a"
               runbook: ops/runbooks/TallyWatcherMissing.md
               runbook_url: "/user/runbooks/TallyWatcherMissing.md"
