@@ -418,8 +418,9 @@ groups:
 
       # Refused submissions are answered. This ratio counts calls without an answer, and those that were rejected
       # unread.
+      # Pages turn away from a single node that fails. Only the verdict tells that from a fault that makes chairs wait.
       - alert: TallySubmissionsFailing
-        expr: job:tally_submissions_failed:ratio1m{job="tally"} > 0.1
+        expr: job:tally_submissions_failed:ratio1m{job="tally"} > 0.1 unless on () max(tally_canary_verdict{job="tally-canary"}) < 2
         for: 30s
         labels:
           severity: page

@@ -977,6 +977,18 @@ tests:
         alertname: TallySubmissionsFailing
         exp_alerts: []
 
+  - name: a node that is cut off fails its calls, while the verdict says that chairs get receipts
+    interval: 5s
+    input_series:
+      - series: tally_submissions_total{job="tally", instance="n1", outcome="unavailable"}
+        values: 0+20x40
+      - series: tally_canary_verdict{job="tally-canary"}
+        values: 1x40
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: TallySubmissionsFailing
+        exp_alerts: []
+
   - name: strangers are turned away, and nobody is woken; a chair is
     interval: 5s
     input_series:
