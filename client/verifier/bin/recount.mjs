@@ -7,7 +7,7 @@ import { printable } from "../dist/bytes.js";
 import { parseFingerprint } from "../dist/code.js";
 import { useEquation } from "../dist/ed25519.js";
 import { causeOf, EXIT, Problem, recount } from "../dist/recount/index.js";
-import { nodesEquation } from "./equation.mjs";
+import { nativeEd25519Verify } from "./equation.mjs";
 
 const USAGE = "recount.mjs ARCHIVE [RESULTS.json...] --fingerprint CODE";
 const HELP = `Derive the results from the signed records of the log, and compare the published ones with them
@@ -70,7 +70,7 @@ function run() {
     list: (path) =>
       readdirSync(join(archive, path), { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [] : one.name)),
   };
-  useEquation(nodesEquation);
+  useEquation(nativeEd25519Verify);
   return recount(folder, results.map(readResults), pinned);
 }
 

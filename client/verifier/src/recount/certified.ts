@@ -10,7 +10,7 @@ import { winnersOf } from "./outcome.js";
 import { Precincts } from "./precincts.js";
 import { field, type LogRecord } from "./records.js";
 import { hasVotes, printOf } from "./sheets.js";
-import { areasOf, type Row, ratios, rowsOf, type Sheets, sumOf } from "./sums.js";
+import { areasOf, delegateWorthByUnit, type Row, rowsOf, type Sheets, sumOf } from "./sums.js";
 
 export interface Outcome {
   result: "passed" | "failed" | "not_checked";
@@ -132,7 +132,7 @@ function wrongSum(totals: LogRecord, then: Precincts): string | null {
 
 /** The rows of the state and of each area with a report, by the first words of their lines. */
 function sumsOf(night: Night, part: Part, sheets: Sheets): Map<string, Row[]> {
-  const ratioOf = ratios(night, sheets);
+  const ratioOf = delegateWorthByUnit(night, sheets);
   const sums = new Map<string, Row[]>();
   for (const { level, id, units } of areasOf(night, part)) {
     const rows = units.flatMap((unit) => {

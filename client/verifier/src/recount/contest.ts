@@ -12,7 +12,7 @@ import { label, type Night, type Part, rowOf } from "./night.js";
 import { decidedDelegates, soundAmong, type Winners, winnersOf } from "./outcome.js";
 import type { Precincts } from "./precincts.js";
 import { type Json, list, object, type Published, shown } from "./published.js";
-import { type Area, areasOf, columnsOf, type Row, ratios, rowsOf, sumOf } from "./sums.js";
+import { type Area, areasOf, columnsOf, delegateWorthByUnit, type Row, rowsOf, sumOf } from "./sums.js";
 
 /** The rows of a published unit on each basis on which it counts. */
 interface Counted {
@@ -140,7 +140,7 @@ export class ContestRecount {
       const head = this.precincts.head(unit);
       if (head !== null) this.heads.set(unit, head);
     }
-    const ratioOf = ratios(night, this.precincts.sheets());
+    const ratioOf = delegateWorthByUnit(night, this.precincts.sheets());
     for (const [unit, entry] of units) {
       const head = this.heads.get(unit);
       this.compareHead(unit, entry, head);

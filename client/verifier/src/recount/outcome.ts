@@ -5,7 +5,7 @@ import type { Claim } from "./claims.js";
 import { type DividedPart, divide, holders, openSeats, type Votes } from "./delegates.js";
 import { type Night, type Part, rowOf } from "./night.js";
 import type { Precincts } from "./precincts.js";
-import { type Row, ratios, rowsOf, sumOf } from "./sums.js";
+import { delegateWorthByUnit, type Row, rowsOf, sumOf } from "./sums.js";
 
 export interface Winners {
   /** Their ids, the best first. Empty for a question, and for a count that does not decide its contest. */
@@ -173,7 +173,7 @@ export function decidedDelegates(night: Night, part: Part, units: UnitRows[], so
 export function winnersOf(precincts: Precincts, part: Part, night = precincts.night, claim?: Claim): Winners {
   const sheets = new Map(precincts.sheets());
   if (claim) sheets.set(claim.unit.id, claim.sheet);
-  const ratioOf = ratios(precincts.night, sheets);
+  const ratioOf = delegateWorthByUnit(precincts.night, sheets);
   const units = precincts.night.unitsOf(part).flatMap((unit) => {
     const sheet = sheets.get(unit.id);
     return sheet === undefined || night.isTestLine(unit)

@@ -32,7 +32,7 @@ export function columnsOf({ form }: Rules): { room: string[]; groups: string[]; 
 }
 
 /** The worth of one delegate or vote of each unit. A satellite's depends on all sheets of its pool, published or not. */
-export function ratios(night: Night, sheets: Sheets): (unit: Unit) => Fraction {
+export function delegateWorthByUnit(night: Night, sheets: Sheets): (unit: Unit) => Fraction {
   const { pools, satellites } = night.rules;
   const attendees = (id: string): bigint => sheets.get(id)?.figures?.totals.get("attendees") ?? 0n;
   const attendance = new Map<string | null, bigint>();

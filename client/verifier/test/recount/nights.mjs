@@ -1,7 +1,7 @@
 // Recounts the random nights that `crates/ledger/tests/outcomes.rs` writes to standard input, one on each line.
 import assert from "node:assert/strict";
 import { createInterface } from "node:readline";
-import { nodesEquation } from "../../bin/equation.mjs";
+import { nativeEd25519Verify } from "../../bin/equation.mjs";
 import { base64, leafHash, openBundle, sha256, useEquation, utf8 } from "../../dist/index.js";
 import { compare } from "../../dist/recount/index.js";
 import { readPublished } from "../../dist/recount/published.js";
@@ -23,7 +23,7 @@ const FORGERIES = [
   ({ units: [{ head }] }) => head && Object.assign(head, { seq: head.seq + 1 }),
 ];
 
-assert.ok(useEquation(nodesEquation));
+assert.ok(useEquation(nativeEd25519Verify));
 const counts = { confirmed: 0, refused: 0, rejected: 0, undecided: 0, deceived: 0 };
 const elections = new Map();
 let turn = 0;

@@ -1,7 +1,7 @@
 // Recounts the states of the ledger's search, which `crates/ledger/tests/search/recount.rs` writes to standard input.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { nodesEquation } from "../../bin/equation.mjs";
+import { nativeEd25519Verify } from "../../bin/equation.mjs";
 import { base64, leafHash, openBundle, sha256, useEquation, utf8 } from "../../dist/index.js";
 import { compare } from "../../dist/recount/index.js";
 import { readPublished } from "../../dist/recount/published.js";
@@ -36,7 +36,7 @@ function* forgeries(honest, earlier) {
   if (other !== undefined) yield { ...honest, units: other.units, areas: other.areas };
 }
 
-assert.ok(useEquation(nodesEquation));
+assert.ok(useEquation(nativeEd25519Verify));
 let [confirmed, refused] = [0, 0];
 for (const { files, states } of JSON.parse(readFileSync(0, "utf8"))) {
   const election = openBundle([states[0].entries[0], ...files].map(utf8), null);
