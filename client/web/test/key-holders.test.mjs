@@ -2,41 +2,20 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { after, before, test } from "node:test";
-import { DESK, hold, launch, open, textOfPages } from "./browser.mjs";
+import { test } from "node:test";
+import { hold, textOfPages } from "./browser.mjs";
 import { chair } from "./chair-words.mjs";
-import { button, say as desk, enter, next } from "./desks.mjs";
-import { NewElection, STRAW_POLL } from "./new-election.mjs";
+import { button, say as desk, next } from "./desks.mjs";
+import { STRAW_POLL } from "./new-election.mjs";
 import { begin, publish, toOverview } from "./publishers.mjs";
 import { correctButton, openSheet, review, seeEffect, tickAll } from "./reviews.mjs";
+import { night, sees, setUp, signIn, visit } from "./two-precincts.mjs";
 import { hurry } from "./wait.mjs";
 import { warning } from "./warnings.mjs";
 
-const ROSTER = `precinct-tally/roster/v1
-county adair - - - Adair
-unit P-1 precinct adair - North
-unit P-2 precinct adair - South
-`;
 const PEOPLE = "name,role\nOlga,operator\nSam,supervisor\nRita,reviewer\nRuth,reviewer\nPaula,publisher\n";
 
-const night = new NewElection();
-let browser;
-
-before(async () => {
-  const rules = STRAW_POLL.replace("safeguards\n", "safeguards\nlevel 4\n");
-  [browser] = await Promise.all([launch(), night.start(rules, ROSTER, "--time-zone America/Chicago")]);
-});
-after(() => Promise.all([browser?.close(), night.remove()]));
-
-const sees = (page, text) => hurry(page, page.getByText(text).first().waitFor());
-
-async function signIn(code, at) {
-  const options = { ignoreHTTPSErrors: true, clock: new Date(), size: DESK };
-  const page = await open(browser, `${night.pages}/desk#card=${code}`, options);
-  await page.getByLabel(desk.station).fill(`desk ${at}`);
-  await enter(page);
-  return page;
-}
+setUp(STRAW_POLL.replace("safeguards\n", "safeguards\nlevel 4\n"), "--time-zone America/Chicago");
 
 async function passOn(olga, sam, precinct) {
   await button(olga, desk.takeCall).click();
@@ -109,7 +88,7 @@ test("reviewers call back chairs without a code, and no card signs a certificati
     writeFileSync(night.path("chairs.csv"), "precinct,name,phone\nNorth,Nia,515-555-0101\nSouth,Sue,515-555-0102\n");
     night.tally(`headquarters chairs chairs.csv --yes ${night.key("registrar", 0)}`);
     night.tally(`publish --all --reason open ${night.both("publisher")}`);
-    const [olga, sam, rita, ruth, paula] = await Promise.all(night.printCards(PEOPLE).map(signIn));
+    const [olga, sam, rita, ruth, paula] = await signIn(PEOPLE);
     // In North, a stranger's figures get through before the chair reports.
     for (const [precinct, figures] of Object.entries({ North: ["99", "1"], South: ["10", "40"] })) {
       await passOn(olga, sam, precinct);
@@ -121,12 +100,12 @@ test("reviewers call back chairs without a code, and no card signs a certificati
     assert.equal(await correctButton(rita).count(), 0, "a correction would confirm the call");
     await button(rita, desk.nothingToCorrect).click();
     const card = /PRIVATE\S+/.exec(night.text("night/chairs/P-1.key"));
-    const phone = await open(browser, `${night.pages}/report#${card}`, { ignoreHTTPSErrors: true, clock: new Date() });
+    const phone = await visit(`/report#${card}`);
     await sees(phone, chair.withoutCode[0]);
     await hold(phone, "report-call-without-code");
     night.send("submit", "P-1", [30, 20]);
     assert.match(night.tally("trace P-1"), /The chair changed Bo Best, Votes from 99 to 30/);
-    const board = await open(browser, night.pages, { ignoreHTTPSErrors: true, clock: new Date() });
+    const board = await visit("");
     await sees(board, "had figures from a call without a code, which were replaced");
     assert.match(night.tally("results"), /0 confirmed, 2 reported once.*\n.*the same on at least 2 of 3 nodes/);
     assert.match(night.tally(`results --nodes ${night.apis[0]}`), /says n1; NOT CONFIRMED/);

@@ -1,44 +1,19 @@
 // An election with safeguards: a chair's first report after the certification, and the same warnings in command and desk.
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { DESK, hold, launch, open, textOfPages } from "./browser.mjs";
+import { test } from "node:test";
+import { hold, textOfPages } from "./browser.mjs";
 import { chair } from "./chair-words.mjs";
-import { button, say as desk, enter, next } from "./desks.mjs";
-import { NewElection, STRAW_POLL } from "./new-election.mjs";
+import { button, say as desk, next } from "./desks.mjs";
+import { STRAW_POLL } from "./new-election.mjs";
 import { begin, confirmPoints, publish } from "./publishers.mjs";
 import { en } from "./sheet.mjs";
+import { night, sees, setUp, signIn, visit } from "./two-precincts.mjs";
 import { hurry, until } from "./wait.mjs";
 import { warned, warning } from "./warnings.mjs";
 
-const ROSTER = `precinct-tally/roster/v1
-county adair - - - Adair
-unit P-1 precinct adair - North
-unit P-2 precinct adair - South
-`;
 const PEOPLE = "name,role\nRita,reviewer\nRuth,reviewer\nPaula,publisher\n";
 
-const night = new NewElection();
-let browser;
-
-before(async () => {
-  [browser] = await Promise.all([launch(), night.start(STRAW_POLL, ROSTER)]);
-});
-after(() => Promise.all([browser?.close(), night.remove()]));
-
-const visit = (path, options) =>
-  open(browser, night.pages + path, { ignoreHTTPSErrors: true, clock: new Date(), ...options });
-const sees = (page, text) => hurry(page, page.getByText(text).first().waitFor());
-
-function signIn() {
-  return Promise.all(
-    night.printCards(PEOPLE).map(async (code, at) => {
-      const page = await visit(`/desk#card=${code}`, { size: DESK });
-      await page.getByLabel(desk.station).fill(`desk ${at}`);
-      await enter(page);
-      return page;
-    }),
-  );
-}
+setUp(STRAW_POLL);
 
 /** A chair who has typed her sheet, but not sent it. */
 async function typeLate() {
@@ -109,7 +84,7 @@ test("a first report after the certification counts only when two reviewers sign
       night.tally(`${act} ${night.both("publisher")}`);
     const phone = await typeLate();
     night.tally(`certify ${night.both("publisher")}`);
-    const [rita, ruth, paula] = await signIn();
+    const [rita, ruth, paula] = await signIn(PEOPLE);
     await compareWithCommand(paula);
     await reportLate(phone);
     assert.match(night.tally("results"), /Bo Best wins\. Bo Best has the most votes, 10 more than Ana Pena/);
