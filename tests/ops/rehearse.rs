@@ -146,6 +146,49 @@ async fn quick_start_leads_to_receipts_and_continues_after_a_stop() {
 }
 
 #[tokio::test]
+async fn listen_changes_no_printed_address_and_the_pdfs_have_a_secret_path() {
+    let laptop = Laptop::new();
+    let refusal = laptop.run(2, "tally rehearse --listen 127.0.0.2 --lan");
+    assert!(refusal.contains("--lan-address"), "{refusal}");
+    let rehearsal = laptop.rehearse("--listen 127.0.0.2");
+    let client = reqwest::Client::builder().no_proxy().build().unwrap();
+    let printed = |name: &str| rehearsal.welcome[name].as_str().unwrap();
+    let get = async |address: &str| {
+        assert!(client.get(address).send().await.is_err(), "{address}");
+        let published = address.replace("//127.0.0.1:", "//127.0.0.2:");
+        client.get(published).send().await.unwrap()
+    };
+    for name in ["chair", "second_pages", "readers", "health"] {
+        assert_eq!(get(printed(name)).await.status(), 200, "{name}");
+    }
+    let list = get(printed("print_url")).await.text().await.unwrap();
+    for file in std::fs::read_dir(laptop.folder.path().join("rehearsal/print")).unwrap() {
+        let name = file.unwrap().file_name().into_string().unwrap();
+        assert!(list.contains(&format!("href=\"{name}\"")), "{name}");
+        let pdf = get(&printed("print_url").replace("index.html", &name)).await;
+        assert!(pdf.bytes().await.unwrap().starts_with(b"%PDF"));
+    }
+    let guessed = format!("{}print/cards-chairs.pdf", printed("health"));
+    let outside = printed("print_url").replace("index.html", "..%2Frehearsal.toml");
+    for address in [guessed, outside] {
+        assert_eq!(get(&address).await.status(), 404, "{address}");
+    }
+}
+
+#[test]
+#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
+fn rehearse_and_setup_make_no_key_on_a_windows_drive() {
+    let script = "echo County,Precinct >list.csv; mkdir disk drive
+        unshare --mount --pid --fork bash -c 'bindfs --perms=a+rwx --chmod-ignore disk drive && cd drive &&
+            { tally rehearse --yes; echo code $?; tally election setup ../list.csv --yes; echo code $?; }'
+        rmdir disk";
+    let said = Laptop::new().run(0, script);
+    for text in ["cannot keep secrets", "`cd ~`", "code 2"] {
+        assert_eq!(said.matches(text).count(), 2, "{said}");
+    }
+}
+
+#[tokio::test]
 async fn without_n1_only_first_visits_at_the_first_address_fail() {
     let laptop = Laptop::new();
     let rehearsal = laptop.rehearse("");

@@ -9,7 +9,8 @@ use serde_json::Value;
 
 /// The variables that stand for flags of `tally`. A developer's shell may have them set for another election.
 const FLAG_VARIABLES: &str = "TALLY_BACKUPS TALLY_BUNDLE TALLY_CA TALLY_FINGERPRINT TALLY_KEY TALLY_LISTEN \
-    TALLY_NODES TALLY_OUTBOX TALLY_PAGES TALLY_PROMETHEUS TALLY_READERS TALLY_READ_KEY TALLY_SECOND_PAGES TALLY_STATE";
+    TALLY_NODES TALLY_OUTBOX TALLY_PAGES TALLY_PROMETHEUS TALLY_READERS TALLY_READ_KEY \
+    TALLY_REHEARSAL_LISTEN TALLY_SECOND_PAGES TALLY_STATE";
 
 /// A call of a program. It inherits none of the variables that stand for flags of `tally`, and its input is empty.
 #[derive(Debug)]

@@ -2,7 +2,7 @@
 
 use std::fs::{self, File, TryLockError};
 use std::io::ErrorKind;
-use std::os::unix::fs::DirBuilderExt as _;
+use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
 use client_core::disk::replace_secret;
@@ -14,6 +14,9 @@ use crate::cli::shared::{Failure, OrFail, Outcome, files};
 
 /// Has a file for each finished step, with the hash of the step's inputs.
 const DONE_FOLDER: &str = ".done";
+
+/// The bits of a mode for all users but the owner.
+const OTHER_USERS: u32 = 0o077;
 
 /// A folder, and the record of the steps that were finished in it.
 #[derive(Debug, Clone)]
@@ -48,6 +51,22 @@ impl Folder {
             .mode(0o700)
             .create(&self.0);
         created.or_unwritable(&self.0)
+    }
+
+    /// Fails if other users could read a secret file here, as on a Windows drive under WSL. The folder need not exist.
+    pub(super) fn expect_private(&self) -> Outcome<()> {
+        let path = std::path::absolute(&self.0).or_unwritable(&self.0)?;
+        let parent = path.ancestors().find(|it| it.is_dir()).unwrap_or(&path);
+        let probe = tempfile::NamedTempFile::new_in(parent).and_then(|it| it.as_file().metadata());
+        if probe.or_unwritable(&self.0)?.permissions().mode() & OTHER_USERS == 0 {
+            return Ok(());
+        }
+        let what = format!("the folder `{}` cannot keep secrets", parent.display());
+        Err(Failure::usage(what)
+            .why("its disk lets every user read every file, as Windows drives and memory sticks do")
+            .advise(
+                "work in your Linux home: copy your list there, run `cd ~`, and repeat the command",
+            ))
     }
 
     /// Keeps a second command out until the result is dropped.

@@ -27,6 +27,7 @@ impl Rehearse {
         folder.remove(STAGING)?;
         let target = files::EmptyFolder::require(folder.root())
             .map_err(|failure| failure.advise("give a new folder with --out DIR"))?;
+        folder.expect_private()?;
         let ports = self.base_port.map_or_else(Ports::first_free, Ports::from);
         ports.expect_free()?;
         let opens = self.opening_option()?;

@@ -1,5 +1,6 @@
 //! The health page of a rehearsal. It sends no test reports, so the log has only what people and drills have sent.
 
+use axum::Router;
 use health::{Monitor, Targets};
 use receipt::Fingerprint;
 
@@ -9,8 +10,8 @@ use crate::cli::administrator::log_monitor::LogMonitor;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, OrFail, Outcome, files, listener};
 
-/// Watches the rehearsal and serves the page until the runtime ends.
-pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy) -> Outcome<()> {
+/// Watches the rehearsal and serves the page, with the documents, until the runtime ends.
+pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy, documents: Router) -> Outcome<()> {
     let network = rehearsal.cluster().network()?;
     let CardAddresses {
         first,
@@ -26,8 +27,8 @@ pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy) -> Outcome<()> {
         backups: None,
     });
     let monitor = monitor.or_fail(Exit::Failed, "cannot start the health page")?;
-    let address = proxy.public_address(rehearsal.settings.ports.health_address());
-    listener::serve(address, monitor.latest_health().routes()).await?;
+    let address = proxy.listen_address(rehearsal.settings.ports.health_address());
+    listener::serve(address, monitor.latest_health().routes().merge(documents)).await?;
     let fingerprint = Fingerprint::of(*rehearsal.election.genesis());
     LogMonitor::new(
         rehearsal.folder.path("health"),

@@ -1,6 +1,7 @@
 //! `tally rehearse`: makes a rehearsal from a list of precincts, and runs it on this computer.
 
 mod create;
+mod documents;
 mod drill;
 mod health;
 mod nodes;
@@ -18,6 +19,7 @@ use std::path::PathBuf;
 use clap::Args;
 use tokio::signal::unix::{SignalKind, signal};
 
+use self::documents::Documents;
 use self::nodes::Nodes;
 use self::ports::Ports;
 use self::proxy::Proxy;
@@ -70,6 +72,9 @@ pub(crate) struct Rehearse {
     /// As --lan, with this computer's address in the phones' network.
     #[arg(long, value_name = "ADDRESS")]
     lan_address: Option<Ipv4Addr>,
+    /// Listen at this address instead of the printed ones. A container needs 0.0.0.0.
+    #[arg(long, env = "TALLY_REHEARSAL_LISTEN", value_name = "ADDRESS")]
+    listen: Option<Ipv4Addr>,
     /// The first of 25 ports. The pages are three higher [default: 7100, or the next free hundred].
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1024..=65_000))]
     base_port: Option<u16>,
@@ -90,6 +95,10 @@ impl Rehearse {
         rehearsal::refuse_live(&folder)?;
         let program = nodes::find_program()?;
         let lan = match self.lan_address {
+            None if self.lan && self.listen.is_some() => {
+                return Err(Failure::usage("in a container, --lan cannot find the address that phones reach")
+                    .advise("give your computer's address with --lan-address ADDRESS, and publish the ports there"));
+            }
             None if self.lan => Some(proxy::lan_address()?),
             address => address,
         };
@@ -112,7 +121,7 @@ impl Rehearse {
         let command = rehearsal.command() + option;
         block_on(async {
             let stopped = stop_signal()?;
-            let proxy = Proxy::open(rehearsal.settings.ports, lan).await?;
+            let proxy = Proxy::open(rehearsal.settings.ports, lan, self.listen).await?;
             let mut nodes = Nodes::start(&program, &rehearsal, command.clone())?;
             let outcome = tokio::select! {
                 // Ctrl-C reaches the nodes too. Their end is then no fault.
@@ -162,8 +171,9 @@ async fn serve(output: Output, rehearsal: &Rehearsal, proxy: Proxy, mode: Mode) 
         .await?;
     }
     page_files::warn_if_missing();
-    health::serve(rehearsal, &proxy).await?;
-    welcome::show(output, rehearsal, &proxy, mode)?;
+    let documents = Documents::of(rehearsal);
+    health::serve(rehearsal, &proxy, documents.routes()).await?;
+    welcome::show(output, rehearsal, (&proxy, &documents), mode)?;
     let drill = async {
         // People may be working at the desks, so a drill that fails does not stop the nodes.
         if mode != Mode::ByHand

@@ -58,10 +58,16 @@ pub(super) struct Proxy {
     listeners: Vec<(TcpListener, Option<usize>)>,
     ports: Ports,
     lan: Option<Ipv4Addr>,
+    /// The only address to listen at, if it is none of the printed ones.
+    interface: Option<Ipv4Addr>,
 }
 
 impl Proxy {
-    pub(super) async fn open(ports: Ports, lan: Option<Ipv4Addr>) -> Outcome<Self> {
+    pub(super) async fn open(
+        ports: Ports,
+        lan: Option<Ipv4Addr>,
+        interface: Option<Ipv4Addr>,
+    ) -> Outcome<Self> {
         let listen = async |address: SocketAddr| {
             TcpListener::bind(address)
                 .await
@@ -70,8 +76,9 @@ impl Proxy {
         let mut listeners = Vec::new();
         for (index, address) in ports.proxy_addresses().into_iter().enumerate() {
             let page_node = (index < CARD_ADDRESSES).then_some(index);
+            let address = interface.map_or(address, |ip| (ip, address.port()).into());
             listeners.push((listen(address).await?, page_node));
-            if let Some(lan) = lan {
+            if let Some(lan) = lan.filter(|_| interface.is_none()) {
                 let listener = listen((lan, address.port()).into()).await;
                 listeners.push((listener.advise(LAN_ADVICE)?, page_node));
             }
@@ -80,7 +87,19 @@ impl Proxy {
             listeners,
             ports,
             lan,
+            interface,
         })
+    }
+
+    /// Where a server must listen so that its [public address](Self::public_address) leads to it.
+    pub(super) fn listen_address(&self, local: SocketAddr) -> SocketAddr {
+        self.interface
+            .or(self.lan)
+            .map_or(local, |ip| (ip, local.port()).into())
+    }
+
+    pub(super) const fn is_in_container(&self) -> bool {
+        self.interface.is_some()
     }
 
     pub(super) fn serves_phones(&self) -> bool {

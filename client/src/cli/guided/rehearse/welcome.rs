@@ -5,6 +5,7 @@ use client_core::{chair, shell};
 use headquarters::Role;
 use serde::Serialize;
 
+use super::documents::{Documents, MANUAL_PATH};
 use super::proxy::Proxy;
 use super::rehearsal::Rehearsal;
 use super::staff;
@@ -12,7 +13,7 @@ use crate::cli::guided::changes;
 use crate::cli::headquarters::cards::sign_in_link;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::time::local_in_words;
-use crate::cli::shared::{Failure, Outcome, Output, Passphrases, installed_docs};
+use crate::cli::shared::{Failure, Outcome, Output, Passphrases};
 
 /// The addresses of a rehearsal. Those of people open a page with their card.
 #[derive(Debug, Serialize)]
@@ -26,6 +27,9 @@ struct Welcome {
     health: String,
     /// The first page of the manual, if it is on this computer.
     manual: Option<String>,
+    /// The same page in a browser, and the list of the PDFs.
+    manual_url: Option<String>,
+    print_url: String,
     unit: String,
     precinct: String,
     chair: String,
@@ -56,7 +60,12 @@ pub(super) fn user_unit(rehearsal: &Rehearsal) -> Outcome<&Unit> {
     unit.ok_or_else(|| Failure::usage("the rehearsal has no precinct"))
 }
 
-pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: Mode) -> Outcome {
+pub(super) fn show(
+    output: Output,
+    rehearsal: &Rehearsal,
+    (proxy, documents): (&Proxy, &Documents),
+    mode: Mode,
+) -> Outcome {
     let CardAddresses {
         first: pages,
         second,
@@ -85,7 +94,15 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: M
         second_pages: second,
         readers: readers.unwrap_or_default(),
         health: format!("http://{health}/"),
-        manual: installed_docs::manual_index().map(|page| page.display().to_string()),
+        manual: documents
+            .manual
+            .as_ref()
+            .map(|page| page.display().to_string()),
+        manual_url: documents
+            .manual
+            .as_ref()
+            .map(|_| format!("http://{health}/{MANUAL_PATH}/index.html")),
+        print_url: format!("http://{health}/{}/index.html", documents.print_path),
     };
     output.result("tally.rehearsal/v1", &welcome, || {
         let text = match mode {
@@ -135,11 +152,9 @@ impl Welcome {
         )
     }
 
-    fn manual(&self) -> String {
-        match &self.manual {
-            Some(page) => format!("open {page} in a browser"),
-            None => "is in the package; in the source code, `ops/manual` builds it".to_owned(),
-        }
+    fn manual(&self) -> &str {
+        let without = "is in the package; in the source code, `ops/manual` builds it";
+        self.manual_url.as_deref().unwrap_or(without)
     }
 
     fn desks(&self) -> String {
@@ -168,6 +183,8 @@ impl Welcome {
         let phones = if proxy.serves_phones() {
             "scan a card on this network. There is no certificate, so offline reload and\n            \
              security keys do not work, and others on the network can read what is sent"
+        } else if proxy.is_in_container() {
+            "cannot reach these addresses; the manual's page \"Get Tally\" says how to let them in"
         } else {
             "cannot reach these addresses; run it again with --lan before you print cards"
         };
@@ -194,6 +211,7 @@ impl Welcome {
             readers = self.readers,
             health = self.health,
             phones = phones,
+            print = self.print_url,
             manual = self.manual(),
             later_cards = self.later_cards_warning(),
             folder = folder,

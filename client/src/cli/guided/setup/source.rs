@@ -27,6 +27,7 @@ impl Setup {
         if previous.is_none() {
             files::EmptyFolder::require(folder.root())
                 .advise("give a new folder with --out DIR")?;
+            folder.expect_private()?;
         }
         let imported = self.read_source(output, folder)?;
         if previous.is_none() {
