@@ -4,18 +4,20 @@ import { useState } from "preact/hooks";
 import { get, Refused } from "../shared/api.ts";
 import { Calling } from "../shared/calling.tsx";
 import { parseRules } from "../shared/caucus/rules.ts";
-import { type PrecinctSheet, pathOf } from "../shared/results/documents.ts";
+import { type PrecinctSheet, pathOf, type Totals } from "../shared/results/documents.ts";
 import { ChangedNumbers, Reason } from "../shared/story/events.tsx";
 import { fateOf } from "../shared/story/fate.ts";
 import { words } from "../shared/words/index.ts";
 import { storyWords as say } from "../shared/words/story.ts";
 
+/** The code of a certification has an empty unit. */
 type Codes = Record<string, [unit: string, leaf: number] | undefined>;
 
 /** `linked` is the code that the address names, or empty. */
-export function FindCode({ linked }: { linked: string }): JSX.Element {
+export function FindCode({ linked, totals }: { linked: string; totals: Totals }): JSX.Element {
   const [typed, setTyped] = useState(linked);
-  const [problem, setProblem] = useState("");
+  const [answer, setAnswer] = useState("");
+  const isCurrent = (leaf: number): boolean => totals.certified?.leaf === leaf && totals.official === "certified";
   const find = async (): Promise<void> => {
     // Codes have no I, L or O, because people take them for digits.
     const code = typed
@@ -25,10 +27,11 @@ export function FindCode({ linked }: { linked: string }): JSX.Element {
       .replace(/O/g, "0");
     try {
       const found = (await get<Codes>(pathOf(`codes/${code.charAt(0)}`, null)))[code];
-      if (found === undefined) setProblem(say.unknownCode);
+      if (found === undefined) setAnswer(say.unknownCode);
+      else if (found[0] === "") setAnswer(isCurrent(found[1]) ? say.currentCertification : say.oldCertification);
       else location.hash = `unit=${encodeURIComponent(found[0])}&leaf=${found[1]}`;
     } catch (error) {
-      setProblem(error instanceof Refused && error.status < 500 ? say.unknownCode : words.noAnswer);
+      setAnswer(error instanceof Refused && error.status < 500 ? say.unknownCode : words.noAnswer);
     }
   };
   const submit = (event: Event): void => {
@@ -48,7 +51,7 @@ export function FindCode({ linked }: { linked: string }): JSX.Element {
           onInput={({ currentTarget }) => setTyped(currentTarget.value)}
         />
       </p>
-      <p role="alert">{problem}</p>
+      <p role="alert">{answer}</p>
       <button type="submit">{words.checkReceipt}</button>
     </form>
   );

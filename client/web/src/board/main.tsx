@@ -125,7 +125,7 @@ function Part({ totals, state }: { totals: Totals; state: ComponentChildren }) {
   const own = ARCHIVED_AT !== null && place.has("leaf") ? Number(place.get("leaf")) : undefined;
   if (unit !== null) return inner("column", <PrecinctPage id={unit} own={own} totals={totals} />);
   if (place.has("check") && ARCHIVED_AT !== null)
-    return inner("column", <FindCode linked={place.get("check") ?? ""} />);
+    return inner("column", <FindCode linked={place.get("check") ?? ""} totals={totals} />);
   if (area !== undefined) return inner("", <CountyPage totals={totals} area={area} choice={{ set, choose }} />);
   if (place.has("county") && counties === null) return inner("", <Loading isHeading />);
   if (place.has("open")) return inner("column", <OpenUnits totals={totals} areas={areas} />);
@@ -200,4 +200,5 @@ function usePlace(): URLSearchParams {
   return new URLSearchParams(hash.slice(1));
 }
 
+document.getElementById("from-file")?.remove();
 render(<ResultsPage />, document.body);

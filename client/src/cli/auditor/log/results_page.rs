@@ -33,6 +33,10 @@ const CHECK_REDIRECT: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>
     <meta http-equiv=\"refresh\" content=\"0; url=../index.html#check\">\n\
     <a href=\"../index.html#check\">Check a receipt</a>\n";
 
+/// Browsers run the page's script only if a web server sends it. The script removes this text.
+const FROM_FILE: &str = "<p id=\"from-file\">Loading the results. If you have opened this page as a file, put its folder on a web server, \
+    or read <a href=\"results/press.csv\">the results as a table</a>.</p>";
+
 /// Why an archive has no results page.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum PageError {
@@ -146,7 +150,8 @@ fn write_documents<T: Tables>(
     write_tables(documents, "", first_contest, as_of)
 }
 
-/// Writes the codes of all leaves about a precinct. They are split by their first symbol, so that a phone reads few.
+/// Writes the codes of all leaves about a precinct, and those of certifications with an empty precinct. They are split
+/// by their first symbol, so that a phone reads few.
 fn write_codes<T: Tables>(
     documents: &mut Documents<'_>,
     view: &View<'_, T>,
@@ -154,12 +159,12 @@ fn write_codes<T: Tables>(
     let mut files: BTreeMap<String, BTreeMap<String, (String, u64)>> = BTreeMap::new();
     for index in 0..view.tree_size()?.get() {
         let entry = view.leaf(LeafIndex::new(index))?.unwrap_or_default();
-        if let Ok((leaf, _)) = Leaf::parse_entry(&entry)
-            && let Some(unit) = leaf.unit()
-        {
+        let leaf = Leaf::parse_entry(&entry).ok();
+        let unit = leaf.and_then(|(leaf, _)| leaf.unit().map(ToString::to_string));
+        if unit.is_some() || view.is_certification(LeafIndex::new(index))? {
             let code = ShortCode::of_leaf(&merkle::leaf_hash(&entry)).to_string();
             let file = files.entry(code.chars().take(1).collect()).or_default();
-            file.insert(code.replace('-', ""), (unit.to_string(), index));
+            file.insert(code.replace('-', ""), (unit.unwrap_or_default(), index));
         }
     }
     for (initial, codes) in files {
@@ -259,6 +264,7 @@ fn archive_page(html: &str, as_of: u64) -> String {
     lines
         .join("\n")
         .replacen(charset, &head, 1)
+        .replacen("<body>", &format!("<body>\n{FROM_FILE}"), 1)
         .replace("=\"/assets/", "=\"assets/")
         .replace("/v1/exports/press", &format!("{RESULTS}/press.csv"))
 }
