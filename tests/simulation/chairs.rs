@@ -20,7 +20,7 @@ use testkit::Random;
 use tests::history::{Op, OperationKind, WriteOutcome};
 use tokio::time::{sleep, timeout};
 
-use crate::place::{Place, now_micros};
+use crate::place::{HostState, now_micros};
 use crate::promises::Promises;
 use crate::stage::SimulationStage;
 use crate::wire::{self, Request, Silence, Submit};
@@ -166,7 +166,7 @@ pub struct Crowd {
     /// The receipts that they got.
     pub promises: Arc<Mutex<Promises>>,
     /// The nodes' hosts, to check their disks at the moment of a receipt.
-    pub places: Vec<Place>,
+    pub places: Vec<HostState>,
     /// The run's seed.
     pub seed: u64,
     /// How many of a thousand deliveries are interrupted by a power cut of the laptop.

@@ -10,7 +10,7 @@ use testkit::Random;
 
 use crate::host;
 use crate::nemesis::leads;
-use crate::place::{Lines, Place};
+use crate::place::{HostState, Lines};
 use crate::replacement::Replacement;
 use crate::sim::disk::SimDisk;
 use crate::sim::net::host as host_name;
@@ -25,7 +25,7 @@ pub struct Cluster {
     /// The election.
     pub stage: Arc<SimulationStage>,
     /// The hosts of the nodes and the spare.
-    pub places: Vec<Place>,
+    pub places: Vec<HostState>,
     /// The plan of the run.
     pub plan: Plan,
     /// Nodes without power.
@@ -63,7 +63,7 @@ impl Cluster {
         };
         for ordinal in stage.ordinals() {
             let disk = SimDisk::new(plan.seed * 10 + ordinal, plan.fsync_micros.clone());
-            let place = Place::new(ordinal, disk, Arc::clone(lines));
+            let place = HostState::new(ordinal, disk, Arc::clone(lines));
             cluster.places.push(place.clone());
             let (config, stage) = (plan.config.clone(), Arc::clone(stage));
             cluster.sim.host(host_name(ordinal), move || {
@@ -75,7 +75,7 @@ impl Cluster {
     }
 
     /// A node's host.
-    pub fn place(&self, node: u64) -> &Place {
+    pub fn place(&self, node: u64) -> &HostState {
         let found = self.places.iter().find(|place| place.ordinal == node);
         found.expect("a node of the plan")
     }

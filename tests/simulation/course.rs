@@ -17,7 +17,7 @@ use crate::swarm::Plan;
 const OPERATOR_MS: u64 = 100;
 
 /// The progress through the faults of a run, and the violations found.
-pub struct Course {
+pub struct FaultSchedule {
     generator: Random,
     faults: VecDeque<Fault>,
     under_way: Vec<ActiveFault>,
@@ -49,7 +49,7 @@ struct ActiveFault {
     is_alone: bool,
 }
 
-impl Course {
+impl FaultSchedule {
     /// Starts the plan.
     pub fn new(plan: &Plan) -> Self {
         Self {

@@ -9,7 +9,7 @@ use proto::raft::{self, snapshot_frame::Frame};
 use replica::interfaces::{AppendResponses, Peer, PeerFailure, SnapshotFrames};
 
 use crate::large_loss::LargeLoss;
-use crate::place::Place;
+use crate::place::HostState;
 use crate::sim::mutant;
 use crate::sim::net::SimPeer;
 
@@ -18,7 +18,7 @@ pub struct Damaging {
     /// The simulated connection below.
     pub inner: SimPeer,
     /// The host of the sending node, with the switch for the damage and the counters.
-    pub place: Place,
+    pub place: HostState,
     /// The loss of large messages on this connection.
     pub large: LargeLoss,
 }
@@ -40,7 +40,7 @@ impl Damaging {
 }
 
 struct Call<'a> {
-    place: &'a Place,
+    place: &'a HostState,
     answered: bool,
 }
 

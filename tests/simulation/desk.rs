@@ -20,7 +20,7 @@ use tokio::time::{sleep, timeout};
 use turmoil::net::{TcpListener, TcpStream};
 use witness::gate::Asked;
 
-use crate::place::{Place, SimFile, Tracer};
+use crate::place::{HostState, SimFile, Tracer};
 use crate::sim::disk::SimState;
 use crate::sim::mutant;
 use crate::stage::SimulationStage;
@@ -31,8 +31,8 @@ use crate::wire::{self, Head, PORT, Request, Response};
 const DISK_PATIENCE: Duration = Duration::from_millis(250);
 
 /// The parts of a node's service.
-pub struct Desk {
-    place: Place,
+pub struct NodeService {
+    place: HostState,
     stage: Arc<SimulationStage>,
     replica: Replica<SimState>,
     cosigner: Cosigner<SimFile>,
@@ -41,10 +41,10 @@ pub struct Desk {
     news: tokio::sync::watch::Sender<u64>,
 }
 
-impl Desk {
+impl NodeService {
     /// Opens the cosigner's files and connects the parts.
     pub fn open(
-        place: &Place,
+        place: &HostState,
         stage: &Arc<SimulationStage>,
         replica: Replica<SimState>,
         tracer: Arc<Tracer>,
@@ -456,7 +456,7 @@ impl Desk {
     }
 }
 
-impl LeaderHealthSource for Desk {
+impl LeaderHealthSource for NodeService {
     fn checkpoint_size(&self) -> Option<u64> {
         Some(self.newest().get())
     }

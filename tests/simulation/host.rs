@@ -9,9 +9,9 @@ use replica::interfaces::{Lane, Transport};
 use replica::{Error, PeerNode, Replica, ReplicaConfig, fetch_missing_state};
 
 use crate::damage::Damaging;
-use crate::desk::Desk;
+use crate::desk::NodeService;
 use crate::large_loss::LargeLoss;
-use crate::place::{Order, Place, Tracer};
+use crate::place::{HostState, Order, Tracer};
 use crate::sim::mutant;
 use crate::sim::net::{self, SimTransport, host};
 use crate::stage::SimulationStage;
@@ -32,7 +32,7 @@ pub fn member(ordinal: u64) -> PeerNode {
 
 /// Runs a node, and records why it has exited. Does not return while the host is up.
 pub async fn run(
-    place: Place,
+    place: HostState,
     stage: Arc<SimulationStage>,
     config: ReplicaConfig,
 ) -> Result<(), Box<dyn std::error::Error>> {
@@ -42,7 +42,7 @@ pub async fn run(
 }
 
 async fn run_node(
-    place: Place,
+    place: HostState,
     stage: Arc<SimulationStage>,
     config: ReplicaConfig,
 ) -> Result<Infallible, Box<dyn std::error::Error>> {
@@ -100,7 +100,7 @@ async fn run_node(
         let members = (1..=stage.nodes).map(|ordinal| (ordinal, member(ordinal)));
         replica.initialize(members.collect()).await?;
     }
-    let desk = Desk::open(&place, &stage, replica.clone(), tracer, fresh)?;
+    let desk = NodeService::open(&place, &stage, replica.clone(), tracer, fresh)?;
     *place.running.lock().unwrap() = Some(replica.clone());
     tokio::spawn(obey(place.clone(), replica.clone()));
     tokio::spawn(Arc::clone(&desk).rounds());
@@ -117,7 +117,7 @@ async fn run_node(
     Err(replica.wait_for_failure().await.into())
 }
 
-async fn obey(place: Place, replica: Replica<crate::sim::disk::SimState>) {
+async fn obey(place: HostState, replica: Replica<crate::sim::disk::SimState>) {
     loop {
         place.orders.1.notified().await;
         let orders = std::mem::take(&mut *place.orders.0.lock().unwrap());
@@ -134,7 +134,7 @@ async fn obey(place: Place, replica: Replica<crate::sim::disk::SimState>) {
 /// The simulated network, which can damage snapshots and lose large messages.
 struct Faulty {
     inner: SimTransport,
-    place: Place,
+    place: HostState,
     stage: Arc<SimulationStage>,
 }
 

@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use futures::stream::{BoxStream, StreamExt};
 use prost::Message;
 
-use crate::place::Place;
+use crate::place::HostState;
 use crate::stage::SimulationStage;
 
 /// The largest message that arrives, in bytes. Every report is larger.
@@ -17,7 +17,7 @@ const LARGEST: usize = 400;
 #[derive(Clone)]
 pub struct LargeLoss {
     /// The host of the calling node.
-    pub place: Place,
+    pub place: HostState,
     /// Knows which nodes lose large messages.
     pub stage: Arc<SimulationStage>,
     /// The called node.

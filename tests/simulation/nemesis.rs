@@ -8,7 +8,7 @@ use testkit::Random;
 
 use crate::cluster::Cluster;
 use crate::harm::Harm;
-use crate::place::{Order, Place};
+use crate::place::{HostState, Order};
 use crate::replacement::Replacement;
 use crate::torn;
 
@@ -323,7 +323,7 @@ fn bridge(cluster: &Cluster, leader: u64, generator: &mut Random) -> Vec<Harm> {
 
 /// The counter that shows the effect of this kind of fault, for the run so far.
 pub fn trace(cluster: &Cluster, kind: Kind) -> u64 {
-    let sum = |of: fn(&Place) -> u64| cluster.places.iter().map(of).sum::<u64>();
+    let sum = |of: fn(&HostState) -> u64| cluster.places.iter().map(of).sum::<u64>();
     let events = |name: &str| {
         let lines = cluster.places[0].lines.lock().unwrap();
         lines.iter().filter(|line| line.3.name() == name).count() as u64

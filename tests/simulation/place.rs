@@ -61,7 +61,7 @@ pub type Lines = Arc<Mutex<Vec<Line>>>;
 
 /// The host of one node. The disk and the files survive the host's crashes.
 #[derive(Clone)]
-pub struct Place {
+pub struct HostState {
     /// The node's ordinal.
     pub ordinal: u64,
     /// The disk.
@@ -110,7 +110,7 @@ pub struct Place {
     pub lines: Lines,
 }
 
-impl Place {
+impl HostState {
     /// A new host with an empty disk.
     pub fn new(ordinal: u64, disk: SimDisk, lines: Lines) -> Self {
         Self {
@@ -192,7 +192,7 @@ pub fn now_micros() -> u64 {
 /// disk.
 pub struct Tracer {
     /// The node's host.
-    pub place: Place,
+    pub place: HostState,
     /// The incarnation.
     pub incarnation: u64,
 }

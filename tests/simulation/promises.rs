@@ -8,7 +8,7 @@
 use merkle::Hash;
 use receipt::{CosignerPlace, Receipt};
 
-use crate::place::{Place, now_micros};
+use crate::place::{HostState, now_micros};
 use crate::sim::disk::SimDisk;
 
 /// A receipt that a client has verified.
@@ -56,7 +56,7 @@ pub struct Promises {
 
 impl Promises {
     /// Records a verified receipt, and checks its signers' disks.
-    pub fn take(&mut self, number: usize, note: &[u8], receipt: &Receipt, places: &[Place]) {
+    pub fn take(&mut self, number: usize, note: &[u8], receipt: &Receipt, places: &[HostState]) {
         let nodes = receipt
             .signers()
             .iter()
@@ -73,7 +73,7 @@ impl Promises {
             signers: nodes.collect(),
             bytes: receipt.to_bytes(),
         };
-        let signers: Vec<&Place> = places
+        let signers: Vec<&HostState> = places
             .iter()
             .filter(|place| promise.signers.contains(&place.ordinal))
             .collect();
@@ -98,7 +98,7 @@ impl Promises {
         if self.remains.is_none() && whole && !self.replacing && now_micros() >= self.keep_after {
             let disks = signers
                 .iter()
-                .map(|place| (place.ordinal, place.disk.bare()));
+                .map(|place| (place.ordinal, place.disk.copy_after_power_cut()));
             self.remains = Some(Remains {
                 promise: promise.clone(),
                 disks: disks.collect(),

@@ -10,7 +10,7 @@ use tokio::task::spawn_local;
 
 use crate::chairs::{self, Crowd, Observations};
 use crate::cluster::Cluster;
-use crate::course::Course;
+use crate::course::FaultSchedule;
 use crate::disaster;
 use crate::harm;
 use crate::invariants::{self, Invariant, Rest};
@@ -73,7 +73,7 @@ pub fn run(seed: u64) -> Report {
     let crowd = crowd(&plan, &stage, &cluster);
     let senders = open_doors(&mut cluster, &crowd);
     let mut invariants = invariants::all();
-    let mut course = Course::new(&plan);
+    let mut course = FaultSchedule::new(&plan);
     let mut healed: Option<HealingPhase> = None;
     let mut step = 0_u64;
     loop {
@@ -258,7 +258,7 @@ struct Ending<'a> {
     lines: &'a Lines,
     converged: u64,
     invariants: Vec<Box<dyn Invariant>>,
-    course: Course,
+    course: FaultSchedule,
 }
 
 fn conclude(ending: Ending<'_>) -> Report {
@@ -345,7 +345,7 @@ fn effects(
     lines: &[crate::place::Line],
 ) -> BTreeMap<String, u64> {
     use std::sync::atomic::Ordering::Relaxed;
-    let sum = |of: fn(&crate::place::Place) -> u64| cluster.places.iter().map(of).sum::<u64>();
+    let sum = |of: fn(&crate::place::HostState) -> u64| cluster.places.iter().map(of).sum::<u64>();
     let events = |name: &str| lines.iter().filter(|line| line.3.name() == name).count() as u64;
     [
         ("leaders", events("leads")),

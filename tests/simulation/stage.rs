@@ -10,7 +10,7 @@ use receipt::leaf::Role;
 use receipt::{BundledManifest, Election, Manifest, NodeId, NodeLine, Policy};
 use testkit::{Fixture, Night, Person, Random};
 
-use crate::place::Place;
+use crate::place::HostState;
 use crate::sim::disk::SimState;
 use crate::sim::net::host;
 
@@ -37,7 +37,7 @@ pub struct SimulationStage {
     election: Election,
     /// The election with the successor in force.
     succeeded: OnceLock<Election>,
-    places: Mutex<Vec<Place>>,
+    places: Mutex<Vec<HostState>>,
 }
 
 /// The manifest version in which the spare has the place of a node.
@@ -89,7 +89,7 @@ impl SimulationStage {
     }
 
     /// Sets the nodes' hosts.
-    pub fn set(&self, places: Vec<Place>) {
+    pub fn set(&self, places: Vec<HostState>) {
         *self.places.lock().unwrap() = places;
     }
 
@@ -142,7 +142,7 @@ impl SimulationStage {
     /// The current time of every node's clock.
     pub fn clocks(&self) -> Vec<UnixSeconds> {
         let places = self.places.lock().unwrap();
-        let clock = |place: &Place| UnixSeconds::new(place.clock_ms() / 1_000);
+        let clock = |place: &HostState| UnixSeconds::new(place.clock_ms() / 1_000);
         places.iter().map(clock).collect()
     }
 

@@ -12,7 +12,7 @@ use replica::{Replica, applied_index};
 use tokio::time::sleep;
 use witness::gossip::{Place as Position, StateComparison, States};
 
-use crate::place::{Place, now_micros};
+use crate::place::{HostState, now_micros};
 use crate::sim::disk::SimState;
 use crate::sim::mutant;
 use crate::wire::{self, Digest, Request};
@@ -42,7 +42,7 @@ pub fn digests(replica: &Replica<SimState>, entry: u64) -> Vec<Digest> {
 }
 
 /// Compares this node's state with the others' as long as the node runs.
-pub async fn compare(place: Place, replica: Replica<SimState>, nodes: u64) {
+pub async fn compare(place: HostState, replica: Replica<SimState>, nodes: u64) {
     let mut states = States::default();
     loop {
         sleep(PERIOD).await;

@@ -38,7 +38,7 @@ enum Write {
 }
 
 impl Contents {
-    fn take(&mut self, write: &Write) {
+    fn apply(&mut self, write: &Write) {
         match write {
             Write::Append(records) => {
                 for record in records {
@@ -86,7 +86,7 @@ struct Rows {
 }
 
 impl Rows {
-    fn take(&mut self, (changes, applied): &(Changes, Bytes)) {
+    fn apply(&mut self, (changes, applied): &(Changes, Bytes)) {
         self.memory.absorb(changes.clone());
         self.applied = Some(applied.clone());
     }
@@ -141,12 +141,12 @@ impl Platter {
             });
         }
         for write in &queued {
-            self.take(write);
+            self.apply(write);
         }
     }
 
-    fn take(&mut self, write: &Write) {
-        self.log.take(write);
+    fn apply(&mut self, write: &Write) {
+        self.log.apply(write);
         if let Write::Append(records) = write {
             let last = records.last().map(|record| record.position.index);
             self.wrote = self.wrote.max(last);
@@ -195,7 +195,7 @@ impl SimDisk {
         let kept = platter.generator.below(queued.len() as u64 + 1);
         platter.lost += queued.len() as u64 - kept;
         for write in queued.iter().take(kept as usize) {
-            platter.take(write);
+            platter.apply(write);
         }
         let unsynced = std::mem::take(&mut platter.unsynced);
         let kept = platter.generator.below(unsynced.len() as u64 + 1);
@@ -205,7 +205,7 @@ impl SimDisk {
         // Only the process knows which copy is the current one.
         platter.image = None;
         for commit in unsynced.iter().take(kept as usize) {
-            platter.state.take(commit);
+            platter.state.apply(commit);
         }
     }
 
@@ -315,7 +315,7 @@ impl SimDisk {
     }
 
     /// A copy of this disk as it would be after a power cut now that takes every unflushed write.
-    pub fn bare(&self) -> Self {
+    pub fn copy_after_power_cut(&self) -> Self {
         let platter = self.lock();
         Self(Arc::new(Mutex::new(Platter {
             log: platter.log.clone(),
@@ -360,7 +360,7 @@ impl SimDisk {
         let Some(before) = platter.before_last_write.take() else {
             return false;
         };
-        platter.log.take(&Write::Truncate(before.last));
+        platter.log.apply(&Write::Truncate(before.last));
         platter.log.facts = before.facts;
         true
     }

@@ -80,13 +80,13 @@ fn depose(cluster: &mut Cluster<'_>, leader: &Place) -> (Place, Place, SimDisk) 
     let others = cluster.places.iter();
     let others = others.filter(|place| place.ordinal != leader.ordinal);
     let mut others: Vec<_> = others
-        .map(|place| (place.clone(), place.disk.bare()))
+        .map(|place| (place.clone(), place.disk.copy_after_power_cut()))
         .collect();
     loop {
         cluster.sim.step().unwrap();
         for (place, before) in &mut others {
             if place.disk.kept_meta(MetaKey::Vote) == before.kept_meta(MetaKey::Vote) {
-                *before = place.disk.bare();
+                *before = place.disk.copy_after_power_cut();
             }
         }
         let leads = |(place, _): &(Place, _)| Cluster::role(place) == Some(Role::Leader);

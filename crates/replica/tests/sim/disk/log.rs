@@ -61,7 +61,7 @@ impl Shared {
     }
 
     fn queue(&self, write: Write, done: FlushCallback) {
-        self.view.lock().unwrap().take(&write);
+        self.view.lock().unwrap().apply(&write);
         self.waiting.lock().unwrap().push_back((write, done));
         self.work.notify_one();
     }

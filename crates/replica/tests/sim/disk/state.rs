@@ -60,7 +60,7 @@ impl State for SimState {
         let mut view = self.view.lock().unwrap();
         let mut platter = self.disk.lock();
         let mut commits = vec![(changes, applied.clone())];
-        view.take(&commits[0]);
+        view.apply(&commits[0]);
         if mutant("system-time-in-apply") {
             let own = View::new(&view.memory).last_time().unwrap().get()
                 + 1
@@ -68,7 +68,7 @@ impl State for SimState {
             let nothing = Command::note(UnixMillis::new(own), Vec::new());
             let (_, changes) = ledger::apply(&view.memory, &nothing).unwrap();
             commits.push((changes, applied));
-            view.take(&commits[1]);
+            view.apply(&commits[1]);
         }
         platter.unsynced.extend(commits);
         Ok(())
@@ -78,7 +78,7 @@ impl State for SimState {
         let mut platter = self.disk.lock();
         let unsynced = std::mem::take(&mut platter.unsynced);
         for commit in &unsynced {
-            platter.state.take(commit);
+            platter.state.apply(commit);
         }
         Ok(())
     }
