@@ -51,7 +51,7 @@ impl Tables for Night {
 
 /// What the public sees of the precinct and the night.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Seen {
+struct PublicState {
     votes: Option<Vec<u64>>,
     standing: Standing,
     is_published: bool,
@@ -80,13 +80,13 @@ impl Night {
         Self { state, genesis }
     }
 
-    fn seen(&self) -> Seen {
+    fn public_state(&self) -> PublicState {
         let view = View::new(self);
         let figures = view
             .head(&unit())
             .unwrap()
             .and_then(|it| view.figures_of(&it).unwrap());
-        Seen {
+        PublicState {
             votes: figures.map(|it| it.cells().iter().map(|(_, votes)| *votes).collect()),
             standing: view.standing(&unit()).unwrap(),
             is_published: view.released(&unit()).unwrap() == Some(Release::Released),
@@ -239,12 +239,12 @@ impl Night {
     fn likeness(&self) -> String {
         let precinct = View::new(self).unit(&unit()).unwrap().unwrap();
         let records = [precinct.rivals.len(), precinct.attests.len()].map(|count| count.min(1));
-        let seen = Seen {
+        let seen = PublicState {
             certification: self
-                .seen()
+                .public_state()
                 .certification
                 .map(|(_, is_corrected)| (0, is_corrected)),
-            ..self.seen()
+            ..self.public_state()
         };
         format!("{seen:?} {:?} {records:?}", precinct.held_for)
     }
@@ -356,12 +356,12 @@ impl Election {
 
 /// The powers that paths from `start` show. `change` names the power to change its figures.
 fn search(start: &Night, keys: &Keys, change: &'static str) -> BTreeSet<&'static str> {
-    let (first, mut powers) = (start.seen(), BTreeSet::new());
+    let (first, mut powers) = (start.public_state(), BTreeSet::new());
     let (mut open, mut known) = (VecDeque::from([(start.clone(), 0)]), BTreeSet::new());
     while let Some((night, depth)) = open.pop_front() {
-        let before = night.seen();
+        let before = night.public_state();
         for next in night.successors(keys, None) {
-            let now = next.seen();
+            let now = next.public_state();
             let has_become = |standing| now.standing == standing && before.standing != standing;
             let is_other_result =
                 (now.certification, now.is_published) != (first.certification, first.is_published);
@@ -449,13 +449,13 @@ fn a_call_without_a_code_stays_unconfirmed_and_yields_to_every_report() {
     let agreed = fooled.then(&election.holders[0], "false entry");
     let accepted = fooled.then(cards, "hold").then(cards, "accept");
     for night in [&fooled, &agreed, &accepted] {
-        assert_eq!(night.seen().standing, Standing::Received);
+        assert_eq!(night.public_state().standing, Standing::Received);
         let reported = night
             .after(&night.leaf(kind, &lines), &[&chair[0].1])
             .unwrap();
         assert_eq!(
-            reported.seen().votes,
-            election.night.then(chair, "report").seen().votes
+            reported.public_state().votes,
+            election.night.then(chair, "report").public_state().votes
         );
         assert!(reported.successors(cards, Some("call")).is_empty());
     }

@@ -71,9 +71,9 @@ async fn no_name_that_a_node_gives_itself_reaches_a_shell() {
     let folder = tempfile::tempdir().unwrap();
     let nodes = desk(folder.path());
     let name = "n1$(touch shown)".to_owned();
-    nodes[0].change(|says| {
-        says.status.node.clone_from(&name);
-        says.status.members[0].name.clone_from(&name);
+    nodes[0].change(|responses| {
+        responses.status.node.clone_from(&name);
+        responses.status.members[0].name.clone_from(&name);
     });
     for only in [&[][..], &["--only", "n1"], &["--only", &name]] {
         let restart = ["restart", "--patience", "1", "--with", "echo {id} >> ran"];
@@ -90,7 +90,7 @@ async fn no_name_that_a_node_gives_itself_reaches_a_shell() {
 async fn a_false_ordinal_gets_no_order_for_another_node() {
     let folder = tempfile::tempdir().unwrap();
     let nodes = desk(folder.path());
-    nodes[2].change(|says| says.status.ordinal = 2);
+    nodes[2].change(|responses| responses.status.ordinal = 2);
     let restart = [
         "restart",
         "--patience",
@@ -118,9 +118,11 @@ async fn a_false_ordinal_gets_no_order_for_another_node() {
 async fn two_nodes_of_one_name_are_not_restarted() {
     let folder = tempfile::tempdir().unwrap();
     let nodes = desk(folder.path());
-    nodes[2].change(|says| (says.status.node, says.status.ordinal) = ("n2".to_owned(), 2));
+    nodes[2].change(|responses| {
+        (responses.status.node, responses.status.ordinal) = ("n2".to_owned(), 2);
+    });
     for node in &nodes {
-        node.change(|says| drop(says.status.members.pop()));
+        node.change(|responses| drop(responses.status.members.pop()));
     }
     let restart = [
         "restart",
@@ -142,12 +144,12 @@ async fn a_status_shows_a_nodes_words_on_one_line() {
     let folder = tempfile::tempdir().unwrap();
     let nodes = desk(folder.path());
     let forged = "n3\u{1b}[2J\nall is well";
-    nodes[2].change(|says| {
-        says.status.node = forged.to_owned();
-        says.status.version = forged.to_owned();
-        says.status.problems = vec![forged.to_owned()];
+    nodes[2].change(|responses| {
+        responses.status.node = forged.to_owned();
+        responses.status.version = forged.to_owned();
+        responses.status.problems = vec![forged.to_owned()];
     });
-    nodes[1].change(|says| says.manner = Manner::Mute);
+    nodes[1].change(|responses| responses.manner = Manner::Mute);
     let addresses: Vec<String> = nodes.iter().map(|node| node.address.to_string()).collect();
     let addresses = addresses.join(",");
     for command in [&["cluster", "status"][..], &["status"], &["doctor"]] {
@@ -165,9 +167,9 @@ async fn a_status_shows_a_nodes_words_on_one_line() {
 async fn a_freeze_names_voters_that_do_not_answer_and_asks() {
     let folder = tempfile::tempdir().unwrap();
     let nodes = desk(folder.path());
-    nodes[2].change(|says| says.manner = Manner::Mute);
+    nodes[2].change(|responses| responses.manner = Manner::Mute);
     // The leader does not list the node that does not answer.
-    nodes[0].change(|says| drop(says.status.members.pop()));
+    nodes[0].change(|responses| drop(responses.status.members.pop()));
     let (exit, said) = cluster(folder.path(), &nodes, &["freeze"]);
     assert_ne!(exit, 0, "{said}");
     assert!(said["error"].to_string().contains("n3"), "{said}");

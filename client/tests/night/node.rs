@@ -6,8 +6,8 @@
 //!
 //! ```ignore
 //! let nodes = start_three(&night, &authority);
-//! nodes[2].change(|says| says.status.node = "n1$(touch shown)".to_owned());
-//! nodes[1].change(|says| says.manner = Manner::Mute);
+//! nodes[2].change(|responses| responses.status.node = "n1$(touch shown)".to_owned());
+//! nodes[1].change(|responses| responses.manner = Manner::Mute);
 //! ```
 
 mod api;
@@ -48,7 +48,7 @@ pub(crate) enum Manner {
 
 /// The answers of a node. They are correct until a test changes them.
 #[derive(Debug, Clone)]
-pub(crate) struct Says {
+pub(crate) struct Responses {
     /// How it answers notes, or whether it answers at all.
     pub(crate) manner: Manner,
     /// Its status, with the members.
@@ -62,7 +62,7 @@ pub(crate) struct Says {
 
 /// The requests that a node received.
 #[derive(Debug, Default)]
-struct Asked {
+struct Requests {
     calls: u32,
     notes: Vec<Vec<u8>>,
     orders: Vec<String>,
@@ -78,27 +78,27 @@ pub(crate) struct Node {
 impl Node {
     /// The notes that it received, in order.
     pub(crate) fn notes(&self) -> Vec<Vec<u8>> {
-        self.api.asked.lock().unwrap().notes.clone()
+        self.api.requests.lock().unwrap().notes.clone()
     }
 
     /// Number of notes that it received, answered or not.
     pub(crate) fn calls(&self) -> u32 {
-        self.api.asked.lock().unwrap().calls
+        self.api.requests.lock().unwrap().calls
     }
 
     /// The text of each administrator's order that it received, such as a drain or a freeze.
     pub(crate) fn orders(&self) -> Vec<String> {
-        self.api.asked.lock().unwrap().orders.clone()
+        self.api.requests.lock().unwrap().orders.clone()
     }
 
     /// The requests to headquarters, as JSON.
     pub(crate) fn acts(&self) -> Vec<String> {
-        self.api.asked.lock().unwrap().acts.clone()
+        self.api.requests.lock().unwrap().acts.clone()
     }
 
     /// Changes its later answers.
-    pub(crate) fn change(&self, change: impl FnOnce(&mut Says)) {
-        change(&mut self.api.says.lock().unwrap());
+    pub(crate) fn change(&self, change: impl FnOnce(&mut Responses)) {
+        change(&mut self.api.responses.lock().unwrap());
     }
 }
 
@@ -118,7 +118,7 @@ pub(crate) fn start_three(night: &Arc<Mutex<LedgerNight>>, authority: &Authority
     let nodes = [node(1), node(2), node(3)];
     let addresses = [0, 1, 2].map(|place: usize| nodes[place].address);
     for node in &nodes {
-        node.change(|says| machine::give_addresses(&mut says.status, addresses));
+        node.change(|responses| machine::give_addresses(&mut responses.status, addresses));
     }
     nodes
 }
@@ -159,9 +159,9 @@ fn start_as(
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     listener.set_nonblocking(true).unwrap();
     let address = listener.local_addr().unwrap();
-    let says = {
+    let responses = {
         let night = night.lock().unwrap();
-        Says {
+        Responses {
             manner,
             status: machine::status(&night, ordinal),
             order: Ok(v1::Obeyed::default()),
@@ -170,8 +170,8 @@ fn start_as(
     };
     let api = Api {
         night: Arc::clone(night),
-        says: Arc::new(Mutex::new(says)),
-        asked: Arc::default(),
+        responses: Arc::new(Mutex::new(responses)),
+        requests: Arc::default(),
     };
     let router = api
         .grpc()
@@ -199,9 +199,9 @@ fn tls(pair: &Pair) -> RustlsConfig {
 
 async fn unless_mute(State(api): State<Api>, request: Request, next: Next) -> Response {
     if request.uri().path().ends_with("/Submit") {
-        api.asked.lock().unwrap().calls += 1;
+        api.requests.lock().unwrap().calls += 1;
     }
-    if matches!(api.says().manner, Manner::Mute) {
+    if matches!(api.responses().manner, Manner::Mute) {
         std::future::pending::<()>().await;
     }
     let genesis = note::b64::encode_hash(api.night.lock().unwrap().election.genesis());
@@ -215,12 +215,12 @@ async fn unless_mute(State(api): State<Api>, request: Request, next: Next) -> Re
 #[derive(Clone)]
 struct Api {
     night: Arc<Mutex<LedgerNight>>,
-    says: Arc<Mutex<Says>>,
-    asked: Arc<Mutex<Asked>>,
+    responses: Arc<Mutex<Responses>>,
+    requests: Arc<Mutex<Requests>>,
 }
 
 impl Api {
-    fn says(&self) -> Says {
-        self.says.lock().unwrap().clone()
+    fn responses(&self) -> Responses {
+        self.responses.lock().unwrap().clone()
     }
 }

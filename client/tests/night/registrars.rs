@@ -68,7 +68,7 @@ async fn a_key_is_let_in_as_a_majority_of_the_nodes_names_it() {
         offer(&election, "Ana", Role::Operator, 2),
     ];
     let show = |node: &Node, offered: Vec<Offer>| {
-        node.change(|says| says.desk.as_mut().unwrap().offered = offered);
+        node.change(|responses| responses.desk.as_mut().unwrap().offered = offered);
     };
     // One node gives a false answer, three times.
     show(&nodes[0], vec![truth.clone()]);
@@ -92,7 +92,7 @@ async fn a_key_is_let_in_as_a_majority_of_the_nodes_names_it() {
     // One node does not answer, and another one gives a false answer. There is no majority for any
     // key.
     let before = signed.len();
-    nodes[0].change(|says| says.manner = Manner::Mute);
+    nodes[0].change(|responses| responses.manner = Manner::Mute);
     let (exit, said) = admit(folder.path(), &nodes);
     assert_eq!(
         (exit, said["people"].as_array().map(Vec::len)),
@@ -100,7 +100,7 @@ async fn a_key_is_let_in_as_a_majority_of_the_nodes_names_it() {
         "{said}"
     );
     // The answer of a single node is not enough.
-    nodes[2].change(|says| says.manner = Manner::Mute);
+    nodes[2].change(|responses| responses.manner = Manner::Mute);
     let (exit, said) = admit(folder.path(), &nodes);
     assert_eq!(exit, 3, "{said}");
     assert_eq!(nodes.iter().flat_map(Node::notes).count(), before);

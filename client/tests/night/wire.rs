@@ -153,7 +153,9 @@ async fn headquarters_is_asked_where_the_nodes_are() {
     let list = headquarters::DeskRequest::Staff { note };
     desks.ask(None, &list).await.unwrap();
     assert_eq!(node.acts(), [r#"{"staff":{"note":"a list"}}"#]);
-    node.change(|says| says.desk = Err((403, r#"{"code":"bad","message":"no"}"#.to_owned())));
+    node.change(|responses| {
+        responses.desk = Err((403, r#"{"code":"bad","message":"no"}"#.to_owned()));
+    });
     let refused = desks.ask(None, &list).await.unwrap_err();
     assert_eq!(refused.to_string(), "no");
 }

@@ -67,7 +67,7 @@ fn contests() -> [Contest; 6] {
 
 /// How often each kind of award was compared. Every kind must occur.
 #[derive(Debug, Default)]
-struct Seen {
+struct AwardCounts {
     rooms: u64,
     changed_rules: u64,
     whole_room: u64,
@@ -84,7 +84,7 @@ struct Seen {
     largest_unit: u64,
 }
 
-impl Seen {
+impl AwardCounts {
     fn all(&self) -> [u64; 14] {
         [
             self.rooms,
@@ -169,7 +169,7 @@ fn units() -> Vec<Unit> {
 }
 
 /// Compares this many rooms.
-fn compare(seed: u64, cases: u64) -> Seen {
+fn compare(seed: u64, cases: u64) -> AwardCounts {
     let contests = contests();
     let units = units();
     let ids: Vec<GroupId> = contests[0]
@@ -180,7 +180,7 @@ fn compare(seed: u64, cases: u64) -> Seen {
         .collect();
     let ids: Vec<&GroupId> = ids.iter().collect();
     let mut dice = Dice(seed);
-    let mut seen = Seen::default();
+    let mut seen = AwardCounts::default();
     for case in 0..cases {
         // Half the rooms are under the rules of 2020; small units, where groups tie and merge, are
         // as frequent as all others together.
@@ -270,7 +270,7 @@ fn two_implementations_agree_on_every_room() {
                 scope.spawn(move || compare(0x7461_6C6C_7920 + thread, cases.div_ceil(threads)))
             })
             .collect();
-        let mut seen = Seen::default();
+        let mut seen = AwardCounts::default();
         for part in parts {
             seen.add(&part.join().unwrap());
         }

@@ -10,7 +10,7 @@ use tests::stage::Stage;
 use super::calls::Targets;
 use super::marks::Marks;
 use super::walk::walk;
-use super::{printed, record, signed_request};
+use super::{record, run_expecting_exit, signed_request};
 use crate::http_client::HttpClient;
 
 /// Marked votes in the first contest, in one that only some precincts have, and in the last.
@@ -88,7 +88,7 @@ async fn overview_and_log_open_when_the_embargo_ends(stage: &Stage, marks: &Mark
         [0, 2, 3].map(|index| !overview["contests"][index]["leader"].is_null())
     };
     assert_eq!(has_leaders().await, [false; 3]);
-    printed(stage, "log verify", 4);
+    run_expecting_exit(stage, "log verify", 4);
 
     record(
         stage,
@@ -106,5 +106,5 @@ async fn overview_and_log_open_when_the_embargo_ends(stage: &Stage, marks: &Mark
         .await
         .unwrap();
     assert!(marks.are_in(&node.get("/v1/results?contest=house13").await.body));
-    printed(stage, "log verify", 0);
+    run_expecting_exit(stage, "log verify", 0);
 }

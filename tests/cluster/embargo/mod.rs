@@ -58,6 +58,6 @@ fn run(stage: &Stage, line: &str) -> testkit::Answer {
 
 /// Runs a command that must end with this code, and returns all that it prints.
 #[track_caller]
-fn printed(stage: &Stage, line: &str, code: i32) -> String {
+fn run_expecting_exit(stage: &Stage, line: &str, code: i32) -> String {
     run(stage, line).exits(code).printed()
 }

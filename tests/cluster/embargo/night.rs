@@ -12,7 +12,7 @@ use tests::desks::Headquarters;
 use tests::metrics::metric;
 use tests::stage::Stage;
 
-use super::{printed, run, signed_request};
+use super::{run, run_expecting_exit, signed_request};
 use crate::http_client::{HttpClient, IMMUTABLE};
 use crate::levels::Campaign;
 
@@ -51,7 +51,7 @@ async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
     let report = async |n| drop(stage.report(n).await.unwrap());
 
     chair_reads_only_her_own_receipt(stage).await;
-    assert!(printed(stage, &monitor, 0).contains("under embargo"));
+    assert!(run_expecting_exit(stage, &monitor, 0).contains("under embargo"));
     let leader = stage.cluster.leader().await.unwrap();
     let reports = futures::stream::iter(2..tables).for_each_concurrent(64, async |n| {
         if n == tables - 300 {
@@ -96,12 +96,12 @@ async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
             .join("watch/checkpoint-under-embargo")
             .is_file()
     );
-    assert!(printed(stage, &monitor, 0).contains(&format!("leaf {tables}: submission")));
+    assert!(run_expecting_exit(stage, &monitor, 0).contains(&format!("leaf {tables}: submission")));
     assert!(
-        printed(stage, &format!("hold --all {PUBLISHERS}"), 0)
+        run_expecting_exit(stage, &format!("hold --all {PUBLISHERS}"), 0)
             .contains("anybody can read every report")
     );
-    printed(stage, "results --unreleased", 0);
+    run_expecting_exit(stage, "results --unreleased", 0);
 }
 
 async fn chair_reads_only_her_own_receipt(stage: &Stage) {
@@ -131,7 +131,7 @@ async fn chair_reads_only_her_own_receipt(stage: &Stage) {
         (answer.status, answer.header("tally-leaf-index")),
         (StatusCode::FORBIDDEN, "2")
     );
-    let by_code = printed(
+    let by_code = run_expecting_exit(
         stage,
         &format!("receipt fetch {} --out copy.receipt", own.code()),
         4,
@@ -161,12 +161,12 @@ async fn headquarters_works(stage: &Stage) {
             b"%PDF a sheet"
         );
     }
-    printed(
+    run_expecting_exit(
         stage,
         &format!("review {unit} --hold --reason doubt --yes --key keys/reviewer/reviewer-1.key"),
         0,
     );
-    printed(
+    run_expecting_exit(
         stage,
         "canary --key chairs/canary.key --every 1 --reports 2",
         0,
@@ -184,10 +184,10 @@ fn commands_need_a_key(stage: &Stage) {
         &trace,
     ] {
         assert!(
-            printed(stage, command, 4).contains("--read-key"),
+            run_expecting_exit(stage, command, 4).contains("--read-key"),
             "{command}"
         );
-        printed(stage, &format!("{command} {READER}"), 0);
+        run_expecting_exit(stage, &format!("{command} {READER}"), 0);
     }
     for command in [
         "log archive copy",
@@ -195,23 +195,23 @@ fn commands_need_a_key(stage: &Stage) {
         "export --format csv --out all.csv",
         "backup save --out night.tar",
     ] {
-        printed(stage, command, 4);
+        run_expecting_exit(stage, command, 4);
     }
     assert!(
-        printed(stage, &format!("backup save --out night.tar {READER}"), 0)
+        run_expecting_exit(stage, &format!("backup save --out night.tar {READER}"), 0)
             .contains("has all figures")
     );
-    assert!(printed(stage, "results", 0).contains("UNDER EMBARGO"));
+    assert!(run_expecting_exit(stage, "results", 0).contains("UNDER EMBARGO"));
 }
 
 async fn release(stage: &Stage) {
     let county = &stage.night.roster.counties().next().unwrap().id;
     assert!(
-        printed(stage, &format!("publish --county {county} {PUBLISHERS}"), 4)
+        run_expecting_exit(stage, &format!("publish --county {county} {PUBLISHERS}"), 4)
             .contains("nothing was signed")
     );
     let began = Instant::now();
-    let said = printed(stage, &format!("publish --all {PUBLISHERS}"), 0);
+    let said = run_expecting_exit(stage, &format!("publish --all {PUBLISHERS}"), 0);
     assert!(
         said.contains("This ends the embargo.") && !said.contains("EARLY"),
         "{said}"

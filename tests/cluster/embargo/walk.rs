@@ -19,7 +19,7 @@ use tests::stage::Stage;
 use super::calls::{Call, Targets};
 use super::marked_night::{PRECINCT, marked_night, prepare};
 use super::marks::Marks;
-use super::{header, printed, record, signed_request, web_client};
+use super::{header, record, run_expecting_exit, signed_request, web_client};
 use crate::http_client::HttpClient;
 use crate::membership::controls;
 use crate::released_node;
@@ -239,7 +239,7 @@ async fn stream_ends_with_its_key(stage: &Stage) {
     while !stream.chunk().await.unwrap().unwrap().ends_with(b"\n\n") {}
     revoke(stage, reader).await;
     assert!(!stream.text().await.unwrap().contains("event: results"));
-    assert!(printed(stage, "doctor", 5).contains("has no reader"));
+    assert!(run_expecting_exit(stage, "doctor", 5).contains("has no reader"));
 }
 
 async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &Marks) {
@@ -271,7 +271,7 @@ async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &Marks
     }
     let (folder, operations) = (&cluster.written.folder, cluster.operations(1).unwrap());
     std::fs::write(folder.join("odd.receipt"), receipt.to_bytes()).unwrap();
-    printed(
+    run_expecting_exit(
         stage,
         &format!("debug bundle --out debug.tar --operations {operations} --add odd.receipt"),
         0,

@@ -27,17 +27,17 @@ const PEOPLE: [(&str, Role); 4] = [
 pub(super) struct Volunteers<'a> {
     laptop: &'a Laptop<'a>,
     plan: &'a Plan,
-    place: Headquarters,
+    headquarters: Headquarters,
     /// The second entries from photographs.
     typed: BTreeMap<UnitId, LeafHash>,
 }
 
 impl<'a> Volunteers<'a> {
     pub(super) async fn arrive(laptop: &'a Laptop<'a>, plan: &'a Plan) -> Self {
-        let place = Headquarters::open(&laptop.stage.cluster, &PEOPLE)
+        let headquarters = Headquarters::open(&laptop.stage.cluster, &PEOPLE)
             .await
             .unwrap();
-        place.let_sign(&laptop.stage.cluster).await.unwrap();
+        headquarters.let_sign(&laptop.stage.cluster).await.unwrap();
         tally(
             laptop,
             "headquarters chairs @drill/chairs.csv --yes --key @election/keys/registrar/registrar-1.key",
@@ -46,22 +46,26 @@ impl<'a> Volunteers<'a> {
         Self {
             laptop,
             plan,
-            place,
+            headquarters,
             typed: BTreeMap::new(),
         }
     }
 
     /// Empties all queues. The reviewers leave the figures of `overlooked` as they are.
     pub(super) async fn work(&mut self, overlooked: &UnitId) {
-        let operator = self.place.sign_in(1, "desk 1").await.unwrap();
+        let operator = self.headquarters.sign_in(1, "desk 1").await.unwrap();
         let silent = self.silent();
-        while let Some((item, part)) = self.next(&operator, Queue::Photos).await {
-            self.type_photograph(&operator, part, silent.contains(&part.unit.id.to_string()))
-                .await;
+        while let Some((item, unit_plan)) = self.next(&operator, Queue::Photos).await {
+            self.type_photograph(
+                &operator,
+                unit_plan,
+                silent.contains(&unit_plan.unit.id.to_string()),
+            )
+            .await;
             end(&operator, item).await;
         }
         self.take_calls(&operator).await;
-        let supervisor = self.place.sign_in(4, "desk 4").await.unwrap();
+        let supervisor = self.headquarters.sign_in(4, "desk 4").await.unwrap();
         supervisor
             .act(Act::CallChairs {
                 units: self.silent(),
@@ -69,9 +73,9 @@ impl<'a> Volunteers<'a> {
             .await
             .unwrap();
         self.take_calls(&operator).await;
-        let reviewer = self.place.sign_in(3, "desk 3").await.unwrap();
-        while let Some((item, part)) = self.next(&reviewer, Queue::Review).await {
-            let unit = &part.unit.id;
+        let reviewer = self.headquarters.sign_in(3, "desk 3").await.unwrap();
+        while let Some((item, unit_plan)) = self.next(&reviewer, Queue::Review).await {
+            let unit = &unit_plan.unit.id;
             if unit != overlooked && self.typed.contains_key(unit) {
                 self.take_photographed_figures(unit);
             } else {
@@ -109,7 +113,11 @@ impl<'a> Volunteers<'a> {
     fn silent(&self) -> Vec<String> {
         let results = tally(self.laptop, "results --units", 0);
         let rows = results["units"].as_array().unwrap();
-        let units = self.plan.units.iter().map(|part| part.unit.id.to_string());
+        let units = self
+            .plan
+            .units
+            .iter()
+            .map(|unit_plan| unit_plan.unit.id.to_string());
         units
             .filter(|unit| {
                 !rows
@@ -123,16 +131,21 @@ impl<'a> Volunteers<'a> {
         loop {
             let item = person.next(queue).await.unwrap().item?;
             let unit = UnitId::parse(&item.unit.unwrap()).unwrap();
-            if let Some(part) = self.plan.units.iter().find(|part| part.unit.id == unit) {
-                return Some((item.id, part));
+            if let Some(unit_plan) = self
+                .plan
+                .units
+                .iter()
+                .find(|unit_plan| unit_plan.unit.id == unit)
+            {
+                return Some((item.id, unit_plan));
             }
             self.accept(&unit);
             end(person, item.id).await;
         }
     }
 
-    async fn type_photograph(&mut self, operator: &Person, part: &UnitPlan, is_silent: bool) {
-        let unit = part.unit.id.clone();
+    async fn type_photograph(&mut self, operator: &Person, unit_plan: &UnitPlan, is_silent: bool) {
+        let unit = unit_plan.unit.id.clone();
         let picture = std::fs::read(
             self.laptop
                 .stage
@@ -141,7 +154,7 @@ impl<'a> Volunteers<'a> {
         )
         .unwrap();
         assert_eq!(operator.image(&picture).await.unwrap(), picture);
-        if part.blotted_cell().is_some() {
+        if unit_plan.blotted_cell().is_some() {
             return;
         }
         let media_type = MediaType::parse("image/jpeg").unwrap();
@@ -151,14 +164,14 @@ impl<'a> Volunteers<'a> {
             bytes: picture.len().try_into().unwrap(),
         }];
         let figures = Figures {
-            worksheet: part.paper.clone(),
+            worksheet: unit_plan.paper.clone(),
             evidence,
         };
         if is_silent {
             self.sign(
                 Submission {
                     figures,
-                    ..self.report(part, Channel::Photo)
+                    ..self.report(unit_plan, Channel::Photo)
                 }
                 .into(),
                 2,
@@ -178,10 +191,10 @@ impl<'a> Volunteers<'a> {
 
     async fn take_calls(&self, operator: &Person) {
         let pages = text_of(&self.laptop.stage.folder().join("drill/callers.pdf"));
-        while let Some((item, part)) = self.next(operator, Queue::Calls).await {
+        while let Some((item, unit_plan)) = self.next(operator, Queue::Calls).await {
             let page = pages
                 .split('\u{c}')
-                .find(|page| page.contains(part.unit.id.as_str()))
+                .find(|page| page.contains(unit_plan.unit.id.as_str()))
                 .unwrap();
             assert!(page.contains("=Ana Núñez"), "{page}");
             let code = page
@@ -193,7 +206,7 @@ impl<'a> Volunteers<'a> {
             self.sign(
                 Submission {
                     voucher,
-                    ..self.report(part, Channel::Phone)
+                    ..self.report(unit_plan, Channel::Phone)
                 }
                 .into(),
                 2,
@@ -203,14 +216,14 @@ impl<'a> Volunteers<'a> {
         }
     }
 
-    fn report(&self, part: &UnitPlan, channel: Channel) -> Submission {
+    fn report(&self, unit_plan: &UnitPlan, channel: Channel) -> Submission {
         let figures = Figures {
-            worksheet: part.paper.clone(),
+            worksheet: unit_plan.paper.clone(),
             evidence: Vec::new(),
         };
         Submission {
             header: self.header(),
-            unit: part.unit.id.clone(),
+            unit: unit_plan.unit.id.clone(),
             seq: 1,
             supersedes: None,
             channel: Some(channel),
@@ -231,7 +244,7 @@ impl<'a> Volunteers<'a> {
     /// So many operators sign with their cards.
     async fn sign(&self, leaf: Leaf, operators: usize) -> LeafHash {
         let stage = self.laptop.stage;
-        let keys: Vec<_> = self.place.cards[..operators]
+        let keys: Vec<_> = self.headquarters.cards[..operators]
             .iter()
             .filter_map(|card| card.signing_key(&stage.cluster.election))
             .collect();

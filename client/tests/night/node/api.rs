@@ -32,8 +32,8 @@ impl v1::submissions_server::Submissions for Api {
         request: Request<v1::SubmitRequest>,
     ) -> Result<Response<v1::SubmitResponse>, Status> {
         let bytes = request.into_inner().note.to_vec();
-        self.asked.lock().unwrap().notes.push(bytes.clone());
-        let manner = self.says().manner;
+        self.requests.lock().unwrap().notes.push(bytes.clone());
+        let manner = self.responses().manner;
         if let Manner::Claiming(answer) = manner {
             return Ok(Response::new(answer));
         }

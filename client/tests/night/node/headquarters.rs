@@ -34,11 +34,11 @@ pub(super) fn router(api: Api) -> Router {
 
 async fn desk(State(api): State<Api>) -> Result<Json<Desk>, (StatusCode, String)> {
     let refused = |(status, body)| (StatusCode::from_u16(status).unwrap(), body);
-    api.says().desk.map(Json).map_err(refused)
+    api.responses().desk.map(Json).map_err(refused)
 }
 
 async fn act(api: State<Api>, body: Bytes) -> Result<Json<Desk>, (StatusCode, String)> {
     let asked = String::from_utf8(body.to_vec()).unwrap();
-    api.asked.lock().unwrap().acts.push(asked);
+    api.requests.lock().unwrap().acts.push(asked);
     desk(api).await
 }

@@ -71,7 +71,7 @@ impl v1::status_server::Status for Api {
         &self,
         _request: Request<v1::GetStatusRequest>,
     ) -> Result<Response<v1::NodeStatus>, Status> {
-        Ok(Response::new(self.says().status))
+        Ok(Response::new(self.responses().status))
     }
 }
 
@@ -84,12 +84,12 @@ impl v1::cluster_server::Cluster for Api {
         use v1::order_response::Result;
         let note = SignedNote::parse(&request.into_inner().order).unwrap();
         let order = note.text().to_owned();
-        let mut says = self.says.lock().unwrap();
+        let mut responses = self.responses.lock().unwrap();
         if order.contains("\ndrain ") {
-            says.status.run += 1;
+            responses.status.run += 1;
         }
-        self.asked.lock().unwrap().orders.push(order);
-        let result = match says.order.clone() {
+        self.requests.lock().unwrap().orders.push(order);
+        let result = match responses.order.clone() {
             Ok(obeyed) => Result::Obeyed(obeyed),
             Err(refusal) => Result::Refused(refusal),
         };
