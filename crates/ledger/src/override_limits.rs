@@ -99,6 +99,7 @@ pub(crate) fn reviews_own_entry<'k, T: Tables>(
     Ok(reviewers.any(|reviewer| typists.iter().any(|it| is_same_holder(it, reviewer))))
 }
 
-const fn is_decisive(review: &Review) -> bool {
+/// Whether a review settles which figures count.
+pub(crate) const fn is_decisive(review: &Review) -> bool {
     matches!(review.decision, Decision::Accept | Decision::Take(_))
 }

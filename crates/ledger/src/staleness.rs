@@ -22,6 +22,7 @@ use receipt::Leaf;
 use receipt::leaf::{Answered, Decision, Scope};
 
 use crate::apply_error::ApplyError;
+use crate::override_limits::is_decisive;
 use crate::rows::{self, Release};
 use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Tables};
@@ -189,7 +190,7 @@ pub(crate) fn leaf_to_name<T: Tables>(
 /// The unit whose records an act settles or vouches for.
 fn decided_unit(act: &Leaf) -> Option<&UnitId> {
     let decides = if let Leaf::Review(review) = act {
-        matches!(review.decision, Decision::Accept | Decision::Take(_))
+        is_decisive(review)
     } else if let Leaf::Recanvass(count) | Leaf::Recount(count) = act {
         count.adopt == Answered::Yes
     } else if let Leaf::Publish(gate) = act {
