@@ -51,13 +51,14 @@ pub(crate) fn record<T: Tables>(
     let has_votes = !worksheet.is_zero();
     let unit = stray_notes::unit_unless_stray(txn, &rules, &submission.unit, has_votes)?;
     let status = rows::status(txn, &submission.unit)?;
+    let has_report = has_proper_report(txn, &status)?;
     let position = match &unit {
-        Some(unit) => Some(classify(txn, act, submission, unit, &status)?),
+        Some(unit) => Some(classify(txn, act, submission, unit, &status, has_report)?),
         None => None,
     };
 
     let voucher = check_voucher(txn, submission)?;
-    if submission.is_call_without_code() && has_proper_report(txn, &status)? {
+    if submission.is_call_without_code() && has_report {
         return Err(Refusal::Stale.into());
     }
     match position {
@@ -91,7 +92,9 @@ pub(crate) fn record<T: Tables>(
         leaf,
     };
     let outcome = match position {
-        ChainPosition::First | ChainPosition::Extends => report.become_head(txn, status)?,
+        ChainPosition::First | ChainPosition::Extends => {
+            report.become_head(txn, status, position)?
+        }
         ChainPosition::Superseded => report.record_as_predecessor(txn)?,
         ChainPosition::Rival => report.become_rival(txn)?,
     };
@@ -105,6 +108,7 @@ fn classify<T: Tables>(
     submission: &Submission,
     unit: &Unit,
     status: &StatusRow,
+    has_report: bool,
 ) -> Result<ChainPosition, Fault> {
     if rows::AWAITED_LEAVES.has(txn, &(submission.unit.clone(), act.leaf_hash))? {
         return Ok(ChainPosition::Superseded);
@@ -117,7 +121,7 @@ fn classify<T: Tables>(
     if next_report_needs_review(txn, unit, status)? {
         return Ok(ChainPosition::Rival);
     }
-    let (Some(head), true) = (status.head(), has_proper_report(txn, status)?) else {
+    let Some(head) = status.head().filter(|_| has_report) else {
         return Ok(ChainPosition::First);
     };
     let is_next = head.seq.checked_add(1) == Some(submission.seq);
@@ -217,8 +221,9 @@ impl Report<'_> {
         &self,
         txn: &mut Transaction<'_, T>,
         old_status: StatusRow,
+        position: ChainPosition,
     ) -> Result<Outcome, ApplyError> {
-        let is_first = !has_proper_report(txn, &old_status)?;
+        let is_first = position == ChainPosition::First;
         let head = self.leaf.to_head(self.submission.seq);
         if is_first && let Some(predecessor) = self.submission.supersedes {
             link_predecessor(txn, &self.unit.id, predecessor)?;
