@@ -53,6 +53,10 @@ pub use view::View;
 // The earlier name.
 pub use self::poll_until as look_until;
 
+/// The remedy for a member whose data directory is empty. `NODE` stands for its id.
+pub const EMPTY_MEMBER_ADVICE: &str =
+    "put its own data directory back, never a copy, or run `tally cluster replace NODE --by SPARE`";
+
 /// The pause between two looks at the cluster.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 

@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use admin::members::checkup::{self, Verdict};
 use admin::members::majority::Voters;
 use admin::members::outage::{self, Outage};
-use admin::members::{View, faults, health, links, signing, slow_leader, view};
+use admin::members::{
+    EMPTY_MEMBER_ADVICE, View, faults, health, links, signing, slow_leader, view,
+};
 use client_core::answer::Trouble;
 use note::UnixSeconds;
 use proto::health::Cause;
@@ -288,10 +290,8 @@ fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
     for status in voting_statuses(view) {
         let node = &status.node;
         if status.role == "uninitialized" && !voters.is_empty() {
-            let message = format!(
-                "{node} is uninitialized, although it is a member: put its own data directory back, never a copy, or \
-                 run `tally cluster replace {node} --by SPARE`"
-            );
+            let advice = EMPTY_MEMBER_ADVICE.replace("NODE", node);
+            let message = format!("{node} is uninitialized, although it is a member: {advice}");
             diagnosis.add_for_node(Some(node), "TallyNodeDown", &message);
             continue;
         }

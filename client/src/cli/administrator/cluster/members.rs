@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use admin::members::majority::{Loss, Voters};
 use admin::members::replace::{ReplaceStep, Replacement, Successor};
-use admin::members::{Controls, Error, View, poll_until};
+use admin::members::{Controls, EMPTY_MEMBER_ADVICE, Error, View, poll_until};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::{Connections, NodeAddress};
@@ -439,10 +439,7 @@ fn exit_and_advice(error: &Error) -> (Exit, &str) {
             Exit::Usage,
             "give the addresses of exactly the nodes of the manifest",
         ),
-        Error::RunsWithout(_) => (
-            Exit::Refused,
-            "find the node's own data directory, or replace the node",
-        ),
+        Error::RunsWithout(_) => (Exit::Refused, EMPTY_MEMBER_ADVICE),
         Error::FalseNode(_) => (
             Exit::Unhealthy,
             "give each node's address once; then check its machine before you send any order",
