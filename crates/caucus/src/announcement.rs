@@ -24,7 +24,7 @@ pub enum OpenReason {
     UnderReview,
     /// A dispute has no answer.
     Disputed,
-    /// A signed record has other figures, and nobody has settled it.
+    /// A signed record has other figures, and no reviewer has settled it.
     Contradicted,
 }
 
@@ -221,7 +221,7 @@ impl Ranking {
         sentences
     }
 
-    /// `None` if nobody is ahead alone.
+    /// `None` if no candidate is ahead alone.
     fn most_votes_title(&self) -> Option<Sentence> {
         let leaders = self.candidates().iter().filter(|it| it.seat == Seat::In);
         let (kind, title) = match (self.method().is_partial(), self.measure) {

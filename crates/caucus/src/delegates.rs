@@ -42,7 +42,7 @@ pub enum Award {
         /// What a group needs.
         threshold: Threshold,
     },
-    /// Nobody came, so there is nothing to award.
+    /// No voter came, so there is nothing to award.
     Nothing,
 }
 
@@ -84,7 +84,7 @@ pub(crate) fn award_before_ties(rules: &Rules, unit: &Unit, counts: &Alignments)
 
 /// Whether the rules permit this award for the sheet's counts, with any result of a game of chance.
 ///
-/// If the whole room elects (R8), any one group may have the delegate. If no group is viable or nobody came, an award
+/// If the whole room elects (R8), any one group may have the delegate. If no group is viable or no voter came, an award
 /// must not contain any delegates.
 pub fn permitted(rules: &Rules, unit: &Unit, worksheet: &Worksheet, reported: &Reported) -> bool {
     award_before_ties(rules, unit, &Alignments::of(rules, worksheet)).permits(reported)

@@ -24,7 +24,7 @@ use crate::worksheet::Worksheet;
 
 /// All findings about one sheet, in the order of [`FindingCode::ALL`] by topic.
 ///
-/// A sheet of a unit where nobody came and every cell is zero has no findings: it is an explicit zero.
+/// A sheet of a unit where no voter came and every cell is zero has no findings: it is an explicit zero.
 /// With contests each one is checked by itself, in the order of the paper, and then the split ones together.
 pub fn findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Finding> {
     if rules.has_contests() {

@@ -69,7 +69,7 @@ pub enum PublishedSite {
     NotMultiple,
 }
 
-/// A finding if a unit is published as reported but all its figures are 0. In a release this can mean that nobody came
+/// A finding if a unit is published as reported but all its figures are 0. In a release this can mean that no voter came
 /// or that nothing arrived.
 pub fn published_empty(row: &PublishedRow) -> Option<Finding> {
     let is_zero = |figure: &PublishedFigure| *figure == PublishedFigure::default();
@@ -252,7 +252,7 @@ pub fn published_county<'a>(
     })
 }
 
-/// Compares the worth of all sites of a pool with the pool's. There is no finding if nobody came to any of them. Call
+/// Compares the worth of all sites of a pool with the pool's. There is no finding if no voter came to any of them. Call
 /// this only if every site of the pool is published.
 pub fn published_pool<'a>(
     pool: &Pool,

@@ -205,7 +205,7 @@ impl PrecinctsTotal {
 }
 
 impl PoolTotal {
-    /// The pool's rows (R9); worth nothing if the pool is not known or nobody came.
+    /// The pool's rows (R9); worth nothing if the pool is not known or no voter came.
     pub fn rows(&self, pool: Option<&Pool>, rules: &Rules) -> Vec<ResultRow> {
         let worth = pool.map_or(Delegates::ZERO, |pool| pool.worth);
         let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);

@@ -383,7 +383,7 @@ impl Rules {
         step.map_or(ViabilityRule::WholeRoom, |step| step.rule)
     }
 
-    /// Delegates of a satellite with this attendance (R9). 0 if nobody came.
+    /// Delegates of a satellite with this attendance (R9). 0 if no voter came.
     pub fn satellite_delegates(&self, attendees: People) -> Delegates {
         let mut steps = self.award.iter().flat_map(|award| &award.satellites);
         let step = steps.rfind(|step| step.from <= attendees);

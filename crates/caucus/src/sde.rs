@@ -38,7 +38,7 @@ impl Sde {
 
     /// The worth of `delegates` of a satellite (R9):
     /// `worth * (attendees / pool_attendees) * (delegates / site_delegates)`.
-    /// The result is zero if nobody came to the pool or to the site.
+    /// The result is zero if no voter came to the pool or to the site.
     pub fn satellite(
         worth: Delegates,
         attendees: People,

@@ -153,7 +153,7 @@ proptest! {
         }
     }
 
-    /// Whoever is elected keeps her seat, however the write-ins are divided among three people.
+    /// An elected candidate keeps her seat, however the write-ins are divided among three people.
     #[test]
     fn no_division_of_write_ins_unseats_the_elected(votes in [0..9_u64, 0..9, 0..9], written in [0..9_u64, 0..9, 0..9], seats in 1..4_usize) {
         let method = if seats > 1 { format!("seats {seats}\n") } else { String::new() };

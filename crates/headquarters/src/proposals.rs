@@ -92,7 +92,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         Ok(Answer::DONE)
     }
 
-    /// Drops a waiting note. Any publisher may do this, because nobody is obliged to sign it.
+    /// Drops a waiting note. Any publisher may do this, because no publisher must sign it.
     pub(crate) fn drop_proposal(&mut self, id: &str) -> Result<Answer, Failure> {
         self.rows.require_rule_level(RuleChange::Publishers)?;
         self.require_role(Role::Publisher)?;

@@ -1,4 +1,4 @@
-//! The state as it would be after an act that nobody has signed yet. Nothing here is recorded.
+//! The state as it would be after an act that is not signed yet. Nothing here is recorded.
 
 use caucus::Refusal;
 use receipt::Leaf;
@@ -16,7 +16,7 @@ use crate::{apply, intake};
 pub enum Preview<'a, T> {
     /// It would be recorded. This is the state afterwards.
     Recorded(Overlay<'a, T>),
-    /// It would be refused, whoever signs it.
+    /// It would be refused with any signers.
     Refused(Refusal),
     /// Its effect depends on its signers or on a secret, as that of a report does.
     Unknown,

@@ -93,7 +93,7 @@ fn required_signers<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Signers, Fault
     Ok(leaf.signers())
 }
 
-/// Whether headquarters' cards cannot sign this act. Whoever has printed the cards has held all of them, so they neither
+/// Whether headquarters' cards cannot sign this act. One registrar has printed and seen all cards, so they neither
 /// certify nor decide anything afterwards.
 pub(crate) fn needs_key_files<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, Fault> {
     let is_decision = matches!(

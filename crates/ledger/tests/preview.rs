@@ -1,4 +1,4 @@
-//! What publishers see before they sign: the state with a release or hold that nobody has signed yet.
+//! What publishers see before they sign: the state with a release or hold that is not signed yet.
 
 #[cfg(test)]
 mod tests {

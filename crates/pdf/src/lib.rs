@@ -3,7 +3,7 @@
 //! the same bytes.
 //!
 //! Names can have Latin, Greek, Cyrillic and Vietnamese letters (see `fonts`). A card with other letters is refused,
-//! and the error lists them. Nobody therefore gets a card with a misspelt name. Codes are drawn as filled squares.
+//! and the error lists them. No card therefore has a misspelt name. Codes are drawn as filled squares.
 
 mod fonts;
 mod guide;

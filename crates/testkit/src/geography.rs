@@ -209,7 +209,7 @@ fn pools(satellites: u64) -> Vec<&'static str> {
     pools
 }
 
-/// In one satellite of 22 nobody comes. Most are small, a few are large.
+/// In one satellite of 22 no voter comes. Most are small, a few are large.
 fn satellite_size(random: &mut Random) -> u64 {
     match random.below(22) {
         0 => 0,

@@ -1,4 +1,4 @@
-//! Gives a generated night invented candidates, so that nobody sees made-up results under the names of real people.
+//! Gives a generated night invented candidates, so that made-up results never appear under the names of real people.
 
 use caucus::{Cell, GroupId, Rules, Tie, Worksheet};
 

@@ -170,7 +170,7 @@ mod tests {
         for size in 1..=20 {
             tree.size.set(size);
             assert!(tree.get(SHORT).await >= size);
-            // If nothing has changed, nothing is computed, and nobody waits.
+            // If nothing has changed, nothing is computed, and no caller waits.
             assert!(tree.get(SHORT).await >= size);
         }
         assert_eq!(tree.computations.get(), 20);

@@ -23,7 +23,7 @@ use crate::front::response;
 use crate::headquarters::http::scans::{self, ReleasedScan};
 use crate::{Core, ReadPriority};
 
-/// The largest number of units in one response, unless `standing` is given. No county has more units, and nobody reads
+/// The largest number of units in one response, unless `standing` is given. No county has more units, and no user reads
 /// through a longer list.
 const MAX_LISTED: usize = 200;
 

@@ -52,7 +52,7 @@ pub(crate) struct Observations {
     pub(crate) uncommitted: Backlog,
     /// Log entries that wait for this node's disk.
     pub(crate) unflushed: Backlog,
-    /// Since when units are under review although nobody at headquarters works on any of them.
+    /// Since when units are under review although no volunteer at headquarters works on any of them.
     unreviewed_since: Option<Duration>,
     /// Whether files that the next start needs were deleted.
     pub(crate) has_deleted_files: bool,

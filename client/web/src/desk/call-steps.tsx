@@ -127,7 +127,7 @@ function ReadBackPart({ rules, part, cells }: { rules: Rules; part: Rules; cells
   );
 }
 
-/** The end of a call whose figures need another operator's signature. Nobody waits for that. */
+/** The end of a call whose figures need another operator's signature. The caller does not wait for that. */
 export function Done({
   current: { item, does, told },
   isSecond,

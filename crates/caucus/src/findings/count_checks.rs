@@ -35,7 +35,7 @@ pub(super) fn plain_vote_findings(
         findings.push(Finding::new(FindingCode::AboveRoster, cells(), detail));
     }
     let precinct_columns = rules.form().room();
-    // A sheet without numbers of the room cannot show that nobody came.
+    // A sheet without numbers of the room cannot show that no voter came.
     if votes == 0 && (precinct_columns.is_empty() || !worksheet.is_zero()) {
         let people = precinct_columns.iter().map(|column| {
             let number = worksheet.number(column.id, None);

@@ -18,7 +18,7 @@ pub(crate) enum Outcome {
     WholeRoom,
     /// No group is viable.
     Nobody,
-    /// Nobody came.
+    /// No voter came.
     Nothing,
     /// Every group's certain delegates. Of the `tied` groups, `winners` get one more.
     Split {

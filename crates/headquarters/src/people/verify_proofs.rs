@@ -77,7 +77,7 @@ impl<T: Tables> Rows<'_, T> {
         self.open_session(&person, login)
     }
 
-    /// The answer to a sign-in that came before or is too old, so that nobody can use a copy of it. The limit on its
+    /// The answer to a sign-in that came before or is too old, so that a copy of it is useless. The limit on its
     /// age also limits how long sign-ins must be stored.
     fn replay_answer(
         &self,

@@ -55,7 +55,7 @@ pub struct Item {
     /// The items of all sheets in its picture; empty if the picture shows one sheet.
     #[serde(default)]
     pub sheets: Vec<ItemId>,
-    /// The call in which the chair is asked about it. Nobody else takes the item until that call has ended.
+    /// The call in which the chair is asked about it. No other volunteer takes the item until that call has ended.
     #[serde(default)]
     pub waits_for: Option<ItemId>,
     /// The chair's answers about illegible figures.

@@ -264,7 +264,7 @@ fn superseded_hash(note: &str) -> Option<String> {
 }
 
 /// What was typed for an item, as far as this person may see it. The next person continues a call where it stopped, but
-/// nobody sees a sheet that another person has finished, because both must enter it independently. The chair's answers
+/// no operator sees a sheet that another person has finished, because both must enter it independently. The chair's answers
 /// are filled in.
 fn visible_cells(item: &Item, person: PersonNumber) -> Option<TypedCells> {
     let is_call = matches!(item.content, ItemContent::Call { .. });

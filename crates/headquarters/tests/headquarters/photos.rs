@@ -1,4 +1,4 @@
-//! Photographs: each becomes one item, two people read it independently, and nobody guesses illegible
+//! Photographs: each becomes one item, two people read it independently, and no operator guesses illegible
 //! figures.
 
 use headquarters::{
@@ -69,7 +69,7 @@ fn a_photograph_that_is_sent_again_is_the_same_item() {
     assert_eq!(room.view().queues().unwrap()[1].waiting, 1);
 }
 
-/// The precinct of a mail is a guess. If a report was signed for the wrong precinct, nobody is asked to sign
+/// The precinct of a mail is a guess. If a report was signed for the wrong precinct, no operator is asked to sign
 /// it too.
 #[test]
 fn reading_for_another_precinct_is_discarded() {

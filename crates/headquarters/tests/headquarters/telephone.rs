@@ -1,4 +1,4 @@
-//! Calls whose figures two people take down one after the other. Nobody waits for a listener, and no typed text is
+//! Calls whose figures two people take down one after the other. No chair waits for a listener, and no typed text is
 //! lost.
 
 use std::collections::BTreeMap;
@@ -53,7 +53,7 @@ fn answers(room: &mut Room, person: u32, place: usize) -> ItemView {
     room.item(person).unwrap()
 }
 
-/// Every operator is on a call when the figures have been read back, so nobody is free to listen.
+/// Every operator is on a call when the figures have been read back, so none is free to listen.
 #[test]
 fn twelve_operators_on_calls_never_wait_for_each_other() {
     let mut room = operators(12);
@@ -121,7 +121,7 @@ fn a_difference_is_shown_to_both_once_both_have_finished() {
     assert_eq!(difference.own.as_deref(), Some("51"));
     assert_eq!(difference.other.as_deref(), Some("15"));
     assert_eq!(difference.by, "Person 1");
-    // The chair repeats 51. The first operator has to sign that, and nobody calls a third time.
+    // The chair repeats 51. The first operator has to sign that, and there is no third call.
     room.act(2, put_back(call));
     assert_eq!(room.next(2, Queue::Calls), None);
     assert_eq!(room.next(3, Queue::Calls), None);

@@ -58,7 +58,7 @@ pub fn chairs(
     read_chairs(table, columns, roster, clock).map(|reading| reading.chairs)
 }
 
-/// Reads every row. Several rows for one precinct are several people. A row without a number means that nobody can be
+/// Reads every row. Several rows for one precinct are several people. A row without a number means that no chair can be
 /// called. Rows of totals, headings and notes are skipped.
 pub fn read_chairs(
     table: &Table,

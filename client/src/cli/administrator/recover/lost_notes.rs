@@ -40,7 +40,7 @@ pub(super) struct ParsedNote {
     pub(super) index: Option<u64>,
     /// Whether it came after the copy from which a recovery continued its log.
     pub(super) follows_recovered: bool,
-    /// Whether a lost leaf that nobody has handed in may have come before it.
+    /// Whether a lost leaf that was not handed in may have come before it.
     pub(super) follows_gap: bool,
 }
 

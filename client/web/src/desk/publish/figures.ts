@@ -40,7 +40,7 @@ function useCertified(text: string | null): Totals | null {
   return found?.text === text ? found.totals : null;
 }
 
-/** The totals at an address. Null until a node has answered for this very address, so that nobody signs other figures. */
+/** The totals at an address. Null until a node has answered for this address, so that no publisher signs other figures. */
 export function useTotalsAt(address: string | null, version: unknown = null): Totals | null {
   const look = async (address: string) => ({ address, totals: await get<Totals>(address, "no-cache") });
   const found = useRead(() => (address === null ? null : look(address)), [address, version]);

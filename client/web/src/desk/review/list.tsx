@@ -61,7 +61,7 @@ async function listed({
   return { reviews: all.sort((one, other) => rank(one) - rank(other)), isRanked };
 }
 
-/** Takes the first review of the list that nobody else has taken meanwhile. */
+/** Takes the first review of the list that no other reviewer has taken meanwhile. */
 export async function nextReview(desk: Desk, does: Does): Promise<Desk | null> {
   const free = desk.given == null ? (await listed(desk).catch(() => ({ reviews: [] }))).reviews.filter(isFree) : [];
   for (const { unit } of free.slice(0, 5)) {

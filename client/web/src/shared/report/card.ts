@@ -115,7 +115,7 @@ export function readTyped(text: string): Typed | BadCard {
 const SPOKEN = 18;
 
 /**
- * Whether a text is the secret key of a card, or a part of one. Nobody may be told such a key, and no page may send it.
+ * Whether a text is the secret key of a card, or a part of one. A chair must keep it secret, and no page may send it.
  * Two matching groups are enough, and one misheard group does not hide the others.
  */
 export function isCardKey(text: string): boolean {
