@@ -35,7 +35,7 @@ async function fetchBundle() {
   const address = addressOf(find("node").value.trim());
   find("opened").textContent = `Asking ${address.host} \u2026`;
   fetched = await tally.bundleFrom(address.href, get);
-  find("opened").textContent = `${fetched.length} files were taken from ${address.host}. What they are worth the fingerprint tells.`;
+  find("opened").textContent = `${fetched.length} files were taken from ${address.host}. The fingerprint shows whether they are genuine.`;
 }
 
 function row(result, sentence) {
@@ -93,7 +93,7 @@ async function check() {
   const result = find("result");
   result.replaceChildren(made("h2", "", "What was checked"), made("p", `verdict ${mark}`, summary), made("ul", "", ...rows));
   if (report !== null) {
-    const later = "Whether this is still what stands for the unit only the log itself can tell.";
+    const later = "Only the log can tell whether a later report has replaced this one.";
     result.append(made("p", "soft", later), made("pre", "", report));
   }
   result.hidden = false;
@@ -109,3 +109,23 @@ find("fetch").addEventListener("click", () => fetchBundle().catch((error) => {
   find("opened").textContent = `The bundle could not be taken from that node: ${error.message}. `
     + "Open the node's address in this browser once and see whether it answers, or choose the bundle's files instead.";
 }));
+
+/** Checks the receipt that ops/site has put into the page. With `change`, its first figure of votes is one higher. */
+function checkSample(change) {
+  const sample = JSON.parse(find("sample").textContent);
+  const raise = (note) => note.replace(/^(cell votes \S+ )(\d+)$/m, (_, cell, votes) => cell + (Number(votes) + 1));
+  fetched = sample.bundle.map((file) => Uint8Array.from(atob(file), (letter) => letter.charCodeAt(0)));
+  find("bundle").value = find("file").value = "";
+  find("opened").textContent = "The sample's bundle is loaded.";
+  find("fingerprint").value = sample.fingerprint;
+  find("text").value = change ? sample.receipt.replace(/^(extra )(.*)$/m, (_, word, note) => word + btoa(raise(atob(note)))) : sample.receipt;
+  find("difference").textContent = change ? "The first candidate now has one more vote than the chair signed." : "";
+  find("try").after(find("result"));
+  return check().then(() => find("try").scrollIntoView());
+}
+
+if (find("sample") !== null) {
+  find("genuine").addEventListener("click", () => checkSample(false));
+  find("changed").addEventListener("click", () => checkSample(true));
+  if (location.hash === "#genuine") checkSample(false);
+}
