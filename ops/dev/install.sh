@@ -15,6 +15,8 @@
 #   test       those, and the servers and tools that the other tiers need
 #   ops        those, and the tools for the package, the container image and booted machines
 #   package    the tools that build the Debian package
+#   image      those that build the container images
+#   release, try   those of `ops/release`
 #   lint       the tools of ./ops/lint
 #   download   curl, unzip and zstd, for prebuilt programs
 #   bench, cache, firefox   the group `build`, with etcd and Valgrind, with nginx and wrk, or with Firefox
@@ -37,6 +39,9 @@ declare -A groups=(
     [watch]="Prometheus"
     [download]="curl unzip zstd"
     [package]="dpkg-shlibdeps help2man python3"
+    [image]="buildah mmdebstrap"
+    [release]="git python3 skopeo"
+    [try]="node npm Chromium ip script skopeo socat"
     [browser]="Poppler Chromium? chromium-headless-shell? nginx?"
     [lint]="node npm curl unzip zstd git shellcheck venv"
     [bench]="c++ libclang etcd valgrind"
@@ -47,13 +52,13 @@ declare -A groups=(
 groups[first]="${groups[build]} ${groups[pages]} ${groups[download]} ${groups[python]} Poppler Chromium?
     chromium-headless-shell? ip? libheif?"
 groups[test]="${groups[first]} venv xz nginx? Dovecot? faketime? HAProxy? Prometheus? systemd?"
-groups[ops]="${groups[test]} ${groups[package]} buildah lintian mmdebstrap systemd-nspawn"
+groups[ops]="${groups[test]} ${groups[package]} ${groups[image]} ${groups[try]} bindfs docker-registry lintian systemd-nspawn"
 
 # Debian's packages of each tool whose name differs.
 declare -A packages=(
     [c++]=build-essential [Chromium]=chromium [Dovecot]=dovecot-imapd [dpkg-shlibdeps]=dpkg-dev [etcd]=etcd-server
     [Firefox]=firefox-esr [HAProxy]=haproxy [ip]=iproute2 [libclang]=libclang-dev [nginx]=nginx-light [node]=nodejs
-    [Poppler]=poppler-utils [systemd-nspawn]=systemd-container [venv]=python3-venv [xz]=xz-utils
+    [Poppler]=poppler-utils [script]=bsdutils [systemd-nspawn]=systemd-container [venv]=python3-venv [xz]=xz-utils
     [libheif]="libheif-examples libheif-plugin-libde265 libheif-plugin-x265"
     [mmdebstrap]="mmdebstrap debian-archive-keyring"
     [Prometheus]="prometheus prometheus-alertmanager"

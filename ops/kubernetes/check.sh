@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the files for containers. Compose parses its file. A real API server accepts both overlays with Kubernetes'
+# Checks the files for Kubernetes. A real API server accepts both overlays with Kubernetes'
 # strictest rules for pods. The real controllers show that a new image alone restarts no node, that a drain waits for a
 # node that is not ready, and that the pages are served without a ready node. No pod is run.
 #
@@ -11,19 +11,16 @@ say() { printf '%s\n' "$*" >&2; }
 
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/tally/kubernetes
 PATH=$tools/bin:$PATH
-needed=(kubectl kube-apiserver kube-controller-manager etcd docker-compose)
+needed=(kubectl kube-apiserver kube-controller-manager etcd)
 if [ "$(command -v "${needed[@]}" | wc -l)" -lt ${#needed[@]} ]; then
     if ! command -v micromamba >/dev/null; then
-        say "skipped: Kubernetes and compose # needs ${needed[*]}; install them, or micromamba"
+        say "skipped: Kubernetes # needs ${needed[*]}; install them, or micromamba"
         if [ -n "${TALLY_STRICT:-}" ]; then exit 69; else exit 77; fi
     fi
     say "installing Kubernetes' programs in $tools"
     micromamba create --yes --quiet --prefix "$tools" --channel conda-forge \
-        kubernetes-server kubernetes-client etcd docker-compose >&2
+        kubernetes-server kubernetes-client etcd >&2
 fi
-
-TALLY_IMAGE=tally docker-compose --file ../container/compose.yaml config --quiet
-say "compose.yaml: valid"
 
 work=$(mktemp -d)
 started=()

@@ -37,19 +37,14 @@ fn unpack(archive: &Path, folder: &Path) -> PathBuf {
         run("tar", &[words.as_slice(), &rest].concat());
     };
     untar(archive, &layout);
-    let blob = |descriptor: &serde_json::Value| {
-        let digest = descriptor["digest"].as_str().unwrap();
-        layout.join("blobs").join(digest.replace(':', "/"))
+    let read = |name: &str| -> serde_json::Value {
+        serde_json::from_slice(&std::fs::read(layout.join(name)).unwrap()).unwrap()
     };
-    let read = |path: PathBuf| -> serde_json::Value {
-        serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap()
-    };
-    let index = read(layout.join("index.json"));
-    let manifest = read(blob(&index["manifests"][0]));
-    let config = read(blob(&manifest["config"]));
+    let manifest = &read("manifest.json")[0];
+    let config = read(manifest["Config"].as_str().unwrap());
     assert_eq!(config["config"]["User"], "65532:65532");
-    for layer in manifest["layers"].as_array().unwrap() {
-        untar(&blob(layer), &root);
+    for layer in manifest["Layers"].as_array().unwrap() {
+        untar(&layout.join(layer.as_str().unwrap()), &root);
     }
     root
 }

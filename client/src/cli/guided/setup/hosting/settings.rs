@@ -18,6 +18,9 @@ pub(in crate::cli::guided::setup) const HOSTING_FILE: &str = "hosting.toml";
 /// The copy of the Debian package in the election's folder.
 pub(super) const PACKAGE: &str = "tally.deb";
 
+/// Where the organiser's image has the package from which it was made.
+const IMAGE_PACKAGE: &str = "/usr/share/tally/tally.deb";
+
 /// The service that gets the alerts by default. It needs no account.
 pub(super) const NTFY_URL: &str = "https://ntfy.sh/";
 
@@ -157,7 +160,9 @@ impl Package {
                 it
             }
         });
-        match file_option.or_else(|| local_package.as_deref().map(Path::new)) {
+        let in_image =
+            Some(IMAGE_PACKAGE).filter(|it| Path::new(it).is_file() && !folder.has(PACKAGE));
+        match file_option.or_else(|| local_package.as_deref().or(in_image).map(Path::new)) {
             Some(file) => {
                 let package = Self::read(file)?;
                 output.say(&format!(
