@@ -13,7 +13,7 @@ use crate::program;
 use crate::reason::{NIGHTLY, OPS};
 
 /// The names that `run_step` of `./ops/test` knows, each with the mode that it needs.
-const STEPS: [(&str, Option<&str>); 11] = [
+const STEPS: [(&str, Option<&str>); 12] = [
     ("verifier", None),
     ("rules", None),
     ("examples", None),
@@ -21,6 +21,7 @@ const STEPS: [(&str, Option<&str>); 11] = [
     ("rocksdb-cache", None),
     ("cargo-install", Some(OPS)),
     ("kubernetes", Some(OPS)),
+    ("release", Some(OPS)),
     ("elections", Some(OPS)),
     ("alert", Some(OPS)),
     ("fuzzing", Some(NIGHTLY)),
