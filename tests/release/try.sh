@@ -33,3 +33,19 @@ package=$(noted 'sudo apt-get install' | sed 's,.* \./,/download/,')
 install="dpkg --purge tally >/dev/null 2>&1 && dpkg --install $package && /sbin/runuser -u organiser -- bash -c \"$(noted 'cd ~')\""
 node "$here/first-receipt.mjs" "the package" \
     "${start% *} --user root -v ${PWD@Q}:/download -e PATH=/usr/sbin:/usr/bin:/sbin:/bin ${start##* } bash -c ${install@Q}"
+
+# Without a network, setup must make the cards, find the package, and look for the machines.
+read -r -d '' setup <<'END' || true
+printf 'County,Precinct\nAlder,Library\n' >list.csv
+(umask 077 && mkdir typed && cd typed && echo 'correct horse battery' | tee ana ben cleo machines)
+tally election setup list.csv --yes --passphrases typed --night vote --candidate Ash --candidate Elm --election poll \
+    --time-zone America/Chicago --opens '2040-01-31 7:00 PM' --pages one.invalid --second-pages two.invalid \
+    --machines n1.invalid,n2.invalid,n3.invalid --holder Ana --holder Ben --holder Cleo --ssh-user admin
+ls live/print
+ssh -V
+END
+said=$(docker run --rm --network none "${start##* }" bash -c "$setup" 2>&1 </dev/null)
+for text in cards-chairs.pdf /usr/share/tally/tally.deb 'n1.invalid leads nowhere' OpenSSH; do
+    if [[ $said != *"$text"* ]]; then printf 'setup in the image does not say "%s":\n%s\n' "$text" "$said" >&2 && exit 1; fi
+done
+printf 'setup in the image makes the cards, and has the package and ssh\n'
