@@ -39,17 +39,8 @@ async fn every_panel_has_data_and_every_figure_is_true() {
         "--pages http://{readers} --second-pages https://{second} --readers http://{readers}"
     );
     let canary = night.run_canary_for(&format!("--every 5 {sites}"));
-    let backups = ports::reserve(1).unwrap()[0];
-    let keep = night
-        .cluster
-        .tally()
-        .line(&format!("backup keep --metrics {backups} --to"));
-    let keep = keep.word(night.path("backups")).into_command();
-    let _keep = NodeProcess::spawn(keep.into(), &night.path("backups.log")).unwrap();
     let watching = watch(&night).await;
-    watching
-        .list("backups.yml", &[("backups".to_owned(), backups)])
-        .unwrap();
+    let _keep = keep_backups(&night, &watching);
     for index in 0..night.generated.reports.len() {
         night.send(index, |_| {}).await;
     }
@@ -103,6 +94,19 @@ async fn every_panel_has_data_and_every_figure_is_true() {
         night.cluster.kill(node).await.unwrap();
     }
     expect("no node", &healthy.map(|(title, _)| (title, "No data red"))).await;
+}
+
+fn keep_backups(night: &CanaryNight, watching: &Watching) -> NodeProcess {
+    let backups = ports::reserve(1).unwrap()[0];
+    let keep = night
+        .cluster
+        .tally()
+        .line(&format!("backup keep --metrics {backups} --to"));
+    let keep = keep.word(night.path("backups")).into_command();
+    watching
+        .list("backups.yml", &[("backups".to_owned(), backups)])
+        .unwrap();
+    NodeProcess::spawn(keep.into(), &night.path("backups.log")).unwrap()
 }
 
 /// The generated night has some wrong sums.

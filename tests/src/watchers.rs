@@ -93,7 +93,7 @@ impl Watchers {
     }
 
     fn start_canary(&mut self, node: u64) -> anyhow::Result<()> {
-        let Some(page) = self.pages.get(&node) else {
+        let (Some(page), Some(machine)) = (self.pages.get(&node), self.machines.get(&node)) else {
             return Ok(());
         };
         // Prometheus watches its own folder for changes.
@@ -101,10 +101,7 @@ impl Watchers {
         let mut canary = Command::new(beside_this_program("tally")?);
         canary
             .envs(self.variables.clone())
-            .env(
-                "TALLY_PROMETHEUS",
-                self.machines[&node].address().to_string(),
-            )
+            .env("TALLY_PROMETHEUS", machine.address().to_string())
             .env("TALLY_STATE", &state);
         canary.args(["canary", &format!("--metrics={page}")]);
         self.canaries.insert(

@@ -162,7 +162,7 @@ impl Watching {
             .map(|(name, address)| json!({ "targets": [address], "labels": { "instance": name } }));
         Ok(fs::write(
             self.folder.join(file),
-            Value::from_iter(targets).to_string(),
+            targets.collect::<Value>().to_string(),
         )?)
     }
 

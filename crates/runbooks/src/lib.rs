@@ -37,6 +37,7 @@ pub fn address(name: &str, node: Option<&str>) -> String {
 }
 
 /// Answers `GET /runbooks/{name}`. The name is that of a runbook or of an alert.
+#[expect(clippy::unused_async, reason = "axum takes only async handlers")]
 pub async fn serve(Path(name): Path<String>, RawQuery(query): RawQuery) -> Response {
     if name == "style.css" {
         return ([(header::CONTENT_TYPE, "text/css")], STYLE).into_response();

@@ -213,7 +213,7 @@ async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
         sleep(PROMISED).await;
     } else {
         let message = night.hears(alerts, began).await?;
-        delay = message.at - began;
+        delay = message.at.saturating_sub(began);
         let runbook = https_client()?
             .get(&message.link)
             .send()
@@ -231,9 +231,8 @@ async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
     );
     let mut heard = night.watchers.phone()?.heard();
     heard.retain(|it| it.alert != "Watchdog" && it.at > began);
-    let is_false = |it: &&Notification| match case.fault {
-        Fault::None => true,
-        _ => has_receipt && it.firing && OUTAGE.contains(&it.alert),
+    let is_false = |it: &&Notification| {
+        matches!(case.fault, Fault::None) || has_receipt && it.firing && OUTAGE.contains(&it.alert)
     };
     let false_alarm = heard.iter().find(is_false);
     ensure!(false_alarm.is_none(), "{false_alarm:?}");

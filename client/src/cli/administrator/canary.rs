@@ -274,7 +274,7 @@ impl Reporter<'_> {
         let mut header = chair::header(election, &mut SystemRandom, self.clock.unix());
         let previous = current
             .as_ref()
-            .map_or(election.genesis().as_bytes(), |it| it.hash.as_bytes());
+            .map_or_else(|| election.genesis().as_bytes(), |it| it.hash.as_bytes());
         header.id = SubmissionId::from_bytes(previous.first_chunk().copied().unwrap_or_default());
         let seq = current.as_ref().map_or(1, |it| it.seq.saturating_add(1));
         let report = chair::Report {

@@ -254,7 +254,7 @@ fn unreachable_panel(
             "the cause is not known yet".to_owned()
         }
         Trouble::TimedOut => "the node is frozen, or its machine is off or cut off".to_owned(),
-        _ => plain_cause(&error),
+        Trouble::Unreachable(_) | Trouble::Unavailable(_) | Trouble::Busy(_) => plain_cause(&error),
     };
     let message = format!("{name} does not respond: {cause}");
     diagnosis.add_for_node(Some(&name), "TallyNodeDown", &message);
