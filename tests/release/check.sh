@@ -26,7 +26,8 @@ git clone --quiet --no-tags "$root" "$work/clone"
 git -C "$work/clone" checkout --quiet --detach "$(<"$1/commit")"
 version=$(sed -n '1s/^# Tally //p' "$files/NOTES.md")
 echo '{}' >"$work/attestation.json"
-export GITHUB=$work/github PATH=$root/tests/release:$PATH CONTAINERS_REGISTRIES_CONF=$work/home/.config/containers/registries.conf
+# skopeo looks for its settings in the home folder.
+export RUSTUP_HOME=${RUSTUP_HOME:-$HOME/.rustup} HOME=$work/home GITHUB=$work/github PATH=$root/tests/release:$PATH
 
 publish() { "$work/clone/ops/release" publish --out "${files%/files}" --registry 127.0.0.1:5000 --attestation "$work/attestation.json" --tag "$1"; }
 refuses() {
