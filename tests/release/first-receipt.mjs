@@ -73,4 +73,5 @@ try {
   if (terminal.exitCode === null) terminal.stdin.write("\x03");
   await ended;
 }
-assert.match(printed, /the nodes have stopped/);
+assert.match(printed, /the nodes have stopped; the rehearsal is deleted with its container/);
+assert.doesNotMatch(printed, /are kept/);

@@ -122,7 +122,12 @@ impl Rehearse {
         block_on(async {
             let stopped = stop_signal()?;
             let proxy = Proxy::open(rehearsal.settings.ports, lan, self.listen).await?;
-            let mut nodes = Nodes::start(&program, &rehearsal, command.clone())?;
+            let afterwards = if welcome::is_temporary(&rehearsal, &proxy) {
+                "the rehearsal is deleted with its container".to_owned()
+            } else {
+                format!("continue with `{command}`")
+            };
+            let mut nodes = Nodes::start(&program, &rehearsal, command)?;
             let outcome = tokio::select! {
                 // Ctrl-C reaches the nodes too. Their end is then no fault.
                 biased;
@@ -132,9 +137,7 @@ impl Rehearse {
             };
             nodes.stop().await;
             if outcome.is_ok() {
-                output.say(&format!(
-                    "the nodes have stopped; continue with `{command}`"
-                ));
+                output.say(&format!("the nodes have stopped; {afterwards}"));
             }
             outcome
         })

@@ -109,8 +109,15 @@ pub(super) fn show(
             Mode::ByHand => welcome.text(rehearsal, proxy),
             Mode::Drill { .. } => welcome.drill_text(rehearsal),
         };
-        text + &embargo_text(rehearsal).unwrap_or_default()
+        let warning =
+            is_temporary(rehearsal, proxy).then_some(include_str!("welcome-container.txt"));
+        text + warning.unwrap_or_default() + &embargo_text(rehearsal).unwrap_or_default()
     })
+}
+
+/// Whether the rehearsal's folder is deleted with its container.
+pub(super) fn is_temporary(rehearsal: &Rehearsal, proxy: &Proxy) -> bool {
+    proxy.is_in_container() && !rehearsal.folder.is_mounted()
 }
 
 fn embargo_text(rehearsal: &Rehearsal) -> Option<String> {
@@ -217,6 +224,11 @@ impl Welcome {
             folder = folder,
             embargo = embargo,
             afterwards = afterwards,
+            kept = if is_temporary(rehearsal, proxy) {
+                ""
+            } else {
+                " All reports are kept."
+            },
         )
     }
 }
