@@ -78,7 +78,9 @@ async function check() {
     }
     const receipt = await receiptOf(await given(), election);
     const result = tally.verify(receipt, election);
-    rows.push(...result.checks.map((one) => row(one.result, one.sentence)), ...result.ignored.map((line) => row("not_checked", line)));
+    // A tick beside forged figures would look like approval.
+    const shown = result.checks.filter((one) => result.verdict.kind !== "invalid" || one.result !== "passed");
+    rows.push(...shown.map((one) => row(one.result, one.sentence)), ...result.ignored.map((line) => row("not_checked", line)));
     summary = result.summary;
     report = result.leaf?.text ?? null;
     const kind = result.verdict.kind;
@@ -98,6 +100,7 @@ async function check() {
   }
   result.hidden = false;
   result.scrollIntoView({ block: "start" });
+  return mark;
 }
 
 find("check").addEventListener("click", check);
@@ -111,7 +114,7 @@ find("fetch").addEventListener("click", () => fetchBundle().catch((error) => {
 }));
 
 /** Checks the receipt that ops/site has put into the page. With `change`, its first figure of votes is one higher. */
-function checkSample(change) {
+async function checkSample(change) {
   const sample = JSON.parse(find("sample").textContent);
   const raise = (note) => note.replace(/^(cell votes \S+ )(\d+)$/m, (_, cell, votes) => cell + (Number(votes) + 1));
   fetched = sample.bundle.map((file) => Uint8Array.from(atob(file), (letter) => letter.charCodeAt(0)));
@@ -119,9 +122,11 @@ function checkSample(change) {
   find("opened").textContent = "The sample's bundle is loaded.";
   find("fingerprint").value = sample.fingerprint;
   find("text").value = change ? sample.receipt.replace(/^(extra )(.*)$/m, (_, word, note) => word + btoa(raise(atob(note)))) : sample.receipt;
-  find("difference").textContent = change ? "The first candidate now has one more vote than the chair signed." : "";
   find("try").after(find("result"));
-  return check().then(() => find("try").scrollIntoView());
+  const isGenuine = (await check()) === "passed";
+  find("difference").textContent = (change ? "The first candidate now has one more vote. " : "")
+    + (isGenuine ? "Genuine: the party's machines recorded exactly these figures." : "Refused: this is no receipt for these figures.");
+  find("try").scrollIntoView();
 }
 
 if (find("sample") !== null) {

@@ -54,9 +54,12 @@ test("one click verifies a receipt, and a changed vote is refused, also from a f
     const page = await follow("Verify a chair's receipt", front);
     await page.locator(".verdict.passed", { hasText: "RECORDED" }).waitFor();
     const genuine = await page.locator("#result pre").innerText();
+    await page.getByText("Genuine:").waitFor();
     await picture(page, "site-genuine");
     await page.getByRole("button", { name: "Change one vote" }).click();
     await page.locator(".verdict.failed").waitFor();
+    await page.getByText("Refused:").waitFor();
+    assert.doesNotMatch((await page.locator("li.passed").allInnerTexts()).join(), /Votes/);
     await picture(page, "site-changed");
     await page.getByRole("button", { name: "Verify the receipt" }).click();
     await page.locator(".verdict.passed").waitFor();
@@ -84,6 +87,8 @@ test("the results, the story and the manual open, and no request leaves the path
 test("the results page says why it does not open from a file", MDBOOK, async () => {
   const page = await follow("See the results", pathToFileURL(join(site, "index.html")).href);
   await page.getByText("put its folder on a web server").waitFor();
+  await page.goBack();
+  await page.getByText("You have opened this page as a file.").waitFor();
 });
 
 test("the archive knows the statement's code, and whether it is current", MDBOOK, async () => {
