@@ -42,9 +42,11 @@ def run(program, *arguments):
 
 def use_generated_client():
     output = run("openapi-python-client", "generate", "--path", "openapi.json", "--meta", "none")
-    # This generator cannot send plain text or receive images, and says so. It must leave out nothing else.
-    # It also leaves out the route for findings, which takes only a signed text.
-    assert output.count("WARNING") == output.count("Unsupported content") == 3 and "Unable" not in output, output
+    # This generator cannot send plain text or receive images and PDFs, and says so. So it leaves out the route for
+    # findings, which takes only a signed text. It must leave out nothing else.
+    routes = ["/v1/headquarters/findings", "/v1/headquarters/statement", "/v1/scans/{image}", "/v1/submissions"]
+    assert [line.split()[3] for line in output.splitlines() if "WARNING" in line] == routes, output
+    assert output.count("Unsupported content") == len(routes) and "Unable" not in output, output
     sys.path.insert(0, str(FOLDER))
     from tally_client import AuthenticatedClient, models
     from tally_client.api.default import (
