@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::verdict::Verdict;
+use crate::verdict::{State, Verdict};
 
 /// The verdict, with the details behind it.
 #[derive(Debug, Serialize)]
@@ -22,15 +22,6 @@ pub struct Health {
     pub(crate) headquarters: Vec<Row>,
     #[serde(skip)]
     pub(crate) charts: ChartData,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum State {
-    Good,
-    NotChecked,
-    Warning,
-    Failed,
 }
 
 #[derive(Debug, Serialize)]
@@ -84,15 +75,6 @@ pub(crate) struct ChartMinute {
 impl State {
     pub(crate) const fn badge(self, label: &'static str) -> Badge {
         Badge { state: self, label }
-    }
-
-    pub(crate) const fn mark(self) -> &'static str {
-        match self {
-            Self::Good => "✓",
-            Self::NotChecked => "?",
-            Self::Warning => "!",
-            Self::Failed => "✕",
-        }
     }
 }
 

@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 use std::fmt::Display;
 
-use crate::health::State;
 use crate::observation::{Comparison, Observation, SiteProbe};
-use crate::verdict::Verdict;
+use crate::verdict::{State, Verdict};
 
 pub(crate) fn encode(observation: &Observation, verdict: &Verdict) -> String {
     let (external, comparisons) = (&observation.external, &observation.comparisons);

@@ -2,12 +2,7 @@
 
 use std::fmt;
 
-use admin::members::View;
 use serde::Serialize;
-
-use crate::health::State;
-use crate::history::History;
-use crate::observation::Observation;
 
 pub(crate) const UNKNOWN_HEADLINE: &str = "It is not known whether chairs get receipts";
 
@@ -35,14 +30,27 @@ pub(crate) struct Problem {
     pub(crate) node: Option<String>,
 }
 
-impl Verdict {
-    /// Judges the nodes' answers alone.
-    pub fn of_nodes(view: &View) -> Self {
-        let nodes = view.nodes.clone();
-        let observation = Observation::of_nodes(View { nodes }, Vec::new());
-        crate::diagnosis::evaluate(&observation, &History::default()).verdict
-    }
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum State {
+    Good,
+    NotChecked,
+    Warning,
+    Failed,
+}
 
+impl State {
+    pub(crate) const fn mark(self) -> &'static str {
+        match self {
+            Self::Good => "✓",
+            Self::NotChecked => "?",
+            Self::Warning => "!",
+            Self::Failed => "✕",
+        }
+    }
+}
+
+impl Verdict {
     /// The faults that make the cluster unhealthy. Early warnings and problems around the nodes are not among them.
     pub fn faults(&self) -> Vec<String> {
         let faults = self.problems.iter().take(self.fault_count);

@@ -9,8 +9,6 @@ mod health;
 pub(super) mod monitoring;
 mod readiness;
 
-use std::path::Path;
-
 use ::health::Site;
 use admin::members::View;
 use admin::members::checkup::{self, Check, Verdict};
@@ -28,9 +26,8 @@ use serde_json::{Value, json};
 use super::status::{health_exit, not_checked_line, restartable_line};
 use super::{script_check, verdict};
 use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{
-    Outcome, Output, Wording, effect, files, installed_docs, warnings, without_nulls,
-};
+use crate::cli::shared::installed_docs::with_doc_paths;
+use crate::cli::shared::{Outcome, Output, Wording, effect, files, warnings, without_nulls};
 
 /// Check the cluster, explain how to fix problems, and say which node may be restarted now.
 #[derive(Debug, Args)]
@@ -259,39 +256,10 @@ fn remedy(check: &Check) -> Option<String> {
     check.remedy().map(|text| with_doc_paths(text, &program))
 }
 
-/// Replaces the paths of documents by those where the package has installed them, if this program is from the package.
-pub(crate) fn with_doc_paths(text: &str, program: &Path) -> String {
-    let Some(share_folder) = installed_docs::share_folder(program) else {
-        return text.to_owned();
-    };
-    let share_folder = share_folder.display();
-    text.replace("ops/runbooks/", &format!("{share_folder}/tally/runbooks/"))
-        .replace("docs/", &format!("{share_folder}/doc/tally/"))
-}
-
 /// Parses `https://report.example`, `report.example` or an address with its port.
 fn parse_page(text: &str) -> Result<NodeAddress, BadAddress> {
     NodeAddress::parse(text).or_else(|_| {
         let host = text.strip_prefix("https://").unwrap_or(text);
         NodeAddress::parse(&format!("{}:443", host.trim_end_matches('/')))
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn documents_are_named_by_where_they_lie_on_this_machine() {
-        let text = "ops/runbooks/TallyDiskFilling.md says what may go";
-        let prefix = tempfile::tempdir().unwrap();
-        let program = prefix.path().join("bin/tally");
-        assert_eq!(with_doc_paths(text, &program), text);
-        std::fs::create_dir_all(prefix.path().join("share/tally/runbooks")).unwrap();
-        let prefix = prefix.path().display();
-        assert_eq!(
-            with_doc_paths(text, &program),
-            format!("{prefix}/share/tally/runbooks/TallyDiskFilling.md says what may go")
-        );
-    }
 }

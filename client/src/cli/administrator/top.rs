@@ -7,10 +7,10 @@ use admin::members::View;
 use clap::Args;
 use serde_json::{Value, json};
 
-use super::doctor::with_doc_paths;
 use super::status::StatusReport;
 use super::watch_flags::WatchFlags;
 use crate::cli::shared::args::NetworkFlags;
+use crate::cli::shared::installed_docs::with_doc_paths;
 use crate::cli::shared::{Exit, Outcome, Output};
 
 /// Watch the night: whether chairs get receipts, the nodes, and each problem with its runbook.

@@ -7,9 +7,9 @@ use futures::future::OptionFuture;
 use health::{Comparisons, Monitor, Site, Targets, Verdict};
 use receipt::Fingerprint;
 
-use super::doctor::with_doc_paths;
 use super::log_monitor::LogMonitor;
 use super::script_check;
+use crate::cli::shared::installed_docs::with_doc_paths;
 use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, files};
 
 /// Asks the nodes. If `card_sites` is empty, the cards' addresses are those of the environment.

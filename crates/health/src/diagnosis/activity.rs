@@ -5,8 +5,9 @@ use proto::v1::node_activity::{Desks, Queue};
 use runbooks::limits;
 
 use super::{Diagnosis, Impact};
-use crate::health::{Badge, Row, State};
+use crate::health::{Badge, Row};
 use crate::observation::Observation;
+use crate::verdict::State;
 use crate::wording::{counted, duration_text};
 
 pub(super) fn refusals_row(observation: &Observation, diagnosis: &mut Diagnosis) -> Row {

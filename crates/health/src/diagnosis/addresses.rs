@@ -3,8 +3,9 @@
 use runbooks::limits;
 
 use super::{Diagnosis, Impact};
-use crate::health::{Badge, Row, State};
+use crate::health::{Badge, Row};
 use crate::observation::{ExternalChecks, MachineProbe, Observation, SiteProbe};
+use crate::verdict::State;
 use crate::wording::duration_text;
 
 const RUNBOOK: &str = "TallyAddressUnreachable";

@@ -8,12 +8,13 @@ mod services;
 #[cfg(test)]
 mod tests;
 
+use admin::members::View;
 use admin::members::health::awaits_init;
 
-use crate::health::{ChartData, Health, Progress, State};
+use crate::health::{ChartData, Health, Progress};
 use crate::history::{CHART_MINUTES, History};
 use crate::observation::Observation;
-use crate::verdict::{Problem, UNKNOWN_HEADLINE, Verdict};
+use crate::verdict::{Problem, State, UNKNOWN_HEADLINE, Verdict};
 use crate::wording;
 
 /// The problems so far, and the worst effect on chairs.
@@ -98,6 +99,15 @@ impl Diagnosis {
             ),
             Impact::LogLost => (failed, "The log has lost entries that had receipts"),
         }
+    }
+}
+
+impl Verdict {
+    /// Judges the nodes' answers alone.
+    pub fn of_nodes(view: &View) -> Self {
+        let nodes = view.nodes.clone();
+        let observation = Observation::of_nodes(View { nodes }, Vec::new());
+        evaluate(&observation, &History::default()).verdict
     }
 }
 

@@ -14,9 +14,10 @@ use proto::health::Cause;
 use proto::v1::NodeStatus;
 
 use super::{Diagnosis, Impact};
-use crate::health::{Badge, NodePanel, Row, State};
+use crate::health::{Badge, NodePanel, Row};
 use crate::history::History;
 use crate::observation::{NodeObservation, Observation};
+use crate::verdict::State;
 use crate::wording::{duration_text, plain_cause, time};
 
 /// Faults of a node that has lost the leader. Their sentences claim too much while other nodes record.

@@ -3,8 +3,9 @@
 use runbooks::limits;
 
 use super::{Diagnosis, Impact};
-use crate::health::{Badge, Row, State};
+use crate::health::{Badge, Row};
 use crate::observation::{BackupState, Comparison, Comparisons, ExternalChecks, Observation};
+use crate::verdict::State;
 use crate::wording::{counted, duration_text};
 
 /// A canary is overdue after this many seconds more than its usual pause.

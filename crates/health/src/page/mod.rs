@@ -7,11 +7,11 @@ use std::time::Duration;
 use caucus::with_commas;
 use maud::{DOCTYPE, Markup, html};
 
-use crate::health::{Badge, Health, NodePanel, Progress, Row, State};
+use crate::health::{Badge, Health, NodePanel, Progress, Row};
 use crate::text::{
     NO_FIGURE, PROGRESS_TITLE, QUEUES_TITLE, RECEIPTS_TITLE, SERVICES_TITLE, WAIT_TITLE,
 };
-use crate::verdict::{Problem, UNKNOWN_HEADLINE};
+use crate::verdict::{Problem, State, UNKNOWN_HEADLINE};
 
 /// An older poll is not shown. A poll takes up to ten seconds if names and machines do not answer.
 pub(crate) const MAX_AGE: Duration = Duration::from_secs(15);

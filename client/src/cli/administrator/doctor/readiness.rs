@@ -13,10 +13,11 @@ use note::{SignerKey, b64};
 use proto::v1::NodeStatus;
 
 use super::alerts::AlertFlags;
-use super::{Checkup, backups, checklist, health, with_doc_paths};
+use super::{Checkup, backups, checklist, health};
 use crate::cli::administrator::status::health_exit;
 use crate::cli::headquarters::desk_failure;
 use crate::cli::shared::args::NetworkFlags;
+use crate::cli::shared::installed_docs::with_doc_paths;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, Passphrases, warn};
 
 /// The most characters of evidence in one shared finding, so that four of them fit into a note.

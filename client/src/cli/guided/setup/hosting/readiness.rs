@@ -10,10 +10,11 @@ use super::Installer;
 use super::inspection::Inspection;
 use super::settings::NTFY_URL;
 use super::ssh::Ssh;
-use crate::cli::administrator::doctor::{checklist, with_doc_paths};
+use crate::cli::administrator::doctor::checklist;
 use crate::cli::block_on;
 use crate::cli::guided::setup::questions::{ask_or_parse, opening_time};
 use crate::cli::guided::step::Step;
+use crate::cli::shared::installed_docs::with_doc_paths;
 use crate::cli::shared::{Outcome, warn};
 
 /// The canary needs two reports, a minute apart.
