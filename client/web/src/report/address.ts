@@ -3,7 +3,7 @@
  * the previous question.
  */
 import { options } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 
 const MOVED = "tally:question";
 
@@ -32,7 +32,8 @@ export function go(address: string): void {
 /** The current address. `moved` is called when it changes. */
 export function useAddress(moved: () => void = () => undefined): string {
   const [address, setAddress] = useState(location.hash);
-  useEffect(() => {
+  // A plain effect runs some time after the page is drawn, and a tap can come before it.
+  useLayoutEffect(() => {
     let last = address;
     const change = (): void => {
       if (location.hash === last) return;
@@ -42,8 +43,6 @@ export function useAddress(moved: () => void = () => undefined): string {
       setAddress(last);
     };
     for (const event of ["hashchange", MOVED]) addEventListener(event, change);
-    // A tap can come after the page is drawn and before this effect runs.
-    change();
     return () => { for (const event of ["hashchange", MOVED]) removeEventListener(event, change); };
   }, []);
   return address;
