@@ -259,7 +259,7 @@ test("a first visit that meets an empty node or another election names the secon
   await hold(phone, "chair-other-election");
   // With public certificates, `tally` trusts both clusters.
   appendFileSync(night.path("night/ca.crt"), night.other.text("night/ca.crt"));
-  assert.match(night.tally("status", 5), /n1 at .* it serves another election/);
+  assert.match(night.tally("status", 5), /n1 does not respond: it serves another election/);
 });
 
 // A page that is opened with a card loads itself again, and so cancels the requests for its scripts.
