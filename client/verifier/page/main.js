@@ -57,6 +57,8 @@ async function receiptOf(bytes, election) {
 }
 
 async function check() {
+  // The sample's verdict must not stand above that of another receipt.
+  find("difference")?.replaceChildren();
   const rows = [];
   let summary;
   let mark = "failed";
@@ -116,7 +118,11 @@ find("fetch").addEventListener("click", () => fetchBundle().catch((error) => {
 /** Checks the receipt that ops/site has put into the page. With `change`, its first figure of votes is one higher. */
 async function checkSample(change) {
   const sample = JSON.parse(find("sample").textContent);
-  const raise = (note) => note.replace(/^(cell votes \S+ )(\d+)$/m, (_, cell, votes) => cell + (Number(votes) + 1));
+  let changed = "";
+  const raise = (note) => note.replace(/^(cell votes \S+ )(\d+)$/m, (_, cell, votes) => {
+    changed = `The first candidate now has ${Number(votes) + 1} votes, and not ${votes}. `;
+    return cell + (Number(votes) + 1);
+  });
   fetched = sample.bundle.map((file) => Uint8Array.from(atob(file), (letter) => letter.charCodeAt(0)));
   find("bundle").value = find("file").value = "";
   find("opened").textContent = "The sample's bundle is loaded.";
@@ -124,7 +130,7 @@ async function checkSample(change) {
   find("text").value = change ? sample.receipt.replace(/^(extra )(.*)$/m, (_, word, note) => word + btoa(raise(atob(note)))) : sample.receipt;
   find("try").after(find("result"));
   const isGenuine = (await check()) === "passed";
-  find("difference").textContent = (change ? "The first candidate now has one more vote. " : "")
+  find("difference").textContent = changed
     + (isGenuine ? "Genuine: the party's machines recorded exactly these figures." : "Refused: this is no receipt for these figures.");
   find("try").scrollIntoView();
 }

@@ -58,12 +58,16 @@ test("one click verifies a receipt, and a changed vote is refused, also from a f
     await picture(page, "site-genuine");
     await page.getByRole("button", { name: "Change one vote" }).click();
     await page.locator(".verdict.failed").waitFor();
-    await page.getByText("Refused:").waitFor();
+    await page.getByText("48 votes, and not 47. Refused:").waitFor();
     assert.doesNotMatch((await page.locator("li.passed").allInnerTexts()).join(), /Votes/);
     await picture(page, "site-changed");
     await page.getByRole("button", { name: "Verify the receipt" }).click();
     await page.locator(".verdict.passed").waitFor();
     assert.equal(await page.locator("#result pre").innerText(), genuine);
+    await page.locator("#text").fill("hello");
+    await page.getByRole("button", { name: "Make every check" }).click();
+    await page.locator(".verdict.failed").waitFor();
+    assert.equal(await page.getByText("Genuine:").count(), 0);
     assert.deepEqual(page.faults, []);
   }
 });
