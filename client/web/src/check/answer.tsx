@@ -13,7 +13,7 @@ import { ChangedNumbers, Events } from "../shared/story/events.tsx";
 import { type Fate, fateOf, isChange, type Story } from "../shared/story/fate.ts";
 import { label } from "../shared/words/labels.ts";
 import { count, day, time } from "../shared/words/language.ts";
-import { words } from "../shared/words/report/index.ts";
+import { rowsHeading } from "../shared/words/report/index.ts";
 import { storyWords } from "../shared/words/story.ts";
 import { Certified } from "./certification.tsx";
 import { ByContest } from "./contests.tsx";
@@ -341,7 +341,7 @@ function Groups({
       <table class={`numbers ${columns.length > 3 ? "many" : ""}`}>
         <thead>
           <tr>
-            <th scope="col">{part.contest === null ? say.group : words.choice}</th>
+            <th scope="col">{rowsHeading(part)}</th>
             {columns.map((column) => (
               <th key={column.id} scope="col">
                 {nameOf(column)}

@@ -6,7 +6,7 @@ import { askAnyNode } from "../shared/anywhere.ts";
 import type { Rules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
 import { label } from "../shared/words/labels.ts";
-import { words } from "../shared/words/report/index.ts";
+import { rowsHeading } from "../shared/words/report/index.ts";
 import { type Certification, fourDecimals, type GroupTotals, grouped, rowsOf, totalsIn } from "./certified.ts";
 import { ByContest } from "./contests.tsx";
 import { rulesAt } from "./election.ts";
@@ -100,10 +100,7 @@ function Table({ rows, rules, index }: { rows: readonly GroupTotals[]; rules: Ru
   const more = stands
     ? [say.certification.share, ...(lines.some((it) => it.national) ? [say.certification.delegates] : [])]
     : [];
-  const headings = [
-    rules.contest === null ? say.group : words.choice,
-    award === null ? name : say.certification.equivalents,
-  ];
+  const headings = [rowsHeading(rules), award === null ? name : say.certification.equivalents];
   return (
     <>
       <table class={stands && award !== null ? "numbers many" : "numbers"}>

@@ -67,10 +67,9 @@ export const en = {
     wrong_signer: ["Not valid", "The person who signed this report may not report for this precinct.", "Call headquarters."],
   } satisfies Record<Reason, Told> as Record<Reason, Told>,
 
-  group: "Group",
   people: "People present",
   columns: { first: "First align\u00adment", final: "Final align\u00adment", delegates: "Dele\u00adgates" } as Record<string, string>,
-  othersZero: "Every group that is not listed has 0.",
+  othersZero: "All others have 0.",
 
   now: "What counts now",
   asking: "Asking the election's computers …",

@@ -64,10 +64,9 @@ export const es: CheckWords = {
     wrong_signer: ["No es válido", "La persona que firmó este reporte no puede reportar por este precinto.", "Llame a la sede."],
   },
 
-  group: "Grupo",
   people: "Personas presentes",
   columns: { first: "Primera alinea\u00adción", final: "Alinea\u00adción final", delegates: "Dele\u00adgados" },
-  othersZero: "Los grupos que no aparecen tienen 0.",
+  othersZero: "Todos los demás tienen 0.",
 
   now: "Qué cuenta ahora",
   asking: "Preguntando a las computadoras de la elección…",

@@ -4,7 +4,7 @@ import { hasContests, ownNumbers, partsOf, wholeCell } from "../shared/caucus/co
 import { type Cell, type Column, nameOf, partSheet, type Rules, type Sheet, total } from "../shared/caucus/rules.ts";
 import { titleOf } from "../shared/titles.ts";
 import { label } from "../shared/words/labels.ts";
-import { count, words } from "../shared/words/report/index.ts";
+import { count, rowsHeading, words } from "../shared/words/report/index.ts";
 import { addressOf } from "./address.ts";
 
 const say = words.report;
@@ -87,7 +87,6 @@ function Table({ rules, sheet, isOpen, marks }: Required<Props>): JSX.Element {
         </td>
       );
     });
-  const rowsAre = rules.award === null ? words.candidate : words.group;
   return (
     <>
       {isNumbered && (
@@ -101,7 +100,7 @@ function Table({ rules, sheet, isOpen, marks }: Required<Props>): JSX.Element {
         <table class="sheet">
           <thead>
             <tr>
-              <th>{rules.contest === null ? rowsAre : words.choice}</th>
+              <th>{rowsHeading(rules)}</th>
               {columns.map((column, at) => (
                 <th key={column.id}>{isNumbered ? at + 1 : head(column)}</th>
               ))}
