@@ -33,7 +33,11 @@ export async function startCache(t, election, folder) {
   const ca = readFileSync(/TALLY_CA='?([^'\n]+)/.exec(readFileSync(join(election, "tally.env"), "utf8"))[1]);
   const ask = async (path, options = {}) => {
     const [answer] = await once(request(`${address}${path}`, { ca, agent: false, ...options }).end(), "response");
-    return { status: answer.statusCode, headers: answer.headers, text: Buffer.concat(await answer.toArray()).toString() };
+    return {
+      status: answer.statusCode,
+      headers: answer.headers,
+      text: Buffer.concat(await answer.toArray()).toString(),
+    };
   };
   await until("nginx answers", () => ask("/report").catch(() => null));
   const log = () => readFileSync(join(place, "tally-nodes.log"), "utf8");
