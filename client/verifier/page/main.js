@@ -32,9 +32,11 @@ function addressOf(typed) {
 }
 
 async function fetchBundle() {
+  forgetVerdict();
   const address = addressOf(find("node").value.trim());
   find("opened").textContent = `Asking ${address.host} \u2026`;
   fetched = await tally.bundleFrom(address.href, get);
+  find("bundle").value = "";
   find("opened").textContent = `${fetched.length} files were taken from ${address.host}. The fingerprint shows whether they are genuine.`;
 }
 
@@ -51,14 +53,19 @@ async function given() {
 async function receiptOf(bytes, election) {
   const text = tally.fromUtf8(bytes) ?? "";
   if (text.trim() === "") throw new tally.Malformed(1, "no receipt was given");
+  if (/^(\w{4}[- ]?){4}\w{2}$/.test(text.trim())) throw new tally.Malformed(1, "this is only a code; look it up on the election's results page");
   if (!text.trimStart().startsWith("PT1:")) return tally.parseReceipt(bytes);
   const [note] = find("note").files;
   return tally.parseQr(text, election, note === undefined ? null : await bytesOf(note));
 }
 
-async function check() {
-  // The sample's verdict must not stand above that of another receipt.
+function forgetVerdict() {
+  find("result").hidden = true;
   find("difference")?.replaceChildren();
+}
+
+async function check() {
+  forgetVerdict();
   const rows = [];
   let summary;
   let mark = "failed";
@@ -106,6 +113,10 @@ async function check() {
 }
 
 find("check").addEventListener("click", check);
+// A verdict must never seem to be about another receipt, so the form holds only one.
+find("text").addEventListener("input", () => { find("file").value = ""; });
+find("file").addEventListener("change", () => { find("text").value = ""; });
+document.addEventListener("input", forgetVerdict);
 find("bundle").addEventListener("change", () => {
   find("opened").textContent = `${find("bundle").files.length} files were chosen.`;
 });

@@ -64,12 +64,23 @@ test("one click verifies a receipt, and a changed vote is refused, also from a f
     await page.getByRole("button", { name: "Verify the receipt" }).click();
     await page.locator(".verdict.passed").waitFor();
     assert.equal(await page.locator("#result pre").innerText(), genuine);
-    await page.locator("#text").fill("hello");
-    await page.getByRole("button", { name: "Make every check" }).click();
-    await page.locator(".verdict.failed").waitFor();
-    assert.equal(await page.getByText("Genuine:").count(), 0);
     assert.deepEqual(page.faults, []);
   }
+});
+
+test("a verdict is always about the receipt that was given last", MDBOOK, async () => {
+  const page = await follow("Verify a chair's receipt");
+  await page.getByText("Genuine:").waitFor();
+  const checkAfter = async (change, verdict) => {
+    await change;
+    assert.doesNotMatch(await page.locator("body").innerText(), /Genuine:|RECORDED|NOT A RECEIPT/);
+    await page.getByRole("button", { name: "Make every check" }).click();
+    await page.locator(".verdict", { hasText: verdict }).waitFor();
+  };
+  await checkAfter(page.locator("#text").fill("hello"), "NOT A RECEIPT");
+  await checkAfter(page.locator("#file").setInputFiles(join(site, "sample.receipt")), "RECORDED");
+  assert.equal(await page.locator("#text").inputValue(), "");
+  await checkAfter(page.locator("#text").fill("2145-BDD5-5JV5-F5YK-15"), "only a code");
 });
 
 test("the results, the story and the manual open, and no request leaves the path", MDBOOK, async () => {
