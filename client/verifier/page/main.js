@@ -50,11 +50,13 @@ async function given() {
   return tally.asWritten(file === undefined ? tally.utf8(find("text").value) : await bytesOf(file));
 }
 
+const isQr = (bytes) => (tally.fromUtf8(bytes) ?? "").trimStart().startsWith("PT1:");
+
 async function receiptOf(bytes, election) {
   const text = tally.fromUtf8(bytes) ?? "";
   if (text.trim() === "") throw new tally.Malformed(1, "no receipt was given");
   if (/^(\w{4}[- ]?){4}\w{2}$/.test(text.trim())) throw new tally.Malformed(1, "this is only a code; look it up on the election's results page");
-  if (!text.trimStart().startsWith("PT1:")) return tally.parseReceipt(bytes);
+  if (!isQr(bytes)) return tally.parseReceipt(bytes);
   const [note] = find("note").files;
   return tally.parseQr(text, election, note === undefined ? null : await bytesOf(note));
 }
@@ -87,6 +89,9 @@ async function check() {
     }
     const receipt = await receiptOf(await given(), election);
     const result = tally.verify(receipt, election);
+    if (find("note").files.length > 0 && !isQr(await given())) {
+      rows.push(row("not_checked", "The signed report that you chose was not checked, because this receipt contains its own."));
+    }
     // A tick beside forged figures would look like approval.
     const shown = result.checks.filter((one) => result.verdict.kind !== "invalid" || one.result !== "passed");
     rows.push(...shown.map((one) => row(one.result, one.sentence)), ...result.ignored.map((line) => row("not_checked", line)));

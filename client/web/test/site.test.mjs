@@ -80,6 +80,8 @@ test("a verdict is always about the receipt that was given last", MDBOOK, async 
   await checkAfter(page.locator("#text").fill("hello"), "NOT A RECEIPT");
   await checkAfter(page.locator("#file").setInputFiles(join(site, "sample.receipt")), "RECORDED");
   assert.equal(await page.locator("#text").inputValue(), "");
+  await checkAfter(page.locator("#note").setInputFiles(join(site, "index.html")), "RECORDED");
+  await page.getByText("The signed report that you chose was not checked").waitFor();
   await checkAfter(page.locator("#text").fill("2145-BDD5-5JV5-F5YK-15"), "only a code");
 });
 
