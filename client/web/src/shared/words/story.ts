@@ -69,7 +69,8 @@ const en = {
   othersSame: "All other numbers count as you sent them.",
   code: "The receipt's code",
   unknownCode: "This archive has no such code. Compare it with the receipt, or find your precinct in the results.",
-  currentCertification: "This is the code of the certified results in this archive. Compare them with the statement.",
+  currentCertification:
+    "This is the code of the certified results in this archive. This page does not check their figures, so compare them with the statement.",
   oldCertification: "This certification is in the archive, but it is not current. Read the results.",
   notInArchive:
     "This archive has your code. It shows no numbers for this precinct, so it cannot say whether yours count.",
@@ -137,7 +138,8 @@ const es: typeof en = {
   othersSame: "Los demás números cuentan como usted los envió.",
   code: "El código del recibo",
   unknownCode: "Este archivo no tiene ese código. Compárelo con el recibo o busque su precinto en los resultados.",
-  currentCertification: "Es el código de los resultados certificados de este archivo. Compárelos con el acta.",
+  currentCertification:
+    "Es el código de los resultados certificados de este archivo. Esta página no verifica sus cifras; compárelas con el acta.",
   oldCertification: "Esta certificación está en el archivo, pero no es la vigente. Lea los resultados.",
   notInArchive:
     "Este archivo tiene su código. No muestra números de este precinto, así que no puede decir si los suyos cuentan.",
