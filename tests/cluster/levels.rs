@@ -191,7 +191,7 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
     stage.cluster.kill(leader).await.unwrap();
     running.kill().await.unwrap();
     let second = stage.report(1).await.unwrap().receipt;
-    let running = campaign.start(&stage);
+    let mut running = campaign.start(&stage);
     // The strong quorum is all three nodes, so the final level has to wait for the node that is down.
     stage.cluster.start_node(leader).unwrap();
     let third = stage.report(2).await.unwrap().receipt;
@@ -202,21 +202,21 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
 
     // A witness restored from an old copy could sign trees that contradict its earlier ones. The node sends it its own
     // newer signature, and the witness stops.
-    drop(running);
+    running.kill().await.unwrap();
     let state = campaign.folder.path().join("state");
     let copied: Vec<_> = std::fs::read_dir(&state)
         .unwrap()
         .map(|file| file.unwrap().path())
         .map(|file| (file.clone(), std::fs::read(file).unwrap()))
         .collect();
-    let running = campaign.start(&stage);
+    let mut running = campaign.start(&stage);
     let fourth = stage.report(3).await.unwrap().receipt;
     final_receipt(&stage, fourth.index().get()).await;
-    drop(running);
+    running.kill().await.unwrap();
     for (file, bytes) in copied {
         std::fs::write(file, bytes).unwrap();
     }
-    let running = campaign.start(&stage);
+    let mut running = campaign.start(&stage);
     stage.report(4).await.unwrap();
     let stopped = async || {
         let (code, _) = super::ports::get(campaign.address, "/livez").await.ok()?;
@@ -230,7 +230,7 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
         .unwrap();
 
     // With its key but without its state, the witness refuses to start.
-    drop(running);
+    running.kill().await.unwrap();
     std::fs::remove_file(campaign.folder.path().join("state/checkpoint")).unwrap();
     let ended = campaign.start(&stage).wait_with_output().await.unwrap();
     assert_eq!(ended.status.code(), Some(1));
