@@ -87,9 +87,10 @@ async function check() {
     if (tally.latest(election).manifest.kind === "rehearsal") {
       rows.push(row("not_checked", "REHEARSAL: this receipt does not count for the live election."));
     }
-    const receipt = await receiptOf(await given(), election);
+    const bytes = await given();
+    const receipt = await receiptOf(bytes, election);
     const result = tally.verify(receipt, election);
-    if (find("note").files.length > 0 && !isQr(await given())) {
+    if (find("note").files.length > 0 && !isQr(bytes)) {
       rows.push(row("not_checked", "The signed report that you chose was not checked, because this receipt contains its own."));
     }
     // A tick beside forged figures would look like approval.
