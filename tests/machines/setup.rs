@@ -321,9 +321,9 @@ fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
 
 /// The watchers are n5, which has no node, and n3.
 fn the_phone_hears_of_each_missing_watcher(party: &mut Party) {
-    party
-        .desk
-        .run("systemd-run --unit health-page --setenv HOME=/root sh /root/live/health-page.sh");
+    party.desk.run(
+        "cd ~root && systemd-run --unit health-page --setenv HOME=$PWD sh $PWD/live/health-page.sh",
+    );
     let page_opens = |party: &Party| {
         let page = || {
             party.desk.try_run(
