@@ -10,9 +10,9 @@ mod made;
 
 use std::time::Instant;
 
-use client::log::folder::Folder;
-use client::log::packed;
-use client::log::verify::verify;
+use auditor::log::folder::Folder;
+use auditor::log::packed;
+use auditor::log::verify::verify;
 use mimalloc::MiMalloc;
 
 /// The same allocator as in `tally`.

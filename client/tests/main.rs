@@ -8,8 +8,6 @@ mod lists;
 mod log;
 mod night;
 #[cfg(test)]
-mod reexports;
-mod released_paths;
 mod releases;
 mod several_contests;
 

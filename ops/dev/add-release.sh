@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Adds the current commit to tests/released: short nights, its commands, routes and metrics, and the paths and
-# signatures of its libraries. docs/releases.md says what a release promises.
+# Adds the current commit to tests/released: short nights, a folder of setup, a phone's storage, and its commands, routes
+# and metrics. docs/releases.md says what a release promises.
 #
 #   ops/dev/add-release.sh          writes into tests/released; the work tree must be clean
 #   ops/dev/add-release.sh FOLDER   a trial: writes into a copy of tests/released at FOLDER, which must not exist
@@ -33,19 +33,11 @@ eval "$environment"
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
-mkdir "$scratch/json"
-TALLY_RUSTDOC_JSON=$scratch/json ops/lint signatures
-python3 -B ops/dev/signatures paths "$scratch/json" | sed "s|.*|use & as _; // $commit|" >"$scratch/new.rs"
-
 cargo build --locked --workspace --bin demo --bin tally --bin tally-node --test released
 TALLY_RECORD_FOLDER=$scratch/data cargo test --locked --quiet --workspace --test released -- --ignored record_release
-python3 -B ops/dev/signatures record "$scratch/json" >"$scratch/data/signatures.txt"
 
-# Nothing is added before every step has passed. A path keeps the first release that had it.
+# Nothing is added before every step has passed.
 if [ -n "$trial" ]; then mkdir -p "$trial" && cp -r tests/released/. "$trial"; fi
 mv "$scratch/data" "$folder/data/$commit"
-LC_ALL=C sort --stable --unique --key=2,2 --output="$folder/gen/library_paths.rs" \
-    "$folder/gen/library_paths.rs" "$scratch/new.rs"
-sed -i '/^#/!d' "$folder/additions.txt"
 printf '%s\n' "$commit" >>"$folder/releases.txt"
 printf 'added %s to %s\n' "$commit" "$folder"

@@ -1,10 +1,9 @@
-//! Checks this build against every release in `releases.txt`: its data opens, and its commands, routes, metrics and
-//! library paths still exist. `docs/releases.md` says what a release promises and how to add the next one.
+//! Checks this build against every release in `releases.txt`: its data opens, and its commands, routes and metrics
+//! still exist. `docs/releases.md` says what a release promises and how to add the next one.
 //!
 //! ```text
 //! data/COMMIT/surface.json       commands, flags, exit codes, variables, settings, wire fields, metrics
 //! data/COMMIT/openapi.json       the HTTP routes, if the release described them
-//! data/COMMIT/signatures.txt     the libraries' signatures, since 2055c55a, for `./ops/lint signatures`
 //! data/COMMIT/NIGHT/             a short night of that release's demo, or of a rehearsal with contests:
 //!     night.tar.xz               the election's folder with three stopped nodes, and the chairs' outbox
 //!     backup.tar                 a backup of its log
@@ -12,8 +11,6 @@
 //!     results.csv.xz             what `tally export` printed
 //!     cards.json                 cards, PINs and the lengths of headquarters' queues
 //!     sheet.toml                 a correction that the tests send
-//! additions.txt                  what the libraries offer beyond the newest release
-//! gen/library_paths.rs           the public paths of the libraries, each with its first release
 //! ```
 //!
 //! The keys in the data belong to rehearsals and protect nothing. No test here runs a program of an earlier release;
@@ -29,8 +26,6 @@ mod cluster;
 mod embargo;
 #[cfg(test)]
 mod help;
-#[cfg(test)]
-mod library;
 #[cfg(test)]
 mod night;
 #[cfg(test)]

@@ -4,7 +4,6 @@ use std::path::Path;
 
 use anyhow::{Context, ensure};
 
-use super::library::check_released_program;
 use super::night::{StoredNight, json_of};
 use super::release::Release;
 
@@ -23,8 +22,7 @@ pub(super) fn check_release(release: &Release) -> anyhow::Result<()> {
 fn check_night(source: &Path) -> anyhow::Result<()> {
     let night = StoredNight::unpack(source)?;
     check_receipts(&night)?;
-    check_backup(&night)?;
-    check_released_program(&night)
+    check_backup(&night)
 }
 
 fn check_receipts(night: &StoredNight) -> anyhow::Result<()> {

@@ -65,7 +65,7 @@ impl CeremonyStage {
     fn prepare(&self) {
         self.write(
             "roster.txt",
-            &client::election::small_roster(2, &caucus::Rules::iowa_2020())
+            &ceremony::small_roster(2, &caucus::Rules::iowa_2020())
                 .unwrap()
                 .to_string(),
         );
@@ -140,7 +140,7 @@ impl CeremonyStage {
     }
 
     fn open(&self, fingerprint: Fingerprint) -> Election {
-        let bundle = client::bundle::read_folder(&self.path("bundle")).unwrap();
+        let bundle = client_core::bundle::read_folder(&self.path("bundle")).unwrap();
         Election::open(&bundle, fingerprint).unwrap()
     }
 }
@@ -254,7 +254,7 @@ fn too_few_signatures_make_no_bundle() {
 fn a_manifest_with_a_flipped_bit_is_refused() {
     let stage = CeremonyStage::new();
     let fingerprint = stage.found();
-    let sound = client::bundle::read_folder(&stage.path("bundle")).unwrap();
+    let sound = client_core::bundle::read_folder(&stage.path("bundle")).unwrap();
     let bytes = sound.manifests[0].note.bytes().to_vec();
     for place in 0..bytes.len() {
         let mut flipped = bytes.clone();
@@ -394,15 +394,15 @@ fn a_rehearsal_becomes_the_night_with_nothing_secret_of_it() {
     ));
     assert_eq!(made[0]["kind"], "live");
     let open = |folder: &str| {
-        let bundle = client::bundle::read_folder(&stage.path(folder)).unwrap();
+        let bundle = client_core::bundle::read_folder(&stage.path(folder)).unwrap();
         let genesis = bundle.manifests[0].note.text_hash();
         Election::open(&bundle, Fingerprint::of(genesis)).unwrap()
     };
     let (old, new) = (open("rehearsal/bundle"), open("live/bundle"));
     assert_eq!(old.latest().roster(), new.latest().roster());
     assert_eq!(
-        client::election::names_of(old.latest().manifest()),
-        client::election::names_of(new.latest().manifest())
+        ceremony::names_of(old.latest().manifest()),
+        ceremony::names_of(new.latest().manifest())
     );
     let addresses = |folder: &str| {
         let text = stage.text(&format!("{folder}/nodes/n2/node.toml"));

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use caucus::{Cell, UnitId};
-use client::compare::{Comparison, PublishedSheets, cell_name};
+use comparison::{Comparison, PublishedSheets, cell_name};
 use export::page::area_name;
 use testkit::{Night, NightKind, Random, Scale};
 

@@ -3,7 +3,7 @@
 use std::net::TcpListener;
 
 use caucus::{Roster, Rules, Worksheet};
-use client::compare::{Choices, Counts, Headings, Layout};
+use comparison::{Choices, Counts, Headings, Layout};
 use drill::sheets::{complete, first_error, generate};
 use drill::{Channel, Mistake, Plan};
 use lists::import::{Ballot, Night as Template};

@@ -3,9 +3,9 @@
 
 use std::path::Path;
 
-use client::log::archive::{Archive, ArchiveError, Followed};
-use client::log::folder::{CHECKPOINT, Folder};
-use client::log::{packed, verify};
+use auditor::log::archive::{Archive, ArchiveError, Followed};
+use auditor::log::folder::{CHECKPOINT, Folder};
+use auditor::log::{packed, verify};
 use merkle::{EntryBundle, Tile, TreeSize};
 use receipt::Election;
 use testkit::Fixture;

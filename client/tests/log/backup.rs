@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use client::backup::{Damage, Facts, Inventory, Keep, ReadError, WriteError, read, write};
-use client::log::folder::Folder;
-use client::log::packed;
-use client::log::verify::{judge, verify};
+use auditor::backup::{Damage, Facts, Inventory, Keep, ReadError, WriteError, read, write};
+use auditor::log::folder::Folder;
+use auditor::log::packed;
+use auditor::log::verify::{judge, verify};
 use merkle::TreeSize;
 use note::UnixSeconds;
 use testkit::Fixture;

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use auditor::log::archive::Archive;
+use auditor::log::folder::{CHECKPOINT, Folder};
+use auditor::log::hashes::Hashes;
 use caucus::{ColumnId, UnitId, Worksheet};
-use client::log::archive::Archive;
-use client::log::folder::{CHECKPOINT, Folder};
-use client::log::hashes::Hashes;
 use merkle::{EntryBundle, LeafHash, Tile, TreeSize, leaf_hash};
 use note::SignedCheckpoint;
 use receipt::{Bundle, Election};

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use client::log::archive::Archive;
-use client::log::folder::Folder;
-use client::log::monitor::{Event, Interest, Monitor, Watched};
+use auditor::log::archive::Archive;
+use auditor::log::folder::Folder;
+use auditor::log::monitor::{Event, Interest, Monitor, Watched};
 use merkle::{TreeSize, sha256};
 use note::{SignedCheckpoint, UnixSeconds};
 use receipt::LeafKind;

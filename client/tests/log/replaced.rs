@@ -3,11 +3,11 @@
 
 use std::path::Path;
 
-use client::backup::{Facts, write};
-use client::bundle::write_folder;
-use client::log::folder::Folder;
-use client::log::packed;
-use client::log::verify::{VerifyError, judge, verify};
+use auditor::backup::{Facts, write};
+use auditor::log::folder::Folder;
+use auditor::log::packed;
+use auditor::log::verify::{VerifyError, judge, verify};
+use client_core::bundle::write_folder;
 use merkle::{LeafIndex, sha256};
 use note::{SignedNote, UnixSeconds};
 use receipt::leaf::{Activate, Role, StatedReason};

@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
+use auditor::log::source::{Source, Web};
 use axum::Router;
 use axum::http::{HeaderMap, StatusCode, Uri};
-use client::log::source::{Source, Web};
 use proto::embargo::EmbargoNotice;
 
 /// While the folder has a file of this name, its tiles are refused as under an embargo.
@@ -48,7 +48,7 @@ pub(crate) async fn serve(folder: impl Into<PathBuf>) -> Served {
 
 fn notice() -> EmbargoNotice {
     EmbargoNotice {
-        expected: caucus::LocalTime::parse("2028-01-31T21:00-06:00").unwrap(),
+        expected: caucus::LocalTime::parse("2028-01-31T21:00-06:00"),
         election: "caucus".to_owned(),
         genesis: merkle::sha256(b""),
         time: note::UnixSeconds::new(0),

@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use client::log::folder::{CHECKPOINT, Folder};
-use client::log::hashes::Hashes;
-use client::log::packed;
-use client::log::verify::{Verified, VerifyError, verify};
+use auditor::log::folder::{CHECKPOINT, Folder};
+use auditor::log::hashes::Hashes;
+use auditor::log::packed;
+use auditor::log::verify::{Verified, VerifyError, verify};
 use ledger::{Command, Memory, UnixMillis, View, apply};
 use merkle::{InclusionProof, LeafIndex, TreeSize};
 use receipt::leaf::{Close, Role, StatedReason};

@@ -266,7 +266,7 @@ async fn two_operators_report_for_a_chair_on_the_telephone() {
         let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
             panic!("a report")
         };
-        let sheet = client::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
+        let sheet = client_core::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
         let json = serde_json::to_vec(&sheet).unwrap();
         std::fs::write(desk.path().join("sheet.json"), json).unwrap();
         night.made.units[&submission.unit].vouchers[0].to_string()
@@ -301,7 +301,7 @@ async fn a_second_record_with_an_unreadable_cell_is_taken() {
     let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
         panic!("a report")
     };
-    let sheet = client::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
+    let sheet = client_core::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
     let mut json = serde_json::to_value(&sheet).unwrap();
     json["groups"]["biden"]["final"] = "-".into();
     std::fs::write(desk.path().join("second.json"), json.to_string()).unwrap();
@@ -340,7 +340,7 @@ async fn every_act_reaches_the_log() {
     let Leaf::Submission(report) = Leaf::parse(&desk.report(2, 30)).unwrap() else {
         panic!("a report")
     };
-    let mut sheet = client::sheet::Sheet::of(&report.unit, &report.figures.worksheet);
+    let mut sheet = client_core::sheet::Sheet::of(&report.unit, &report.figures.worksheet);
     sheet.room.insert("attendees".to_owned(), 61);
     let json = serde_json::to_vec(&sheet).unwrap();
     std::fs::write(desk.path().join("sheet.json"), json).unwrap();

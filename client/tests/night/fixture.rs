@@ -1,9 +1,9 @@
 //! A night in memory: an election generated from a seed, and the ledger that a cluster would have.
 
 use caucus::{ElectionId, RawRow, RawWorksheet, Roster, Rules, Unit};
-use client::chair::{self, Report};
-use client::election::{Made, NodePlan, Plan, make, small_roster};
-use client::random::SeededRandom;
+use ceremony::{Made, NodePlan, Plan, make, small_roster};
+use client_core::chair::{self, Report};
+use client_core::random::SeededRandom;
 use ledger::{Act, Command, Effect, Memory, Outcome, UnixMillis, View, apply};
 use merkle::{Hash, LeafIndex, TreeSize};
 use note::{Checkpoint, Origin, SignedCheckpoint, SignedNote, UnixSeconds};

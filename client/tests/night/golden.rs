@@ -104,7 +104,7 @@ fn a_kept_bundle_and_a_kept_receipt_are_still_read() {
         ("second-release", released(SECOND_RELEASE), true),
         ("cmd/receipt.in", released(FIRST_RELEASE), false),
     ] {
-        let bundle = client::bundle::read_folder(&folder(name).join("bundle")).unwrap();
+        let bundle = client_core::bundle::read_folder(&folder(name).join("bundle")).unwrap();
         let election = Election::open(&bundle, pinned).unwrap();
         let log_key = election.latest().manifest().log_key();
         assert_eq!(log_key.is_some(), one_log_key, "{name}");
@@ -128,10 +128,10 @@ fn a_kept_bundle_and_a_kept_receipt_are_still_read() {
 fn a_bundle_survives_folder_and_wire() {
     let night = night();
     let folder = tempfile::tempdir().unwrap();
-    client::bundle::write_folder(&night.made.bundle, folder.path()).unwrap();
-    let read = client::bundle::read_folder(folder.path()).unwrap();
+    client_core::bundle::write_folder(&night.made.bundle, folder.path()).unwrap();
+    let read = client_core::bundle::read_folder(folder.path()).unwrap();
     assert_eq!(read.files, night.made.bundle.files);
-    let wired = client::bundle::from_wire(client::bundle::to_wire(&read)).unwrap();
+    let wired = client_core::bundle::from_wire(client_core::bundle::to_wire(&read)).unwrap();
     assert_eq!(wired.files, read.files);
     assert!(Election::open(&wired, night.made.fingerprint).is_ok());
 }
@@ -148,7 +148,7 @@ fn the_leaves_alone_lead_to_the_same_state() {
     let entries: Vec<Vec<u8>> = (0..6)
         .map(|index| view.leaf(LeafIndex::new(index)).unwrap().unwrap())
         .collect();
-    let again = client::log::fetch::recompute(&night.made.bundle, &entries).unwrap();
+    let again = auditor::log::fetch::recompute(&night.made.bundle, &entries).unwrap();
     let recomputed = View::new(&again);
     assert_eq!(recomputed.root().unwrap(), view.root().unwrap());
     for basis in caucus::Basis::ALL {
@@ -159,5 +159,5 @@ fn the_leaves_alone_lead_to_the_same_state() {
     }
     let mut changed = entries;
     changed[3].reverse();
-    assert!(client::log::fetch::recompute(&night.made.bundle, &changed).is_err());
+    assert!(auditor::log::fetch::recompute(&night.made.bundle, &changed).is_err());
 }

@@ -22,7 +22,7 @@ use axum::extract::{Request, State};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
 use axum_server::tls_rustls::RustlsConfig;
-use client::certificate::{Authority, NodeName, Pair};
+use certificate::{Authority, NodeName, Pair};
 use note::UnixSeconds;
 use proto::v1;
 use rustls::crypto::aws_lc_rs::default_provider;
@@ -108,7 +108,7 @@ pub(crate) fn authority(night: &LedgerNight) -> Authority {
 }
 
 pub(crate) fn now() -> UnixSeconds {
-    use client::clock::{Clock as _, SystemClock};
+    use client_core::clock::{Clock as _, SystemClock};
     SystemClock::start().unix()
 }
 

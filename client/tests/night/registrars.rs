@@ -24,7 +24,7 @@ fn desk(folder: &Path) -> (Arc<Mutex<LedgerNight>>, [Node; 3]) {
             let file = folder.join(format!("registrar-{number}.key"));
             std::fs::write(file, key.to_secret_text()).unwrap();
         }
-        client::bundle::write_folder(&night.made.bundle, &folder.join("bundle")).unwrap();
+        client_core::bundle::write_folder(&night.made.bundle, &folder.join("bundle")).unwrap();
     }
     std::fs::write(folder.join("ca.crt"), &authority.pair().certificate).unwrap();
     (night, nodes)

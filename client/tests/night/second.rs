@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
 
 use caucus::{Roster, Rules, Unit};
-use client::election::small_roster;
+use ceremony::small_roster;
 use merkle::{InclusionProof, LeafIndex, TreeSize, leaf_hash};
 use note::b64;
 use receipt::{Bundle, CheckResult, Election, Fingerprint, Reason, UnverifiedReceipt, Verdict};
@@ -274,7 +274,7 @@ fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
     }
 
     let folder = tempfile::tempdir().unwrap();
-    client::bundle::write_folder(bundle, &folder.path().join("bundle")).unwrap();
+    client_core::bundle::write_folder(bundle, &folder.path().join("bundle")).unwrap();
     std::fs::write(folder.path().join("new.receipt"), &receipts[0]).unwrap();
     let (first, second) = (
         env!("CARGO_BIN_EXE_tally"),

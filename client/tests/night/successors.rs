@@ -1,11 +1,11 @@
 //! Successors that were signed before the night are in the public bundle. These tests show when they take effect, for
 //! both verifiers and for clients that fetch the bundle from a node.
 
+use auditor::log::hashes::Hashes;
 use caucus::SubmissionId;
-use client::bundle::{from_wire, to_wire};
-use client::election::{NodeKeys, NodePlan, make_node};
-use client::log::hashes::Hashes;
-use client::random::SeededRandom;
+use ceremony::{NodeKeys, NodePlan, make_node};
+use client_core::bundle::{from_wire, to_wire};
+use client_core::random::SeededRandom;
 use merkle::{LeafIndex, leaf_hash, prove_inclusion, sha256};
 use note::{Checkpoint, SignedCheckpoint, SignedNote, SignerKey, UnixSeconds};
 use receipt::leaf::Role;

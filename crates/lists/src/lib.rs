@@ -1,5 +1,5 @@
 //! Reads the lists that people make: precincts, candidates, contests, chairs and staff. This crate asks no questions
-//! and prints nothing. Only [`import`] is released, as `client::election::import`.
+//! and prints nothing.
 
 pub mod candidates;
 pub mod card_numbers;

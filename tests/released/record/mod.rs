@@ -1,5 +1,4 @@
-//! Records the data of this build as a release. `ops/dev/add-release.sh` runs it, and adds the libraries' paths and
-//! signatures.
+//! Records the data of this build as a release. `ops/dev/add-release.sh` runs it.
 
 mod demo;
 mod files;

@@ -67,7 +67,9 @@ impl v1::election_server::Election for Api {
         _request: Request<v1::GetBundleRequest>,
     ) -> Result<Response<v1::Bundle>, Status> {
         let night = self.night.lock().unwrap();
-        Ok(Response::new(client::bundle::to_wire(&night.made.bundle)))
+        Ok(Response::new(client_core::bundle::to_wire(
+            &night.made.bundle,
+        )))
     }
 
     async fn admit(
