@@ -18,14 +18,17 @@ pub const HEADERS: [&str; 5] = [
     "tally-leaf-index",
 ];
 
+/// The value of `tally-embargo` if no release is planned.
+const NO_TIME: &str = "unplanned";
+
 /// How the sentence of a notice begins.
 pub const EMBARGOED: &str = "embargoed: ";
 
 /// Tells a caller when the figures are expected, and all that a [`receipt::ReadRequest`] needs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EmbargoNotice {
-    /// When the figures are expected.
-    pub expected: LocalTime,
+    /// When the figures are expected, if that is known.
+    pub expected: Option<LocalTime>,
     /// The election's name.
     pub election: String,
     /// The hash of its first manifest.
@@ -42,7 +45,7 @@ impl EmbargoNotice {
         let [expected, election, genesis, time, leaf] =
             HEADERS.map(|name| headers.get(name)?.to_str().ok());
         Some(Self {
-            expected: LocalTime::parse(expected?)?,
+            expected: LocalTime::parse(expected?),
             election: election?.to_owned(),
             genesis: b64::decode_hash(genesis?)?,
             time: UnixSeconds::new(parse_decimal(time?)?),
@@ -53,7 +56,11 @@ impl EmbargoNotice {
     /// Its headers.
     pub fn to_headers(&self) -> HeaderMap {
         let values = [
-            Some(self.expected.to_string()),
+            Some(
+                self.expected
+                    .as_ref()
+                    .map_or_else(|| NO_TIME.to_owned(), ToString::to_string),
+            ),
             Some(self.election.clone()),
             Some(b64::encode_hash(&self.genesis)),
             Some(self.time.to_string()),
@@ -78,7 +85,9 @@ impl fmt::Display for EmbargoNotice {
         if let Some(leaf) = self.leaf {
             write!(f, "the node has this entry, as leaf {}; ", leaf.get())?;
         }
-        let expected = &self.expected;
-        write!(f, "the release of the figures is planned for {expected}")
+        match &self.expected {
+            Some(time) => write!(f, "the release of the figures is planned for {time}"),
+            None => f.write_str("these figures are not published"),
+        }
     }
 }

@@ -148,11 +148,7 @@ impl Stage {
         witnesses: Vec<WitnessPlan>,
     ) -> anyhow::Result<Self> {
         let planned = LocalTime::parse("2020-02-03T21:00-06:00").context("a time")?;
-        night.rules = night
-            .rules
-            .with_first_results(planned)
-            .with_embargo()
-            .context("an embargo")?;
+        night.rules = night.rules.with_first_results(planned).with_embargo();
         Self::prepare_night(night, 3, witnesses, None, LogKeys::Shared)
     }
 

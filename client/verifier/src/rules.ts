@@ -80,8 +80,9 @@ export function parseRules(text: string): Rules {
   lines.exactly("precinct-tally/rules/v1");
   const title = lines.value("title", placeName);
   lines.optional("telephone", telephone);
-  if (lines.optional("first-results", localTime) !== null) lines.flag("embargo");
-  if (lines.flag("safeguards")) lines.optional("level", oneOf("4"));
+  lines.optional("first-results", localTime);
+  lines.flag("embargo");
+  if (lines.flag("safeguards")) lines.optional("level", oneOf("4", "5"));
   const form = lines.has("viability") ? null : readForm(lines);
   const award = form === null ? IOWA_2020 : lines.has("award") ? readAward(lines, form) : null;
   if (award !== null) thresholds(lines);

@@ -134,7 +134,6 @@ impl Ranking {
     }
 
     /// Whether the party must decide who gets some of the national delegates.
-    #[doc(hidden)]
     pub fn has_open_delegates(&self) -> bool {
         self.delegates().is_some_and(|it| {
             let mut unnamed = self.lines().iter().filter(|line| line.has_several_people());

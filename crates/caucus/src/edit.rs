@@ -66,7 +66,6 @@ impl Edit {
     }
 
     /// Moves a precinct to another district. It needs the rule line `level 4`.
-    #[doc(hidden)]
     pub fn to_district(unit: UnitId, district: DistrictId) -> Self {
         Self {
             subject: EditSubject::Unit(unit),
@@ -76,7 +75,6 @@ impl Edit {
     }
 
     /// The precinct that it moves to another district.
-    #[doc(hidden)]
     pub const fn moved_unit(&self) -> Option<&UnitId> {
         match (&self.subject, &self.district) {
             (EditSubject::Unit(id), Some(_)) => Some(id),
@@ -85,7 +83,6 @@ impl Edit {
     }
 
     /// Its word in leaves and in JSON.
-    #[doc(hidden)]
     pub fn word(&self) -> &'static str {
         self.moved_unit()
             .map_or_else(|| self.subject.word(), |_| "district")

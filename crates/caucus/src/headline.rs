@@ -145,7 +145,6 @@ impl Ranking {
 
     /// A line's share in percent, as every output prints it. It has the base of the threshold or of the rule for
     /// delegates, and is never rounded across either. `None` for a line outside that base, and without any vote.
-    #[doc(hidden)]
     pub fn share_of(&self, group: &GroupId) -> Option<String> {
         let is_in_base = |it: &&Line| self.has_abstentions_in_base || !it.group.is_abstention();
         let sum = self.lines().iter().filter(is_in_base);

@@ -100,12 +100,10 @@ pub use id::{
     BadToken, ContestId, CountyId, DistrictId, ElectionId, GroupId, PoolId, SheetId, SubmissionId,
     TOKEN_MAX, UnitId,
 };
-#[doc(hidden)]
 pub use line_kind::LineKind;
 pub use line_reader::{LineError, parse_name};
 pub use local_time::LocalTime;
 pub use national_delegates::{Allocation, NationalDelegates, OpenSeats, national};
-#[doc(hidden)]
 pub use outlook::{Claims, lead_and_delegates_can_change, prospects_with_claims};
 pub use outlook::{
     Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Prospect, Rival,
@@ -140,15 +138,3 @@ pub use totals::{CountyTotal, PoolTotal, PoolWeight, PrecinctsTotal, Totals};
 pub use viability::{Threshold, Viability, threshold};
 pub use worked_example::worked;
 pub use worksheet::{Problem, RawRow, RawTie, RawWorksheet, Worksheet};
-
-/// The area of an outlook.
-#[deprecated = "renamed to `OutlookArea`"]
-pub type Contest = OutlookArea;
-
-/// People of the first alignment, added up.
-#[deprecated = "sums are numbers, see `ResultRow`"]
-pub type FirstTotal = People;
-
-/// People of the final alignment, added up.
-#[deprecated = "sums are numbers, see `ResultRow`"]
-pub type FinalTotal = People;

@@ -118,7 +118,6 @@ pub(crate) struct Apportionment {
 
 impl Rules {
     /// How this count or caucus divides its national delegates.
-    #[doc(hidden)]
     pub fn national_rule(&self) -> Option<DelegateRule> {
         let from_award = self.national().map(|it| DelegateRule {
             districts: it.districts.clone(),

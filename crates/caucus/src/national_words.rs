@@ -65,7 +65,6 @@ impl Ranking {
 
     /// The delegates that are another candidate's than in the ranking `before`. `None` if none is, and if sheets that
     /// cannot be right decide them.
-    #[doc(hidden)]
     pub fn delegate_moves(&self, before: &Self) -> Option<Sentence> {
         let (old, new) = (before.delegates()?, self.delegates()?);
         let surplus = |more: &NationalDelegates, fewer: &NationalDelegates| {

@@ -199,7 +199,6 @@ pub fn prospects<'a>(
 }
 
 /// As [`prospects`], with the claims of open records.
-#[doc(hidden)]
 pub fn prospects_with_claims<'a>(
     rules: &Rules,
     roster: &Roster,

@@ -251,17 +251,6 @@ impl Ranking {
         Some(ranking)
     }
 
-    /// As [`Self::with_doubtful_sheets`], with each sheet's [base](Rules::base_of).
-    #[must_use]
-    #[deprecated = "use `with_doubtful_sheets`, which also takes a sheet with more blank ballots than ballots"]
-    pub fn doubting<'s>(
-        self,
-        sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, u64)>,
-    ) -> Self {
-        let with_base = |(unit, sdes, gross)| (unit, sdes, BaseTerms { gross, deducted: 0 });
-        self.doubt_if_decisive(sheets.into_iter().map(with_base))
-    }
-
     /// Takes sheets that are in the totals and cannot be right, each with its [worth](crate::unit_sdes). If the outcome
     /// differs without them, the headline names no leader.
     #[must_use]

@@ -91,7 +91,6 @@ impl Results {
     }
 
     /// The rows of several counties added up. `None` if none of them has a counted precinct.
-    #[doc(hidden)]
     pub fn sum_of_counties<'c>(
         &self,
         ids: impl Iterator<Item = &'c CountyId>,

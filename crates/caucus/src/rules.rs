@@ -2,12 +2,12 @@
 //!
 //! ```abnf
 //! rules     = %s"precinct-tally/rules/v1" LF %s"title " name LF [telephone] [expected]
+//!             [%s"embargo" LF]                                      ; the public reads only published figures
 //!             [%s"safeguards" LF                                    ; the ledger keeps the guarantees of `guarantees.md`
-//!              [%s"level 4" LF]]                                    ; leaves mean what they mean at this rule level
+//!              [%s"level " ("4" / "5") LF]]                         ; leaves mean what they mean at this rule level
 //!             (iowa / form) (method 1*group [national] / contests)  ; national with an award; seats and contests without
 //! telephone = %s"telephone " 3*32(DIGIT / SP / "+" / "(" / ")" / "-" / "." / "/") LF  ; headquarters; see `telephone.rs`
 //! expected  = %s"first-results " 4DIGIT "-" 2DIGIT "-" 2DIGIT "T" 2DIGIT ":" 2DIGIT ("+" / "-") 2DIGIT ":" 2DIGIT LF
-//!             [%s"embargo" LF]                                      ; no figures for the public before a publish of all
 //! iowa      = 1*viability %s"rounding " rounding LF %s"half " half LF 1*satellite *pool
 //! form      = *16(%s"room " column LF)                              ; one number for the whole room
 //!             *16(%s"each " column LF)                              ; one for each contest; with the room 16 at most
@@ -105,12 +105,14 @@ pub const MAX_GROUPS: usize = 64;
 
 const HEADING: &str = "precinct-tally/rules/v1";
 
-const NEWEST_LEVEL: u32 = 4;
+/// The levels that a rule file can name.
+const FIRST_NAMED_LEVEL: u32 = 4;
+const NEWEST_LEVEL: u32 = 5;
 
 /// The rules of an election, read from its rule file. With several contests also those of one sheet
 /// ([`Rules::of_unit`]) or of one contest ([`Rules::parts`]).
 ///
-/// INVARIANT: groups ascend strictly by id; there is at least one. An embargo has a time for the first results.
+/// INVARIANT: groups ascend strictly by id; there is at least one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rules {
     title: String,
@@ -175,16 +177,21 @@ impl Rules {
         self.with_parts_rebuilt()
     }
 
-    /// When the embargo is expected to end, if the election has one. Only publishers end it, never the clock.
-    pub fn embargo(&self) -> Option<&LocalTime> {
+    /// Whether the public reads only what publishers have published.
+    pub const fn has_embargo(&self) -> bool {
+        self.has_embargo
+    }
+
+    /// When the embargo is expected to end, if the election has one and names a time. Only publishers end it.
+    pub fn planned_release(&self) -> Option<&LocalTime> {
         self.first_results().filter(|_| self.has_embargo)
     }
 
-    /// The same rules with an embargo. `None` if they have no time for the first results.
-    pub fn with_embargo(mut self) -> Option<Self> {
-        self.first_results.as_ref()?;
+    /// The same rules with an embargo.
+    #[must_use]
+    pub fn with_embargo(mut self) -> Self {
         self.has_embargo = true;
-        Some(self.with_parts_rebuilt())
+        self.with_parts_rebuilt()
     }
 
     /// The same rules without an embargo.
@@ -199,7 +206,7 @@ impl Rules {
         self.has_safeguards
     }
 
-    /// The same rules with safeguards. Releases up to 2055c55a cannot read them.
+    /// The same rules with safeguards.
     #[must_use]
     pub fn with_safeguards(mut self) -> Self {
         self.has_safeguards = true;
@@ -214,13 +221,11 @@ impl Rules {
     }
 
     /// The rule level that the file names, or 0.
-    #[doc(hidden)]
     pub const fn level(&self) -> u32 {
         self.level
     }
 
-    /// The same rules with the safeguards of a new election. Releases up to cc25e8dc cannot read them.
-    #[doc(hidden)]
+    /// The same rules with the safeguards of a new election, at the newest level.
     #[must_use]
     pub fn with_newest_safeguards(mut self) -> Self {
         self.level = NEWEST_LEVEL;
@@ -262,7 +267,6 @@ impl Rules {
     }
 
     /// What a line of this count means. With contests, ask each part.
-    #[doc(hidden)]
     pub fn line_kind(&self, id: &GroupId) -> LineKind {
         let by_id = id.is_write_ins().then_some(LineKind::SeveralPeople);
         let kind = by_id.or_else(|| self.line_kinds.get(id).copied());
@@ -270,7 +274,6 @@ impl Rules {
     }
 
     /// The same rules, in which the lines of each count mean this. Write-ins, abstentions and an award's groups stay.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_line_kinds(self, kind_of: impl Fn(&Group) -> LineKind) -> Self {
         self.with_settings(|part, settings| {
@@ -542,24 +545,20 @@ mod tests {
     }
 
     #[test]
-    fn parse_reads_embargo_only_below_first_results() {
+    fn parse_reads_embargo_with_and_without_a_time() {
         let expected = "2020\nfirst-results 2020-02-03T20:30-06:00\n";
         let without = Rules::parse(&changed("2020\n", expected)).unwrap();
-        assert_eq!(without.embargo(), None);
+        assert_eq!(without.planned_release(), None);
         let text = changed("2020\n", &alloc::format!("{expected}embargo\n"));
         let with = Rules::parse(&text).unwrap();
-        assert_eq!(with.embargo(), without.first_results());
+        assert_eq!(with.planned_release(), without.first_results());
         assert_eq!(with.to_string(), text);
-        assert_eq!(without.with_embargo(), Some(with));
+        assert_eq!(without.with_embargo(), with);
 
-        assert_eq!(Rules::iowa_2020().with_embargo(), None);
-        for wrong in [
-            "2020\nembargo\n",
-            &alloc::format!("{expected}embargo yes\n"),
-        ] {
-            let error = Rules::parse(&changed("2020\n", wrong)).unwrap_err();
-            assert!(error.what.contains("below `first-results"), "{error}");
-        }
+        let untimed = Rules::parse(&changed("2020\n", "2020\nembargo\n")).unwrap();
+        assert_eq!(untimed, Rules::iowa_2020().with_embargo());
+        let error = Rules::parse(&changed("2020\n", "2020\nembargo yes\n")).unwrap_err();
+        assert!(error.what.contains("`embargo` alone"), "{error}");
     }
 
     #[test]

@@ -40,8 +40,6 @@ pub use recover::{RecoverError, Recovering, recovering, restored_keys};
 pub use sample_roster::small_roster;
 pub use successors::{Successor, successors};
 pub use timeouts::raft_timeouts;
-#[expect(deprecated, reason = "programs written for earlier versions use it")]
-pub use write::write_day;
 pub use write::{
     Desk, WriteError, Written, node_config, write, write_calendar, write_chairs, write_draft,
     write_node,

@@ -210,7 +210,7 @@ fn make_people(
         people.entry(Role::Authority).or_default().push(key);
     }
     let mut names = names.clone();
-    if plan.rules.embargo().is_some() {
+    if plan.rules.has_embargo() {
         names
             .entry(Role::Reader)
             .or_insert_with(|| vec!["reader-1".to_owned()]);

@@ -80,13 +80,6 @@ pub fn write(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Written, Wr
     })
 }
 
-/// Adds the day of the caucuses, `2020-02-03`, to the configurations of the nodes. Published files have
-/// this date.
-#[deprecated(note = "`write_calendar` also writes the time zone")]
-pub fn write_day(written: &Written, day: &str) -> Result<(), WriteError> {
-    append_publisher_section(written, &format!("day = \"{day}\"\n"))
-}
-
 /// Adds the day of the caucuses and their time zone, `America/Chicago`, to the configurations of the nodes. Pages show
 /// times in that zone.
 pub fn write_calendar(written: &Written, day: &str, time_zone: &str) -> Result<(), WriteError> {

@@ -75,11 +75,10 @@ impl Handouts<'_> {
     }
 
     fn publish_hint(&self) -> &'static str {
-        match self.rules.embargo() {
-            Some(_) => {
-                "The figures are under embargo: add --read-key FILE to the commands below, and let two publishers choose Show results before the last score."
-            }
-            None => "Let two publishers choose Show results.",
+        if self.rules.has_embargo() {
+            "The figures are under embargo: add --read-key FILE to the commands below, and let two publishers choose Show results before the last score."
+        } else {
+            "Let two publishers choose Show results."
         }
     }
 

@@ -50,7 +50,6 @@ pub struct Announcement {
     pub elected_names: Vec<String>,
     /// The order, the shares and the delegates.
     #[serde(skip)]
-    #[doc(hidden)]
     pub ranking: Ranking,
 }
 
@@ -166,7 +165,6 @@ impl Announcement {
     }
 
     /// What the certified figures mean for a line, such as `Elected`. Empty if they mean nothing special.
-    #[doc(hidden)]
     pub fn label(&self, line: &Line) -> &'static str {
         let is_in_favour = self.ranking.in_favour() == Some(line);
         match (self.passed.filter(|_| is_in_favour), line.seat) {

@@ -57,7 +57,6 @@ pub use announcement::Announcement;
 pub use areas::{Counts, percent_rounded_down};
 pub use caucus::with_commas;
 pub use day::{Day, Moment};
-#[doc(hidden)]
 pub use districts::{District, DistrictLine};
 pub use download::{Download, DownloadFault};
 pub use fault::{Difference, ExportFault};

@@ -96,7 +96,3 @@ pub use views::responses::{
     ActRefusal, CallStatus, CodeLookup, EnteredReport, ListedScan, MessageToChair, NodeCounts,
     Overview, ScanList, SheetNotes,
 };
-
-/// The earlier name of [`DeskRequest`], which released functions of `client` take.
-#[deprecated = "it is called `DeskRequest`"]
-pub type Asked = DeskRequest;

@@ -53,7 +53,7 @@ pub(crate) fn derive_totals<T: Tables>(
     let genesis = rows::GENESIS.get(txn)?.ok_or(Refusal::NoManifest)?;
     let election = rows::ELECTION.get(txn)?.ok_or(Refusal::NoManifest)?;
     let mut file = heading(&election, &genesis, act_index);
-    if rules.has_safeguards() && rules.embargo().is_some() {
+    if rules.has_safeguards() && rules.has_embargo() {
         write_salt(&mut file, act.note.bytes());
     }
     for (contest_rules, results) in &contest_results {

@@ -50,7 +50,6 @@ pub enum Broken {
 }
 
 /// The state after the first `size` leaves, rebuilt in memory.
-#[doc(hidden)]
 pub fn state_at<T: Tables>(tables: &T, size: usize) -> Result<Memory, Broken> {
     let leaves = read_leaves(tables)?.into_iter().take(size);
     Ok(replay::replay_unverified(leaves, &read_files(tables)?)?)

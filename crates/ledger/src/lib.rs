@@ -96,13 +96,11 @@ pub use close::{results_file, salted_results_file};
 pub use command::{Act, Command, UnixMillis};
 pub use dispute::MAX_DISPUTES;
 pub use examined::{Examined, KnownKeys};
-#[doc(hidden)]
 pub use invariant::state_at;
 pub use invariant::{Broken, check, check_results};
 pub use memory::Memory;
 pub use outcome::{Effect, Head, LeafRef, Outcome};
 pub use overlay::Overlay;
-#[doc(hidden)]
 pub use person_keys::card_number;
 pub use preview::{Preview, as_if_decided, as_if_each_decided, as_if_signed};
 pub use replay::{Absorb, Replay, ReplayError, replay};
@@ -122,11 +120,3 @@ pub use view::{
     RecordKind, Recovery, ReleasedResults, RivalView, Scenario, UnitFinding, UnitSummary, UnitView,
     View, VoucherView, Worth,
 };
-
-/// The earlier name of [`Signer`].
-#[deprecated = "use `Signer`"]
-pub type SignerView = Signer;
-
-/// The earlier name of [`UnitEvent`].
-#[deprecated = "use `UnitEvent`"]
-pub type Deed = UnitEvent;

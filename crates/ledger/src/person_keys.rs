@@ -50,7 +50,6 @@ fn parse_person(name: &KeyName) -> Option<(Person<'_>, NameScheme)> {
 }
 
 /// The number on the card of headquarters that has this key. `None` for every other key.
-#[doc(hidden)]
 pub fn card_number(key: &KeyReference) -> Option<&str> {
     parse_person(&key.name).map(|(person, _)| person.number)
 }

@@ -39,8 +39,7 @@ pub(crate) fn set_gate<T: Tables>(
     };
 
     // After a partial release, every answer would need a check of what can be subtracted from it.
-    if release == Release::Released && *scope != Scope::All && embargo::expected_end(txn)?.is_some()
-    {
+    if release == Release::Released && *scope != Scope::All && embargo::is_in_force(txn)? {
         return Err(Refusal::Embargoed.into());
     }
     let leaf = txn.append_act(act)?;

@@ -103,13 +103,6 @@ impl<'f, S: Absorb> Replay<'f, S> {
         }
     }
 
-    /// Returns the replay unchanged. An examined leaf already carries the keys that verified it.
-    #[deprecated]
-    #[must_use]
-    pub fn knowing(self, _keys: Arc<KnownKeys>) -> Self {
-        self
-    }
-
     /// Applies the next leaf.
     pub fn push(&mut self, leaf: &[u8]) -> Result<(), ReplayError> {
         self.push_examined(Examined::of(leaf, &KnownKeys::none()))

@@ -46,7 +46,7 @@ impl RuleLevel {
     pub(crate) const CALLS_WITHOUT_CODE: Self = Self(4);
 
     /// The highest level that this build supports. New clusters start with it.
-    pub const NEWEST: Self = Self(4);
+    pub const NEWEST: Self = Self(5);
 
     /// The level with this number.
     pub const fn new(level: u32) -> Self {

@@ -87,7 +87,7 @@ pub(crate) fn compared_entries<T: Tables>(
     (signer, newest): (&Signer, LeafIndex),
 ) -> Result<Vec<(LeafIndex, AttestedFigures)>, Fault> {
     let mut entries = alloc::vec![newest];
-    if rules.has_safeguards() && rules.embargo().is_some() && signer.slot == Some(Slot::S) {
+    if rules.has_safeguards() && rules.has_embargo() && signer.slot == Some(Slot::S) {
         let signed_leaves = rows::USED_NOTE_IDS.with_prefix(tables, &signer.key)?;
         entries = signed_leaves.into_iter().map(|(_, leaf)| leaf).collect();
         entries.sort_unstable();

@@ -176,7 +176,7 @@ fn needs_two_reviewers<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, Fault
     let Some(rules) = rows::rules(tables)?.filter(|rules| rules.has_safeguards()) else {
         return Ok(publish_gates::release_of(tables, unit)? == Release::Released);
     };
-    Ok(rules.embargo().is_some()
+    Ok(rules.has_embargo()
         || publish_gates::unit_gate(tables, unit)?.is_some_and(GateRow::was_released)
         || certification::newest(tables)?.is_some())
 }

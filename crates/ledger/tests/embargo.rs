@@ -30,11 +30,7 @@ impl EmbargoStage {
 
     fn embargoed_from(mut election: Election) -> Self {
         let time = LocalTime::parse("2028-01-31T21:00-06:00").unwrap();
-        election.rules = election
-            .rules
-            .with_first_results(time)
-            .with_embargo()
-            .unwrap();
+        election.rules = election.rules.with_first_results(time).with_embargo();
         let file = election.rules.to_string().into_bytes();
         election.manifest.rules = sha256(&file);
         election.files.insert(election.manifest.rules, file);

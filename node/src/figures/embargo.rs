@@ -11,14 +11,17 @@ pub(crate) fn status<T: Tables>(
     view: &View<'_, T>,
     now: UnixSeconds,
 ) -> Result<Option<Embargo>, Fault> {
-    let Some(planned_release) = view.embargo()? else {
+    if !view.is_embargoed()? {
         return Ok(None);
-    };
+    }
+    let planned_release = view.planned_release()?;
     // A day that does not exist counts as past, so that the alert cannot stay silent.
-    let due = Moment::of_local(&planned_release).map_or(0, Moment::unix);
+    let due = planned_release
+        .as_ref()
+        .map(|time| Moment::of_local(time).map_or(0, Moment::unix));
     Ok(Some(Embargo {
-        expected: planned_release.to_string(),
-        overdue_seconds: now.get().saturating_sub(due),
+        expected: planned_release.map_or_else(String::new, |time| time.to_string()),
+        overdue_seconds: due.map_or(0, |due| now.get().saturating_sub(due)),
         readers: u64::try_from(view.keys_of(Role::Reader)?.len()).unwrap_or(u64::MAX),
     }))
 }

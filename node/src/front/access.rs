@@ -157,12 +157,12 @@ fn read_phase<T: Tables>(
     let Some(genesis) = view.genesis()? else {
         return Ok(EmbargoPhase::Unknown);
     };
-    let Some(planned_release) = view.embargo()? else {
+    if !view.is_embargoed()? {
         core.is_public.store(true, Ordering::Release);
         return Ok(EmbargoPhase::Open);
-    };
+    }
     let notice = EmbargoNotice {
-        expected: planned_release,
+        expected: view.planned_release()?,
         election: core.whoami.election.clone(),
         genesis,
         time: core.clock.seconds(),

@@ -104,9 +104,7 @@ impl EmbargoOptions {
             rules = rules.with_first_results(time);
         }
         if self.embargo {
-            let what = "an embargo needs the time at which the figures are expected";
-            let no_time = || Failure::usage(what).advise(TIME_ADVICE);
-            return rules.with_embargo().ok_or_else(no_time);
+            return Ok(rules.with_embargo());
         }
         Ok(if self.no_embargo {
             rules.without_embargo()
@@ -140,7 +138,7 @@ impl OpeningTime {
 
     /// Prints the embargo of these rules with its time in this zone, if they have one.
     pub(crate) fn say_embargo(&self, output: Output, rules: &Rules) {
-        if let Some(release) = rules.embargo().and_then(Moment::of_local) {
+        if let Some(release) = rules.planned_release().and_then(Moment::of_local) {
             let time = time::in_words(UnixSeconds::new(release.unix()), &self.zone);
             output.say(&format!("embargo: {EMBARGO_TERMS} {time}"));
             let delay = self
@@ -184,13 +182,13 @@ fn check_time_syntax(text: &str) -> Result<String, String> {
 
 /// The embargo of these rules for proofreading, if they have one.
 pub(super) fn in_words(rules: &Rules) -> Option<String> {
-    let time = time::local_in_words(rules.embargo()?);
+    let time = time::local_in_words(rules.planned_release()?);
     Some(format!("{EMBARGO_TERMS} {time}"))
 }
 
 /// Fails if the release is planned before the election opens, as in rules that were taken from a rehearsal.
 pub(crate) fn check_ends_after_opening(rules: &Rules, opens: UnixSeconds) -> Outcome<()> {
-    match rules.embargo() {
+    match rules.planned_release() {
         Some(time) if Moment::of_local(time).is_none_or(|release| release.unix() < opens.get()) => {
             let what = "the embargo is planned to end before the election opens";
             let why = format!(

@@ -95,7 +95,7 @@ impl PrintGuide {
                 .telephone
                 .number(&election)
                 .map_or_else(|| "_".repeat(20), ToString::to_string),
-            embargo: rules.embargo().and_then(time::zoned),
+            embargo: rules.planned_release().and_then(time::zoned),
             has_contests: rules.has_contests(),
         };
         let pages = match self.reader {

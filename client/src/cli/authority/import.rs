@@ -432,10 +432,14 @@ impl ImportOptions {
         output: Output,
     ) -> Outcome<Rules> {
         let had_embargo = !self.embargo.no_embargo && self.precincts.earlier_has_embargo();
-        let offer = rules.embargo().map_or(offer, |_| EmbargoOffer::None);
+        let offer = if rules.has_embargo() {
+            EmbargoOffer::None
+        } else {
+            offer
+        };
         let options = self.embargo.with_answer(offer, output, self.yes)?;
         let rules = options.apply(rules, opening, (!self.yes).then_some(output))?;
-        if had_embargo && rules.embargo().is_none() {
+        if had_embargo && !rules.has_embargo() {
             warn(
                 "this election has NO embargo, unlike the earlier one: --keep-ids keeps only the ids; to have one, begin again with --embargo",
             );

@@ -113,7 +113,7 @@ impl PrintSheets {
             warn(
                 "no node sent this election's log; the sheets follow the saved bundle, which lacks changes by `tally roster`",
             );
-            if election.latest().rules().embargo().is_some() {
+            if election.latest().rules().has_embargo() {
                 warn("under an embargo, nodes send the log only with --read-key FILE");
             }
         }

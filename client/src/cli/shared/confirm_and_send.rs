@@ -218,7 +218,7 @@ impl SigningSession {
     }
 
     fn warn_without_answer(&self, leaf: &Leaf) {
-        let has_embargo = self.rules().embargo().is_some();
+        let has_embargo = self.rules().has_embargo();
         if has_embargo && matches!(leaf, Leaf::Publish(_)) {
             warn(
                 "if the embargo still lasts, publishing everything ends it: every report becomes public for good",

@@ -296,8 +296,12 @@ impl Describer<'_> {
 
     fn hold(&self, held_scope: &Scope) -> Vec<String> {
         let scope = scope(self.election, held_scope, self.wording);
-        let embargo = self.election.latest().rules().embargo();
-        let exception = embargo.map_or("", |_| ", except during the embargo");
+        let has_embargo = self.election.latest().rules().has_embargo();
+        let exception = if has_embargo {
+            ", except during the embargo"
+        } else {
+            ""
+        };
         vec![format!(
             "Withhold the results of {scope} from the result pages and feeds; the log still shows them{exception}"
         )]

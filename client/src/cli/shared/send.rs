@@ -146,7 +146,7 @@ pub(crate) async fn deliver(
             let rival_status = rival::fetch_status(&client, &receipted).await;
             let path = outbox.disk().path().join(format!("{name}.receipt"));
             let mut result = receipted_result(result, &path, &receipted, rival_status);
-            if client.election().latest().rules().embargo().is_some()
+            if client.election().latest().rules().has_embargo()
                 && receipted.receipt.leaf().unit().is_some()
             {
                 let comparison =

@@ -168,7 +168,7 @@ impl SigningSession {
     /// Asks for the first key's passphrase if figures can only be read with it.
     pub(crate) async fn unlock_read_key(&mut self) -> Outcome<()> {
         let is_locked = self.keys.first().is_some_and(SessionKey::is_locked);
-        let may_need_key = is_locked && self.rules().embargo().is_some();
+        let may_need_key = is_locked && self.rules().has_embargo();
         let Some(connections) = self.reachable_connections().filter(|_| may_need_key) else {
             return Ok(());
         };

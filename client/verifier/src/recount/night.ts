@@ -46,8 +46,13 @@ export class Night {
     this.ruleLines = records.archive.file(manifest.rules).split("\n");
   }
 
-  has(line: "safeguards" | "level 4" | "embargo" | "rounding up" | "half up"): boolean {
+  has(line: "safeguards" | "embargo" | "rounding up" | "half up"): boolean {
     return this.ruleLines.includes(line);
+  }
+
+  /** Whether the rule file names this level, or a higher one. */
+  hasLevel(level: number): boolean {
+    return this.ruleValues("level").some((named) => Number(named) >= level);
   }
 
   /** The rest of each line of the rule file with this keyword. The parser has checked its grammar. */

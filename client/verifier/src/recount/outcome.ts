@@ -162,7 +162,7 @@ export function soundAmong(precincts: Precincts, part: Part, units: UnitRows[]):
 export function decidedDelegates(night: Night, part: Part, units: UnitRows[], sound: UnitRows[]): DividedPart[] | null {
   const divided = (some: UnitRows[]): DividedPart[] | null => delegatesOf(night, part, some);
   const all = divided(units);
-  if (all === null || (night.rules.award !== null && !night.has("level 4"))) return all;
+  if (all === null || (night.rules.award !== null && !night.hasLevel(4))) return all;
   return printOfParts(all) === printOfParts(divided(sound) ?? []) ? all : divided([]);
 }
 

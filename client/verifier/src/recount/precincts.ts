@@ -97,7 +97,7 @@ export class Precincts {
     const { night } = this;
     return {
       isGuarded: night.has("safeguards") && !night.isTestLine(unit),
-      decisionsSettle: night.has("level 4"),
+      decisionsSettle: night.hasLevel(4),
       isCertified: night.certification !== null,
       isPublished: night.isPublished(unit),
       withHash: (hash) => [night.records.withHash(hash)].find((record) => record && record.index < night.size),

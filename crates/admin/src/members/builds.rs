@@ -24,10 +24,6 @@ pub struct FreezeResult {
     pub refused: Vec<(String, Refused)>,
 }
 
-/// The earlier name of [`FreezeResult`].
-#[deprecated = "it is called `FreezeResult`"]
-pub type Told = FreezeResult;
-
 impl Controls<'_> {
     /// The voters that do not answer. They may run another build, and a freeze would keep them from starting again.
     pub async fn silent_voters(&self) -> Result<Vec<String>, Error> {

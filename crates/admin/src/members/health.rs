@@ -10,10 +10,10 @@ use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 
 use super::faults::{self, Fault};
+use super::links;
 use super::outage::Outage;
 pub use super::receipt_wait::named_leader;
 use super::view::{self, View};
-use super::{legacy_messages, links};
 
 /// The faults that follow on a node that has no leader or no link to it.
 const NO_LEADER_CAUSES: [Cause; 5] = [
@@ -219,18 +219,6 @@ pub fn state_mismatches(view: &View) -> Vec<String> {
 pub fn faults_of(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = &str> {
     let faults = root_faults(status, leaderless).into_iter();
     faults.filter_map(|fault| (fault.cause != Cause::Drained).then_some(fault.sentence))
-}
-
-/// Whether a node's sentence is about its links.
-#[deprecated(note = "compare the cause of a `faults::Fault`")]
-pub fn is_about_links(sentence: &str) -> bool {
-    legacy_messages::parse_cause(sentence) == Cause::LinkBroken
-}
-
-/// Whether a node's sentence says only that an administrator has drained it.
-#[deprecated(note = "compare the cause of a `faults::Fault`")]
-pub fn is_drained(sentence: &str) -> bool {
-    legacy_messages::parse_cause(sentence) == Cause::Drained
 }
 
 #[cfg(test)]

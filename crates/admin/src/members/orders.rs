@@ -244,18 +244,6 @@ impl Controls<'_> {
         self.order_node(id, OrderVerb::ResumeCosigning).await
     }
 
-    /// The earlier name of [`Controls::drain`].
-    #[deprecated(note = "it is called `drain`")]
-    pub async fn drained(&self, id: &str) -> Result<v1::Obeyed, Error> {
-        self.drain(id).await
-    }
-
-    /// The earlier name of [`Controls::resume`].
-    #[deprecated(note = "it is called `resume`")]
-    pub async fn resumed(&self, id: &str) -> Result<v1::Obeyed, Error> {
-        self.resume(id).await
-    }
-
     /// Sends a node an order about itself, valid for this run of its process.
     async fn order_node(&self, id: &str, verb: fn(u64) -> OrderVerb) -> Result<v1::Obeyed, Error> {
         let view = View::fetch(self.connections).await;

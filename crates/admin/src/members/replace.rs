@@ -66,10 +66,6 @@ pub struct Successor {
     pub files: Vec<Vec<u8>>,
 }
 
-/// The earlier name of [`ReplaceStep`].
-#[deprecated = "it is called `ReplaceStep`"]
-pub type Step = ReplaceStep;
-
 /// The progress of a replacement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReplaceStep {

@@ -35,10 +35,6 @@ impl Restart {
     }
 }
 
-/// The earlier name of [`RestartStep`].
-#[deprecated = "it is called `RestartStep`"]
-pub type Step = RestartStep;
-
 /// The progress of the restarts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RestartStep {

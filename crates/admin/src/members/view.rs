@@ -42,10 +42,6 @@ pub struct RespondingNode<'v> {
     pub says: &'v NodeStatus,
 }
 
-/// The earlier name of [`RespondingNode`].
-#[deprecated = "it is called `RespondingNode`"]
-pub type Seen<'v> = RespondingNode<'v>;
-
 impl<'v> RespondingNode<'v> {
     /// The status that it reported.
     pub const fn status(self) -> &'v NodeStatus {
@@ -94,7 +90,6 @@ impl View {
     }
 
     /// The genesis of the election that a majority of the addresses serves.
-    #[doc(hidden)]
     pub fn genesis(&self) -> Option<Vec<u8>> {
         common_genesis(&self.nodes)
     }

@@ -56,7 +56,7 @@ pub fn write(folder: &Path, file: &Path, facts: &Facts<'_>) -> Result<Inventory,
     let mut temp_file = file.to_owned().into_os_string();
     temp_file.push(TEMPORARY);
     let temp_file = PathBuf::from(temp_file);
-    let has_embargo = facts.election.latest().rules().embargo().is_some();
+    let has_embargo = facts.election.latest().rules().has_embargo();
     let mode = if has_embargo { 0o640 } else { 0o666 };
     let result = pack(folder, &temp_file, mode, &inventory).and_then(|()| {
         read(&temp_file, Keep::Nothing).map_err(WriteError::ReadBack)?;

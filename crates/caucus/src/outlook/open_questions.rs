@@ -17,7 +17,6 @@ use crate::tie::TieKind;
 use crate::worksheet::Worksheet;
 
 /// The numbers that a unit's cells can have by its current report and its open records. Each claim may be right or wrong.
-#[doc(hidden)]
 #[derive(Debug, Clone)]
 pub struct Claims {
     /// The least number of each cell.

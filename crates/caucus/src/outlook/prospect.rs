@@ -59,7 +59,6 @@ pub fn delegates_can_change(
 }
 
 /// [`can_change`] and [`delegates_can_change`], with the claims of open records.
-#[doc(hidden)]
 pub fn lead_and_delegates_can_change(
     (rules, roster): (&Rules, &Roster),
     (ranking, results): (&Ranking, &Results),

@@ -53,7 +53,6 @@ crate::words! {
 
 impl DelegateRounding {
     /// Whether the delegates of a part are shared in proportion, and do not all go to one candidate.
-    #[doc(hidden)]
     pub const fn is_proportional(self) -> bool {
         matches!(self, Self::LargestFraction | Self::UpFromTop)
     }
@@ -61,7 +60,6 @@ impl DelegateRounding {
 
 impl DistrictId {
     /// The district that a word names: `12` for `012`, `hd12` and `12th`. `12a` and `b` stay.
-    #[doc(hidden)]
     pub fn number_in(word: &str) -> Option<&str> {
         let Some(start) = word.find(|character: char| character.is_ascii_digit()) else {
             return (word.len() == 1).then_some(word);
@@ -76,7 +74,6 @@ impl DistrictId {
     }
 
     /// The one of these districts that a word names, by its id or else by its number.
-    #[doc(hidden)]
     pub fn find<'d>(word: &str, districts: &[&'d Self]) -> Option<&'d Self> {
         let (all, number) = (districts.iter().copied(), Self::number_in(word));
         let mut same_number = all

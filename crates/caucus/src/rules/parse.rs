@@ -1,7 +1,8 @@
 //! Reading the rule file, line by line in the order of its grammar.
 
 use alloc::collections::BTreeSet;
-use alloc::string::String;
+use alloc::format;
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 mod contests;
@@ -36,10 +37,11 @@ impl Rules {
         let telephone = optional(&mut lines, "telephone", number, Telephone::parse)?;
         let time = "a time such as 2020-02-03T20:30-06:00";
         let first_results = optional(&mut lines, "first-results", time, LocalTime::parse)?;
-        let has_embargo = read_embargo(&mut lines, first_results.as_ref())?;
-        let has_safeguards = read_safeguards(&mut lines)?;
-        let level = optional(&mut lines, "level", "4, below `safeguards`", |text| {
-            (has_safeguards && text == "4").then_some(super::NEWEST_LEVEL)
+        let has_embargo = read_flag(&mut lines, "embargo")?;
+        let has_safeguards = read_flag(&mut lines, "safeguards")?;
+        let level = optional(&mut lines, "level", "4 or 5, below `safeguards`", |text| {
+            let mut levels = super::FIRST_NAMED_LEVEL..=super::NEWEST_LEVEL;
+            levels.find(|level| has_safeguards && level.to_string() == text)
         })?;
         let (form, award, first_pool_line) = read_form_and_award(&mut lines)?;
         let method = method::read_top_level(&mut lines, &form, award.is_some())?;
@@ -174,32 +176,15 @@ fn read_groups_or_contests(
     Ok((groups, None))
 }
 
-/// Reads the line `embargo` if it comes next.
-fn read_embargo(
-    lines: &mut Lines<'_>,
-    first_results: Option<&LocalTime>,
-) -> Result<bool, LineError> {
+/// Reads a line that is only this word, if it comes next.
+fn read_flag(lines: &mut Lines<'_>, word: &str) -> Result<bool, LineError> {
     match lines.peek() {
-        Some("embargo") if first_results.is_some() => {
+        Some(line) if line == word => {
             lines.advance();
             Ok(true)
         }
-        Some(line) if line.starts_with("embargo") => {
-            Err(lines.error("write `embargo` alone on the line below `first-results TIME`"))
-        }
-        Some(_) | None => Ok(false),
-    }
-}
-
-/// Reads the line `safeguards` if it comes next.
-fn read_safeguards(lines: &mut Lines<'_>) -> Result<bool, LineError> {
-    match lines.peek() {
-        Some("safeguards") => {
-            lines.advance();
-            Ok(true)
-        }
-        Some(line) if line.starts_with("safeguard") => {
-            Err(lines.error("write `safeguards` alone on its line"))
+        Some(line) if line.starts_with(word.trim_end_matches('s')) => {
+            Err(lines.error(format!("write `{word}` alone on its line")))
         }
         Some(_) | None => Ok(false),
     }

@@ -9,10 +9,6 @@ pub use ledger::{Effect, Head, LeafRef, Outcome};
 /// A node's answer to one note. Its receipt must be verified before it is trusted.
 pub type Answer = proto::convert::answer::Answer<Refused>;
 
-/// The earlier name of [`Outcome`].
-#[deprecated(note = "it is called `Outcome`")]
-pub type AnswerResult = Outcome<Refused>;
-
 /// Why a note was not recorded.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Refused {

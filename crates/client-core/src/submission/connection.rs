@@ -266,7 +266,6 @@ impl Connections {
     }
 
     /// The same as [`any_file`](Self::any_file), with the node that has answered.
-    #[doc(hidden)]
     pub async fn any_file_from<T, F>(
         &self,
         ask: impl Fn(Channel) -> F,

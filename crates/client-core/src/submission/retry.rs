@@ -91,10 +91,6 @@ pub struct SlowNodes {
     slow: Mutex<BTreeMap<usize, Duration>>,
 }
 
-/// The earlier name of [`SlowNodes`].
-#[deprecated(note = "it is called `SlowNodes`")]
-pub type Standing = SlowNodes;
-
 impl SlowNodes {
     /// How long a slow node is asked last.
     const PENALTY: Duration = Duration::from_secs(10);

@@ -23,13 +23,11 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Whether only key holders certify in this election, with their files.
-    #[doc(hidden)]
     pub fn key_holders_certify(&self) -> Result<bool, Fault> {
         RuleLevel::KEY_HOLDERS.is_in_rule_file(self.tables)
     }
 
     /// Whether headquarters' cards cannot sign an act now.
-    #[doc(hidden)]
     pub fn needs_key_files(&self, act: &Leaf) -> Result<bool, Fault> {
         signers::needs_key_files(self.tables, act)
     }

@@ -177,7 +177,6 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Those of [`Self::contrary_records_of`] that nothing has settled.
-    #[doc(hidden)]
     pub fn open_records_of(&self, unit: &Unit) -> Result<Vec<ContraryRecord>, Fault> {
         let mut records = self.contrary_records_of(unit)?;
         records.retain(|it| it.settled_by.is_none());

@@ -52,14 +52,15 @@ impl Reach {
 }
 
 impl<T: Tables> View<'_, T> {
-    /// When the figures are expected, while an embargo lasts.
-    pub fn embargo(&self) -> Result<Option<LocalTime>, Fault> {
-        embargo::expected_end(self.tables)
+    /// Whether the public may read only published figures, and not the log.
+    pub fn is_embargoed(&self) -> Result<bool, Fault> {
+        embargo::is_in_force(self.tables)
     }
 
-    /// Whether the rules have an embargo and publishers have not ended it.
-    pub fn is_embargoed(&self) -> Result<bool, Fault> {
-        Ok(self.embargo()?.is_some())
+    /// When the rules expect the embargo to end, if they name a time.
+    pub fn planned_release(&self) -> Result<Option<LocalTime>, Fault> {
+        let rules = rows::rules(self.tables)?;
+        Ok(rules.and_then(|rules| rules.planned_release().cloned()))
     }
 
     /// As [`View::reason_of`], for public documents. Under an embargo they give no reason, because it may quote figures.

@@ -86,7 +86,6 @@ impl<T: Tables> View<'_, T> {
 
     /// The trail before `end`, without what the unit did before its newest `limit` leaves. The work does not grow with
     /// the older ones.
-    #[doc(hidden)]
     pub fn recent_trail(
         &self,
         id: &UnitId,
@@ -124,7 +123,6 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// [`View::recent_trail`] without the leaves of other units.
-    #[doc(hidden)]
     pub fn recent_own_trail(
         &self,
         id: &UnitId,
@@ -146,7 +144,6 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The first leaf that enrols this key. It reads only the leaves that registrars have signed.
-    #[doc(hidden)]
     pub fn enrolment_of(&self, key: &str) -> Result<Option<LeafRef>, Fault> {
         let (registrar, mut leaves) = (Place::Role(Role::Registrar), BTreeSet::new());
         for (signer, row) in rows::KEYS.all(self.tables)? {
@@ -182,7 +179,6 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Whether a report was taken by telephone without a code.
-    #[doc(hidden)]
     pub fn is_call_without_code(&self, report: &Head) -> Result<bool, Fault> {
         call_without_code::is_one(self.tables, report)
     }

@@ -30,7 +30,6 @@ pub enum Membership {
 
 impl<T: Tables> View<'_, T> {
     /// The precincts of this view's contest that were closed and not merged, ascending by id.
-    #[doc(hidden)]
     pub fn closed_units(&self) -> Result<Vec<Unit>, Fault> {
         let mut units = Vec::new();
         for (_, row) in rows::REMOVED_UNITS.all(self.tables)? {

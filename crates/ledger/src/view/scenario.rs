@@ -83,7 +83,6 @@ impl Scenario {
 
     /// The ranking if these records were right, all together. Of two claims about one cell the later one counts. `None`
     /// if they change no figure of this contest.
-    #[doc(hidden)]
     pub fn ranking_with<'r>(
         &self,
         records: impl IntoIterator<Item = &'r ContraryRecord>,

@@ -83,22 +83,6 @@ impl ContestColumns {
         Some(Columns::label(table, index))
     }
 
-    /// What a table with the candidates of one contest says about how it is won.
-    #[deprecated(
-        note = "use `of_one_contest` and `single_contest_settings`, which also return the doubts"
-    )]
-    pub fn winning(table: &Table) -> Result<Winning, String> {
-        let indexes = [SEAT_HEADINGS, MARK_HEADINGS, THRESHOLD_HEADINGS]
-            .map(|names| find_column(table, names));
-        let office =
-            find_column(table, OFFICE_HEADINGS).or_else(|| find_column(table, NAME_HEADINGS));
-        table.rows().try_fold(Winning::default(), |all, row| {
-            let cell = |index: Option<usize>| index.map_or("", |index| row.cell(index));
-            all.and(Winning::from_cells(indexes.map(cell))?)?
-                .and(Winning::of_name(cell(office)))
-        })
-    }
-
     /// The columns, or which one is missing.
     pub fn find(table: &Table) -> Result<Self, &'static str> {
         let column = |names| find_column(table, names);

@@ -39,7 +39,6 @@ impl DelegateSettings {
     }
 
     /// Reads who takes all delegates: a share, `never`, `most votes` or `most votes in each district`.
-    #[doc(hidden)]
     pub fn parse_takes_all(text: &str) -> Result<Self, String> {
         let mut words = words(text);
         words.retain(|it| !is_listed_word(it, "the a simple with candidate winner takes take all wins and in by per each every for of whole vote votes congressional"));

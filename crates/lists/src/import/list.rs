@@ -43,7 +43,6 @@ pub struct Reading {
     /// Whether the districts were dropped, because the rows of one precinct differ in them.
     pub has_dropped_districts: bool,
     /// The cells of precincts that have no single district. Such a precinct is in none.
-    #[doc(hidden)]
     pub unclear_districts: Vec<NamedLine>,
 }
 

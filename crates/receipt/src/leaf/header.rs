@@ -101,7 +101,7 @@ impl Role {
     /// The roles that an election with these rules has.
     pub fn of_rules(rules: &Rules) -> impl Iterator<Item = Self> {
         let all = Self::ALL.iter().copied();
-        all.filter(|role| *role != Self::Reader || rules.embargo().is_some())
+        all.filter(|role| *role != Self::Reader || rules.has_embargo())
     }
 }
 

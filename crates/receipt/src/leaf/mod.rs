@@ -45,14 +45,6 @@ pub use vouchers::Vouchers;
 use crate::lines::{Lines, Malformed, line_at};
 use crate::word_enum::word_enum;
 
-/// The earlier name of [`StatedReason`].
-#[deprecated = "it is called `StatedReason`"]
-pub type Reason = StatedReason;
-
-/// A column of the sheet.
-#[deprecated = "the rule file names the columns, see `caucus::ColumnId`"]
-pub type Column = ColumnId;
-
 use manifest::Manifest;
 
 word_enum! {

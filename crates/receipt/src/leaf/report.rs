@@ -42,7 +42,6 @@ pub struct Submission {
 impl Submission {
     /// Whether it was taken by telephone without a code. Two reviewers sign such a report. It is never confirmed, and
     /// every other report replaces it.
-    #[doc(hidden)]
     pub fn is_call_without_code(&self) -> bool {
         self.channel == Some(Channel::Phone) && self.voucher.is_none()
     }

@@ -213,7 +213,7 @@ impl<T: Tables> WarningList<'_, T> {
             let text =
                 "This ends the embargo. Every report becomes public and cannot be hidden again.";
             self.add_names(Code::EndsEmbargo, self.remaining_exceptions(), text);
-            if let Some(planned) = view.embargo()?
+            if let Some(planned) = view.planned_release()?
                 && let Some(time) = Moment::of_local(&planned).map(Moment::unix)
                 && self.node.now.get() < time
             {

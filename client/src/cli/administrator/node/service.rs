@@ -90,7 +90,7 @@ impl InstallService {
     fn check_read_key(&self) -> Outcome<()> {
         let has_embargo = || {
             trust::open_bundle(&self.remote.trust)
-                .is_ok_and(|it| it.election.latest().rules().embargo().is_some())
+                .is_ok_and(|it| it.election.latest().rules().has_embargo())
         };
         let problem = match &self.read_key {
             Some(key) if secrets::read(key)?.is_sealed() => {

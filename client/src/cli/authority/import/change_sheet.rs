@@ -48,10 +48,9 @@ impl ImportOptions {
         if let Some(time) = old_rules.first_results() {
             rules = rules.with_first_results(time.clone());
         }
-        let embargoed = old_rules
-            .embargo()
-            .and_then(|_| rules.clone().with_embargo());
-        let rules = embargoed.unwrap_or(rules);
+        if old_rules.has_embargo() {
+            rules = rules.with_embargo();
+        }
         questions::show_ballot(output, &rules, roster, true);
         Ok(rules)
     }

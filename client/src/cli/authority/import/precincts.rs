@@ -76,7 +76,7 @@ impl PrecinctOptions {
             } else {
                 path.with_file_name(RULES_FILE)
             };
-            input_files::read_rules(&rules).is_ok_and(|rules| rules.embargo().is_some())
+            input_files::read_rules(&rules).is_ok_and(|rules| rules.has_embargo())
         })
     }
 }

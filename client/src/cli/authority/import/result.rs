@@ -91,7 +91,11 @@ impl ImportResult {
         output.facts("tally.election-import/v1", "", &facts)?;
         let contests = contests.map(|file| format!(" --contests {}", shell::path(file)));
         let list = format!("{}{}", shell::path(list), contests.unwrap_or_default());
-        let embargo = self.rules.embargo().map_or("", |_| " --embargo");
+        let embargo = if self.rules.has_embargo() {
+            " --embargo"
+        } else {
+            ""
+        };
         output.say(&format!(
             "next (add this command's other options, except --out):\n  \
              to rehearse on this machine:  tally rehearse {list}{embargo}\n  \

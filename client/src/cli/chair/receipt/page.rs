@@ -49,7 +49,7 @@ impl Page {
             qr: qr::to_svg(&qr_code),
         };
         files::write_new(&self.out, page.html().as_bytes())?;
-        if opened.election.latest().rules().embargo().is_some() {
+        if opened.election.latest().rules().has_embargo() {
             output.say("this election has an embargo; show the page only after its end");
         }
         let file = self.out.display().to_string();

@@ -137,7 +137,7 @@ impl Rehearse {
         if let Some(old_rules) = old_rules {
             imported.rules = safeguards::set_enabled(imported.rules, old_rules.has_safeguards());
         }
-        let embargo_end = old_rules.and_then(Rules::embargo).cloned();
+        let embargo_end = old_rules.and_then(Rules::planned_release).cloned();
         options.embargo.default_time =
             embargo_end.or_else(|| time::to_local_time(drill_ends, &zone));
         let opening = OpeningTime::new(Some(opens), zone);

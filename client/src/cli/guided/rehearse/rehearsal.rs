@@ -91,8 +91,8 @@ impl Rehearsal {
 
     /// The reader's key, if the election has an embargo.
     pub(super) fn reader_key_file(&self) -> Option<PathBuf> {
-        let embargo = self.election.latest().rules().embargo();
-        embargo.map(|_| self.key_file("reader", 1))
+        let has_embargo = self.election.latest().rules().has_embargo();
+        has_embargo.then(|| self.key_file("reader", 1))
     }
 
     pub(super) fn cluster(&self) -> Cluster {

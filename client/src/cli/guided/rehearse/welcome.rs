@@ -123,7 +123,7 @@ pub(super) fn is_temporary(rehearsal: &Rehearsal, proxy: &Proxy) -> bool {
 fn embargo_text(rehearsal: &Rehearsal) -> Option<String> {
     Some(format!(
         include_str!("welcome-embargo.txt"),
-        time = local_in_words(rehearsal.election.latest().rules().embargo()?),
+        time = local_in_words(rehearsal.election.latest().rules().planned_release()?),
         environment = rehearsal.folder.quoted("tally.env"),
         key = shell::path(rehearsal.reader_key_file()?),
     ))
@@ -201,7 +201,7 @@ impl Welcome {
         } else {
             "Your list   tally rehearse precincts.xlsx --out NEW-FOLDER".to_owned()
         };
-        let embargo = match rehearsal.election.latest().rules().embargo() {
+        let embargo = match rehearsal.election.latest().rules().planned_release() {
             Some(_) => "",
             None => {
                 "\nAn embargo  is chosen with --embargo at the first start; without one, anybody can read unpublished figures"

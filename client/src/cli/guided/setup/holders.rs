@@ -74,7 +74,7 @@ impl SetupRun<'_> {
     fn reader_line(&self) -> Outcome<Option<String>> {
         const PUBLIC: &str = "public/backup-reader.pub";
         let rules = input_files::read_rules(&self.folder.path("rules.txt"))?;
-        if rules.embargo().is_none() {
+        if !rules.has_embargo() {
             return Ok(None);
         }
         if !self.folder.has(PUBLIC) {

@@ -43,7 +43,7 @@ impl Setup {
         if manifest::is_signed(folder) {
             let signed_files = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
             // The source still has the time that `ask_embargo_end` replaced.
-            let imported = imported.map(|(roster, rules)| match signed_files.1.embargo() {
+            let imported = imported.map(|(roster, rules)| match signed_files.1.planned_release() {
                 Some(time) if embargo::check_ends_after_opening(&rules, opens).is_err() => {
                     (roster, rules.with_first_results(time.clone()))
                 }
@@ -92,10 +92,10 @@ impl Setup {
     ) -> Outcome<(Roster, Rules)> {
         let (rules, offer) = match input_files::read_rules(&folder.path("rules.txt")) {
             Ok(old_rules) => {
-                let time = old_rules.embargo().filter(|_| rules.embargo().is_none());
+                let time = old_rules.planned_release().filter(|_| !rules.has_embargo());
                 let with_earlier_time = time
                     .cloned()
-                    .and_then(|time| rules.clone().with_first_results(time).with_embargo());
+                    .map(|time| rules.clone().with_first_results(time).with_embargo());
                 let rules = with_earlier_time.unwrap_or(rules);
                 let rules = safeguards::set_enabled(rules, old_rules.has_safeguards());
                 (rules, EmbargoOffer::None)
