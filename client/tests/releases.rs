@@ -1,10 +1,5 @@
 //! Tests `tally audit` and `tally import` with the published releases of February 2020.
 
-#![expect(
-    clippy::unwrap_used,
-    reason = "a test fails by panicking, even in its helper functions"
-)]
-
 use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};

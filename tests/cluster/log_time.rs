@@ -8,13 +8,10 @@ use client_core::clock::{Clock as _, SystemClock};
 use headquarters::{Act, Role};
 use ledger::View;
 use replica::rocks::RocksState;
-use tests::cluster::beside_this_program;
 use tests::desks::Headquarters;
 use tests::stage::Stage;
 
-use super::clocks::faketime;
 use super::ports::{carry, get};
-use super::released_node;
 use super::switched::Switched;
 
 const HOUR: i64 = 3_600;
@@ -156,36 +153,4 @@ async fn log_time_follows_the_majority_and_is_named_when_ahead() {
     let (_, metrics) = get(operations, "/metrics").await.unwrap();
     assert!(metrics.contains("tally_check_failed{check=\"log_time\"} 1"));
     assert_eq!(hours_ahead(stage, leader).await, 1);
-}
-
-/// Node 3 runs 1.0.0. It starts after the others have elected a leader, and forwards a report.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "runs with ./ops/test --only ops; needs faketime"]
-async fn log_time_ignores_the_fast_clock_of_an_earlier_release() {
-    let mut stage = Stage::prepare_patient(2).unwrap();
-    stage
-        .cluster
-        .run_program(released_node::before_majority_time());
-    let stage = stage.run().await.unwrap();
-    let library = faketime();
-    let fast = [
-        "env",
-        &library,
-        "FAKETIME=+1h",
-        "FAKETIME_DONT_FAKE_MONOTONIC=1",
-    ];
-    for ordinal in stage.cluster.ordinals() {
-        stage.cluster.caught_up(ordinal).await.unwrap();
-    }
-    for ordinal in stage.cluster.ordinals() {
-        stage.cluster.kill(ordinal).await.unwrap();
-    }
-    let this_release = beside_this_program("tally-node").unwrap();
-    for ordinal in [1, 2] {
-        stage.cluster.start_program(ordinal, &this_release).unwrap();
-    }
-    report_through(&stage, 1, 0).await;
-    stage.cluster.start_behind(3, &fast).unwrap();
-    report_through(&stage, 3, 1).await;
-    assert_eq!(hours_ahead(&stage, 1).await, 0);
 }

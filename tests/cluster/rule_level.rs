@@ -37,11 +37,11 @@ async fn a_new_cluster_begins_with_the_newest_rules() {
     stage.report(0).await.unwrap();
 }
 
-/// The cluster starts with the first release, which has no rule levels.
+/// The cluster starts with the newest release, whose rule level is one lower.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
-    let released = released_node::first();
+    let released = released_node::newest();
     let this = beside_this_program("tally-node").unwrap();
     let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
     let stage = Stage::prepare_released(4, absent_witness, released.clone()).unwrap();
@@ -56,7 +56,7 @@ async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
     }
     // One node does not support the new rules, so all nodes keep the old ones.
     stage.report(1).await.unwrap();
-    for one in all_judge_by(&stage, RuleLevel::FIRST).await {
+    for one in all_judge_by(&stage, RuleLevel::new(RuleLevel::NEWEST.get() - 1)).await {
         assert_eq!(one.way_back_seconds, None, "{}", one.node);
     }
     cluster.stop(3).await.unwrap();
@@ -66,7 +66,7 @@ async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
 
     // The previous release would judge entries differently, so it must refuse the data directory. This release can
     // still use it.
-    let refused = |said: &str| said.contains("is not an identity of this version");
+    let refused = |said: &str| said.contains("this release supports only up to");
     cluster
         .wait(
             "the directory to be closed",
@@ -81,10 +81,6 @@ async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
         .await
         .unwrap();
     cluster.stop(3).await.unwrap();
-    // The previous release does not have this setting either.
-    let config = cluster.folder(3).unwrap().join("node.toml");
-    let lines = std::fs::read_to_string(&config).unwrap();
-    std::fs::write(&config, lines.replace(AT_ONCE, "")).unwrap();
     cluster.start_program(3, &released).unwrap();
     let (status, said) = cluster.ended(3).await.unwrap();
     assert!(!status.success() && refused(&said), "{status}: {said}");

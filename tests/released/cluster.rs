@@ -142,16 +142,22 @@ impl StoredCluster {
         Ok(fs::read(self.night.path("election/ca.crt"))?)
     }
 
-    fn with_free_ports(&self, mut command: Command) -> Command {
+    /// `STORED=FREE` for each port.
+    pub(super) fn port_pairs(&self) -> Vec<String> {
         let pairs = self.replacements.iter();
-        let pairs = pairs.map(|(stored, free)| format!("{}={}", stored.port(), free.port()));
+        pairs
+            .map(|(stored, free)| format!("{}={}", stored.port(), free.port()))
+            .collect()
+    }
+
+    fn with_free_ports(&self, mut command: Command) -> Command {
         // Libraries that are already preloaded, such as that of `faketime`, must stay.
         let mut libraries = OsString::from(self.night.path("ports.so"));
         libraries.push(":");
         libraries.push(std::env::var_os("LD_PRELOAD").unwrap_or_default());
         command
             .env("LD_PRELOAD", libraries)
-            .env("TALLY_TEST_PORTS", pairs.collect::<Vec<_>>().join(" "));
+            .env("TALLY_TEST_PORTS", self.port_pairs().join(" "));
         command
     }
 }

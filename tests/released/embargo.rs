@@ -24,7 +24,10 @@ pub(super) async fn check_and_end(cluster: &StoredCluster, unit: &str) -> anyhow
             check_refused(cluster, &format!("{words} --nodes {node}"))?;
         }
     }
-    check_refused(cluster, "export --format csv")?;
+    // A later embargo allows files, which have only published figures.
+    if cluster.night.election()?.latest().rules().level() < 5 {
+        check_refused(cluster, "export --format csv")?;
+    }
     check_log_is_closed(cluster, &answers["results"]["first_results"]).await?;
     for (options, _) in &contests {
         let shown = public_votes(cluster, options)?;

@@ -4,6 +4,7 @@
 //! ```text
 //! data/COMMIT/surface.json       commands, flags, exit codes, variables, settings, wire fields, metrics
 //! data/COMMIT/openapi.json       the HTTP routes, if the release described them
+//! data/COMMIT/setup.tar.xz       a folder of `tally election setup` with its passphrases, since 7db3854a
 //! data/COMMIT/NIGHT/             a short night of that release's demo, or of a rehearsal with contests:
 //!     night.tar.xz               the election's folder with three stopped nodes, and the chairs' outbox
 //!     backup.tar                 a backup of its log
@@ -11,6 +12,7 @@
 //!     results.csv.xz             what `tally export` printed
 //!     cards.json                 cards, PINs and the lengths of headquarters' queues
 //!     sheet.toml                 a correction that the tests send
+//!     phone.json                 what a chair's browser has stored, in the demo's night since 7db3854a
 //! ```
 //!
 //! The keys in the data belong to rehearsals and protect nothing. No test here runs a program of an earlier release;
@@ -25,9 +27,9 @@ mod cluster;
 #[cfg(test)]
 mod embargo;
 #[cfg(test)]
-mod help;
-#[cfg(test)]
 mod night;
+#[cfg(test)]
+mod phone;
 #[cfg(test)]
 mod receipts;
 #[cfg(test)]
@@ -35,7 +37,11 @@ mod record;
 #[cfg(test)]
 mod release;
 #[cfg(test)]
+mod replay;
+#[cfg(test)]
 mod restart;
+#[cfg(test)]
+mod setup;
 #[cfg(test)]
 mod surface;
 #[cfg(test)]

@@ -21,8 +21,6 @@ const READER_KEY: &str = "election/keys/reader/reader-1.key";
 pub(super) struct StoredNight {
     /// The folder of the night in `data`.
     pub(super) source: PathBuf,
-    /// The election's fingerprint, as its release printed it.
-    pub(super) fingerprint: String,
     copy: TempDir,
 }
 
@@ -36,7 +34,6 @@ impl StoredNight {
         output_of(&mut tar)?;
         Ok(Self {
             source: source.to_owned(),
-            fingerprint: variable(copy.path(), "TALLY_FINGERPRINT")?,
             copy,
         })
     }

@@ -8,9 +8,9 @@ use anyhow::ensure;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::help::{Help, flags_by_command};
 use super::release::{Release, read_json};
 use super::wire::members_by_definition;
+use tests::help::{Help, flags_by_command};
 
 const PROGRAMS: [&str; 3] = ["tally", "tally-node", "tally-witness"];
 

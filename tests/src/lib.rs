@@ -11,6 +11,7 @@ pub mod demo;
 pub mod desks;
 pub mod exports;
 pub mod figures;
+pub mod help;
 pub mod history;
 pub mod load;
 pub mod manual;

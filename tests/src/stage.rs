@@ -118,8 +118,8 @@ impl Stage {
         Ok(stage)
     }
 
-    /// Prepares three nodes that run the first release. Starts none of them. These nodes recognize an election's final
-    /// policy by the witness that it names.
+    /// Prepares three nodes that run a released program, each with a log key of its own, as early elections have. Starts
+    /// none of them.
     pub fn prepare_released(
         units: u64,
         witness: WitnessPlan,

@@ -72,6 +72,7 @@ pub use membership_change::FormerVoter;
 pub use peer_node::PeerNode;
 pub use propose::deadline_for;
 pub use read_index::CoalescedReadIndex;
+pub use state_machine::replay;
 pub use status::{ReplicaStatus, Role};
 pub use verified_lines::VerifiedLines;
 pub use watermark::AppliedPosition;

@@ -19,7 +19,7 @@ use merkle::Hash;
 
 use crate::codec;
 use crate::config::{BlockingExecutor, Observer, ReplicaConfig};
-use crate::interfaces::{Image, State};
+use crate::interfaces::{Image, Log, State};
 use crate::recent_digests::RecentDigests;
 use crate::trace::Event;
 use crate::types::{
@@ -105,6 +105,20 @@ impl<S: State> StateMachine<S> {
         self.observer.on_applied(count, started.elapsed());
         Ok(())
     }
+}
+
+/// Applies a whole log up to `last_index` to an empty state, as a node does that rebuilds its state.
+pub async fn replay(log: &impl Log, state: &impl State, last_index: u64) -> io::Result<()> {
+    let records = log
+        .read(0..last_index.saturating_add(1), usize::MAX)
+        .await?;
+    let entries = records
+        .into_iter()
+        .map(|record| wire::entry_from_bytes(record.bytes));
+    let entries = entries
+        .collect::<Result<_, _>>()
+        .map_err(io::Error::other)?;
+    apply(state, entries).map(drop)
 }
 
 /// Applies `entries` in order and commits them in one step.

@@ -18,6 +18,7 @@ use tests::cluster::beside_this_program;
 use super::files::{self, write_json};
 use crate::cards::{Cards, StaffCard, waiting_items};
 use crate::night::{election_in, json_of, output_of, tally_in};
+use crate::phone;
 use crate::release::entries;
 use crate::surface::{Surface, metric_names};
 
@@ -42,6 +43,7 @@ pub(super) async fn record(release: &Path) -> anyhow::Result<()> {
     let night = release.join(KIND);
     fs::create_dir(&night)?;
     let mut demo = Demo::run()?;
+    phone::record(demo.first("pages")?, &demo.folder, &night)?;
     write_json(&night.join("cards.json"), &demo.use_cards().await?)?;
     files::write_answers(&demo.folder, &QUESTIONS, &night)?;
     let blank = output_of(tally_in(&demo.folder)?.args(["sheet", UNIT]))?;

@@ -1,7 +1,7 @@
 //! Volunteers work at their desks while nodes of a release and of this build share a cluster and lead in turn.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use caucus::UnitId;
 use client_core::attested::AttestedSheet;
@@ -43,16 +43,7 @@ const DIFFERENCES: [&str; 3] = [
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn desks_enter_sheets_while_released_and_current_nodes_lead_in_turn() {
-    work_in_mixed_cluster(released_node::newest()).await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "runs with ./ops/test --only ops"]
-async fn desks_enter_sheets_while_nodes_of_rule_level_2_and_current_ones_lead_in_turn() {
-    work_in_mixed_cluster(released_node::before_rule_level_3()).await;
-}
-
-async fn work_in_mixed_cluster(released: PathBuf) {
+    let released = released_node::newest();
     let current = beside_this_program("tally-node").unwrap();
     let units = u64::try_from(2 * CHAIRS + SHEETS).unwrap();
     let mut stage = Stage::prepare(units, 3).unwrap();

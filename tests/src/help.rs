@@ -3,22 +3,28 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
-use tests::cluster::beside_this_program;
+use anyhow::ensure;
 
-use super::night::output_of;
+use crate::cluster::beside_this_program;
 
 /// The output of `--help`.
 #[derive(Debug)]
-pub(super) struct Help(String);
+pub struct Help(String);
 
 impl Help {
-    pub(super) fn of(program: &str, words: &[&str]) -> anyhow::Result<Self> {
+    /// The help of a program's command.
+    pub fn of(program: &str, words: &[&str]) -> anyhow::Result<Self> {
         let mut command = Command::new(beside_this_program(program)?);
-        output_of(command.args(words).arg("--help")).map(Self)
+        let output = command.args(words).arg("--help").output()?;
+        ensure!(
+            output.status.success(),
+            "`{program}` has no help for {words:?}"
+        );
+        Ok(Self(String::from_utf8(output.stdout)?))
     }
 
     /// The first words of the rows below a heading, such as `Commands` or `Exit codes`.
-    pub(super) fn names_below(&self, heading: &str) -> BTreeSet<String> {
+    pub fn names_below(&self, heading: &str) -> BTreeSet<String> {
         let below = self.0.split_once(&format!("\n{heading}:\n"));
         let lines = below.map_or("", |(_, rest)| rest).lines();
         lines
@@ -44,7 +50,7 @@ impl Help {
 }
 
 /// The flags of a command and of all its subcommands, by command. `tally .` is the program without a subcommand.
-pub(super) fn flags_by_command(
+pub fn flags_by_command(
     program: &str,
     words: &[&str],
 ) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
