@@ -160,8 +160,6 @@ pub(crate) struct Core {
     observations: Mutex<Observations>,
     /// Whether a manifest of this node's own origin has been active. It never becomes false again.
     has_own_origin: AtomicBool,
-    /// Whether the election is known to have no embargo, or none any more. It never becomes false again.
-    is_public: AtomicBool,
     /// Which nodes need not be sent the newest checkpoint at once.
     pub(crate) completions: CompletionTracker,
 }
@@ -249,7 +247,6 @@ impl Core {
             gossip: Mutex::new(gossip),
             observations: Mutex::default(),
             has_own_origin: AtomicBool::new(false),
-            is_public: AtomicBool::new(false),
             completions: CompletionTracker::default(),
             whoami,
         }

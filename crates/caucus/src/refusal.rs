@@ -247,8 +247,8 @@ refusals! {
         "compare the amendment with the roster and the candidates in force";
     /// A county or unit is to be published while the embargo lasts.
     Embargoed, Unfit, "embargoed",
-        "the figures are under embargo, so no county or precinct can be published alone",
-        "publish everything with `tally publish --all`; that ends the embargo for good";
+        "under this election's embargo, this part cannot be published alone",
+        "publish everything with `tally publish --all`";
 }
 
 #[cfg(test)]

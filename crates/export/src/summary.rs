@@ -65,7 +65,7 @@ impl Summary {
         let results = match shown {
             _ if rules.has_contests() => None,
             Shown::Everything => view.counted_results(Basis::Reported)?,
-            Shown::Released if view.is_embargoed()? => None,
+            Shown::Released if view.is_wholly_embargoed()? => None,
             Shown::Released => view.released_results(Basis::Reported)?.map(|it| it.results),
         };
         let (mut progress, mut doubted_units, mut open_units) =

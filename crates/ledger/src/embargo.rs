@@ -1,20 +1,58 @@
-//! The embargo: it begins with the rules' line, and ends for good with the first publish of everything. The gate of
-//! that scope remembers the publish, so the embargo needs no row.
+//! The embargo: while it is in force, the public reads only published figures, and not the log.
+//!
+//! With `level 5` in the rule file it is in force whenever "everything" is not published, so a hold of everything brings
+//! it back. Counties and precincts can be published during it. An older embargo allows only a publish of everything,
+//! which ends it for good.
 
-use caucus::Refusal;
+use caucus::{Kind, Refusal};
+use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::{Place, Role, Scope};
 
-use crate::rows::{self, GateRow};
-use crate::tables::{Fault, Tables};
+use crate::RuleLevel;
+use crate::rows::{self, GateRow, NamedRow, Release};
+use crate::tables::{Fault, Table, Tables};
 
-/// Whether the public may read only published figures, and not the log.
+/// If the rule file names it: parts can be published during the embargo, and a hold of everything brings it back.
+const FOLLOWS_PUBLICATION: RuleLevel = RuleLevel::new(5);
+
+/// The first publish of everything. Only an embargo that can return has this row.
+pub(crate) const FIRST_OPENING: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "opened");
+
+/// Whether the rules have an embargo that follows each publish and hold.
+pub(crate) fn can_return<T: Tables>(tables: &T) -> Result<bool, Fault> {
+    Ok(is_in_rules(tables)? && FOLLOWS_PUBLICATION.is_in_rule_file(tables)?)
+}
+
+/// Whether the log is closed to the public now.
 pub(crate) fn is_in_force<T: Tables>(tables: &T) -> Result<bool, Fault> {
-    if !rows::rules(tables)?.is_some_and(|rules| rules.has_embargo()) {
+    if !is_in_rules(tables)? {
         return Ok(false);
     }
     let gate = rows::GATES.get(tables, &Scope::All)?;
-    Ok(!gate.is_some_and(GateRow::was_released))
+    Ok(if can_return(tables)? {
+        gate.is_none_or(|gate| gate.release == Release::Withheld)
+    } else {
+        !gate.is_some_and(GateRow::was_released)
+    })
+}
+
+/// Whether the embargo forbids to publish this scope now.
+pub(crate) fn forbids_publish<T: Tables>(tables: &T, scope: &Scope) -> Result<bool, Fault> {
+    // The worth of a satellite would reveal the attendance of its whole pool.
+    let is_satellite = match scope {
+        Scope::All => return Ok(false),
+        Scope::County(_) => false,
+        Scope::Unit(id) => {
+            let unit = rows::UNITS.get(tables, id)?;
+            unit.is_some_and(|unit| matches!(unit.kind, Kind::Satellite { .. }))
+        }
+    };
+    Ok(is_in_force(tables)? && (is_satellite || !can_return(tables)?))
+}
+
+fn is_in_rules<T: Tables>(tables: &T) -> Result<bool, Fault> {
+    Ok(rows::rules(tables)?.is_some_and(|rules| rules.has_embargo()))
 }
 
 /// The refusal of a leaf that names a reader in an election without an embargo. Earlier versions cannot parse the role,

@@ -38,13 +38,18 @@ pub(crate) fn set_gate<T: Tables>(
         },
     };
 
-    // After a partial release, every answer would need a check of what can be subtracted from it.
-    if release == Release::Released && *scope != Scope::All && embargo::is_in_force(txn)? {
+    if release == Release::Released && embargo::forbids_publish(txn, scope)? {
         return Err(Refusal::Embargoed.into());
     }
     let leaf = txn.append_act(act)?;
     let row = GateRow::after_act(old_row, release, leaf.index);
     txn.put(rows::GATES, scope, row);
+    if (release, scope) == (Release::Released, &Scope::All)
+        && embargo::can_return(txn)?
+        && embargo::FIRST_OPENING.get(txn)?.is_none()
+    {
+        txn.set(embargo::FIRST_OPENING, leaf.index);
+    }
     let event = match release {
         Release::Released => UnitEvent::Released,
         Release::Withheld => UnitEvent::Withheld,

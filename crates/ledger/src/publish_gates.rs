@@ -1,4 +1,4 @@
-//! Finds the act that decides whether the result pages and feeds may show a unit. Only an embargo closes the log.
+//! Finds the act that decides whether the result pages and feeds may show a unit.
 //!
 //! Nothing is released before the first publish. The latest act of the narrowest scope decides: the unit's own, else
 //! its county's, else the one about everything. So an act about everything writes one row, no matter how many units

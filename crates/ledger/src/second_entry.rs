@@ -6,9 +6,9 @@ use caucus::{Kind, Rules, Slot, Unit, UnitId, Worksheet};
 use merkle::LeafIndex;
 use receipt::leaf::{AttestedFigures, KeyReference, Leaf};
 
-use crate::person_keys;
 use crate::rows::{self, Revocation, Signer};
 use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::{embargo, person_keys};
 
 /// Whether the two records have no signer in common. The chair's key (A) and the spare (B) count as one signer. So do
 /// the spare and the secretary's key (S), because the secretary may have the envelope with the spare.
@@ -79,7 +79,8 @@ pub(crate) fn can_confirm(figures: &AttestedFigures, unit: &Unit, rules: &Rules)
 /// The entries of a signer that are compared with the head, ascending by leaf. That is her `newest` one.
 ///
 /// Under an embargo with safeguards, a secretary can read the precinct after her first entry, and could then copy it. So
-/// her replaced entries are compared too, unless she replaced them while there was nothing else to read.
+/// her replaced entries are compared too, unless she replaced them while there was nothing else to read. An entry
+/// from after the log's first opening was never blind, so her next one replaces it.
 pub(crate) fn compared_entries<T: Tables>(
     tables: &T,
     rules: &Rules,
@@ -97,6 +98,9 @@ pub(crate) fn compared_entries<T: Tables>(
         let pairs = trail.iter().zip(&entries);
         let early_entries = pairs.take_while(|(leaf, entry)| leaf == entry);
         entries = entries.split_off(early_entries.count().saturating_sub(1));
+    }
+    if let Some(opening) = embargo::FIRST_OPENING.get(tables)? {
+        entries.retain(|entry| *entry < opening || *entry == newest);
     }
     let read = |index| Ok((index, attested_figures(tables, index)?));
     entries.into_iter().map(read).collect()

@@ -28,6 +28,12 @@ impl EmbargoStage {
         Self::embargoed_from(Election::new("embargoed"))
     }
 
+    fn of_new_election() -> Self {
+        let mut election = Election::new("new");
+        election.rules = election.rules.with_newest_safeguards();
+        Self::embargoed_from(election)
+    }
+
     fn embargoed_from(mut election: Election) -> Self {
         let time = LocalTime::parse("2028-01-31T21:00-06:00").unwrap();
         election.rules = election.rules.with_first_results(time).with_embargo();
@@ -47,9 +53,12 @@ impl EmbargoStage {
             .election
             .header(&format!("{kind} {}", self.view().tree_size().unwrap()));
         let text = format!("precinct-tally/{kind}/v1\n{header}{lines}\nreason test\n");
-        let note = self
-            .election
-            .sign(&Leaf::parse_text(&text).unwrap(), signers);
+        let mut leaf = Leaf::parse_text(&text).unwrap();
+        if self.election.rules.level() > 0 {
+            let newest_leaf = self.view().leaf_to_name(&leaf, &[]).unwrap();
+            leaf = leaf.naming(&newest_leaf.hash);
+        }
+        let note = self.election.sign(&leaf, signers);
         match self.night.apply(&command(&note)) {
             Outcome::Refused { refusal, .. } => refusal.code(),
             recorded @ Outcome::Recorded { .. } => recorded.name(),
@@ -93,7 +102,7 @@ impl EmbargoStage {
 }
 
 #[test]
-fn embargo_ends_only_with_a_publish_of_all_and_never_returns() {
+fn older_embargo_ends_only_with_a_publish_of_all_and_never_returns() {
     let mut stage = EmbargoStage::embargoed();
     for (kind, scope, outcome, lasts) in [
         ("publish", "county C1", "embargoed", true),
@@ -111,6 +120,49 @@ fn embargo_ends_only_with_a_publish_of_all_and_never_returns() {
         assert_eq!(stage.view().is_embargoed(), Ok(lasts), "{kind} {scope}");
         let preview = as_if_decided(&stage.night.state, &Scope::All, Release::Withheld).unwrap();
         assert_eq!(View::new(&preview).is_embargoed(), Ok(lasts));
+    }
+}
+
+#[test]
+fn embargo_of_level_5_is_in_force_while_everything_is_not_published() {
+    let mut stage = EmbargoStage::of_new_election();
+    let unit = UnitId::parse("P-1").unwrap();
+    for (kind, scope, outcome, is_in_force, is_unit_public) in [
+        ("publish", "unit S-1", "embargoed", true, false),
+        ("publish", "county C1", "applied", true, true),
+        ("hold", "unit P-1", "applied", true, false),
+        ("publish", "unit P-1", "applied", true, true),
+        ("publish", "all", "applied", false, true),
+        ("publish", "unit S-1", "applied", false, true),
+        ("hold", "all", "applied", true, true),
+        ("hold", "unit P-1", "applied", true, false),
+        ("publish", "all", "applied", false, false),
+    ] {
+        let answer = stage.act(kind, &format!("scope {scope}"), &PUBLISHERS);
+        let view = stage.view();
+        let may_read = view.may_read_unit(&Reach::Nothing, &unit).unwrap();
+        assert_eq!(
+            (answer, view.is_embargoed().unwrap(), may_read),
+            (outcome, is_in_force, is_unit_public),
+            "{kind} {scope}"
+        );
+    }
+}
+
+#[test]
+fn secretary_replaces_only_an_entry_from_after_the_first_opening() {
+    for (is_open, standing) in [(false, Standing::Held), (true, Standing::Verified)] {
+        let mut stage = EmbargoStage::of_new_election();
+        let report = stage.election.report("a", "P-1", &[16, 24]);
+        stage.night.apply(&command(&report));
+        if is_open {
+            stage.act("publish", "scope all", &PUBLISHERS);
+        }
+        stage.enter("slip", &[61, 24]);
+        stage.act("publish", "scope all", &PUBLISHERS);
+        stage.enter("mended", &[16, 24]);
+        let unit = stage.view().unit(&UnitId::parse("P-1").unwrap());
+        assert_eq!(unit.unwrap().unwrap().standing, standing);
     }
 }
 

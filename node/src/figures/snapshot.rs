@@ -53,7 +53,10 @@ pub(crate) fn read<T: Tables>(
         tree_size: size.get(),
         root: view.root()?.as_bytes().to_vec().into(),
         node: core.whoami.id.clone(),
-        embargoed: view.is_embargoed()?,
+        embargoed: match visibility {
+            Shown::Released => view.awaits_first_publication()?,
+            Shown::Everything => view.is_embargoed()?,
+        },
         unreleased: visibility == Shown::Everything,
         rules_hash: match (&night, &active) {
             (Some(night), Some(active))

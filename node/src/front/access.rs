@@ -2,7 +2,6 @@
 //! rules for keys and leaves.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use axum::http::request::Parts;
@@ -13,6 +12,7 @@ use ledger::{Fault, Reach, Tables, View};
 use merkle::LeafIndex;
 use note::SignedNote;
 use proto::embargo::EmbargoNotice;
+use replica::rocks::TablesSnapshot;
 
 use super::source::Source;
 use super::{CallError, claim, networks};
@@ -33,7 +33,7 @@ enum Credential {
     Request(Source, SignedNote),
 }
 
-/// A node goes through these phases in their order.
+/// A hold of everything can take a node from `Open` back to `Embargo`.
 #[derive(Debug, Clone)]
 enum EmbargoPhase {
     /// The node has no rules yet. A snapshot may bring rules and figures while the call is answered.
@@ -49,10 +49,6 @@ impl Access {
         source: Source,
         request: &Parts,
     ) -> Result<Self, CallError> {
-        if core.is_public.load(Ordering::Acquire) {
-            let (credential, phase) = (None, EmbargoPhase::Open);
-            return Ok(Self { credential, phase });
-        }
         let credential = Credential::from_request(core, source, request).map(Arc::new);
         let phase = EmbargoPhase::Unknown;
         Self { credential, phase }.refresh(core)
@@ -66,27 +62,17 @@ impl Access {
 
     /// The same caller's access now.
     fn refresh(&self, core: &Core) -> Result<Self, CallError> {
-        if matches!(self.phase, EmbargoPhase::Open) {
-            return Ok(self.clone());
-        }
         let credential = self.credential.clone();
-        if let Some(Credential::Request(source, note)) = credential.as_deref()
-            && let Some(line) = note.signatures().first()
-        {
-            core.admission.limit_signature_checks(*source, line.id)?;
-        }
         let phase = core
-            .read_on_this_thread(|core, tables| read_phase(core, tables, credential.as_deref()));
-        let phase = phase.map_err(|_fault| CallError::Unreadable)?;
+            .read_on_this_thread(|core, tables| Ok(read_phase(core, tables, credential.as_deref())))
+            .map_err(unreadable)??;
         Ok(Self { credential, phase })
     }
 
-    /// Whether an embargo has become known since the call was admitted. Its response must then not be sent.
+    /// Whether an embargo has begun or become known since the call was admitted. Its response must then not be sent.
     pub(super) fn predates_embargo(&self, core: &Core) -> bool {
-        matches!(self.phase, EmbargoPhase::Unknown)
-            && !self
-                .refresh(core)
-                .is_ok_and(|now| !matches!(now.phase, EmbargoPhase::Embargo(..)))
+        !matches!(self.phase, EmbargoPhase::Embargo(..))
+            && core.read_on_this_thread(|_, tables| View::new(tables).is_embargoed()) != Ok(false)
     }
 
     /// Whether the response depends on the caller, so that no cache may keep it.
@@ -106,6 +92,13 @@ impl Access {
         self.refuse_unless(*self.read_scope() == Reach::Everything, None)
     }
 
+    /// Refuses a caller who may not read the files of published figures.
+    pub(super) fn check_files(&self, core: &Core) -> Result<(), CallError> {
+        self.refuse_unless_state(core, None, |view| {
+            Ok(*self.read_scope() == Reach::Everything || !view.is_wholly_embargoed()?)
+        })
+    }
+
     /// The reports that results include, if the caller may read them.
     pub(crate) fn visibility(&self, unreleased: bool) -> Result<Shown, CallError> {
         if unreleased {
@@ -123,17 +116,28 @@ impl Access {
         }
     }
 
-    /// Refuses a caller who may not read this unit's records.
-    pub(crate) fn check_unit(&self, unit: &UnitId) -> Result<(), CallError> {
-        self.refuse_unless(self.read_scope().has_unit(unit), None)
+    /// Refuses a caller who may not read this unit's records. Call it after reading them, because a hold may come between.
+    pub(crate) fn check_unit(&self, core: &Core, unit: &UnitId) -> Result<(), CallError> {
+        self.refuse_unless_state(core, None, |view| {
+            view.may_read_unit(self.read_scope(), unit)
+        })
     }
 
     /// Refuses a caller who may not read this leaf, which must exist. The refusal tells a chair that it does.
     pub(crate) fn check_leaf(&self, core: &Core, index: LeafIndex) -> Result<(), CallError> {
-        let is_readable = core
-            .read_on_this_thread(|_, tables| View::new(tables).may_read(self.read_scope(), index));
-        let is_readable = is_readable.map_err(|_fault| CallError::Unreadable)?;
-        self.refuse_unless(is_readable, Some(index))
+        self.refuse_unless_state(core, Some(index), |view| {
+            view.may_read(self.read_scope(), index)
+        })
+    }
+
+    fn refuse_unless_state(
+        &self,
+        core: &Core,
+        leaf: Option<LeafIndex>,
+        allows: impl FnOnce(&View<'_, TablesSnapshot<'_>>) -> Result<bool, Fault>,
+    ) -> Result<(), CallError> {
+        let is_allowed = core.read_on_this_thread(|_, tables| allows(&View::new(tables)));
+        self.refuse_unless(is_allowed.map_err(unreadable)?, leaf)
     }
 
     fn refuse_unless(&self, is_allowed: bool, leaf: Option<LeafIndex>) -> Result<(), CallError> {
@@ -152,24 +156,35 @@ fn read_phase<T: Tables>(
     core: &Core,
     tables: &T,
     credential: Option<&Credential>,
-) -> Result<EmbargoPhase, Fault> {
+) -> Result<EmbargoPhase, CallError> {
     let view = View::new(tables);
-    let Some(genesis) = view.genesis()? else {
+    let Some(genesis) = view.genesis().map_err(unreadable)? else {
         return Ok(EmbargoPhase::Unknown);
     };
-    if !view.is_embargoed()? {
-        core.is_public.store(true, Ordering::Release);
+    if !view.is_embargoed().map_err(unreadable)? {
         return Ok(EmbargoPhase::Open);
     }
+    if let Some(Credential::Request(source, note)) = credential
+        && let Some(line) = note.signatures().first()
+    {
+        core.admission.limit_signature_checks(*source, line.id)?;
+    }
     let notice = EmbargoNotice {
-        expected: view.planned_release()?,
+        expected: view.planned_release().map_err(unreadable)?,
         election: core.whoami.election.clone(),
         genesis,
         time: core.clock.seconds(),
         leaf: None,
     };
-    let read_scope = credential.map_or(Ok(Reach::Nothing), |it| it.read_scope(core, tables))?;
-    Ok(EmbargoPhase::Embargo(Box::new(notice), read_scope))
+    let read_scope = credential.map_or(Ok(Reach::Nothing), |it| it.read_scope(core, tables));
+    Ok(EmbargoPhase::Embargo(
+        Box::new(notice),
+        read_scope.map_err(unreadable)?,
+    ))
+}
+
+fn unreadable(_fault: Fault) -> CallError {
+    CallError::Unreadable
 }
 
 impl Credential {

@@ -21,15 +21,15 @@ impl Trace for Service {
         let request = request.into_inner();
         let id = UnitId::parse(&request.unit)
             .map_err(|_| status::invalid("a unit's id has letters, digits, `.`, `_` and `-`"))?;
-        access.check_unit(&id)?;
         catch_up_unless_local(&self.core, request.local).await?;
         let contest = contest::choose_if_named(&self.core, &request.contest)?;
-        let mut trace = trace::read(&self.core, id, contest, access.read_scope().clone())
-            .await?
-            .ok_or_else(|| match contest {
-                None => Status::not_found(proto::NO_SUCH_UNIT),
-                Some(id) => Status::not_found(format!("the contest `{id}` has no such unit")),
-            })?;
+        let trace =
+            trace::read(&self.core, id.clone(), contest, access.read_scope().clone()).await?;
+        access.check_unit(&self.core, &id)?;
+        let mut trace = trace.ok_or_else(|| match contest {
+            None => Status::not_found(proto::NO_SUCH_UNIT),
+            Some(id) => Status::not_found(format!("the contest `{id}` has no such unit")),
+        })?;
         trace.linearizable = !request.local;
         Ok(Response::new(trace))
     }

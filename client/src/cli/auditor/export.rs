@@ -136,9 +136,7 @@ impl ExportResults {
         }
         let (is_confirmed, provenance) = compare(&connections, &request, &source, &downloads).await;
         if self.reader.reads_embargoed(&self.network).await {
-            warn(
-                "exports have no figures until the embargo ends; `tally results --unreleased` shows them",
-            );
+            warn("exports have only published figures; `tally results --unreleased` shows all");
         }
         if let (true, Some(folder)) = (self.all_contests, &self.out) {
             return save_all(output, folder, &downloads, (is_confirmed, &provenance));

@@ -256,13 +256,19 @@ impl Snapshot {
             )
         };
         let scope = if self.wire.embargoed {
-            let time = release_time(&self.wire.first_results, wording);
+            let planned = match self.wire.first_results.as_str() {
+                "" => String::new(),
+                time => format!(
+                    ", with the release planned for {}",
+                    release_time(time, wording)
+                ),
+            };
             let advice = if self.wire.unreleased {
                 "do not pass them on"
             } else {
                 "readers see them with --unreleased --read-key FILE"
             };
-            format!("figures are UNDER EMBARGO, with the release planned for {time}: {advice}")
+            format!("figures are UNDER EMBARGO{planned}: {advice}")
         } else if self.wire.unreleased {
             "all recorded figures, published or not".to_owned()
         } else {

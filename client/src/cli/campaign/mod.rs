@@ -288,9 +288,7 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
         .map_err(|error| trust::no_answer("fetch the results", &error))?;
     if results.embargoed {
         let what = "there is nothing to compare yet: the figures are under embargo";
-        let why = format!("their release is planned for {}", results.first_results);
         return Err(Failure::new(Exit::Refused, what)
-            .why(why)
             .advise("run this again after the release; disputes can be raised then"));
     }
     let unusable_results = |why: String| {

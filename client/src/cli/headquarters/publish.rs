@@ -12,11 +12,12 @@ use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The pages and feeds show no results before the first `tally publish`. Counties and units that were
-withheld by name stay withheld: the command names them, and asks whether to publish them too. With
+left out by name stay left out: the command names them, and asks whether to publish them too. With
 --yes they stay, unless you give --lift-holds.
 
-Without an embargo, anybody can read unpublished figures in the log. Under an embargo only --all is
-accepted. It makes every report public for good, also those that stay withheld from the pages.
+Publishing a county or precinct shows its figures and its records. --all also opens the log: every
+report becomes readable, also those that stay left out of the totals. An election with --no-embargo
+has an open log from the start. Under an embargo of version 1.3 or earlier, only --all is accepted.
 
 If a publisher is ill or absent, two registrars add another one: see `tally enrol --help`.
 
@@ -26,19 +27,21 @@ Examples:
 pub(crate) struct Publish {
     #[command(flatten)]
     args: PublishOrHoldArgs,
-    /// Also publish the counties and units that were withheld by name.
+    /// Also publish the counties and units that were left out by name.
     #[arg(long)]
     lift_holds: bool,
 }
 
-/// Withhold results from the result pages and feeds; two publishers sign.
+/// Withhold all results, or leave a part out of the totals; two publishers sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-It withholds everything in its scope. For each county or unit in it that was published by name, it
-signs one more hold; --sign-only writes them all into one file.
+--all withholds every figure and closes the log again, until you publish. What people have read stays
+known. The log stays open in an election with --no-embargo, or of version 1.3 or earlier.
 
-A hold keeps nothing secret: anybody can still read the figures in the log, and the pages say so.
-Only an embargo closes the log. It is chosen before the election is signed, and never returns.
+--county and --unit leave a part out of the totals. While the log is open, anybody can still read it.
+
+For each county or unit in its scope that was published by name, the command signs one more hold;
+--sign-only writes them all into one file.
 
 Examples:
   tally hold --all --reason 'a fault is being checked' --key publisher-1.key --key publisher-2.key

@@ -296,15 +296,10 @@ impl Describer<'_> {
 
     fn hold(&self, held_scope: &Scope) -> Vec<String> {
         let scope = scope(self.election, held_scope, self.wording);
-        let has_embargo = self.election.latest().rules().has_embargo();
-        let exception = if has_embargo {
-            ", except during the embargo"
-        } else {
-            ""
-        };
-        vec![format!(
-            "Withhold the results of {scope} from the result pages and feeds; the log still shows them{exception}"
-        )]
+        vec![match held_scope {
+            Scope::All => format!("Withhold the results of {scope}"),
+            Scope::County(_) | Scope::Unit(_) => format!("Leave {scope} out of the totals"),
+        }]
     }
 
     fn enrol(&self, enrol: &Enrol) -> Vec<String> {

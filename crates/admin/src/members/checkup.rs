@@ -121,10 +121,10 @@ fn check_drained(view: &View) -> Option<Check> {
 fn check_embargo(view: &View) -> Option<Check> {
     let newest = view.statuses().max_by_key(|it| it.tree_size)?;
     let embargo = newest.embargo.as_ref()?;
-    let message = format!(
-        "the figures are under embargo; their release is planned for {}",
-        embargo.expected
-    );
+    let message = match embargo.expected.as_str() {
+        "" => "the public can read only published figures".to_owned(),
+        time => format!("the figures are under embargo; their release is planned for {time}"),
+    };
     let (problems, remedy) = if embargo.readers == 0 {
         let problems = "the election is under embargo and has no reader, so the backup service cannot read the log";
         (

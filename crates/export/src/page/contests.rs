@@ -15,7 +15,7 @@ use crate::{Announcement, Shown, Summary, precincts};
 pub struct Contests {
     /// The number of leaves that these figures come from.
     pub tree_size: u64,
-    /// Whether the figures are under embargo. No contest has votes or a leader then.
+    /// Whether an embargo is in force and nothing has been published yet. No contest has votes or a leader then.
     embargoed: bool,
     /// In the order of the paper. Empty if the rule file has no `contest` lines.
     #[serde(rename = "contests")]
@@ -74,7 +74,7 @@ impl Contests {
         };
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
-            embargoed: view.is_embargoed()?,
+            embargoed: view.awaits_first_publication()?,
             listed: list(view, &rules, &precincts(view, &roster)?, colours)?,
         }))
     }

@@ -153,7 +153,7 @@ impl Precincts {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
-        let has_leads = !rules.has_contests() && !view.is_embargoed()?;
+        let has_leads = !rules.has_contests();
         let mut units = Vec::new();
         for summary in crate::precincts(view, &roster)? {
             let (unit, is_published) = (summary.unit, is_published(&summary));

@@ -53,9 +53,15 @@ pub struct Totals {
     pub time_zone: Option<String>,
     /// When the first results are expected: `2020-02-03T20:30-06:00`.
     first_results: Option<String>,
-    /// True while the figures are under embargo; absent otherwise.
+    /// True while an embargo is in force and nothing has been published yet; absent otherwise.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     embargoed: bool,
+    /// True while the public can read only published figures, and not the log; absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    log_closed: bool,
+    /// True during an embargo without `level 5`, which allows no files and no publication of a part; absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    all_or_nothing: bool,
     certified: Option<Certification>,
     /// The leaf of the latest certification, if it has ended because one of its keys was revoked as stolen.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -224,7 +230,9 @@ impl Totals {
             time_zone: None,
             paper: None,
             first_results: rules.first_results().map(ToString::to_string),
-            embargoed: view.is_embargoed()?,
+            embargoed: view.awaits_first_publication()?,
+            log_closed: view.is_embargoed()?,
+            all_or_nothing: view.is_wholly_embargoed()?,
             certified: view.certification()?.map(|it| Certification {
                 leaf: it.by.get(),
                 time: it.signed.get(),

@@ -22,3 +22,4 @@ mod page;
 mod page_contests;
 mod poll;
 mod story;
+mod unpublished;

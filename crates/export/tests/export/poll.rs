@@ -203,7 +203,7 @@ impl Poll {
         json!(Totals::read(&view, &colours).unwrap())
     }
 
-    pub(crate) fn file(&self, download: Download) -> String {
+    pub(crate) fn publication(&self) -> Publication {
         let generated = Moment::from_unix(1_832_954_400).unwrap();
         let edition = Edition {
             issuer: Issuer {
@@ -215,7 +215,11 @@ impl Poll {
             generated,
             build: "tally".to_owned(),
         };
-        let publication = Publication::of(&self.view(), edition).unwrap().unwrap();
+        Publication::of(&self.view(), edition).unwrap().unwrap()
+    }
+
+    pub(crate) fn file(&self, download: Download) -> String {
+        let publication = self.publication();
         let supplement = export::OutcomesAndFips::read(&self.view()).unwrap();
         String::from_utf8(download.write_checked(&publication, &supplement).unwrap()).unwrap()
     }

@@ -130,7 +130,7 @@ impl<P: RowKey, K: RowKey, V: CacheableRow> TypedTable<(P, K), V> {
 }
 
 impl<V: CacheableRow> NamedRow<V> {
-    pub(super) const fn new(table: Table, name: &'static str) -> Self {
+    pub(crate) const fn new(table: Table, name: &'static str) -> Self {
         let types = PhantomData;
         Self { table, name, types }
     }

@@ -3,11 +3,11 @@
 use caucus::{LocalTime, Slot, UnitId};
 use merkle::LeafIndex;
 use note::{SignedNote, UnixSeconds};
-use receipt::leaf::{KeyReference, Place, Role, StatedReason};
+use receipt::leaf::{KeyReference, Place, Role, Scope, StatedReason};
 use receipt::{Leaf, ReadRequest};
 
 use super::View;
-use crate::rows::{self, GrantState};
+use crate::rows::{self, GrantState, Release};
 use crate::tables::{Fault, Tables};
 use crate::{embargo, second_entry};
 
@@ -57,23 +57,58 @@ impl<T: Tables> View<'_, T> {
         embargo::is_in_force(self.tables)
     }
 
-    /// When the rules expect the embargo to end, if they name a time.
+    /// Whether an embargo is in force, and nothing has been published yet.
+    pub fn awaits_first_publication(&self) -> Result<bool, Fault> {
+        if !self.is_embargoed()? {
+            return Ok(false);
+        }
+        let gates = rows::GATES.all(self.tables)?;
+        Ok(!gates.into_iter().any(|(_, gate)| gate.was_released()))
+    }
+
+    /// Whether an embargo is in force that allows no files, and no publish of a part.
+    pub fn is_wholly_embargoed(&self) -> Result<bool, Fault> {
+        Ok(self.is_embargoed()? && !embargo::can_return(self.tables)?)
+    }
+
+    /// When the rules expect the first publication. `None` without a time, and once it has happened.
     pub fn planned_release(&self) -> Result<Option<LocalTime>, Fault> {
+        if !self.awaits_first_publication()? {
+            return Ok(None);
+        }
         let rules = rows::rules(self.tables)?;
         Ok(rules.and_then(|rules| rules.planned_release().cloned()))
     }
 
-    /// As [`View::reason_of`], for public documents. Under an embargo they give no reason, because it may quote figures.
+    /// As [`View::reason_of`], for public documents. Under an embargo a reason may quote unpublished figures. So they give
+    /// only reasons about published units, and that of the hold which has closed an open log.
     pub fn public_reason_of(&self, index: LeafIndex) -> Result<Option<StatedReason>, Fault> {
-        if self.is_embargoed()? {
-            return Ok(None);
+        let reason = self.reason_of(index)?;
+        if !self.is_embargoed()? || self.is_about_published_unit(index)? {
+            return Ok(reason);
         }
-        self.reason_of(index)
+        let gate = rows::GATES.get(self.tables, &Scope::All)?;
+        let closing_hold = gate.and_then(|gate| gate.shown_until);
+        let closing_reason = closing_hold.map(|hold| self.reason_of(hold)).transpose()?;
+        Ok(reason.filter(|reason| closing_reason.flatten().as_ref() == Some(reason)))
+    }
+
+    /// Whether a caller may read a unit's records. Those of a published unit are public.
+    pub fn may_read_unit(&self, reach: &Reach, unit: &UnitId) -> Result<bool, Fault> {
+        Ok(reach.has_unit(unit) || self.released(unit)? == Some(Release::Released))
     }
 
     /// Whether a caller may read a leaf of the log.
     pub fn may_read(&self, reach: &Reach, index: LeafIndex) -> Result<bool, Fault> {
-        Ok(*reach == Reach::Everything || reach.has_leaf(&*rows::parsed_leaf(self.tables, index)?))
+        Ok(*reach == Reach::Everything
+            || reach.has_leaf(&*rows::parsed_leaf(self.tables, index)?)
+            || self.is_about_published_unit(index)?)
+    }
+
+    fn is_about_published_unit(&self, index: LeafIndex) -> Result<bool, Fault> {
+        let leaf = rows::parsed_leaf(self.tables, index)?;
+        leaf.unit()
+            .map_or(Ok(false), |unit| self.may_read_unit(&Reach::Nothing, unit))
     }
 
     /// What a signed [`ReadRequest`] allows at the time `now`. `None` if its signature is not valid.
