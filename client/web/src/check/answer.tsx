@@ -79,9 +79,8 @@ export function Problem({
   if (judgement.kind === "embargoed") {
     const { leafIndex, expected } = judgement.embargo;
     const sentence = leafIndex === null ? say.embargo.closed : say.embargo.hasEntry(count(leafIndex));
-    return (
-      <Panel look="again" told={[say.embargo.title, sentence, say.embargo.later(time(expected), day(expected))]} />
-    );
+    const announced = expected === null ? "" : ` ${say.embargo.announced(time(expected), day(expected))}`;
+    return <Panel look="again" told={[say.embargo.title, sentence, say.embargo.later + announced]} />;
   }
   if (judgement.kind === "sheet") return <OfSheet {...judgement} />;
   const { problem } = judgement;

@@ -46,7 +46,7 @@ function Feeds() {
     history.replaceState(history.state, "", addressOfContest(id));
   };
   const formats = contest === null ? say.formats : [[say.allContests, "/v1/contests"], ...say.formats];
-  const isEmbargoed = totals?.embargoed === true;
+  const isEmbargoed = totals?.all_or_nothing === true;
   const download = (look: "" | "second", path: string, name: string) => (
     <p>
       {isEmbargoed ? (

@@ -2,8 +2,8 @@
 
 /** What a node says when it refuses a read under embargo. */
 export interface Embargo {
-  /** When the figures are expected. */
-  expected: Date;
+  /** When the figures are expected, if that is known. */
+  expected: Date | null;
   /** The node's clock, in Unix seconds. */
   nodeSeconds: number;
   /** If a receipt was requested: the index of its entry. Nothing proves it. */
@@ -15,7 +15,7 @@ export function embargoIn({ status, headers }: Response): Embargo | null {
   const [expected, index] = [headers.get("tally-embargo"), headers.get("tally-leaf-index")];
   if (status !== 403 || expected === null) return null;
   return {
-    expected: new Date(expected),
+    expected: expected === "unplanned" ? null : new Date(expected),
     nodeSeconds: Number(headers.get("tally-time")),
     leafIndex: index === null ? null : Number(index),
   };

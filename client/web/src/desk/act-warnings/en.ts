@@ -21,7 +21,7 @@ export const en = {
       "A card cannot sign this. Only key holders certify, and only they decide afterwards. Tell a key holder what you wanted to do.",
     key_holders_certify: (_: Values) =>
       "After the close, ask two key holders to certify. They do that with their own key files, on the election's computer.",
-    embargoed: (_: Values) => "Under embargo you can only show everything.",
+    embargoed: (_: Values) => "Under this election's embargo, this part cannot be shown alone. You can show everything.",
     amendment_refused: ({ text }: Values) => `The nodes would refuse this amendment: ${text}.`,
     test_line_votes: (_: Values) =>
       "The totals in the log include votes of the test line. Two registrars void its report with “tally void”; then close the night again.",
@@ -30,7 +30,7 @@ export const en = {
       `${names === "" ? "The opposite was decided" : `${names} got a new record`} at ${time}, after this was first signed. Signing undoes that.`,
     signed_ahead: (_: Values) => "The first signer's clock is ahead, so a hold might not cancel this.",
     ends_embargo: ({ names }: Values) =>
-      `This ends the embargo. Every report becomes public and cannot be hidden again, so make sure that no room is still voting.${names === "" ? "" : " Anybody can then read withheld figures from the nodes too."}`,
+      `This ends the embargo. Every report becomes public and cannot be hidden again, so make sure that no room is still voting.${names === "" ? "" : " Anybody can then also read the figures that are left out of the totals."}`,
     before_planned_time: ({ time }: Values) => `It is too early: the release is planned for ${time}.`,
     closes_night: (_: Values) =>
       "The night is still open. Certifying closes it for good: later reports are marked as late.",
@@ -42,7 +42,7 @@ export const en = {
     changes_certified: (_: Values) =>
       "The results were certified. The results page will call them corrected, until the publishers certify again.",
     hides_certified: (_: Values) =>
-      "The results are certified. While any are withheld, the results page calls them unofficial.",
+      "The results are certified. While any are left out, the results page calls them unofficial.",
     merged_after_report: ({ names }: Values) => `${names} has reported already; its report will stand for both.`,
     no_leader: ({ names }: Values) =>
       `The figures of ${names} cannot be right. Where they decide, the statement will name no leader.`,
@@ -75,9 +75,9 @@ export const en = {
     no_reader: (_: Values) => "No reader will be left, and the backup service needs one under the embargo.",
     other_key_stays: ({ names }: Values) => `Another key stays valid beside the new one: ${names}.`,
     stays_public: ({ names }: Values) => `Still public, because they were shown by name: ${names}.`,
-    stays_withheld: ({ names }: Values) => `Still withheld, because they were withheld by name: ${names}.`,
+    stays_withheld: ({ names }: Values) => `Still left out of the totals, because a hold names them: ${names}.`,
     hold_not_secret: (_: Values) =>
-      "This hides figures only on the results page and in the feeds. Anybody can still read withheld figures from the nodes.",
+      "This only leaves the figures out of the results page and the feeds. Anybody can still read them in the log.",
     takes_same_figures: (_: Values) =>
       "That record has the figures that count already. Taking it settles nothing, so accept the figures instead.",
     under_review_for: ({ names }: Values) => `Reason for that review: ${names}`,

@@ -13,7 +13,7 @@ export const es: typeof en = {
       "Una tarjeta no puede firmar esto. Solo los custodios de claves certifican, y solo ellos deciden después. Dígale a un custodio lo que quería hacer.",
     key_holders_certify: () =>
       "Tras el cierre, pida a dos custodios de claves que certifiquen. Lo hacen con sus propios archivos, en la computadora de la elección.",
-    embargoed: () => "Bajo embargo solo se puede mostrar todo.",
+    embargoed: () => "Bajo el embargo de esta elección, esta parte no se puede mostrar sola. Puede mostrar todo.",
     amendment_refused: ({ text }) => `Los nodos rechazarían esta enmienda: ${text}.`,
     test_line_votes: () =>
       "Los totales del registro incluyen votos de la línea de prueba. Dos registradores anulan su reporte con «tally void»; después cierre la noche otra vez.",
@@ -22,7 +22,7 @@ export const es: typeof en = {
       `${names === "" ? "Se decidió lo contrario" : `${names} recibió un registro nuevo`} a las ${time}, después de la primera firma. Firmar lo deshace.`,
     signed_ahead: () => "El reloj de la primera firma va adelantado, así que una retención quizá no anule esto.",
     ends_embargo: ({ names }) =>
-      `Esto termina el embargo. Todos los reportes se hacen públicos y no se pueden volver a ocultar; asegúrese de que ninguna sala siga votando.${names === "" ? "" : " Cualquiera podrá leer también las cifras retenidas en los nodos."}`,
+      `Esto termina el embargo. Todos los reportes se hacen públicos y no se pueden volver a ocultar; asegúrese de que ninguna sala siga votando.${names === "" ? "" : " Cualquiera podrá leer también las cifras que queden fuera de los totales."}`,
     before_planned_time: ({ time }) => `Es demasiado pronto: la publicación está prevista a las ${time}.`,
     closes_night: () =>
       "La noche sigue abierta. Certificar la cierra definitivamente: los reportes posteriores se marcan como tardíos.",
@@ -34,7 +34,7 @@ export const es: typeof en = {
     changes_certified: () =>
       "Los resultados están certificados. La página de resultados los llamará corregidos hasta que los publicadores certifiquen de nuevo.",
     hides_certified: () =>
-      "Los resultados están certificados. Mientras haya alguno retenido, la página de resultados los llama no oficiales.",
+      "Los resultados están certificados. Mientras alguno quede fuera, la página de resultados los llama no oficiales.",
     merged_after_report: ({ names }) => `${names} ya ha reportado; su reporte valdrá para los dos.`,
     no_leader: ({ names }) =>
       `Las cifras de ${names} no pueden ser correctas. Donde sean decisivas, el acta no dirá quién va primero.`,
@@ -65,9 +65,9 @@ export const es: typeof en = {
     no_reader: () => "No quedará ningún lector, y el servicio de copias necesita uno bajo el embargo.",
     other_key_stays: ({ names }) => `Otra clave sigue siendo válida junto a la nueva: ${names}.`,
     stays_public: ({ names }) => `Siguen siendo públicos, porque se mostraron por su nombre: ${names}.`,
-    stays_withheld: ({ names }) => `Siguen retenidos, porque se retuvieron por su nombre: ${names}.`,
+    stays_withheld: ({ names }) => `Siguen fuera de los totales, porque se excluyeron por su nombre: ${names}.`,
     hold_not_secret: () =>
-      "Esto solo oculta cifras en la página de resultados y en los feeds. Cualquiera puede seguir leyendo las cifras retenidas en los nodos.",
+      "Esto solo deja las cifras fuera de la página de resultados y de los feeds. Cualquiera puede seguir leyéndolas en el registro.",
     takes_same_figures: () =>
       "Ese registro tiene las cifras que ya cuentan. Tomarlo no resuelve nada, así que acepte las cifras.",
     under_review_for: ({ names }) => `Motivo de esa revisión: ${names}`,

@@ -7,7 +7,7 @@ export const en = {
   where: "Where",
   kinds: {
     publish: "Show results",
-    hold: "Withhold results",
+    hold: "Withhold or leave out results",
     close: "Close the night",
     certify: "Certify the results",
   },
@@ -19,6 +19,7 @@ export const en = {
   does: {
     publish: (what: string) => `Show ${what}`,
     hold: (what: string) => `Withhold ${what}`,
+    leaveOut: (what: string) => `Leave ${what} out of the totals`,
     close: () => "Close the night",
     certify: () => "Certify the results",
   },
@@ -26,7 +27,7 @@ export const en = {
   closeFirst:
     "The results have changed since their totals were last written into the log. Close the night first, also if it was closed before.",
   corrects:
-    "To correct a precinct: withhold it, let a reviewer open it in “All sheets” and correct it, then show it again.",
+    "To correct a precinct: leave it out, let a reviewer open it in “All sheets” and correct it, then show it again.",
   reason: "Why? Everybody can read it.",
   recorded: "Results on record",
   included: (reported: string, all: string) => `Precincts included: ${reported} of ${all}.`,
@@ -45,7 +46,7 @@ export const en = {
   changesNothing: "No figure on the results page changes now.",
   alsoByName: (names: string) => `The same is signed for each of these, because an earlier act named them: ${names}.`,
   staysNamed: "When you show results again, tick the box that includes them.",
-  liftHolds: (names: string) => `Also show what was withheld by name: ${names}`,
+  liftHolds: (names: string) => `Also show what was left out by name: ${names}`,
   statement: "Save the statement to sign (PDF)",
   keyHoldersCertify:
     "Two key holders certify, with their own key files. Tell them when the night is closed and the paper is checked. You then get the statement here.",
@@ -58,7 +59,7 @@ export const en = {
   isCertified: {
     certified: "The results are certified.",
     corrected: "The results were corrected after their certification.",
-    withheld: "The results are certified. While any are withheld, the results page calls them unofficial.",
+    withheld: "The results are certified. While any are left out, the results page calls them unofficial.",
   } as Record<string, string>,
   sign: "Sign as the first of two",
   secondSigns: "Nothing changes until a second publisher signs.",
@@ -101,7 +102,7 @@ export const en = {
   laterToo: "Later reports and corrections are published too.",
   includesUnshown: (units: number) =>
     `These results include ${one(units, "precinct", "precincts")} that the results page does not show.`,
-  besidesNamed: "besides those withheld by name",
+  besidesNamed: "besides those left out by name",
   except: (what: string, names: string) => `${what}, except ${names}`,
   reasonMissing: "Type a reason first.",
   removes: (what: string) => `Remove the signed proposal “${what}”?`,
@@ -110,16 +111,16 @@ export const en = {
   takesBackScan: "Take this sheet off the results page? Two people must sign to show it again.",
   published: "Published now",
   openPage: "Open the results page",
-  withheld: "Withheld",
-  noHolds: "No county or precinct is withheld.",
+  withheld: "Not in the totals",
+  noHolds: "No county or precinct is left out.",
   neverPublished: (units: string) => `Reported, and never published: ${units}.`,
   keepsBack: (units: number) => one(units, "reported precinct", "reported precincts"),
   release: "Show…",
-  notSecret: "Withheld figures are not secret: anybody can read them in the log.",
+  notSecret: "Figures that are not in the totals are not secret: anybody can read them in the log.",
   allReadable: "Anybody can read every report.",
   begin: {
     publish: "Show results…",
-    hold: "Withhold a county or precinct…",
+    hold: "Leave out a county or precinct…",
     close: "Close the night…",
     certify: "Certify the results…",
   },
@@ -127,7 +128,7 @@ export const en = {
   withholdAll: "Withhold everything",
   publicSees: (shown: string, all: string) => `The public sees ${shown} of ${all} precincts`,
   waitsForFirst: "Published. Waiting for the first report",
-  firstReportShows: "Reports appear as they arrive, unless their county or precinct is withheld.",
+  firstReportShows: "Reports appear as they arrive, unless their county or precinct is left out.",
   seesNothing: "The public sees no figures",
   reportedOf: (reported: string, all: string) => `Reported: ${reported} of ${all} precincts`,
   noReports: "No precinct has reported. Once two publishers have signed “Show results”, reports appear as they arrive.",
@@ -179,14 +180,14 @@ export const en = {
   reviewersKnow: "Ask the reviewers which.",
   scansWaiting: (sheets: number) => `${one(sheets, "sheet waits", "sheets wait")} for a second person`,
   embargo: {
-    title: "The public sees no figures until you end the embargo",
+    title: "The public sees no figures until you show them",
     end: (what: string) => `End the embargo and show ${what}`,
-    howToEnd: "The embargo ends only when two publishers sign “Show results”.",
+    howToEnd: "Figures become public only when two publishers sign “Show results”.",
     allOnly:
       "Under embargo you can only show everything. If one county or precinct were shown, other figures might be worked out from it.",
     ended: "The embargo has ended. Anybody can read every report.",
-    continues: "The embargo is still in force.",
-    holdsLater: "Once the embargo ends, anybody can read withheld figures in the log.",
+    continues: "The embargo is in force: the public can read only what you show.",
+    holdsLater: "Once you show everything, anybody can read every report in the log, also those that are left out of the totals.",
   },
 };
 

@@ -8,7 +8,7 @@ export const es: PublishWords = {
   where: "Dónde",
   kinds: {
     publish: "Mostrar resultados",
-    hold: "Retener resultados",
+    hold: "Retener o excluir resultados",
     close: "Cerrar la noche",
     certify: "Certificar los resultados",
   },
@@ -20,6 +20,7 @@ export const es: PublishWords = {
   does: {
     publish: (what) => `Mostrar ${what}`,
     hold: (what) => `Retener ${what}`,
+    leaveOut: (what) => `Dejar ${what} fuera de los totales`,
     close: () => "Cerrar la noche",
     certify: () => "Certificar los resultados",
   },
@@ -27,7 +28,7 @@ export const es: PublishWords = {
   closeFirst:
     "Los resultados cambiaron desde que sus totales se escribieron en el registro. Primero cierre la noche, aunque ya la haya cerrado.",
   corrects:
-    "Para corregir un precinto: reténgalo, deje que un revisor lo abra en la lista de hojas y lo corrija, y muéstrelo de nuevo.",
+    "Para corregir un precinto: exclúyalo, deje que un revisor lo abra en la lista de hojas y lo corrija, y muéstrelo de nuevo.",
   reason: "¿Por qué? Todos pueden leerlo.",
   recorded: "Resultados registrados",
   included: (reported, all) => `Precintos incluidos: ${reported} de ${all}.`,
@@ -60,7 +61,7 @@ export const es: PublishWords = {
     certified: "Los resultados están certificados.",
     corrected: "Los resultados se corrigieron después de su certificación.",
     withheld:
-      "Los resultados están certificados. Mientras haya alguno retenido, la página de resultados los llama no oficiales.",
+      "Los resultados están certificados. Mientras alguno quede fuera, la página de resultados los llama no oficiales.",
   },
   sign: "Poner la primera de dos firmas",
   secondSigns: "Nada cambia hasta que firme otra persona.",
@@ -109,7 +110,7 @@ export const es: PublishWords = {
   laterToo: "También se publican los reportes y correcciones posteriores.",
   includesUnshown: (units) =>
     `Estos resultados incluyen ${one(units, "precinto", "precintos")} que la página de resultados no muestra.`,
-  besidesNamed: "además de los retenidos por nombre",
+  besidesNamed: "además de los excluidos por nombre",
   except: (what, names) => `${what}, excepto ${names}`,
   reasonMissing: "Escriba primero un motivo.",
   removes: (what) => `¿Quitar la propuesta firmada «${what}»?`,
@@ -119,16 +120,16 @@ export const es: PublishWords = {
   takesBackScan: "¿Quitar esta hoja de la página de resultados? Para mostrarla otra vez deben firmar dos personas.",
   published: "Publicado ahora",
   openPage: "Abrir la página de resultados",
-  withheld: "Retenido",
-  noHolds: "No hay ningún condado ni precinto retenido.",
+  withheld: "Fuera de los totales",
+  noHolds: "No hay ningún condado ni precinto excluido.",
   neverPublished: (units) => `Con reporte y nunca publicados: ${units}.`,
   keepsBack: (units) => one(units, "precinto con reporte", "precintos con reporte"),
   release: "Mostrar…",
-  notSecret: "Las cifras retenidas no son secretas: cualquiera puede leerlas en el registro.",
+  notSecret: "Las cifras que no están en los totales no son secretas: cualquiera puede leerlas en el registro.",
   allReadable: "Cualquiera puede leer todos los reportes.",
   begin: {
     publish: "Mostrar resultados…",
-    hold: "Retener un condado o precinto…",
+    hold: "Excluir un condado o precinto…",
     close: "Cerrar la noche…",
     certify: "Certificar los resultados…",
   },
@@ -136,7 +137,7 @@ export const es: PublishWords = {
   withholdAll: "Retener todo",
   publicSees: (shown, all) => `El público ve ${shown} de ${all} precintos`,
   waitsForFirst: "Publicado. Esperando el primer reporte",
-  firstReportShows: "Los reportes aparecen al llegar, salvo que su condado o precinto esté retenido.",
+  firstReportShows: "Los reportes aparecen al llegar, salvo que su condado o precinto esté excluido.",
   seesNothing: "El público no ve ninguna cifra",
   reportedOf: (reported, all) => `Con reporte: ${reported} de ${all} precintos`,
   noReports:
@@ -190,13 +191,13 @@ export const es: PublishWords = {
   reviewersKnow: "Pregunte a los revisores por los nombres.",
   scansWaiting: (sheets) => `${one(sheets, "hoja espera", "hojas esperan")} a otra persona`,
   embargo: {
-    title: "El público no ve cifras hasta que termine el embargo",
+    title: "El público no ve cifras hasta que usted las muestre",
     end: (what) => `Terminar el embargo y mostrar ${what}`,
-    howToEnd: "El embargo solo termina cuando dos personas firman «Mostrar resultados».",
+    howToEnd: "Las cifras solo se hacen públicas cuando dos personas firman «Mostrar resultados».",
     allOnly:
       "Bajo embargo solo se puede mostrar todo. Si se mostrara un condado o un precinto, podrían deducirse otras cifras.",
     ended: "El embargo terminó. Cualquiera puede leer todos los reportes.",
-    continues: "El embargo sigue vigente.",
-    holdsLater: "Cuando termine el embargo, cualquiera podrá leer las cifras retenidas en el registro.",
+    continues: "El embargo está vigente: el público solo puede leer lo que usted muestre.",
+    holdsLater: "Cuando muestre todo, cualquiera podrá leer todos los reportes en el registro, también los que queden fuera de los totales.",
   },
 };

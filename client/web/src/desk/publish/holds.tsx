@@ -7,7 +7,7 @@ import type { Publisher } from "./publisher.tsx";
 import { say } from "./words.ts";
 
 export function Holds({ publisher: { desk, now, proposals, open } }: { publisher: Publisher }) {
-  const { withheld, embargoed, whole } = now;
+  const { withheld, whole } = now;
   const { unpublished, not_reported: missing } = whole.progress;
   const unreleased = unpublished - withheld.reduce((sum, { units }) => sum + units, 0);
   const signerFor = (scope: string): number | undefined =>
@@ -45,7 +45,7 @@ export function Holds({ publisher: { desk, now, proposals, open } }: { publisher
               {signer !== undefined && (
                 <span class="tag waits">{signer === desk.me?.number ? say.waiting : say.waitsForYou}</span>
               )}
-              {signer === undefined && !embargoed && (
+              {signer === undefined && !now.all_or_nothing && (
                 <button
                   class="second"
                   type="button"
@@ -66,7 +66,7 @@ export function Holds({ publisher: { desk, now, proposals, open } }: { publisher
         </button>
         {hasResults(now) && !isAllShown && show}
       </div>
-      <p class="soft">{embargoed ? say.embargo.holdsLater : say.notSecret}</p>
+      <p class="soft">{now.log_closed ? say.embargo.holdsLater : say.notSecret}</p>
       {hasResults(now) && isAllShown && (
         <details class="rare-acts">
           <summary>{say.more}</summary>

@@ -37,15 +37,15 @@ export function Publish({ desk, own, does }: AtDesk) {
   const version = `${waiting.length} ${page === null}`;
   const shown = useTotalsAt("/v1/page/totals", version);
   // The results page has only the leaders of several contests, and under embargo no reasons of holds.
-  const isPartial = shown?.contests !== undefined || shown?.embargoed === true;
+  const isPartial = shown?.contests !== undefined || shown?.log_closed === true;
   const all = useTotalsAt(isPartial ? "/v1/headquarters/published" : null, version);
   const now = isPartial ? all && { ...all, paper: shown.paper } : shown;
   const sawEmbargo = useRef(false);
-  sawEmbargo.current ||= now?.embargoed === true;
+  sawEmbargo.current ||= now?.log_closed === true;
   // Both messages are about a proposal that has gone. They would be misread beside a newer one.
   const newest = useRef(0);
   newest.current = Math.max(newest.current, ...desk.proposals.map(({ at }) => at));
-  useEffect(() => warn(null), [newest.current, now?.embargoed]);
+  useEffect(() => warn(null), [newest.current, now?.log_closed]);
   useEffect(() => setDone(null), [newest.current]);
   if (now === null)
     return (
@@ -70,7 +70,7 @@ export function Publish({ desk, own, does }: AtDesk) {
   if (page !== null) return <Choose key={page.kind} start={page} publisher={publisher} />;
   return (
     <Overview publisher={publisher}>
-      {sawEmbargo.current && !now.embargoed && (
+      {sawEmbargo.current && !now.log_closed && (
         <p role="status">
           <b>{say.embargo.ended}</b>
         </p>

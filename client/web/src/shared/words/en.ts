@@ -19,7 +19,7 @@ export const en = {
     unofficial: "Unofficial",
     certified: "Certified",
     corrected: "Corrected since certification",
-    withheld: "Unofficial while results are withheld",
+    withheld: "Unofficial while the totals are incomplete",
     copy: "Old copy",
   },
   updated: (time: string, day: string) => `Updated ${time}, ${day}`,
@@ -49,14 +49,14 @@ export const en = {
   stillInReview: (units: number) => `${one(units, "precinct is", "precincts are")} included while under review.`,
   afterCertifying: "after the certification",
   correctedSince: (day: string) => `The results were corrected after their certification on ${day}.`,
-  certifiedButWithheld: "The full results were certified. This page is unofficial while any of them are withheld.",
+  certifiedButWithheld: "The full results were certified. This page is unofficial while any of them are left out.",
   recovered: (time: string, day: string) =>
     `The log was recovered from a copy at ${time}, ${day}. What the copy lacked counts only if it was sent again.`,
   notCertified: "These results are not certified.",
   withheld: (name: string, units: number) =>
     name === ""
       ? `Withheld: ${units === 0 ? "all results" : precincts(units)}.`
-      : `Withheld: ${name}${units > 1 ? `, ${precincts(units)}` : ""}.`,
+      : `Left out of the totals: ${name}${units > 1 ? `, ${precincts(units)}` : ""}.`,
   reasonGiven: "Reason:",
   theirReason: "The publishers' reason:",
 
@@ -131,7 +131,7 @@ export const en = {
   changedCell: (cell: string, is: string, was: string) => `${cell}: ${is}, not ${was}.`,
   moreCells: (cells: number) => `And ${one(cells, "more figure", "more figures")}.`,
   reviewEnded: "The review has ended.",
-  holdEnded: "It is no longer withheld.",
+  holdEnded: "It is in the totals again.",
   change: table({
     report: "reported after the close",
     correction: "corrected its report",
@@ -146,7 +146,7 @@ export const en = {
     answered: "has an answer to its dispute",
     recanvassed: "was checked again by two reviewers, who changed nothing",
     recounted: "has a recount that was not adopted",
-    withheld: "was withheld by the publishers",
+    withheld: "was left out of the totals by the publishers",
     roster: "was changed in the list of precincts",
   }),
   mark: table({
@@ -217,7 +217,7 @@ export const en = {
     recanvass: "figures entered by two reviewers",
     recount: "recount",
     publish: "published",
-    hold: "withheld",
+    hold: "left out of the totals",
     enrol: "key enrolled",
     revoke: "key revoked",
     roster: "list of precincts",

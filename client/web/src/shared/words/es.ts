@@ -19,7 +19,7 @@ export const es: Words = {
     unofficial: "No oficial",
     certified: "Certificado",
     corrected: "Corregido desde la certificación",
-    withheld: "No oficial mientras haya resultados retenidos",
+    withheld: "No oficial mientras los totales estén incompletos",
     copy: "Copia antigua",
   },
   updated: (time, day) => `Actualizado: ${time}, ${day}`,
@@ -50,14 +50,14 @@ export const es: Words = {
   afterCertifying: "después de la certificación",
   correctedSince: (day) => `Los resultados se corrigieron después de su certificación del ${day}.`,
   certifiedButWithheld:
-    "Los resultados completos se certificaron. Esta página no es oficial mientras haya resultados retenidos.",
+    "Los resultados completos se certificaron. Esta página no es oficial mientras falten resultados en los totales.",
   recovered: (time, day) =>
     `El registro se recuperó de una copia a las ${time}, ${day}. Lo que faltaba en la copia solo cuenta si se envió otra vez.`,
   notCertified: "Estos resultados no están certificados.",
   withheld: (name, units) =>
     name === ""
       ? `Retenido: ${units === 0 ? "todos los resultados" : precincts(units)}.`
-      : `Retenido: ${name}${units > 1 ? `, ${precincts(units)}` : ""}.`,
+      : `Fuera de los totales: ${name}${units > 1 ? `, ${precincts(units)}` : ""}.`,
   reasonGiven: "Motivo:",
   theirReason: "El motivo de los editores:",
 
@@ -130,7 +130,7 @@ export const es: Words = {
   changedCell: (cell, is, was) => `${cell}: ${is}, no ${was}.`,
   moreCells: (cells) => `Y ${cells === 1 ? "1 cifra" : `${cells} cifras`} más.`,
   reviewEnded: "La revisión terminó.",
-  holdEnded: "Ya no está retenido.",
+  holdEnded: "Vuelve a estar en los totales.",
   change: {
     report: "reportó después del cierre",
     correction: "corrigió su reporte",
@@ -145,7 +145,7 @@ export const es: Words = {
     answered: "tiene respuesta a su impugnación",
     recanvassed: "fue comprobado otra vez por dos revisores, sin cambios",
     recounted: "tiene un recuento que no se adoptó",
-    withheld: "fue retenido por los editores",
+    withheld: "quedó fuera de los totales por decisión de los editores",
     roster: "cambió en la lista de precintos",
   },
   mark: {
@@ -222,7 +222,7 @@ export const es: Words = {
     recanvass: "cifras introducidas por dos revisores",
     recount: "recuento",
     publish: "publicado",
-    hold: "retenido",
+    hold: "fuera de los totales",
     enrol: "clave inscrita",
     revoke: "clave revocada",
     roster: "lista de precintos",
