@@ -10,7 +10,7 @@ use tests::stage::Stage;
 use super::leaf;
 use super::marks::Marks;
 
-const FORMATS: [&str; 5] = ["press", "csv", "csv-wide", "json", "nist"];
+pub(super) const FORMATS: [&str; 5] = ["press", "csv", "csv-wide", "json", "nist"];
 
 #[derive(Debug, Clone)]
 pub(super) struct Call {
@@ -30,6 +30,8 @@ pub(super) struct Answer {
 /// What the calls ask for.
 pub(super) struct Targets<'t> {
     pub(super) stage: &'t Stage,
+    /// The address of the node that is asked.
+    pub(super) api: String,
     pub(super) units: Vec<String>,
     /// Receipts with marked figures. The first is that of a current report.
     pub(super) receipts: Vec<Receipt>,
@@ -47,7 +49,7 @@ impl Targets<'_> {
             let words: Vec<_> = line.split(' ').collect();
             let (shows, method, route) = (words[0], words[1], words[2]);
             let messages = match (method, shows) {
-                ("grpc", "Released" | "OneUnit" | "Figures") => self.messages(),
+                ("grpc", "Released" | "Files" | "OneUnit" | "Figures") => self.messages(),
                 _ => vec![Vec::new()],
             };
             for url in self.urls(route, &words[3..]) {
@@ -100,10 +102,7 @@ impl Targets<'_> {
     }
 
     fn urls(&self, route: &str, query: &[&str]) -> Vec<Url> {
-        let mut paths = vec![format!(
-            "https://{}{route}",
-            self.stage.cluster.made.plan.nodes[0].api
-        )];
+        let mut paths = vec![format!("https://{}{route}", self.api)];
         for part in route.split('/').filter(|part| part.starts_with('{')) {
             let values = self.values(part.trim_matches(['{', '*', '}']));
             paths = paths

@@ -9,7 +9,7 @@ use tests::stage::Stage;
 
 use super::calls::Targets;
 use super::marks::Marks;
-use super::walk::walk;
+use super::walk::{Caller, walk};
 use super::{record, run_expecting_exit, signed_request};
 use crate::http_client::HttpClient;
 
@@ -55,6 +55,7 @@ async fn no_contest_shows_a_figure_before_the_embargo_ends() {
     stage.cluster.settled(2).await.unwrap();
     let targets = Targets {
         stage,
+        api: stage.cluster.made.plan.nodes[0].api.to_string(),
         units: vec![unit.to_string()],
         receipts: vec![receipt],
         image: merkle::sha256(b"none").to_hex(),
@@ -64,7 +65,7 @@ async fn no_contest_shows_a_figure_before_the_embargo_ends() {
 
     // This shows that the search finds the figures, and it fills the node's caches with them.
     let reader = signed_request(stage, &stage.people(Role::Reader).unwrap()[0], 0);
-    let found = walk(stage, &calls, &marks, Some(&reader), true).await;
+    let found = walk(stage, &calls, &marks, Caller::Reader(&reader)).await;
     for route in [
         "/v1/results",
         "/v1/units/{unit}",
@@ -74,7 +75,7 @@ async fn no_contest_shows_a_figure_before_the_embargo_ends() {
     }
     let observer = signed_request(stage, &stage.people(Role::Observer).unwrap()[0], 0);
     for authorization in [None, Some(observer.as_str())] {
-        let found = walk(stage, &calls, &marks, authorization, false).await;
+        let found = walk(stage, &calls, &marks, Caller::Outsider(authorization)).await;
         assert!(found.is_empty(), "{found:?}");
     }
     overview_and_log_open_when_the_embargo_ends(stage, &marks).await;

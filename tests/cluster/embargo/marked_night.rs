@@ -13,20 +13,24 @@ use super::record;
 
 /// The figures of a precinct and of a satellite, and the one that reasons quote.
 pub(super) const PRECINCT: u64 = 731_947;
-const SATELLITE: u64 = 618_203;
-const QUOTED: u64 = 845_519;
+pub(super) const SATELLITE: u64 = 618_203;
+pub(super) const QUOTED: u64 = 845_519;
 
 pub(super) fn prepare() -> Stage {
+    Stage::prepare_embargoed(night_with_satellites(), Vec::new()).unwrap()
+}
+
+pub(super) fn night_with_satellites() -> Night {
     let mut night = Night::generate(7, &Scale::units(6));
     let satellites = ["S-1", "S-2"]
         .map(|id| caucus::Unit::parse_line(&format!("unit {id} satellite CD1 Site {id}")).unwrap());
     let units = night.roster.units().cloned().chain(satellites);
     night.roster = caucus::Roster::new(night.roster.counties().cloned(), units).unwrap();
-    Stage::prepare_embargoed(night, Vec::new()).unwrap()
+    night
 }
 
 /// A sheet on which all these people have chosen the first candidate.
-fn sheet(stage: &Stage, people: u64) -> Worksheet {
+pub(super) fn sheet(stage: &Stage, people: u64) -> Worksheet {
     let rules = &stage.night.rules;
     let number = |cell: &Cell| match &cell.group {
         Some(group) if *group != rules.groups()[0].id => 0,
@@ -39,7 +43,7 @@ fn sheet(stage: &Stage, people: u64) -> Worksheet {
     )
 }
 
-async fn report(
+pub(super) async fn report(
     stage: &Stage,
     unit: &UnitId,
     sheet: Worksheet,

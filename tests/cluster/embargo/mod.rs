@@ -2,10 +2,12 @@
 
 mod cache;
 mod calls;
+mod commands;
 mod contests;
 mod marked_night;
 mod marks;
 mod night;
+mod stranger;
 mod walk;
 
 use client_core::chair;

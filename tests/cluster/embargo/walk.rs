@@ -58,20 +58,34 @@ async fn outsiders(stage: &Stage) -> [(&'static str, Option<String>); 5] {
     ]
 }
 
+/// Who makes the calls, with her header `authorization`.
+#[derive(Clone, Copy)]
+pub(super) enum Caller<'a> {
+    Reader(&'a str),
+    Outsider(Option<&'a str>),
+    /// The log may be open, so no call has to be refused.
+    OfOpenLog,
+}
+
 /// The routes that show a mark to a caller. It also checks that a call is refused as its decision says.
 pub(super) async fn walk(
     stage: &Stage,
     calls: &[Call],
     marks: &Marks,
-    authorization: Option<&str>,
-    reads_all: bool,
+    caller: Caller<'_>,
 ) -> BTreeSet<&'static str> {
+    let (authorization, reads_all) = match caller {
+        Caller::Reader(authorization) => (Some(authorization), true),
+        Caller::Outsider(authorization) => (authorization, false),
+        Caller::OfOpenLog => (None, false),
+    };
     let client = &web_client(stage);
     let marked = futures::stream::iter(calls).map(async |call| {
         let answer = call.make(client, authorization, marks).await;
         let is_refused = answer.headers.contains_key("tally-embargo");
         match call.shows {
             "NoFigures" => assert!(!is_refused, "{call:?}"),
+            _ if matches!(caller, Caller::OfOpenLog) => {}
             _ if reads_all => assert_eq!(
                 answer.headers["cache-control"], "private, no-store",
                 "{call:?}"
@@ -132,6 +146,7 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
     );
     let targets = Targets {
         stage,
+        api: stage.cluster.made.plan.nodes[0].api.to_string(),
         units,
         receipts,
         image,
@@ -141,7 +156,7 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
 
     // This shows that the search finds each form of a figure, and it fills the node's caches with figures.
     let session = format!("Bearer {}", desks.sign_in(1, "desk").await.unwrap().token());
-    let found = walk(stage, &calls, &marks, Some(&session), true).await;
+    let found = walk(stage, &calls, &marks, Caller::Reader(&session)).await;
     for route in [
         "/tile/entries/{*path}",
         "/v1/results/events",
@@ -154,7 +169,13 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
         assert!(found.contains(route), "{route} is not in {found:?}");
     }
     for (who, authorization) in outsiders {
-        let found = walk(stage, &calls, &marks, authorization.as_deref(), false).await;
+        let found = walk(
+            stage,
+            &calls,
+            &marks,
+            Caller::Outsider(authorization.as_deref()),
+        )
+        .await;
         assert_eq!(found, BTreeSet::new(), "with {who}");
     }
     println!("figures {{\"calls_of_each_caller\":{}}}", calls.len());

@@ -1,0 +1,262 @@
+//! A stranger asks everything of an election with the default rules, in each state in which figures are hidden.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use caucus::{Kind, Rules, UnitId};
+use note::b64;
+use receipt::Receipt;
+use receipt::leaf::Role;
+use tests::cluster::beside_this_program;
+use tests::ports;
+use tests::process::NodeProcess;
+use tests::program::tally;
+use tests::stage::Stage;
+
+use super::calls::Targets;
+use super::marked_night::{PRECINCT, QUOTED, SATELLITE, night_with_satellites, report, sheet};
+use super::marks::Marks;
+use super::walk::{Caller, walk};
+use super::{commands, record, run, run_expecting_exit};
+use crate::http_client::HttpClient;
+
+/// The figure of the county that is published first, and one that arrives during the hold.
+const SHOWN: u64 = 402_117;
+const LATE: u64 = 529_663;
+
+const PUBLISHERS: &str =
+    "--yes --key keys/publisher/publisher-1.key --key keys/publisher/publisher-2.key";
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs Poppler"]
+async fn stranger_reads_only_published_figures_of_a_default_election() {
+    let mut night = night_with_satellites();
+    night.rules = default_rules();
+    let stage = &Stage::prepare_night_of(night, 3)
+        .unwrap()
+        .run()
+        .await
+        .unwrap();
+    let (county, shown, hidden) = two_precincts(stage);
+    let mut stranger = Stranger::after_reports(stage, &shown, &hidden).await;
+    let unpublished = Marks(vec![
+        PRECINCT,
+        SATELLITE,
+        QUOTED,
+        SHOWN + PRECINCT,
+        SHOWN + SATELLITE,
+    ]);
+    let all = Marks([&unpublished.0[..], &[SHOWN, LATE]].concat());
+    stranger.finds_nothing(&all, "before publishing").await;
+
+    as_publishers(stage, &format!("publish --county {county}")).await;
+    stranger
+        .finds_nothing(&unpublished, "with one county")
+        .await;
+    let pages_and_files = [
+        "/v1/page/totals",
+        "/v1/exports/{format}",
+        "/v1/feed",
+        "export",
+        "trace",
+    ];
+    stranger.finds(&Marks(vec![SHOWN]), &pages_and_files).await;
+
+    as_publishers(stage, "publish --all").await;
+    let log = [
+        "/tile/entries/{*path}",
+        "backup save",
+        "log archive",
+        "receipt fetch",
+        "statement",
+    ];
+    stranger.finds(&unpublished, &log).await;
+
+    let node = HttpClient::of(stage, 1);
+    let mut stream = node.follow("/v1/results/events?unreleased=true", &[]).await;
+    while !stream.chunk().await.unwrap().unwrap().ends_with(b"\n\n") {}
+    as_publishers(stage, "hold --all").await;
+    let earlier = stranger.targets.receipts.last().cloned();
+    let late = report(stage, &shown, sheet(stage, LATE), earlier.as_ref()).await;
+    stranger.targets.receipts.push(late);
+    assert!(!stream.text().await.unwrap().contains("event: results"));
+    stranger.finds_nothing(&all, "during a hold").await;
+
+    as_publishers(stage, "publish --all --lift-holds").await;
+    let _nodes = stranger.follow_recovery().await;
+    stranger.finds_nothing(&all, "after a recovery").await;
+}
+
+/// The rules of an election for which no option is given.
+fn default_rules() -> Rules {
+    let folder = tempfile::tempdir().unwrap();
+    let new = tally().folder(folder.path());
+    new.line("election new --development new --units 1")
+        .run()
+        .exits(0);
+    let text = std::fs::read_to_string(folder.path().join("new/bundle/rules.txt"));
+    Rules::parse(&text.unwrap()).unwrap()
+}
+
+/// A county, a precinct in it, and a precinct of another county.
+fn two_precincts(stage: &Stage) -> (String, UnitId, UnitId) {
+    let roster = &stage.night.roster;
+    let mut precincts = roster
+        .units()
+        .filter(|it| matches!(it.kind, Kind::Precinct { .. }) && !roster.is_test_line(it));
+    let shown = precincts.next().unwrap();
+    let hidden = precincts
+        .find(|it| it.kind.area() != shown.kind.area())
+        .unwrap();
+    (
+        shown.kind.area().to_owned(),
+        shown.id.clone(),
+        hidden.id.clone(),
+    )
+}
+
+async fn as_publishers(stage: &Stage, act: &str) {
+    run_expecting_exit(stage, &format!("{act} --reason test {PUBLISHERS}"), 0);
+    settle(stage).await;
+}
+
+/// Waits until every node has the whole log, and returns its size.
+async fn settle(stage: &Stage) -> u64 {
+    let statuses = stage.cluster.statuses().await;
+    let size = statuses
+        .iter()
+        .flatten()
+        .map(|it| it.tree_size)
+        .max()
+        .unwrap();
+    stage.cluster.settled(size).await.unwrap();
+    size
+}
+
+struct Stranger<'s> {
+    targets: Targets<'s>,
+    /// The variables with which commands reach a recovered cluster.
+    recovered: Option<[(&'static str, String); 2]>,
+}
+
+impl<'s> Stranger<'s> {
+    /// The report of `shown` is the last target.
+    async fn after_reports(stage: &'s Stage, shown: &UnitId, hidden: &UnitId) -> Self {
+        let satellite = UnitId::parse("S-2").unwrap();
+        let mut receipts: Vec<Receipt> = Vec::new();
+        for (unit, people) in [(hidden, PRECINCT), (&satellite, SATELLITE), (shown, SHOWN)] {
+            receipts.push(report(stage, unit, sheet(stage, people), None).await);
+        }
+        let of = b64::encode_hash(receipts[0].leaf_hash().as_hash());
+        let claim =
+            format!("unit {hidden}\nof {of}\ncell attendees - {QUOTED}\nreason it is {QUOTED}");
+        receipts.insert(1, record(stage, Role::Observer, "dispute", &claim).await);
+        let targets = Targets {
+            stage,
+            api: stage.cluster.made.plan.nodes[0].api.to_string(),
+            units: [hidden, &satellite, shown].map(ToString::to_string).into(),
+            receipts,
+            image: merkle::sha256(b"a sheet").to_hex(),
+            size: 0,
+        };
+        Self {
+            targets,
+            recovered: None,
+        }
+    }
+
+    async fn finds_nothing(&mut self, marks: &Marks, state: &str) {
+        assert_eq!(self.search(marks, true).await, BTreeSet::new(), "{state}");
+    }
+
+    /// Shows that the search finds a figure where one is public.
+    async fn finds(&mut self, marks: &Marks, places: &[&str]) {
+        let found = self.search(marks, false).await;
+        for place in places {
+            assert!(found.contains(place), "{place} is not in {found:?}");
+        }
+    }
+
+    /// The routes, methods and commands that show a mark.
+    async fn search(&mut self, marks: &Marks, checks_refusals: bool) -> BTreeSet<&'static str> {
+        let stage = self.targets.stage;
+        if self.recovered.is_none() {
+            self.targets.size = settle(stage).await;
+        }
+        let caller = if checks_refusals {
+            Caller::Outsider(None)
+        } else {
+            Caller::OfOpenLog
+        };
+        let mut found = walk(stage, &self.targets.calls(), marks, caller).await;
+        let tally = || {
+            let variables = self.recovered.iter().flatten();
+            variables.fold(stage.cluster.tally(), |tally, (name, value)| {
+                tally.variable(name, value)
+            })
+        };
+        found.extend(commands::run_all(tally, &self.targets, marks));
+        found
+    }
+
+    /// All nodes are lost while everything is published. New ones continue a backup.
+    async fn follow_recovery(&mut self) -> Vec<NodeProcess> {
+        let stage = self.targets.stage;
+        self.targets.size = settle(stage).await;
+        run_expecting_exit(stage, "backup save --out backup.tar", 0);
+        for ordinal in stage.cluster.ordinals() {
+            stage.cluster.kill(ordinal).await.unwrap();
+        }
+        run_expecting_exit(stage, "backup restore backup.tar --out copy", 0);
+        let addresses: Vec<_> = ports::reserve(9)
+            .unwrap()
+            .iter()
+            .map(ToString::to_string)
+            .collect();
+        let nodes: Vec<_> = addresses
+            .chunks(3)
+            .map(|it| format!("--node {}", it.join(",")))
+            .collect();
+        let origin = &stage.cluster.made.plan.origin;
+        let manifest = format!(
+            "recover manifest --from copy --origin {origin}/r2 --out new --development . {}",
+            nodes.join(" ")
+        );
+        run_expecting_exit(stage, &manifest, 0);
+        let folder = stage.cluster.written.folder.join("new");
+        let program = beside_this_program("tally-node").unwrap();
+        let start = |node: std::io::Result<std::fs::DirEntry>| {
+            let node = node.unwrap().path();
+            NodeProcess::start(
+                &[],
+                &program,
+                &node.join("node.toml"),
+                &node.join("node.log"),
+            )
+            .unwrap()
+        };
+        let running = std::fs::read_dir(folder.join("nodes"))
+            .unwrap()
+            .map(start)
+            .collect();
+        let apis = addresses
+            .iter()
+            .step_by(3)
+            .cloned()
+            .collect::<Vec<_>>()
+            .join(",");
+        let start = format!(
+            "recover start --from copy --bundle new/bundle --nodes {apis} --key keys/admin/admin-1.key"
+        );
+        let is_started = async || (run(stage, &start).code == 0).then_some(());
+        stage
+            .cluster
+            .wait("the new nodes", Duration::from_mins(1), is_started)
+            .await
+            .unwrap();
+        self.targets.api.clone_from(&addresses[0]);
+        let bundle = folder.join("bundle").display().to_string();
+        self.recovered = Some([("TALLY_NODES", apis), ("TALLY_BUNDLE", bundle)]);
+        running
+    }
+}
