@@ -23,7 +23,6 @@ mod public_name;
 mod recovery;
 #[cfg(test)]
 #[path = "../cluster/released_node.rs"]
-#[expect(dead_code, reason = "only the newest release is needed here")]
 mod released_node;
 #[cfg(test)]
 mod services;
