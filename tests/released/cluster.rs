@@ -95,6 +95,11 @@ impl StoredCluster {
         addresses.collect()
     }
 
+    /// Where the first node's pages were when the night was stored.
+    pub(super) fn stored_pages_url(&self) -> String {
+        format!("http://{}", self.listeners[0]["pages"])
+    }
+
     /// The URL of a path at the first node's listener `api`, `pages` or `operations`.
     pub(super) fn url(&self, listener: &str, path: &str) -> String {
         let scheme = if listener == "api" { "https" } else { "http" };

@@ -29,7 +29,7 @@ pub(super) async fn check_release(release: &Release) -> anyhow::Result<usize> {
     nights.retain(|night| night.join(FILE).exists());
     for night in &nights {
         let cluster = StoredCluster::start(StoredNight::unpack(night)?).await?;
-        let mut check = script("check", &cluster.url("pages", ""));
+        let mut check = script("check", &cluster.stored_pages_url());
         output_of(check.arg(night.join(FILE)).args(cluster.port_pairs()))
             .with_context(|| format!("check the phone of `{}`", night.display()))?;
     }

@@ -13,6 +13,7 @@ use store::{BootId, DataDir, LogDb, LogOptions};
 
 use super::night::StoredNight;
 use super::release::Release;
+use super::restart::check_contains;
 
 #[tokio::test]
 async fn stored_logs_of_every_release_give_the_stored_rows() -> anyhow::Result<()> {
@@ -52,7 +53,7 @@ async fn check_node(data: &Path) -> anyhow::Result<()> {
         for key in before.keys().chain(now.keys()) {
             let [before, now] = [&before, &now].map(|rows| rows.get(key));
             ensure!(
-                before == now,
+                before == now || has_only_gained_fields(before, now),
                 "the row `{}` of `{table}` was {:?} and is {:?}",
                 key.escape_ascii(),
                 before.map(|row| row.escape_ascii().to_string()),
@@ -63,6 +64,14 @@ async fn check_node(data: &Path) -> anyhow::Result<()> {
     }
     ensure!(row_count > 0, "the state has no rows");
     Ok(())
+}
+
+/// The rows of headquarters are JSON, and later releases write more fields.
+fn has_only_gained_fields(before: Option<&Vec<u8>>, now: Option<&Vec<u8>>) -> bool {
+    let [before, now] = [before, now].map(|row| serde_json::from_slice(row?).ok());
+    before
+        .zip(now)
+        .is_some_and(|(before, now)| check_contains(&now, &before, "").is_ok())
 }
 
 fn rows(state: &RocksState, table: Table) -> anyhow::Result<BTreeMap<Vec<u8>, Vec<u8>>> {

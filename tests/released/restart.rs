@@ -80,7 +80,7 @@ fn check_answers(cluster: &StoredCluster) -> anyhow::Result<()> {
 }
 
 /// Every released value must be at the same place. Objects may gain fields; lists keep their length and order.
-fn check_contains(current: &Value, released: &Value, path: &str) -> anyhow::Result<()> {
+pub(super) fn check_contains(current: &Value, released: &Value, path: &str) -> anyhow::Result<()> {
     match (current, released) {
         (Value::Object(current), Value::Object(released)) => {
             for (field, value) in released {

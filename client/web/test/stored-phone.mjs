@@ -88,10 +88,8 @@ async function record(browser, pages, folder, file) {
 }
 
 /** Without the card, the page keeps the receipt, sends the waiting correction, and signs another one. */
-async function check(browser, pages, file, ...ports) {
-  const newPorts = new Map(ports.map((pair) => pair.split("=")));
-  const moved = (address, host, port) => (newPorts.has(port) ? `${host}:${newPorts.get(port)}` : address);
-  const storage = JSON.parse(readFileSync(file, "utf8").replaceAll(/(127\.0\.0\.1|localhost):(\d+)/g, moved));
+async function check(browser, pages, file) {
+  const storage = JSON.parse(readFileSync(file, "utf8"));
   const page = await open(browser, `${pages}/livez`);
   await page.evaluate(writeStorage, storage);
   await page.goto(`${pages}/report`);
@@ -107,7 +105,10 @@ async function check(browser, pages, file, ...ports) {
 }
 
 const [mode, ...words] = process.argv.slice(2);
-const browser = await launch();
+// The stored nodes listen on other ports now, and the page must keep its origin.
+const ports = words.filter((word) => /^\d+=\d+$/.test(word)).map((pair) => pair.split("="));
+const rules = ports.map(([stored, free]) => `MAP 127.0.0.1:${stored} 127.0.0.1:${free}`);
+const browser = await launch(["--no-proxy-server", `--host-resolver-rules=${rules}`]);
 try {
   await { record, check }[mode](browser, ...words);
 } finally {

@@ -94,8 +94,8 @@ pub(super) async fn unit(
     ContestOrAll(contest): ContestOrAll,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
-    access.check_unit(&id)?;
     let traced = trace::read(&core, id.clone(), contest, access.read_scope().clone()).await?;
+    access.check_unit(&core, &id)?;
     let mut trace = traced.ok_or_else(|| match contest {
         None => unknown_unit(&unit),
         Some(id) => Problem::not_found(format!("the contest `{id}` has no unit `{unit}`")),

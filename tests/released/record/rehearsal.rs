@@ -123,7 +123,9 @@ impl Rehearsal {
             .args(["--partial-contest", "house"])
             .args(["--out", "election", "--yes", "--json", "--base-port"])
             .arg(ports::reserve_range()?.to_string());
-        if publication != Publication::AtOnce {
+        if publication == Publication::AtOnce {
+            tally.arg("--no-embargo");
+        } else {
             tally.args(["--embargo", "--first-results", "2099-01-31 9:00 PM -06:00"]);
         }
         let mut rehearsal = Self(tally.current_dir(folder).stdout(Stdio::piped()).spawn()?);

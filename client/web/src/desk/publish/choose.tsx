@@ -22,7 +22,7 @@ import { say } from "./words.ts";
 export function Choose({ start, publisher }: { start: NewAct; publisher: Publisher }) {
   const { desk, own, does, counties, now, open, leave } = publisher;
   const { kind } = start;
-  const isAllOnly = kind === "publish" && now.embargoed === true;
+  const isAllOnly = kind === "publish" && now.all_or_nothing === true;
   const [scope, setScope] = useState<Scope | null>(start.scope ?? (kind === "hold" ? null : { of: "all" }));
   const [reason, setReason] = useState("");
   const [problem, setProblem] = useState<string | null>(null);
@@ -82,7 +82,7 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
       {hasScope(kind) && !isAllOnly && start.scope === undefined && (
         <ScopeFields scope={scope} name={name} counties={counties} choose={setScope} />
       )}
-      {kind === "hold" && scope?.of === "unit" && !now.embargoed && <p class="soft">{say.corrects}</p>}
+      {kind === "hold" && scope?.of === "unit" && !now.all_or_nothing && <p class="soft">{say.corrects}</p>}
       {kind === "publish" && exceptions.current.length > 0 && (
         <p class="choices">
           <label>

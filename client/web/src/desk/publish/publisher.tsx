@@ -55,5 +55,6 @@ export function sentenceOf(kind: Kind, name: string, effect: Effect | null): str
   const staying = effect === null ? [] : exceptionsIn(effect, false);
   const what = staying.length === 0 ? name : say.except(name, namesOf(staying));
   const endsEmbargo = effect?.warnings.some(({ code }) => code === "ends_embargo");
-  return endsEmbargo ? say.embargo.end(what) : say.does[kind](what);
+  if (endsEmbargo) return say.embargo.end(what);
+  return kind === "hold" && name !== say.everything ? say.does.leaveOut(what) : say.does[kind](what);
 }
