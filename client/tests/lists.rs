@@ -16,6 +16,9 @@ use crate::tally;
 
 const VOTE: &str = "--night vote --candidate Ash --candidate Elm";
 
+/// Leaves only the lines that a table of candidates gives.
+const BARE_SHEET: &str = "--no-blank-ballots --no-write-ins --order surname";
+
 struct Folder(TempDir);
 
 impl Folder {
@@ -49,11 +52,12 @@ impl Folder {
         fs::read_to_string(self.0.path().join(file)).unwrap()
     }
 
-    /// Each unit as `county/id/name`.
+    /// Each unit but the test line, as `county/id/name`.
     fn units(&self, out: &str) -> String {
         let roster = Roster::parse(&self.text(&format!("{out}/roster.txt"))).unwrap();
         let units = roster
             .units()
+            .filter(|it| !it.id.is_canary())
             .map(|it| format!("{}/{}/{}", it.kind.area(), it.id, it.name));
         units.collect::<Vec<_>>().join(", ")
     }
@@ -107,7 +111,7 @@ fn import_reads_precincts_and_candidates_from_one_workbook() {
     assert!(
         folder
             .text("out/rules.txt")
-            .ends_with("ballots\ngroup park Jo Park\ngroup ruiz Ana Ruiz\n")
+            .contains("ballots\ngroup 01-ruiz Ana Ruiz\ngroup 02-park Jo Park\n")
     );
     let said = folder
         .import(book, "other", &format!("{options} --sheet Damaged"))
@@ -181,39 +185,79 @@ fn import_keeps_the_ids_of_an_earlier_list_or_warns() {
 }
 
 #[test]
-fn import_warns_if_a_corrected_list_loses_the_embargo() {
+fn import_protects_an_election_unless_an_option_or_the_earlier_import_waives_it() {
     let (folder, list) = (Folder::new(), "Precinct\nNorth\nSouth\n");
-    let import = |out, options: &str| {
-        folder
-            .import(list, out, &format!("{VOTE} {options}"))
-            .unwrap()
-    };
-    let embargo = "--embargo --first-results 2099-01-31T21:00-06:00";
-    let said = import("first", embargo);
-    let next = said.lines().filter(|line| line.ends_with(" --embargo"));
-    assert_eq!(next.count(), 2, "{said}");
-    for (out, options, warns) in [
-        ("folder", "--keep-ids first", true),
-        ("file", "--keep-ids first/roster.txt", true),
-        ("kept", &format!("--keep-ids first {embargo}"), false),
-        ("dropped", "--keep-ids first --no-embargo", false),
-        ("never", "--keep-ids dropped", false),
+    let time = "first-results 2099-01-31T21:00-06:00";
+    let (open, all) = ("safeguards,level 5", "embargo,safeguards,level 5");
+    for (out, options, expected) in [
+        ("plain", "", all),
+        ("timed", &format!("--{time}"), &format!("{time},{all}")),
+        (
+            "file",
+            "--keep-ids timed/roster.txt",
+            &format!("{time},{all}"),
+        ),
+        ("open", "--keep-ids plain --no-embargo", open),
+        ("kept", "--keep-ids open", open),
+        ("closed", "--keep-ids open --embargo", all),
+        ("older", "--no-embargo --no-safeguards", ""),
+        ("raised", "--keep-ids older", all),
     ] {
-        let said = import(out, options);
-        assert_eq!(said.contains("has NO embargo"), warns, "{options}: {said}");
+        let said = folder
+            .import(list, out, &format!("{VOTE} {options}"))
+            .unwrap();
+        let rules = folder.text(&format!("{out}/rules.txt"));
+        let lines = rules
+            .lines()
+            .skip(2)
+            .take_while(|it| !it.starts_with("room"));
+        assert_eq!(lines.collect::<Vec<_>>().join(","), expected, "{options}");
+        assert_eq!(
+            said.contains("list --no-embargo"),
+            !expected.contains("embargo"),
+            "{said}"
+        );
     }
 }
 
 #[test]
-fn import_says_that_a_time_for_first_results_is_no_embargo() {
-    let options = format!("{VOTE} --first-results 2099-01-31T21:00-06:00");
-    let said = Folder::new()
-        .import("Precinct\nNorth\n", "out", &options)
-        .unwrap();
-    assert!(
-        said.contains("anybody can read each report at once"),
-        "{said}"
-    );
+fn import_refuses_to_guess_between_columns_that_decide_the_outcome() {
+    let caucus = "--night iowa-2020 --candidate Ash";
+    let by_district = format!("{VOTE} --delegates '3 in each district'");
+    for (header, options, choice) in [
+        (
+            "Active Voters,Total Voters,Ward code",
+            VOTE,
+            "voters=Total Voters",
+        ),
+        ("Total,Ash,Elm", VOTE, "voters="),
+        (
+            "Delegates 2020,Delegates 2028,State Delegates",
+            caucus,
+            "delegates=Delegates 2028",
+        ),
+        (
+            "Delegates,State Delegates 2020,State Delegates 2028",
+            caucus,
+            "state-delegates=State Delegates 2028",
+        ),
+        (
+            "Voters,Congressional 2010,Congressional 2020",
+            &by_district,
+            "district=Congressional 2020",
+        ),
+    ] {
+        let (folder, list) = (Folder::new(), format!("Precinct,{header}\nHill,4,2,2\n"));
+        let said = folder.import(&list, "out", options).unwrap_err();
+        let (kind, column) = choice.split_once('=').unwrap();
+        assert!(
+            said.contains(&format!("--column {kind}=")) && said.contains(column),
+            "{said}"
+        );
+        folder
+            .import(&list, "out", &format!("{options} --column '{choice}'"))
+            .unwrap();
+    }
 }
 
 #[test]
@@ -227,6 +271,9 @@ fn import_adds_what_the_options_choose() {
     let rules = "\
 precinct-tally/rules/v1
 title Poll
+embargo
+safeguards
+level 5
 room ballots Ballots cast
 room rejected Blank or rejected ballots
 column early Early votes
@@ -239,7 +286,11 @@ group write-ins Write-in
 ";
     assert_eq!(folder.text("vote/rules.txt"), rules);
     let said = folder
-        .import(list, "plain", &format!("--night vote {names}"))
+        .import(
+            list,
+            "plain",
+            &format!("--night vote {names} --no-write-ins"),
+        )
         .unwrap();
     assert!(
         said.contains("“Write-in” stands for several people"),
@@ -257,9 +308,10 @@ group write-ins Write-in
         )
         .unwrap();
     for out in ["vote", "caucus"] {
-        assert_eq!(
-            folder.units(out),
-            "canary/canary/Test line, all/north/North"
+        assert!(
+            folder
+                .text(&format!("{out}/roster.txt"))
+                .contains("unit canary ")
         );
         let files = format!("--roster {out}/roster.txt --rules {out}/rules.txt");
         folder
@@ -305,7 +357,7 @@ fn check_dialogue(confirmation: &str, delegates: &str) -> String {
     assert!(terminal.wait().unwrap().success(), "{shown}");
     let sheet = "`Our poll` has: Ballots cast; Blank or rejected ballots; Young; Ash; Write-ins";
     assert!(shown.contains(sheet), "{shown}");
-    assert!(folder.units("caucus").contains("canary"));
+    assert!(folder.text("caucus/roster.txt").contains("canary"));
     folder.text("caucus/rules.txt")
 }
 
@@ -345,7 +397,7 @@ fn import_reads_each_ballot_or_raises_its_doubt() {
             .next()
             .unwrap_or("Precinct,District|Hill,1|Dale,2")
             .replace('|', "\n");
-        let answer = folder.import(list, "out", &format!("--night vote {options}"));
+        let answer = folder.import(list, "out", &format!("--night vote {BARE_SHEET} {options}"));
         let rules = answer.as_ref().map_or_else(
             |_| String::new(),
             |_| folder.text("out/rules.txt").replace('\n', "|"),

@@ -41,7 +41,7 @@ for person in authority-1 admin-1 admin-2 registrar-1 registrar-2 operator-1 ope
   echo "key ${person%-*} $key" >> people.txt
 done
 tally election chairs --election "$election" --roster roster.txt --out sealed
-tally election new --plan election.toml --out ceremony
+tally election new --plan election.toml --out ceremony --no-embargo
 tally election sign ceremony/manifest.txt --key authority-1.key --yes
 tally election assemble ceremony/manifest.authority-1.note --out-bundle bundle
 cp sealed/chairs/canary.key canary.key

@@ -8,7 +8,7 @@ use crate::package;
 
 /// Installs one of the three nodes that the manual names. It accepts callers' addresses from the proxy.
 const SET_UP: &str = r#"
-tally election new --development election --node 10.32.0.11:7100,10.32.0.11:7101,10.32.0.11:7102
+tally election new --development election --no-embargo --node 10.32.0.11:7100,10.32.0.11:7101,10.32.0.11:7102
 cp -r election/nodes/n1 /etc/tally/n1
 sed -i 's|^data_dir = .*|data_dir = "/var/lib/tally/n1"|; s|^\[peers\]|proxies = ["10.32.0.15"]\n\n[peers]|' /etc/tally/n1/node.toml
 chown -R root:tally /etc/tally

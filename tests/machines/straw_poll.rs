@@ -80,7 +80,7 @@ fn install_by_printed_lines(party: &Party) {
     let answer = run(
         &party.desk,
         &without_prompts(&format!(
-            "tally election setup {FROM_LIST} {} --no-safeguards --json",
+            "tally election setup {FROM_LIST} {} --no-safeguards --no-embargo --json",
             ANSWERS.replace("--readers results.example", "")
         )),
     );

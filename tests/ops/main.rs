@@ -11,6 +11,8 @@ mod boards;
 #[cfg(test)]
 mod canary;
 #[cfg(test)]
+mod defaults;
+#[cfg(test)]
 mod image;
 #[cfg(test)]
 mod manual;

@@ -227,7 +227,7 @@ async fn reset_empties_the_log_and_keeps_cards_and_amendments() {
     let laptop = Laptop::new();
     let run = |script: &str| laptop.run(0, &format!("cd rehearsal; . ./tally.env\n{script}"));
     let report = "tally sheet mill | tally submit - --key mill.key --yes";
-    let first = laptop.rehearse("");
+    let first = laptop.rehearse("--no-embargo");
     run("keys=$(echo --yes --key=keys/registrar/registrar-{1,2}.key)
         tally roster add mill --name Mill --county Alder --print-cards mill.pdf --reason split $keys
         tally key replace --unit mill --out mill.key --reason lost $keys
@@ -258,10 +258,10 @@ async fn reset_empties_the_log_and_keeps_cards_and_amendments() {
     );
 
     let live = run("tally election setup . --election poll --time-zone UTC --opens '2099-01-31 7pm' \\
-        --pages report.example --machines 127.0.9.1,127.0.9.2,127.0.9.3 --holder Ana --holder Ben > /dev/null 2>&1
+        --pages report.example --machines 127.0.9.1,127.0.9.2,127.0.9.3 --holder Ana --holder Ben --holder Cleo > /dev/null 2>&1
         cat live/roster.txt live/rules.txt");
     assert!(
-        live.contains("unit mill ") && live.contains("Bo Best"),
+        live.contains("unit mill ") && live.contains("Bo Best") && live.contains("\nembargo\n"),
         "{live}"
     );
 }

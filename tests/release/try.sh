@@ -43,8 +43,13 @@ tally election setup list.csv --yes --passphrases typed --night vote --candidate
     --machines n1.invalid,n2.invalid,n3.invalid --holder Ana --holder Ben --holder Cleo --ssh-user admin
 ls live/print
 ssh -V
+find . -mindepth 1 -delete
 END
-said=$(docker run --rm --network none "${start##* }" bash -c "$setup" 2>&1 </dev/null)
+# Setup makes no keys in a folder that is deleted with the container.
+home=$(mktemp -d)
+chmod 777 "$home"
+said=$(docker run --rm --network none -v "$home:/home/organiser" "${start##* }" bash -c "$setup" 2>&1 </dev/null)
+rmdir "$home"
 for text in cards-chairs.pdf /usr/share/tally/tally.deb 'n1.invalid leads nowhere' OpenSSH; do
     if [[ $said != *"$text"* ]]; then printf 'setup in the image does not say "%s":\n%s\n' "$text" "$said" >&2 && exit 1; fi
 done

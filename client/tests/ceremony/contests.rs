@@ -4,7 +4,7 @@ use caucus::{Roster, Rules};
 
 use super::steps::CeremonyStage;
 
-const IMPORT: &str = "election import list.csv --contests contests.csv --yes";
+const IMPORT: &str = "election import list.csv --contests contests.csv --yes --no-blank-ballots --no-write-ins --no-canary";
 
 fn stage() -> CeremonyStage {
     let stage = CeremonyStage::new();
@@ -44,7 +44,13 @@ fn import_reads_or_refuses_each_table_of_contests() {
         let stage = CeremonyStage::new();
         stage.write("contests.csv", contests);
         stage.write("list.csv", list);
-        let command = format!("{IMPORT} {}", head.split_once(':').unwrap_or_default().1);
+        let options = head.split_once(':').unwrap_or_default().1;
+        let order = if options.contains("--order") {
+            ""
+        } else {
+            "--order surname"
+        };
+        let command = format!("{IMPORT} {order} {options}");
         if let Some(words) = expected.strip_prefix("! ") {
             let said = stage.refused(&command);
             assert!(said.contains(words), "{head}: {said}");
@@ -60,8 +66,8 @@ fn import_reads_or_refuses_each_table_of_contests() {
 fn import_gives_contests_the_form_of_each_count() {
     let cases = [
         ("--votes-only", "column votes Votes\nresult votes\ncontest"),
-        ("", "result votes\nmust votes <= ballots\n"),
-        ("--blank-ballots", "cast\neach rejected Blank"),
+        ("--no-blank-ballots", "result votes\nmust votes <= ballots\n"),
+        ("", "cast\neach rejected Blank"),
         (
             "--night early-vote --blank-ballots",
             "must early + hall + rejected = ballots\n",
@@ -70,7 +76,7 @@ fn import_gives_contests_the_form_of_each_count() {
     ];
     for (options, lines) in cases {
         let stage = stage();
-        stage.tally(&format!("{IMPORT} {options}"));
+        stage.tally(&format!("election import list.csv --contests contests.csv --yes {options}"));
         let rules = stage.text("caucus/rules.txt");
         assert!(rules.contains(lines), "{options}: {rules}");
         assert_eq!(rules.contains("room "), options != "--votes-only");
@@ -81,7 +87,7 @@ fn import_gives_contests_the_form_of_each_count() {
 #[expect(clippy::too_many_lines, reason = "it is a table")]
 fn amend_and_roster_name_contests_and_sheets() {
     let stage = stage();
-    stage.tally(IMPORT);
+    stage.tally(&format!("{IMPORT} --order surname"));
     stage.tally(
         "election new --development night --roster caucus/roster.txt --rules caucus/rules.txt",
     );
@@ -169,7 +175,7 @@ fn setup_takes_contests_and_can_be_repeated() {
     }
     let setup = "election setup list.csv --contests contests.csv --election poll --time-zone UTC \
         --opens 2099-01-31T19:00 --pages report.example --machines 127.0.9.1,127.0.9.2,127.0.9.3 \
-        --holder Ana --holder Ben --passphrases here --yes";
+        --holder Ana --holder Ben --two-holders --passphrases here --yes";
     for _ in 0..2 {
         assert_eq!(stage.tally(setup)[0]["next"], "machines");
     }

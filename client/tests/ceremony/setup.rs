@@ -9,7 +9,7 @@ use super::steps::CeremonyStage;
 
 const FIRST: &str = "election setup list.csv --night vote --candidate Ash --candidate Elmm --election poll \
     --time-zone America/Chicago --opens 2099-01-31T19:00 --pages report.example \
-    --machines 127.0.9.1,127.0.9.2,127.0.9.3 --spare 127.0.9.4 --holder Ana --holder Ben --passphrases here --yes";
+    --machines 127.0.9.1,127.0.9.2,127.0.9.3 --spare 127.0.9.4 --holder Ana --holder Ben --two-holders --passphrases here --yes";
 const AGAIN: &str = "election setup live --passphrases here --yes";
 const AT_HOME: &str = "election setup ben --passphrases home --yes";
 
@@ -46,9 +46,9 @@ fn setup_encrypts_keys_and_changes_nothing_after_signing() {
     assert_eq!(stage.text("live/holders/ana/admin.key"), key);
     let plain = shell(
         &stage,
-        "grep -rlE 'PRIVATE.KEY[+]|BEGIN PRIVATE KEY' live --exclude '*.pdf'",
+        "grep -rlE 'PRIVATE.KEY[+]|BEGIN PRIVATE KEY' live --exclude '*.pdf' | sort",
     );
-    assert_eq!(plain, "live/canary.key\n");
+    assert_eq!(plain, "live/backup-reader.key\nlive/canary.key\n");
     let sheets = shell(&stage, "pdftotext live/print/sheets.pdf -");
     assert!(sheets.contains("Reporting sheet") && !sheets.contains("REHEARSAL"));
     let shown = next(&stage, "election show --bundle live/bundle");
@@ -88,18 +88,13 @@ fn setup_encrypts_keys_and_changes_nothing_after_signing() {
 }
 
 #[test]
-fn setup_with_an_embargo_needs_a_later_time_and_gives_backups_a_reader() {
+fn setup_refuses_a_release_before_the_opening_and_gives_backups_a_reader() {
     let stage = stage(&["here/ana", "here/ben", "here/machines"]);
-    assert!(
-        stage
-            .refused(&format!("{FIRST} --embargo"))
-            .contains("--first-results")
-    );
-    let early = format!("{FIRST} --embargo --first-results 2099-01-31T18:00-06:00");
+    let early = format!("{FIRST} --first-results 2099-01-31T18:00-06:00");
     assert!(stage.refused(&early).contains("before the election opens"));
     let later = format!("{AGAIN} --first-results 9pm");
     assert_eq!(next(&stage, &later)["next"], "machines");
-    assert_eq!(next(&stage, &early)["next"], "machines");
+    assert_eq!(next(&stage, FIRST)["next"], "machines");
     let shown = next(&stage, "election show --bundle live/bundle").to_string();
     assert!(
         shown.contains("January 31, 2099, 9:00 PM") && shown.contains("1 reader"),
@@ -131,54 +126,100 @@ fn setup_with_an_embargo_needs_a_later_time_and_gives_backups_a_reader() {
     );
 }
 
-#[cfg(target_os = "linux")]
 #[test]
-fn setup_offers_an_embargo_and_keeps_it_when_the_source_is_read_again() {
+fn setup_protects_older_rules_and_keeps_what_options_chose() {
     let stage = stage(&[]);
     stage.tally(
-        "election import list.csv --night vote --candidate Ash --candidate Elm --out poll --yes",
+        "election import list.csv --night vote --candidate Ash --candidate Elm --out poll --yes \
+         --no-embargo --no-safeguards",
     );
     let (_, answers) = FIRST.split_once("Elmm").unwrap();
     let setup = format!("election setup poll{answers}");
-    let (tally, asking) = (
-        env!("CARGO_BIN_EXE_tally"),
-        setup.replace("--yes", "--paper a4"),
-    );
-    let answer = |question, keys| {
-        format!(
-            "timeout 60 sh -c 'until grep -qs \"{question}\" screen; do sleep 0.1; done'; printf '{keys}\\r';"
-        )
+    let head = |line: &str| {
+        stage.tally(line);
+        let rules = stage.text("live/rules.txt");
+        let lines = rules
+            .lines()
+            .skip(2)
+            .take_while(|it| !it.starts_with("room"));
+        lines.collect::<Vec<_>>().join(",")
     };
-    let keys = answer("Keep all figures", "y")
-        + &answer("When do you plan", "9 PM")
-        + &answer("Is Ana here", "n")
-        + &answer("Is Ben here", "n");
-    let shown = shell(
-        &stage,
-        &format!("({keys}) | timeout 120 script -qfc '\"{tally}\" {asking}' screen"),
-    );
-    assert!(
-        shown.contains("January 31, 2099, 9:00 PM (America/Chicago)"),
-        "{shown}"
-    );
+    assert_eq!(head(&setup), "embargo,safeguards,level 5");
+    let time = "first-results 2099-01-31T21:00-06:00";
+    let timed = format!("{time},embargo,safeguards,level 5");
+    assert_eq!(head(&format!("{AGAIN} --first-results 9pm")), timed);
+    assert_eq!(head(&setup), timed);
+    let older = stage.text("live/rules.txt").replace("level 5\n", "");
+    stage.write("live/rules.txt", &older);
+    assert_eq!(head(AGAIN), timed);
+    assert_eq!(head(&format!("{setup} --no-embargo --no-safeguards")), time);
+    assert_eq!(head(&setup), time);
+}
 
-    stage.tally(&setup);
-    assert!(
-        stage
-            .text("live/rules.txt")
-            .contains("T21:00-06:00\nembargo\n")
+#[test]
+fn setup_and_promote_protect_an_open_rehearsal_and_drop_its_time() {
+    let stage = stage(&[]);
+    stage.tally("election new --development old --units 2 --no-embargo --no-safeguards --first-results 2020-01-31T21:00-06:00");
+    let (_, answers) = FIRST.split_once("Elmm").unwrap();
+    stage.tally(&format!("election setup old{answers}"));
+    stage.tally(
+        "election promote old --out promoted --election poll --origin tally.example/poll --time-zone UTC \
+         --opens 2099-01-31T19:00 --closes 2099-01-31T23:00",
     );
-    let said = |line: &str| shell(&stage, &format!("'{tally}' {line} 2>&1"));
-    assert!(said(&format!("{AGAIN} --opens 2099-01-24T19:00")).contains("more than a day after"));
-    assert!(said(&format!("{setup} --no-embargo")).contains("need one:\n  embargo\n"));
-    assert!(!stage.text("live/rules.txt").contains("embargo"));
+    for file in ["live/rules.txt", "promoted/rules.txt"] {
+        assert!(
+            stage
+                .text(file)
+                .contains("2020\nembargo\nsafeguards\nlevel 5\n"),
+            "{file}"
+        );
+    }
+}
+
+#[test]
+fn setup_gives_chair_secretary_and_public_a_machine_each() {
+    let stage = stage(&["here/ana", "here/ben"]);
+    stage.refused(&FIRST.replace("127.0.9.2", "misspelt.example"));
+    stage.write("here/machines", "the words of the machines\n");
+    next(&stage, FIRST);
+    let first_addresses = shell(
+        &stage,
+        "pdftotext live/print/cards-chairs.pdf - | sed -n 's,^page / página: https://,,p' | head -3",
+    );
+    assert_eq!(
+        first_addresses,
+        "report.example/report\nreport.example/report\n127.0.9.2/report\n"
+    );
+    assert!(shell(&stage, "pdftotext live/print/sheets.pdf -").contains("127.0.9.3/check"));
+}
+
+#[test]
+fn live_keys_are_not_written_into_a_container() {
+    let stage = stage(&["here/ana", "here/ben", "here/machines"]);
+    stage.tally("election new --development old --units 2");
+    // Only a folder on the root file system is deleted with a container.
+    let devices = shell(&stage, "stat -c %d . / | uniq | wc -l");
+    let code = if devices.trim() == "1" { 2 } else { 0 };
+    for line in [
+        format!("{FIRST} --out out"),
+        "election new --development out --live --units 2".to_owned(),
+        "election chairs --election poll --roster old/roster.txt --out out".to_owned(),
+        "election promote old --out out --election poll --origin tally.example/poll --opens 2099-01-31T19:00 \
+         --closes 2099-01-31T23:00"
+            .to_owned(),
+    ] {
+        let tally = env!("CARGO_BIN_EXE_tally");
+        let script = format!("rm -rf out; TALLY_REHEARSAL_LISTEN=0.0.0.0 '{tally}' {line}");
+        Program::new("sh").words(["-c", &script]).folder(stage.path("")).run().exits(code);
+        assert_eq!(stage.path("out").exists(), code == 0, "{line}");
+    }
 }
 
 #[test]
 fn signers_read_that_there_is_no_embargo() {
     let stage = stage(&["here/ana", "here/ben", "here/machines"]);
     let tally = env!("CARGO_BIN_EXE_tally");
-    let said = shell(&stage, &format!("'{tally}' {FIRST} 2>&1"));
+    let said = shell(&stage, &format!("'{tally}' {FIRST} --no-embargo 2>&1"));
     let (before, proofread) = said.split_once("Proofread what").unwrap();
     let (proofread, _) = proofread.split_once("Technical details").unwrap();
     assert!(!before.contains("quorum") && !proofread.contains("quorum"));
@@ -223,7 +264,8 @@ fn setup_refuses_unusable_answers_before_it_writes() {
     let stage = stage(&[]);
     for (right, wrong, cause) in [
         (",127.0.9.3", "", "three or five"),
-        ("--holder Ben", "", "two people"),
+        ("--holder Ben", "", "three people"),
+        ("--two-holders", "", "three people"),
         ("2099", "2020", "has passed"),
         ("report.example", "http://report.example", "https"),
         ("--election poll", "", "--election"),
@@ -256,7 +298,7 @@ fn setup_changes_the_sheet_of_an_earlier_folder_and_keeps_its_precincts() {
     );
     let table = "contest,candidate,seats\nBoard,Ash,1\n,Elm,\n,Fir,\nHouse district 1,Oak,\nHouse district 2,Pine,\n";
     stage.write("contests.csv", table);
-    stage.tally("election import list.csv --contests contests.csv --blank-ballots --telephone 515-555-0100 --yes");
+    stage.tally("election import list.csv --contests contests.csv --no-write-ins --telephone 515-555-0100 --yes");
     stage.write("contests.csv", &table.replace("Ash,1", "Ash,2"));
     let (_, answers) = FIRST.split_once("Elmm").unwrap();
     stage.tally(&format!(
@@ -336,7 +378,7 @@ fn setup_does_not_lose_the_delegates_with_another_list() {
 }
 
 #[test]
-fn setup_prints_the_number_for_reports_only_on_paper_and_its_folder_can_move() {
+fn setup_prints_the_number_for_reports_only_on_cards_and_its_folder_can_move() {
     let stage = stage(&["here/ana", "here/ben", "here/machines"]);
     let same = format!("{FIRST} --telephone +15155550199 --report-telephone 515-555-0199");
     assert!(stage.refused(&same).contains("also the public number"));
@@ -344,16 +386,12 @@ fn setup_prints_the_number_for_reports_only_on_paper_and_its_folder_can_move() {
         &stage,
         &format!("{FIRST} --telephone 515-555-0100 --report-telephone 515-555-0199"),
     );
-    for file in [
-        "cards-chairs",
-        "sheets",
-        "sheet-spare",
-        "guide-chairs",
-        "guide-volunteers",
-    ] {
+    let cards = shell(&stage, "pdftotext live/print/cards-chairs.pdf -");
+    assert!(cards.contains("555-0199") && !cards.contains("555-0100"));
+    for file in ["guide-chairs", "guide-volunteers"] {
         let text = shell(&stage, &format!("pdftotext live/print/{file}.pdf -"));
         assert!(
-            text.contains("555-0199") && !text.contains("555-0100"),
+            !text.contains("555-0199") && text.contains("Embargo"),
             "{file}"
         );
     }

@@ -170,10 +170,10 @@ impl Rules {
         self.first_results.as_ref()
     }
 
-    /// The same rules with another time for the first results.
+    /// The same rules with another time for the first results, or with none.
     #[must_use]
-    pub fn with_first_results(mut self, time: LocalTime) -> Self {
-        self.first_results = Some(time);
+    pub fn with_first_results(mut self, time: impl Into<Option<LocalTime>>) -> Self {
+        self.first_results = time.into();
         self.with_parts_rebuilt()
     }
 

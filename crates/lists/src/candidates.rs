@@ -121,6 +121,8 @@ pub struct CandidateList {
     pub winning: Winning,
     /// National delegates.
     pub delegates: DelegateSettings,
+    /// Why the file may mean several seats, although it states none.
+    pub seats_doubt: Option<String>,
 }
 
 impl CandidateList {
@@ -182,14 +184,15 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     let names = table.rows().map(|row| name_columns.name(row)).collect();
     let settings =
         ContestColumns::of_one_contest(&table, name_columns).single_contest_settings(&table);
-    let (winning, delegates, warnings) = settings.map_err(|why| read_error.why([why]))?;
-    for warning in warnings {
+    let (winning, delegates, doubts) = settings.map_err(|why| read_error.why([why]))?;
+    for warning in doubts.warnings {
         warn(&warning);
     }
     Ok(CandidateList {
         names,
         winning,
         delegates,
+        seats_doubt: doubts.seats,
     })
 }
 

@@ -48,7 +48,13 @@ impl<'f> ContestFile<'f> {
             let (file, unused) = (file.display(), unused.join(", "));
             warn(&format!("`{file}`: these columns are not used: {unused}"));
         }
-        for warning in columns.doubts(&table, &contests) {
+        let doubts = columns.doubts(&table, &contests);
+        if let Some(doubt) = doubts.seats {
+            return Err(ListError::new("the number of seats is not clear; nothing was written")
+                .why([doubt])
+                .advise("write how many people each contest elects into a column `seats`, also if it is 1"));
+        }
+        for warning in doubts.warnings {
             warn(&warning);
         }
         Ok(Self { file, contests })
@@ -89,8 +95,7 @@ impl<'f> ContestFile<'f> {
         marks: &ContestMarks,
     ) -> Result<ContestsAndSheets> {
         let mut contests = self.contests.clone();
-        let sheets =
-            import::assign_split_sheets(&mut list.precincts, columns, marks, &mut contests);
+        let sheets = import::assign_sheets(&mut list.precincts, columns, marks, &mut contests);
         sheets
             .map(|sheets| (contests, sheets))
             .map_err(|problems| match problems {

@@ -10,7 +10,8 @@ use crate::contest_file::{ContestFile, ContestsAndSheets};
 use crate::duplicate_advice::ImportAttempt;
 use crate::error::{ListError, Result};
 use crate::import::{
-    self, Choice, ColumnKind, Columns, ContestMarks, JoinRows, Night, Precinct, Problem, Reading,
+    self, Choice, ColumnKind, Columns, ContestMarks, Doubt, JoinRows, Night, Precinct, Problem,
+    Reading,
 };
 use crate::table::{
     GuessedColumns, describe_columns, problems_error, read_list, with_tabs_as_counties,
@@ -54,11 +55,6 @@ impl<'a> PrecinctFile<'a> {
                 Columns::label(&table, *index)
             ));
         }
-        if overrides.iter().all(|it| it.kind() != ColumnKind::Voters)
-            && let Some(doubt) = columns.doubt_about_voters(&table)
-        {
-            warn(&doubt);
-        }
         Ok(Self {
             file,
             table,
@@ -69,13 +65,30 @@ impl<'a> PrecinctFile<'a> {
         })
     }
 
+    /// A guess that would change an outcome if it were wrong. [`Self::settle`] ends it.
+    pub fn doubt(&self) -> Option<Doubt> {
+        use ColumnKind::{Convention, Delegates, StateDelegates, Voters};
+        let kinds = [Voters, StateDelegates, Convention, Delegates].into_iter();
+        kinds
+            .filter(|kind| !self.is_chosen(*kind))
+            .find_map(|kind| self.columns.doubt(&self.table, self.night, kind))
+    }
+
+    /// Reads this kind from the column that a person has chosen, or from none.
+    pub fn settle(&mut self, kind: ColumnKind, index: Option<usize>) {
+        self.columns.set(kind, Vec::from_iter(index));
+        let header = index.map(|index| Columns::label(&self.table, index));
+        self.choices.push(Choice::new(kind, header));
+    }
+
+    fn is_chosen(&self, kind: ColumnKind) -> bool {
+        self.choices.iter().any(|it| it.kind() == kind)
+    }
+
     /// Finds the congressional districts under a heading such as `CONGDIST`. They divide counties, so they are read only
     /// if `are_needed`; otherwise the column's name is returned.
     pub fn find_districts(&mut self, are_needed: bool) -> Option<String> {
-        let is_chosen = self
-            .choices
-            .iter()
-            .any(|it| it.kind() == ColumnKind::District);
+        let is_chosen = self.is_chosen(ColumnKind::District);
         let index = Columns::congressional_column(&self.table).filter(|_| !is_chosen)?;
         if are_needed {
             self.columns.set(ColumnKind::District, vec![index]);
@@ -100,6 +113,9 @@ impl<'a> PrecinctFile<'a> {
         let mut reading =
             import::read_precincts(&self.table, columns, night, join, names::find_fault)
                 .map_err(|problems| lines_error(file, &problems))?;
+        if !self.is_chosen(ColumnKind::District) {
+            reading.district_columns = Columns::district_rivals(&self.table);
+        }
         let sheets = match &self.contests {
             Some((it, marks)) => it.assign_sheets(file, &mut reading.list, columns, marks)?,
             None => ContestsAndSheets::default(),

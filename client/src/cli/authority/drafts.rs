@@ -16,9 +16,10 @@ use super::embargo;
 use super::immutable_files;
 use super::manifest::read_version;
 use super::plan;
+use super::safeguards::ProtectionOptions;
 use crate::cli::shared::{
-    Advise, BundleFlags, Exit, Facts, Failure, Outcome, Output, Progress, files, input_files,
-    names, trust,
+    Advise, BundleFlags, Exit, Facts, Failure, Outcome, Output, Progress, container, files,
+    input_files, names, trust,
 };
 
 /// Write the next version's unsigned text from an edited plan.
@@ -86,8 +87,14 @@ pub(crate) struct WriteSuccessors {
 }
 
 /// Writes version 1 from a plan.
-pub(super) fn write_first_version(output: Output, file: &Path, folder: &Path) -> Outcome {
-    let plan = plan::read(output, file, names::parse_roster, names::parse_rules)?;
+pub(super) fn write_first_version(
+    output: Output,
+    file: &Path,
+    protections: ProtectionOptions,
+    folder: &Path,
+) -> Outcome {
+    let mut plan = plan::read(output, file, names::parse_roster, names::parse_rules)?;
+    plan.rules = protections.apply(plan.rules);
     names::warn_of_unprintable_roster(&plan.roster);
     embargo::check_ends_after_opening(&plan.rules, plan.opens)
         .advise("correct `first-results` in the rule file")?;
@@ -122,6 +129,7 @@ impl NextVersion {
 
 impl MakeChairKeys {
     pub(crate) fn run(self, output: Output) -> Outcome {
+        container::expect_lasting(&self.out)?;
         let roster = input_files::read_roster(&self.roster)?;
         let (chairs, roll_file) = (self.out.join("chairs"), self.out.join("roll.txt"));
         if chairs.exists() || roll_file.exists() {

@@ -69,10 +69,11 @@ struct GuideInputs {
     report_url: String,
     /// Headquarters' page.
     desk_url: String,
-    /// Headquarters' telephone number, or a line to write it on.
+    /// Headquarters' telephone public number, or where to find the secret one.
     telephone: String,
-    /// The planned end of the embargo, if there is one.
-    embargo: Option<Zoned>,
+    has_embargo: bool,
+    /// The planned end of the embargo, if the election names one.
+    planned_release: Option<Zoned>,
     /// Whether a sheet has several contests.
     has_contests: bool,
 }
@@ -91,11 +92,15 @@ impl PrintGuide {
                 .unwrap_or_else(|| base_url.to_owned()),
             report_url: chair::address_of(base_url),
             desk_url: format!("{base_url}/desk"),
-            telephone: self
-                .telephone
-                .number(&election)
-                .map_or_else(|| "_".repeat(20), ToString::to_string),
-            embargo: rules.planned_release().and_then(time::zoned),
+            // The number for reports is secret, and a guide is handed around.
+            telephone: match (&self.telephone.report_telephone, rules.telephone()) {
+                (None, Some(public)) => public.to_string(),
+                (Some(_), _) | (None, None) => {
+                    "number on the card / número en la tarjeta".to_owned()
+                }
+            },
+            has_embargo: rules.has_embargo(),
+            planned_release: rules.planned_release().and_then(time::zoned),
             has_contests: rules.has_contests(),
         };
         let pages = match self.reader {
@@ -112,7 +117,10 @@ impl PrintGuide {
         files::write_new(&self.out, &pdf)?;
         let facts = Facts::default()
             .with("election", election.id().as_str())
-            .with_nonempty("telephone", self.telephone.number(&election))
+            .with_nonempty(
+                "telephone",
+                rules.telephone().map(caucus::Telephone::as_str),
+            )
             .with("sheets", pages.len())
             .with("file", &self.out);
         output.facts("tally.guide/v1", "", &facts)
@@ -154,11 +162,13 @@ fn with_embargo_advice(
         ("Planned release", "%b %-d, %-I:%M %p (UTC%:z)"),
         ("Publicación prevista", "%F, %H:%M (UTC%:z)"),
     ];
-    if let Some(time) = &guide.embargo {
+    if guide.has_embargo {
         for ((page, advice), (name, format)) in pages.iter_mut().zip(advice).zip(RELEASE_LABELS) {
-            let time_text = time.strftime(format).to_string();
-            page.details
-                .extend(labelled_rows([("Embargo", advice), (name, &time_text)]));
+            page.details.extend(labelled_rows([("Embargo", advice)]));
+            if let Some(time) = &guide.planned_release {
+                page.details
+                    .push((name.to_owned(), time.strftime(format).to_string()));
+            }
         }
     }
     pages

@@ -5,6 +5,7 @@ use ceremony::Parts;
 use merkle::Hash;
 use receipt::Manifest;
 
+use super::safeguards::{Protections, at_newest_level};
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{Failure, Outcome};
 
@@ -37,14 +38,22 @@ pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) ->
     )))
 }
 
-/// As [`check_unchanged`], for a plan. If its files differ only by the recorded amendments, the signed ones take their place.
+/// As [`check_unchanged`], for a plan. If its files differ only by the recorded amendments, or lack the protections that
+/// `tally election new` has added, the signed ones take their place.
 pub(super) fn checked_plan(mut plan: Parts, opened: &VerifiedElection) -> Outcome<Parts> {
     let latest = opened.election.latest();
     let text = |hash: &Hash| std::str::from_utf8(opened.bundle.files.get(hash)?).ok();
-    if plan.rules == *latest.rules()
-        && let Some(Ok(original)) = text(&latest.manifest().rules).map(Rules::parse)
-    {
-        plan.rules = original;
+    if let Some(Ok(original)) = text(&latest.manifest().rules).map(Rules::parse) {
+        let protected = Protections::of(&original).apply(plan.rules.clone());
+        let adds_embargo = plan.rules.has_embargo() && !original.has_embargo();
+        let adds_safeguards = (plan.rules.has_safeguards(), plan.rules.level())
+            > (original.has_safeguards(), original.level());
+        let is_same = [latest.rules(), &original]
+            .map(at_newest_level)
+            .contains(&protected);
+        if is_same && !adds_embargo && !adds_safeguards {
+            plan.rules = original;
+        }
     }
     if plan.roster == *latest.roster()
         && let Some(Ok(original)) = text(&latest.manifest().roster.hash).map(Roster::parse)

@@ -22,15 +22,15 @@ use lists::contest_file::{self, ContestFile};
 use lists::import::{self, DelegateSettings, Night, Winning};
 
 use self::ballot::BallotOptions;
-pub(crate) use self::ballot::Defaults;
 use self::delegates::DelegateOptions;
 use self::line_kinds::LineOptions;
 use self::partial_count::PartialOptions;
 use self::precincts::PrecinctOptions;
 pub(crate) use self::result::ImportResult;
 use self::winning_rule::WinningOptions;
-use super::embargo::{EmbargoOffer, EmbargoOptions, OpeningTime};
-use super::safeguards::{self, SafeguardOptions};
+use super::embargo::{FirstResultsFlag, OpeningTime};
+use super::safeguards::{ProtectionOptions, Protections};
+use crate::cli::shared::dialogue::Dialogue;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, warn};
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
@@ -67,8 +67,9 @@ or a column such as `House District`. The table's further columns are `district`
 with `yes` or `no`. The four options about national delegates are columns of the same names. If
 only some voters of a precinct have a contest, write `part` in its column or `(part)` after its name.
 
-Without --yes the command also chooses --safeguards, --canary, --order given and, where ballots are
-cast, --blank-ballots and --write-ins. With --yes it adds only what the options say.
+The election gets an embargo, the safeguards, a test line and, where ballots are cast, lines for blank
+ballots and write-ins. The options that begin with --no- leave them out. --yes answers every question
+as Enter does. If the answer could change an outcome and the list does not give it, there is no default.
 
 Examples:
   tally election import precincts.xlsx
@@ -109,9 +110,9 @@ pub(crate) struct ImportOptions {
     #[arg(long, value_name = "NUMBER", value_parser = args::parse_telephone)]
     telephone: Option<Telephone>,
     #[command(flatten)]
-    pub(crate) embargo: EmbargoOptions,
+    first_results: FirstResultsFlag,
     #[command(flatten)]
-    safeguards: SafeguardOptions,
+    pub(crate) protections: ProtectionOptions,
     #[command(flatten)]
     ballot: BallotOptions,
     #[command(flatten)]
@@ -124,7 +125,7 @@ pub(crate) struct ImportOptions {
     partial: PartialOptions,
     #[command(flatten)]
     precincts: PrecinctOptions,
-    /// Accept the guessed columns without a question.
+    /// Take the default of every question, and accept the guessed columns.
     #[arg(long)]
     pub(crate) yes: bool,
 }
@@ -132,19 +133,10 @@ pub(crate) struct ImportOptions {
 impl ImportPrecincts {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let folder = files::EmptyFolder::require(&self.out)?;
-        let defaults = if self.options.yes {
-            Defaults::Legacy
-        } else {
-            Defaults::Recommended
-        };
-        let mut imported = self.options.read(&self.list, defaults, output)?;
+        let mut imported = self.options.read(&self.list, output)?;
         let opening = OpeningTime::new(None, TimeZone::system());
-        let offer = self.options.embargo.offer_for(imported.night);
-        imported.rules =
-            self.options
-                .apply_embargo_and_safeguards(imported.rules, offer, &opening, output)?;
-        opening.say_embargo(output, &imported.rules);
-        safeguards::warn_if_absent(&imported.rules, |advice| output.say(advice));
+        imported.rules = self.options.protect(imported.rules, None, &opening)?;
+        opening.say_planned_release(output, &imported.rules);
         imported.write(&self.out).inspect_err(|_| folder.clear())?;
         let contests = self.options.contests.as_deref();
         imported.print_result(output, &self.list, contests, &self.out)
@@ -152,6 +144,10 @@ impl ImportPrecincts {
 }
 
 impl ImportOptions {
+    pub(crate) fn dialogue(&self, output: Output) -> Dialogue {
+        Dialogue::new(output, self.yes)
+    }
+
     /// These options, with invented answers where they give none.
     pub(crate) fn with_sample_answers(&self) -> Self {
         let mut options = self.clone();
@@ -171,12 +167,9 @@ impl ImportOptions {
         options
     }
 
-    /// Refuses rules that lose a part of the earlier rule for delegates, unless an option or a person has said so.
+    /// Refuses rules that lose a part of the earlier rule for delegates, unless an option has said so.
     pub(crate) fn check_keeps_delegates(&self, old_rules: &Rules, rules: &Rules) -> Outcome<()> {
-        let Some(old) = old_rules
-            .delegate_rule()
-            .filter(|_| self.yes && !rules.has_contests())
-        else {
+        let Some(old) = old_rules.delegate_rule().filter(|_| !rules.has_contests()) else {
             return Ok(());
         };
         let flags = self.delegates.flag_values();
@@ -201,29 +194,23 @@ impl ImportOptions {
     /// Whether no option but `--yes` was given.
     pub(crate) fn is_empty(&self) -> bool {
         !self.changes_sheet_or_precincts()
-            && self.embargo == EmbargoOptions::default()
-            && self.safeguards == SafeguardOptions::default()
+            && self.first_results == FirstResultsFlag::default()
+            && self.protections == ProtectionOptions::default()
     }
 
     /// Whether an option was given that cannot be applied to a rule file.
     pub(crate) fn changes_sheet_or_precincts(&self) -> bool {
         let without_list = Self {
             yes: self.yes,
-            embargo: self.embargo.clone(),
-            safeguards: self.safeguards,
+            first_results: self.first_results.clone(),
+            protections: self.protections,
             ..Self::default()
         };
         *self != without_list
     }
 
-    /// Reads the list and asks for what the options leave open, except
-    /// [`Self::apply_embargo_and_safeguards`]. Writes no file.
-    pub(crate) fn read(
-        &self,
-        file: &Path,
-        defaults: Defaults,
-        output: Output,
-    ) -> Outcome<ImportResult> {
+    /// Reads the list and asks for what the options leave open. [`Self::protect`] completes the rules. Writes no file.
+    pub(crate) fn read(&self, file: &Path, output: Output) -> Outcome<ImportResult> {
         let mut options = self.clone();
         let has_one_contest = !self.candidates.is_empty()
             || self.candidates_file.is_some()
@@ -235,24 +222,21 @@ impl ImportOptions {
             .then(|| contest_file::find_list_tabs(file))
             .flatten()
             && (self.contests.is_some()
-                || questions::offer_contests_tab(output, file, &contests, self.yes)?)
+                || self.dialogue(output).confirm(&format!(
+                    "The sheet `{contests}` looks like a table of contests. Use it?"
+                ))?)
         {
             let precincts = options.precincts.sheet.get_or_insert(precincts);
             output.say(&format!("the precincts are read from the sheet `{precincts}`, and the contests from `{contests}`"));
             (options.contests, contest_tab) = (Some(file.to_owned()), Some(contests));
         }
-        options.read_with(file, contest_tab.as_deref(), defaults, output)
+        options.read_with(file, contest_tab.as_deref(), output)
     }
 
     /// `tab` is the workbook's tab with the contests.
-    fn read_with(
-        &self,
-        file: &Path,
-        tab: Option<&str>,
-        defaults: Defaults,
-        output: Output,
-    ) -> Outcome<ImportResult> {
-        let (night, dialogue) = (self.night(output)?, (!self.yes).then_some(output));
+    fn read_with(&self, file: &Path, tab: Option<&str>, output: Output) -> Outcome<ImportResult> {
+        let dialogue = self.dialogue(output);
+        let night = self.night(dialogue)?;
         self.ballot.check(night)?;
         let contests = self.contests.as_deref();
         let contests = contests.map(|it| ContestFile::read(it, tab, warn));
@@ -265,12 +249,12 @@ impl ImportOptions {
             self.yes,
             output,
         )?;
-        let mut roster = self.checked_roster(roster, night, defaults)?;
+        let mut roster = self.checked_roster(roster, night)?;
         let (rules, mut settings) = match contests {
             Some(_) => {
                 contest_file::warn_of_unassigned_districts(&contest_list, &sheets, warn);
-                self.ask_thresholds(&mut contest_list, output)?;
-                let ballot = self.ballot.ballot(night, defaults, dialogue)?;
+                winning_rule::ask_thresholds(&mut contest_list, dialogue)?;
+                let ballot = self.ballot.ballot(night, dialogue)?;
                 let names = contest_list.iter().flat_map(|it| &it.candidates);
                 let kinds = self.lines.choose((night, names), None, dialogue)?;
                 let rules = candidates::rules_of_contests(
@@ -282,23 +266,20 @@ impl ImportOptions {
                 )?;
                 (rules, self.delegates_of(&contest_list)?)
             }
-            None => self.rules(night, defaults, output)?,
+            None => self.rules(night, dialogue)?,
         };
         let rules = self
             .partial
             .apply_or_ask(rules, night, &settings, dialogue)?;
-        if dialogue.is_some_and(Output::can_ask) {
-            delegates::ask(&rules, &roster, &mut settings, output)?;
-        }
+        delegates::ask(&rules, &roster, &mut settings, dialogue, output)?;
         let rules = delegates::apply(rules, &roster, &settings, None)?;
         delegates::check_district_cells(&rules, &reading)?;
-        let rules = self.with_telephone(rules, output)?;
-        let rules = safeguards::set_enabled(rules, defaults == Defaults::Recommended);
+        let rules = self.with_telephone(rules, dialogue)?;
         if rules.has_contests() {
             roster = import::with_canary_sheet(&roster, &rules)
                 .map_err(|why| Failure::usage("cannot add the canary").why(why))?;
         }
-        questions::show_ballot(output, &rules, &roster, defaults == Defaults::Recommended);
+        questions::show_ballot(output, &rules, &roster);
         let imported = ImportResult {
             night,
             reading,
@@ -310,13 +291,8 @@ impl ImportOptions {
     }
 
     /// The roster with the test line, if it gets one. Refuses one that is too long.
-    fn checked_roster(
-        &self,
-        mut roster: Roster,
-        night: Night,
-        defaults: Defaults,
-    ) -> Outcome<Roster> {
-        if self.ballot.has_canary(defaults) {
+    fn checked_roster(&self, mut roster: Roster, night: Night) -> Outcome<Roster> {
+        if self.ballot.has_canary() {
             roster = import::with_canary(&roster, night).map_err(|why| {
                 Failure::usage("cannot add the canary")
                     .why(why)
@@ -338,11 +314,11 @@ impl ImportOptions {
             .chain([self.delegates.flag_values()])
             .filter_map(|it| it.parts)
             .peekable();
-        let may_be_asked = !self.yes && contests.is_none() && parts.peek().is_none();
+        let may_be_asked = contests.is_none() && parts.peek().is_none();
         may_be_asked || parts.any(|it| it.to_lowercase().contains("district"))
     }
 
-    fn night(&self, output: Output) -> Outcome<Night> {
+    fn night(&self, dialogue: Dialogue) -> Outcome<Night> {
         match (self.night, &self.contests) {
             (Some(night), Some(_)) if night.awards() => {
                 let what = format!(
@@ -354,57 +330,46 @@ impl ImportOptions {
                 ))
             }
             (Some(night), _) => Ok(night),
-            (None, Some(_)) if self.yes || !output.can_ask() => Ok(Night::Vote),
-            (None, contests) => {
-                let mut nights = Night::ALL.to_vec();
-                nights.retain(|night| contests.is_none() || !night.awards());
-                questions::ask_night(output, &nights)
-            }
+            (None, Some(_)) => questions::ask_night_of_contests(dialogue),
+            (None, None) => questions::ask_night(dialogue),
         }
     }
 
-    fn rules(
-        &self,
-        night: Night,
-        defaults: Defaults,
-        output: Output,
-    ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
+    fn rules(&self, night: Night, dialogue: Dialogue) -> Outcome<(Rules, Vec<DelegateSettings>)> {
         let CandidateList {
             names,
             winning: file_winning,
             delegates,
-        } = self.candidates(output)?;
+            seats_doubt,
+        } = self.candidates(dialogue)?;
         // A caucus has its own rule, and its list may have any column `delegates`.
         let delegates = self.delegates.flag_values().or(if night.awards() {
             DelegateSettings::default()
         } else {
             delegates
         });
-        let dialogue = (!self.yes).then_some(output);
-        let ballot = self.ballot.ballot(night, defaults, dialogue)?;
+        let ballot = self.ballot.ballot(night, dialogue)?;
         let kinds = self.lines.choose((night, names.iter()), None, dialogue)?;
         let is_question = import::is_question(&names) && !night.awards();
         // The text of a question may speak of seats, and a caucus has none.
         let title = ballot.title.as_deref();
         let title = title.filter(|_| !is_question && !night.awards());
-        let mut winning = self.winning.merge(title, file_winning)?;
+        let mut winning = self.winning.merge(title, file_winning, seats_doubt)?;
         if is_question {
             let name = ballot.title.as_deref().unwrap_or("Yes or no");
             winning.needs = winning.needs.or_else(|| Winning::of_name(name).needs);
-            let remedy =
-                "give --needs majority or --needs 2/3, or --needs none if it is only a poll";
-            winning_rule::ask_threshold(&mut winning, name, dialogue, remedy)?;
+            winning_rule::ask_threshold(&mut winning, name, dialogue)?;
         }
         let rules =
             candidates::rules_of_one_contest(night, &names, (&ballot, &kinds), winning, warn)?;
         Ok((rules, vec![delegates]))
     }
 
-    fn candidates(&self, output: Output) -> Outcome<CandidateList> {
+    fn candidates(&self, dialogue: Dialogue) -> Outcome<CandidateList> {
         let mut list = match &self.candidates_file {
             Some(file) => candidates::read(file, &files::read(file)?, warn)?,
             None if self.candidates.is_empty() => {
-                CandidateList::from_names(questions::ask_candidates(output)?)
+                CandidateList::from_names(questions::ask_candidates(dialogue)?)
             }
             None => CandidateList::from_names(self.candidates.clone()),
         };
@@ -412,9 +377,9 @@ impl ImportOptions {
         Ok(list)
     }
 
-    fn with_telephone(&self, rules: Rules, output: Output) -> Outcome<Rules> {
+    fn with_telephone(&self, rules: Rules, dialogue: Dialogue) -> Outcome<Rules> {
         let telephone = match &self.telephone {
-            None if !self.yes => questions::ask_telephone(output)?,
+            None => questions::ask_telephone(dialogue)?,
             telephone => telephone.clone(),
         };
         Ok(match telephone {
@@ -423,27 +388,21 @@ impl ImportOptions {
         })
     }
 
-    /// The rules with the planned time, the embargo and the options about safeguards.
-    pub(crate) fn apply_embargo_and_safeguards(
+    /// The rules with their protections and the time for the first results. Where no option decides, the choices in
+    /// the rules of the `last_run` stay, or else those of `--keep-ids`.
+    pub(crate) fn protect(
         &self,
         rules: Rules,
-        offer: EmbargoOffer,
+        last_run: Option<&Rules>,
         opening: &OpeningTime,
-        output: Output,
     ) -> Outcome<Rules> {
-        let had_embargo = !self.embargo.no_embargo && self.precincts.earlier_has_embargo();
-        let offer = if rules.has_embargo() {
-            EmbargoOffer::None
-        } else {
-            offer
-        };
-        let options = self.embargo.with_answer(offer, output, self.yes)?;
-        let rules = options.apply(rules, opening, (!self.yes).then_some(output))?;
-        if had_embargo && !rules.has_embargo() {
-            warn(
-                "this election has NO embargo, unlike the earlier one: --keep-ids keeps only the ids; to have one, begin again with --embargo",
-            );
-        }
-        Ok(self.safeguards.apply(rules))
+        let kept = self.precincts.kept_rules();
+        let earlier = last_run.or(kept.as_ref());
+        let time = earlier.and_then(Rules::first_results);
+        let time = time.or_else(|| rules.first_results()).cloned();
+        let protections = earlier.map_or(Protections::ALL, Protections::of);
+        let rules = self.protections.over(protections).apply(rules);
+        self.first_results
+            .apply(rules.with_first_results(time), opening)
     }
 }

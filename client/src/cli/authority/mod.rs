@@ -33,7 +33,7 @@ use release::RosterFiles;
 use super::block_on;
 use super::shared::args::{self, warn_if_short_fingerprint};
 use super::shared::input_files;
-use super::shared::{amendments, files, names, trust};
+use super::shared::{amendments, container, files, names, trust};
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
@@ -63,6 +63,9 @@ pub(crate) enum ElectionCommand {
 /// Create an election for development, or the unsigned manifest that an offline authority signs.
 #[derive(Debug, Args)]
 #[command(after_help = "\
+The election gets an embargo, the safeguards and the newest rule level, also if the rule file lacks
+their lines.
+
 With --plan no secret key is made. The plan names the files in which everything was decided. The
 command writes the unsigned manifest and its files; sign it with `tally election sign`. `tally
 election plan --example` prints a plan.
@@ -72,7 +75,7 @@ things out, never for a night that counts. The folder contains:
   manifest.note, roster.txt, rules.txt, roll.txt, policy.*.txt, fingerprint.txt
   bundle/            what anyone needs to verify receipts
   chairs/UNIT.key    the chair's key; beside it UNIT.b.key, UNIT.s.key and UNIT.vouchers
-  keys/ROLE/         authority, admin, observer, operator, publisher, registrar, reviewer
+  keys/ROLE/         authority, admin, observer, operator, publisher, reader, registrar, reviewer
   nodes/ID/          node.toml with keys and certificates: tally-node --config nodes/n1/node.toml
   tally.env          addresses, bundle, fingerprint, ca and outbox, for a shell to source
 
@@ -91,7 +94,7 @@ pub(crate) struct NewElection {
         long,
         value_name = "FILE",
         requires = "out",
-        conflicts_with_all = ["development", "seed", "live", "listed", "roster", "releases", "rules", "telephone", "first_results", "embargo", "no_embargo", "safeguards", "no_safeguards", "opens", "closes", "time_zone"]
+        conflicts_with_all = ["development", "seed", "live", "listed", "roster", "releases", "rules", "telephone", "first_results", "opens", "closes", "time_zone"]
     )]
     plan: Option<PathBuf>,
     /// The folder for the unsigned manifest and its files; it must be empty or not exist yet.
@@ -131,9 +134,9 @@ pub(crate) struct NewElection {
     #[arg(long, value_name = "NUMBER", value_parser = args::parse_telephone)]
     telephone: Option<Telephone>,
     #[command(flatten)]
-    embargo: embargo::EmbargoOptions,
+    first_results: embargo::FirstResultsFlag,
     #[command(flatten)]
-    safeguards: safeguards::SafeguardOptions,
+    protections: safeguards::ProtectionOptions,
     /// An outside witness: the manifest names it, and the nodes ask it to cosign. Repeat it for each.
     #[arg(long = "witness", value_name = "ID URL VKEY", value_parser = parse_witness)]
     witnesses: Vec<WitnessPlan>,
@@ -216,13 +219,18 @@ impl ElectionCommand {
 impl NewElection {
     fn run(self, output: Output) -> Outcome {
         let development = match (&self.plan, &self.out, &self.development) {
-            (Some(plan), Some(out), _) => return drafts::write_first_version(output, plan, out),
+            (Some(plan), Some(out), _) => {
+                return drafts::write_first_version(output, plan, self.protections, out);
+            }
             (_, _, Some(folder)) => folder,
             (_, _, None) => {
                 return Err(Failure::usage("no folder for the election was given")
                     .advise("give --development DIR, or --plan FILE with --out DIR"));
             }
         };
+        if self.live {
+            container::expect_lasting(development)?;
+        }
         let now = SystemClock::start().unix();
         let zone = self.zone_flag.local_zone();
         let opens = self.opens.as_ref();
@@ -235,9 +243,8 @@ impl NewElection {
             files::report_normalisation(output, file, &plan.roster.to_string())?;
         }
         if let Some(file) = &self.rules {
-            files::report_normalisation(output, file, &plan.rules.to_string())?;
+            files::report_normalisation(output, file, &input_files::read_rules(file)?.to_string())?;
         }
-        safeguards::warn_if_absent(&plan.rules, |advice| output.say(advice));
         let progress = Progress::for_keys(output, &plan.roster);
         // With a seed the output depends on the command line alone, so --opens replaces the clock.
         let election = match self.seed {
@@ -267,8 +274,8 @@ impl NewElection {
             None => rules,
         };
         let opening = embargo::OpeningTime::new(Some(opens), self.zone_flag.local_zone());
-        let rules = self.safeguards.apply(rules);
-        let rules = self.embargo.apply(rules, &opening, None)?;
+        let rules = self.protections.apply(rules);
+        let rules = self.first_results.apply(rules, &opening)?;
         let roster = match (&self.releases, &self.roster) {
             (Some(folder), _) => {
                 let roster_files = RosterFiles::read(folder, &rules)
@@ -351,6 +358,12 @@ fn print_result(output: Output, created: &Made, written: &Written) -> Outcome {
         shell::path(format!("{folder}/tally.env")),
         shell::path(format!("{folder}/keys/admin/admin-1.key")),
     ));
+    if created.plan.rules.has_embargo() {
+        let key = shell::path(format!("{folder}/keys/reader/reader-1.key"));
+        output.say(&format!(
+            "  to read unpublished figures: export TALLY_READ_KEY={key}"
+        ));
+    }
     Ok(Exit::Done)
 }
 
@@ -434,7 +447,7 @@ impl ShowElection {
     }
 }
 
-/// The roles to list. Most elections cannot have readers.
+/// The roles to list. Only an election with an embargo has readers.
 fn listed_roles(manifest: &Manifest) -> impl Iterator<Item = &Role> {
     let roles = Role::ALL.iter();
     roles.filter(|role| **role != Role::Reader || manifest.keys_of(Role::Reader).next().is_some())

@@ -57,9 +57,7 @@ threshold = 2
 #   telephone 515-555-0100
 # It may also say when the results page expects its first results:
 #   first-results 2028-01-31T20:30-06:00
-# The line `embargo` below that keeps all figures from the public until they are released (embargo.md).
-# The line `safeguards` comes next. Without it, one key can change a certified result (guarantees.md).
-# The line `level 4` follows it in every new election.
+# `tally election new` adds the lines `embargo`, `safeguards` and `level` to the election's copy.
 roster = "roster.txt"
 rules = "rules.txt"
 

@@ -13,12 +13,12 @@ use receipt::leaf::Role;
 use receipt::{ElectionKind, Version};
 use serde::Deserialize;
 
-use super::embargo::{self, EmbargoOptions, OpeningTime};
-use super::safeguards::{self, SafeguardOptions};
+use super::embargo::{self, FirstResultsFlag, OpeningTime};
+use super::safeguards::ProtectionOptions;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
-    Advise, Exit, Facts, Failure, OrFail, Outcome, Output, Progress, files, trust, warn,
+    Advise, Exit, Facts, Failure, OrFail, Outcome, Output, Progress, container, files, trust, warn,
 };
 
 /// Create the live election from a rehearsal: the same roster, rules, people and addresses, but new keys.
@@ -27,7 +27,8 @@ use crate::cli::shared::{
 It keeps the roster and rules as they were at the end of the rehearsal, people by name and role,
 and the nodes' addresses. The genesis, the log's name, every key and every voucher are new; if any
 would be the same, nothing is written. The command prints a list of everything that must be handed
-out again.
+out again. The live election gets an embargo and the safeguards, and not the rehearsal's time for
+the first results.
 
 All secret keys are made on this machine and written unencrypted, as with --development. Never use
 it for a night that counts. For that, run `tally election setup` on the rehearsal's folder.
@@ -59,9 +60,9 @@ pub(crate) struct PromoteRehearsal {
     #[arg(long, value_name = "NUMBER", default_value_t = 3)]
     vouchers: u8,
     #[command(flatten)]
-    embargo: EmbargoOptions,
+    first_results: FirstResultsFlag,
     #[command(flatten)]
-    safeguards: SafeguardOptions,
+    protections: ProtectionOptions,
 }
 
 /// The addresses in a node's configuration.
@@ -79,6 +80,7 @@ struct Listener {
 
 impl PromoteRehearsal {
     pub(crate) fn run(self, output: Output) -> Outcome {
+        container::expect_lasting(&self.out)?;
         let opened = trust::open_at(&self.rehearsal.join("bundle"), None)?;
         let rehearsal = &opened.election;
         if rehearsal.kind() == ElectionKind::Live {
@@ -124,14 +126,14 @@ impl PromoteRehearsal {
         let (opens, closes) = (self.opens.resolve(&zone)?, self.closes.resolve(&zone)?);
         output.say(&hours_in_words(opens, closes, &self.opens.zone_or(&zone)));
         let opening = OpeningTime::new(Some(opens), zone);
-        let rules = self.safeguards.apply(latest.rules().clone());
-        safeguards::warn_if_absent(&rules, |advice| output.say(advice));
+        let rules = latest.rules().clone().with_first_results(None);
+        let rules = self.protections.apply(rules);
         Ok(ceremony::Plan {
             election: self.election.clone(),
             origin: self.origin.clone(),
             kind: ElectionKind::Live,
             roster: latest.roster().clone(),
-            rules: self.embargo.apply(rules, &opening, None)?,
+            rules: self.first_results.apply(rules, &opening)?,
             nodes: nodes(&self.rehearsal, latest)?,
             opens,
             closes,

@@ -1,4 +1,4 @@
-//! The options with which a new election gets safeguards, and what people read if it has none.
+//! The embargo and the safeguards. Every new election gets both and the newest rule level, unless an option waives one.
 
 use caucus::Rules;
 use clap::Args;
@@ -9,38 +9,82 @@ pub(crate) const RISKS: &str =
 
 // A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Args)]
-pub(crate) struct SafeguardOptions {
-    /// Let no single key change a confirmed result or undo a hold. They cannot be added later.
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
+pub(crate) struct ProtectionOptions {
+    /// Give the public no figure that two publishers have not published. This is the default.
+    #[arg(long)]
+    pub(crate) embargo: bool,
+    /// Let anybody read each report at once, also before it is published. An embargo cannot be added later.
+    #[arg(long, conflicts_with = "embargo")]
+    no_embargo: bool,
+    /// Let no single key change a confirmed result or undo a hold. This is the default.
     #[arg(long)]
     safeguards: bool,
-    /// Leave the safeguards out, so that earlier releases of Tally can read the election.
+    /// Let one chair change a confirmed or certified result. Safeguards cannot be added later.
     #[arg(long, conflicts_with = "safeguards")]
     no_safeguards: bool,
 }
 
-impl SafeguardOptions {
-    /// The rules with these options. Without an option they stay as they are.
+impl ProtectionOptions {
+    /// The `earlier` choices with these options.
+    pub(crate) const fn over(self, earlier: Protections) -> Protections {
+        Protections {
+            has_embargo: self.embargo || earlier.has_embargo && !self.no_embargo,
+            has_safeguards: self.safeguards || earlier.has_safeguards && !self.no_safeguards,
+        }
+    }
+
+    /// The rules of a new election. A line that they lack waives nothing, because older files lack it unasked.
     pub(crate) fn apply(self, rules: Rules) -> Rules {
-        let is_wanted = self.safeguards || rules.has_safeguards() && !self.no_safeguards;
-        set_enabled(rules, is_wanted)
+        self.over(Protections::ALL).apply(rules)
     }
 }
 
-pub(crate) fn set_enabled(rules: Rules, is_wanted: bool) -> Rules {
-    match (is_wanted, rules.has_safeguards()) {
-        (true, true) => rules,
-        (true, false) => rules.with_newest_safeguards(),
-        (false, _) => rules.without_safeguards(),
+/// Which protections an election has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Protections {
+    pub(crate) has_embargo: bool,
+    pub(crate) has_safeguards: bool,
+}
+
+impl Protections {
+    pub(crate) const ALL: Self = Self {
+        has_embargo: true,
+        has_safeguards: true,
+    };
+
+    pub(crate) const fn of(rules: &Rules) -> Self {
+        Self {
+            has_embargo: rules.has_embargo(),
+            has_safeguards: rules.has_safeguards(),
+        }
+    }
+
+    /// The rules with exactly these protections. Safeguards come at the newest level.
+    pub(crate) fn apply(self, rules: Rules) -> Rules {
+        let rules = if self.has_embargo {
+            rules.with_embargo()
+        } else {
+            rules.without_embargo()
+        };
+        if self.has_safeguards {
+            rules.with_newest_safeguards()
+        } else {
+            rules.without_safeguards()
+        }
+    }
+
+    /// The options with which another command makes the same choices.
+    pub(crate) fn flags(self) -> impl Iterator<Item = &'static str> {
+        let no_embargo = (!self.has_embargo).then_some("--no-embargo");
+        let no_safeguards = (!self.has_safeguards).then_some("--no-safeguards");
+        no_embargo.into_iter().chain(no_safeguards)
     }
 }
 
-/// Says so if unsigned rules have no safeguards.
-pub(crate) fn warn_if_absent(rules: &Rules, say: impl FnOnce(&str)) {
-    if !rules.has_safeguards() {
-        say(&format!(
-            "this election has NO safeguards: {RISKS}; to have them, give --safeguards"
-        ));
-    }
+/// The same rules at the newest level. Rules of different releases can be compared in this form.
+pub(crate) fn at_newest_level(rules: &Rules) -> Rules {
+    Protections::of(rules).apply(rules.clone())
 }
 
 /// The safeguards of these rules, for proofreading.

@@ -2,7 +2,7 @@
 
 use std::fs::{self, File, TryLockError};
 use std::io::ErrorKind;
-use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _};
+use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
 use client_core::disk::replace_secret;
@@ -42,12 +42,6 @@ impl Folder {
 
     pub(super) fn has(&self, name: &str) -> bool {
         self.path(name).exists()
-    }
-
-    /// Whether the folder is on another file system than `/`. In a container, only such a folder is kept.
-    pub(super) fn is_mounted(&self) -> bool {
-        let devices = [self.root(), Path::new("/")].map(|it| fs::metadata(it).map(|it| it.dev()));
-        matches!(devices, [Ok(folder), Ok(root)] if folder != root)
     }
 
     /// Creates the folder for its owner alone, unless it exists.

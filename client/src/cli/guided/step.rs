@@ -2,9 +2,11 @@
 
 use std::ffi::{OsStr, OsString};
 
+use caucus::Rules;
 use clap::{Command, CommandFactory as _, FromArgMatches as _};
 
 use crate::cli::administrator::doctor::Doctor;
+use crate::cli::authority::safeguards::Protections;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output};
 use crate::cli::{Cli, TallyCommand, dispatch};
@@ -47,6 +49,11 @@ impl Step {
     pub(super) fn flag(mut self, name: &str) -> Self {
         self.options.push(name.into());
         self
+    }
+
+    /// Tells `election new` which protections were waived for these rules.
+    pub(super) fn protections_of(self, rules: &Rules) -> Self {
+        Protections::of(rules).flags().fold(self, Self::flag)
     }
 
     pub(super) fn has_option(&self, name: &str) -> bool {

@@ -1,7 +1,7 @@
 //! The two addresses on cards and guides. A browser may try only one machine behind a name, so a first visit needs a
 //! second name that leads to other machines. Beside them stand the public's address and the telephone number for reports.
 
-use caucus::Telephone;
+use caucus::{Slot, Telephone};
 use clap::Args;
 use receipt::{Election, ElectionKind};
 
@@ -21,7 +21,7 @@ pub(crate) struct CardAddresses {
 /// The flag of every command that prints paper for chairs.
 #[derive(Debug, Args)]
 pub(crate) struct ReportTelephoneFlag {
-    /// The telephone number for reports. It stands only on paper, so that strangers cannot jam it.
+    /// The telephone number for reports. It stands only on the cards and the telephone codes, so that strangers cannot jam it.
     #[arg(long, env = "TALLY_REPORT_TELEPHONE", hide_env_values = true, value_name = "NUMBER", value_parser = args::parse_telephone)]
     pub(crate) report_telephone: Option<Telephone>,
 }
@@ -101,6 +101,16 @@ impl SecondPagesFlag {
 }
 
 impl CardAddresses {
+    /// The addresses on one card. The server of a page can take the keys of cards, so the secretary begins at the other
+    /// address, and no single machine gets both keys of a precinct.
+    pub(crate) fn for_slot(&self, slot: Slot) -> Self {
+        let mut addresses = self.clone();
+        if let (Slot::S, Some(second)) = (slot, &mut addresses.second) {
+            std::mem::swap(&mut addresses.first, second);
+        }
+        addresses
+    }
+
     /// A card's second code. `link` makes its content from an address, and `path` is the page that people can type.
     pub(crate) fn second_qr(
         &self,

@@ -48,16 +48,6 @@ pub struct ChairReading {
     pub left_out: Vec<u64>,
 }
 
-/// As [`read_chairs`], with only the chairs.
-pub fn chairs(
-    table: &Table,
-    columns: &Columns,
-    roster: &Roster,
-    clock: &Clock,
-) -> Result<Vec<ListedChair>, Vec<Problem>> {
-    read_chairs(table, columns, roster, clock).map(|reading| reading.chairs)
-}
-
 /// Reads every row. Several rows for one precinct are several people. A row without a number means that no chair can be
 /// called. Rows of totals, headings and notes are skipped.
 pub fn read_chairs(
@@ -234,7 +224,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
     fn read(text: &str) -> Result<Vec<ListedChair>, Vec<Problem>> {
         let table = table_of(text, ColumnKind::OF_CHAIRS);
         let columns = Columns::among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
-        chairs(&table, &columns, &Roster::parse(ROSTER).unwrap(), &clock())
+        read_chairs(&table, &columns, &Roster::parse(ROSTER).unwrap(), &clock()).map(|it| it.chairs)
     }
 
     /// Lists in the forms that county parties use, and whom to call about which precinct.
@@ -297,10 +287,14 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
         ] {
             let table = table_of(text, ColumnKind::OF_PRECINCTS);
             let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
-            let list = list(&table, &columns, Night::Vote, |_| None).unwrap();
+            let list = crate::import::read_precincts(&table, &columns, Night::Vote, None, |_| None)
+                .unwrap()
+                .list;
             let roster = roster(&list.precincts, Night::Vote, None).unwrap();
             let columns = Columns::among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
-            let chairs = chairs(&table, &columns, &roster, &clock()).unwrap();
+            let chairs = read_chairs(&table, &columns, &roster, &clock())
+                .unwrap()
+                .chairs;
             let names: Vec<&str> = chairs
                 .iter()
                 .map(|chair| chair.people[0].name.as_str())

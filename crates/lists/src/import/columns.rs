@@ -26,6 +26,10 @@ pub struct Columns(BTreeMap<ColumnKind, Vec<usize>>);
 const MAX_HEADER_WORDS: usize = 6;
 
 impl Choice {
+    pub(crate) const fn new(kind: ColumnKind, header: Option<String>) -> Self {
+        Self { kind, header }
+    }
+
     /// Parses `voters=Active Voters`, or `voters=` if no column has it.
     pub fn parse(text: &str) -> Result<Self, String> {
         Self::among(&[Contests], text).or_else(|_| Self::among(ColumnKind::OF_PRECINCTS, text))

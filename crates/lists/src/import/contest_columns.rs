@@ -12,7 +12,7 @@ use super::contest::Contest;
 use super::contest_counties::{county_key, has_local_contests, split_by_county};
 use super::contest_ids::name_key;
 use super::contest_row::ContestRow;
-use super::contest_warnings::{ParsedRow, column_warnings, seats_warning};
+use super::contest_warnings::{ParsedRow, column_warnings, seats_doubt, seats_warning};
 use super::delegates::DelegateSettings;
 use super::winning::{Winning, other_method};
 
@@ -57,6 +57,15 @@ pub struct ContestColumns {
     delegates: [Option<usize>; 4],
     blank_ballots: Option<usize>,
     candidate: CandidateColumns,
+}
+
+/// What a table may mean, but the import does not read so.
+#[derive(Debug)]
+pub struct TableDoubts {
+    /// Why a contest without a stated number of seats may have several. One seat must not be assumed then.
+    pub seats: Option<String>,
+    /// What a person should check.
+    pub warnings: Vec<String>,
 }
 
 impl ContestColumns {
@@ -146,7 +155,7 @@ impl ContestColumns {
     pub fn single_contest_settings(
         &self,
         table: &Table,
-    ) -> Result<(Winning, DelegateSettings, Vec<String>), String> {
+    ) -> Result<(Winning, DelegateSettings, TableDoubts), String> {
         let rows = self.raw_rows(table);
         let (mut winning, mut delegates) = (Winning::default(), DelegateSettings::default());
         for row in &rows {
@@ -162,36 +171,40 @@ impl ContestColumns {
         let mut warnings = Vec::from_iter(office.and_then(other_method));
         warnings.extend(seats_warning(office.map(|it| (it, winning)).into_iter()));
         let contest = office.unwrap_or("the contest");
-        warnings.extend(self.unused_column_warnings(table, &rows, |_| (contest, winning)));
-        Ok((winning, delegates, warnings))
+        let doubts = self.with_column_doubts(warnings, table, &rows, |_| (contest, winning));
+        Ok((winning, delegates, doubts))
     }
 
     /// Warnings about contests that the table may mean otherwise.
-    pub fn doubts(&self, table: &Table, contests: &[Contest]) -> Vec<String> {
+    pub fn doubts(&self, table: &Table, contests: &[Contest]) -> TableDoubts {
         let rows = self.rows(table);
         let races = contests.iter().filter(|it| !it.is_question());
         let races = races.map(|it| (it.name.as_str(), it.winning));
         let methods = races.clone().filter_map(|(name, _)| other_method(name));
         let mut warnings: Vec<String> = methods.collect();
         warnings.extend(seats_warning(races));
-        warnings.extend(self.unused_column_warnings(table, &rows, |row| {
-            let name = row.display_name();
-            let contest = contests.iter().find(|it| it.name == name);
-            (name, contest.map(|it| it.winning).unwrap_or_default())
-        }));
         let later_contests = contests.iter().skip_while(|it| !it.is_local());
         warnings.extend(later_contests.filter(|it| !it.is_local()).map(|Contest { name, .. }| {
             format!("`{name}` has no county, so every county gets it; if that is wrong, write the county into its rows")
         }));
-        warnings
+        self.with_column_doubts(warnings, table, &rows, |row| {
+            let name = row.display_name();
+            let contest = contests.iter().find(|it| it.name == name);
+            let mut winning = contest.map(|it| it.winning).unwrap_or_default();
+            if contest.is_some_and(Contest::is_question) {
+                winning.seats = Some(1);
+            }
+            (name, winning)
+        })
     }
 
-    fn unused_column_warnings<'r>(
+    fn with_column_doubts<'r>(
         &self,
+        mut warnings: Vec<String>,
         table: &Table,
         rows: &'r [ContestRow],
         contest_of: impl Fn(&'r ContestRow) -> (&'r str, Winning),
-    ) -> Vec<String> {
+    ) -> TableDoubts {
         let rows = rows.iter().map(|row| {
             let (contest, winning) = contest_of(row);
             ParsedRow {
@@ -201,9 +214,16 @@ impl ContestColumns {
             }
         });
         let rows: Vec<_> = rows.collect();
-        let indexes = self.unused_indexes(table).into_iter();
-        let warnings = indexes.flat_map(|index| column_warnings(table, index, &rows));
-        warnings.collect()
+        let unused = self.unused_indexes(table);
+        warnings.extend(
+            unused
+                .iter()
+                .flat_map(|index| column_warnings(table, *index, &rows)),
+        );
+        TableDoubts {
+            seats: seats_doubt(table, &unused, &rows),
+            warnings,
+        }
     }
 
     /// The names of the columns that have values and are not read.

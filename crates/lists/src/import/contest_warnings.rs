@@ -29,8 +29,7 @@ const MAX_LISTED: usize = 12;
 pub fn seats_warning<'n>(contests: impl Iterator<Item = (&'n str, Winning)>) -> Option<String> {
     let names = contests.filter(|(name, winning)| has_unused_number(name, *winning));
     Some(format!(
-        "the number in {} is not read as seats; if several people are elected, write how many into a column `seats`, or \
-         give --seats for one contest",
+        "the number in {} is not read as seats",
         quote_names(names.map(|(name, _)| name))?
     ))
 }
@@ -76,11 +75,41 @@ pub(super) struct ParsedRow<'r> {
 /// A cell with more words is prose, such as a candidate's answer to a survey.
 const MAX_VALUE_WORDS: usize = 8;
 
-/// Warnings about a column that is not used. `rows` are all rows of the table.
-pub(super) fn column_warnings(table: &Table, index: usize, rows: &[ParsedRow<'_>]) -> Vec<String> {
+/// Why contests without a stated number of seats may have several. `unused` has the indexes of the unused columns.
+pub(super) fn seats_doubt(
+    table: &Table,
+    unused: &[usize],
+    rows: &[ParsedRow<'_>],
+) -> Option<String> {
+    let names = rows.iter().filter(|row| !row.winning.has_seats());
+    seats_warning(names.map(|row| (row.contest, row.winning))).or_else(|| {
+        let index = unused.iter().find(|index| {
+            let (heading, mut cells) = column_values(table, **index, rows);
+            cells.retain(|(_, row)| !row.winning.has_seats());
+            may_have_seats(&heading, &cells)
+        })?;
+        Some(format!(
+            "the column `{}` may have the seats",
+            Columns::label(table, *index)
+        ))
+    })
+}
+
+/// The words of a column's name, and its cells that are no prose.
+fn column_values<'r>(
+    table: &'r Table,
+    index: usize,
+    rows: &'r [ParsedRow<'r>],
+) -> (Vec<String>, Vec<(&'r str, &'r ParsedRow<'r>)>) {
     let mut cells: Vec<_> = table.rows().map(|row| row.cell(index)).zip(rows).collect();
     cells.retain(|(cell, _)| (1..=MAX_VALUE_WORDS).contains(&words(cell).len()));
     let heading = header_words(table.header().get(index).map_or("", String::as_str));
+    (heading, cells)
+}
+
+/// Warnings about a column that is not used. `rows` are all rows of the table.
+pub(super) fn column_warnings(table: &Table, index: usize, rows: &[ParsedRow<'_>]) -> Vec<String> {
+    let (heading, cells) = column_values(table, index, rows);
     let column = Columns::label(table, index);
     let mut warnings = Vec::from_iter(cells.iter().find_map(|(cell, _)| other_method(cell)));
     if may_have_seats(&heading, &cells) {

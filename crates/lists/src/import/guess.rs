@@ -3,9 +3,7 @@
 
 use spreadsheet::Table;
 
-use super::column_kind::ColumnKind::{
-    self, Chair, Contests, County, Id, Name, Phone, Surname, Voters,
-};
+use super::column_kind::ColumnKind::{self, Chair, Contests, County, Id, Name, Phone, Surname};
 use super::columns::{Choice, Columns};
 use super::districts::is_congressional_heading;
 use super::night::Night;
@@ -23,45 +21,6 @@ impl Columns {
             ));
         }
         Self::among(&kinds, table, overrides)
-    }
-
-    /// A warning if the guessed column of the voters may be the wrong one.
-    pub fn doubt_about_voters(&self, table: &Table) -> Option<String> {
-        let profiles = ColumnProfile::all(table);
-        let voters = profiles.get(self.place(Voters)?)?;
-        let mut number_columns: Vec<_> = profiles.iter().collect();
-        number_columns.retain(|it| !self.uses(it.index) && it.sum().is_some());
-        let describe = |it: &ColumnProfile<'_>| {
-            let label = Self::label(table, it.index);
-            // The rows of totals must not count.
-            let mut columns = self.clone();
-            columns.set(Voters, vec![it.index]);
-            let list = super::list(table, &columns, Night::Vote, |_| None).ok();
-            let sum = list.map(|it| {
-                it.precincts
-                    .iter()
-                    .filter_map(|it| it.size)
-                    .fold(0, u64::saturating_add)
-            });
-            format!(
-                "`{label}` ({} in all)",
-                sum.or_else(|| it.sum()).unwrap_or(0)
-            )
-        };
-        let other_columns = number_columns.iter().filter(|it| it.may_count_voters());
-        let other_columns: Vec<String> = other_columns.copied().map(describe).collect();
-        let doubt = match other_columns.len() {
-            0 if voters.header_has_only("total") && number_columns.len() > 1 => {
-                "it may have the votes cast".to_owned()
-            }
-            0 => return None,
-            _ => caucus::listed(&other_columns, "or") + " could have them too",
-        };
-        Some(format!(
-            "the voters are read from {}, but {doubt}; with too few voters, an outcome is called too early; choose with \
-             --column voters=HEADER, or give --column voters= for none",
-            describe(voters)
-        ))
     }
 
     /// The index of a column whose name and values say that it has the congressional districts.

@@ -44,6 +44,8 @@ pub struct Reading {
     pub has_dropped_districts: bool,
     /// The cells of precincts that have no single district. Such a precinct is in none.
     pub unclear_districts: Vec<NamedLine>,
+    /// The columns among which that of the districts was guessed, if there were several.
+    pub district_columns: Vec<String>,
 }
 
 /// What the headings of a list were used for.
@@ -55,16 +57,6 @@ pub enum HeadingUse {
     Counties,
     /// The list has no counties, and its headings do not give one to every precinct.
     Unused,
-}
-
-/// As [`read_precincts`], with only the contents.
-pub fn list(
-    table: &Table,
-    columns: &Columns,
-    night: Night,
-    name_fault: impl Fn(&str) -> Option<String>,
-) -> Result<List, Vec<Problem>> {
-    read_precincts(table, columns, night, None, name_fault).map(|reading| reading.list)
 }
 
 /// Reads every row. With `join`, rows with the same county, code and name are one precinct. `name_fault` says why a
@@ -119,6 +111,7 @@ pub fn read_precincts(
         doubtful: doubtful.map(named_line).collect(),
         headings: heading_use(&classified_rows, columns),
         join: join.filter(|_| splits > 0),
+        district_columns: Vec::new(),
         has_dropped_districts: join.is_some() && rows_by_precinct.has_several_districts(),
         unclear_districts,
     })
@@ -272,7 +265,7 @@ mod tests {
         let table = table_of(text, ColumnKind::OF_PRECINCTS);
         let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
         let fault = |name: &str| name.starts_with('=').then(|| "a formula".to_owned());
-        list(&table, &columns, Night::Vote, fault)
+        read_precincts(&table, &columns, Night::Vote, None, fault).map(|it| it.list)
     }
 
     /// One list as different spreadsheets save it, with titles, notes and sums around it.

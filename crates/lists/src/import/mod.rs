@@ -39,6 +39,7 @@ mod precinct;
 mod precinct_reader;
 mod previous_ids;
 mod profile;
+mod rival_columns;
 mod roster;
 mod row_kinds;
 mod separation;
@@ -53,27 +54,27 @@ pub use candidate_columns::CandidateColumns;
 pub use candidates::{
     added_id, fitted, groups, heading, is_no_candidate, is_question, is_write_ins, proposed_kind,
 };
-pub use chairs::{ChairReading, Clock, chairs, read_chairs};
+pub use chairs::{ChairReading, Clock, read_chairs};
 pub use column_kind::ColumnKind;
 pub use columns::{Choice, Columns};
 pub use contest::{Contest, Sheets};
-pub use contest_columns::ContestColumns;
+pub use contest_columns::{ContestColumns, TableDoubts};
 pub use contest_marks::ContestMarks;
 pub use contest_warnings::{doubtful_line_warnings, seats_warning};
 pub use contests::contests;
 pub use delegates::DelegateSettings;
 pub use ids::unusable_code;
 pub use joined_rows::JoinRows;
-pub use list::{HeadingUse, List, Reading, list, read_precincts};
+pub use list::{HeadingUse, List, Reading, read_precincts};
 pub use night::{Ballot, Night};
 pub use phone::numbers as phone_numbers;
 pub use precinct::NamedLine;
 pub use precinct::Precinct;
+pub use rival_columns::{Doubt, RivalColumn};
 pub use roster::{WHOLE, roster, with_canary};
 pub use separation::{Separation, separations};
 pub use sheets::{
-    SheetProblems, assign_sheets, assign_split_sheets, overlooked_contests, unassigned_districts,
-    with_canary_sheet,
+    SheetProblems, assign_sheets, overlooked_contests, unassigned_districts, with_canary_sheet,
 };
 pub use staff::staff;
 pub use sums::SumLine;

@@ -27,18 +27,9 @@ pub enum SheetProblems {
 /// How many ids a message names.
 const MAX_LISTED: usize = 24;
 
-/// Gives each precinct its sheet, if the list has a column for its contests, or the contests have counties.
+/// Gives each precinct its sheet, if the list has a column for its contests, or the contests have counties. It also
+/// notes in each contest the sheets on which only some voters have it.
 pub fn assign_sheets(
-    precincts: &mut [Precinct],
-    columns: &Columns,
-    marks: &ContestMarks,
-    contests: &[Contest],
-) -> Result<Sheets, SheetProblems> {
-    assign_split_sheets(precincts, columns, marks, &mut contests.to_vec())
-}
-
-/// As [`assign_sheets`]. It also notes in each contest the sheets on which only some voters have it.
-pub fn assign_split_sheets(
     precincts: &mut [Precinct],
     columns: &Columns,
     marks: &ContestMarks,

@@ -116,6 +116,11 @@ impl Winning {
         winning
     }
 
+    /// Whether it says how many are elected.
+    pub const fn has_seats(self) -> bool {
+        self.seats.is_some() || self.marks.is_some()
+    }
+
     /// Both statements together. The error names their contradiction.
     pub fn and(self, other: Self) -> Result<Self, String> {
         let counts = [

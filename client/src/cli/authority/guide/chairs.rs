@@ -218,7 +218,8 @@ mod tests {
     #[test]
     fn the_answers_are_those_of_the_page() {
         let guide = GuideInputs {
-            embargo: None,
+            has_embargo: false,
+            planned_release: None,
             election: String::new(),
             results_url: String::new(),
             report_url: String::new(),

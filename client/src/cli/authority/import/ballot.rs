@@ -4,23 +4,8 @@ use clap::{Args, ValueEnum};
 use lists::import::{Ballot, Night};
 
 use super::questions;
-use crate::cli::shared::{Failure, Outcome, Output};
-
-/// What an import chooses where no option decides.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Defaults {
-    /// Nothing beyond the options, so that a script keeps getting the same files.
-    Legacy,
-    /// What a real night needs.
-    Recommended,
-}
-
-impl Defaults {
-    /// The value of a pair of flags such as `--canary` and `--no-canary`.
-    fn is_enabled(self, on_flag: bool, off_flag: bool) -> bool {
-        on_flag || !off_flag && self == Self::Recommended
-    }
-}
+use crate::cli::shared::dialogue::Dialogue;
+use crate::cli::shared::{Failure, Outcome};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
@@ -28,10 +13,10 @@ pub(super) struct BallotOptions {
     /// The title on pages and guides. The command asks if it is missing.
     #[arg(long, value_name = "TEXT", value_parser = questions::parse_title)]
     title: Option<String>,
-    /// The order of the candidates on sheets and phones.
+    /// The order of the candidates on sheets and phones [default: given].
     #[arg(long, value_name = "ORDER")]
     order: Option<Order>,
-    /// Add a line for blank or rejected ballots.
+    /// Add a line for blank or rejected ballots. This is the default.
     #[arg(long, overrides_with = "no_blank_ballots")]
     blank_ballots: bool,
     /// Add no line for blank or rejected ballots.
@@ -40,13 +25,13 @@ pub(super) struct BallotOptions {
     /// Ask for votes only, and not for the number of ballots. No check can then find a mistyped number.
     #[arg(long, conflicts_with = "blank_ballots")]
     votes_only: bool,
-    /// Add a line for write-ins, which never lead.
+    /// Add a line for write-ins, which never lead. This is the default.
     #[arg(long, overrides_with = "no_write_ins")]
     write_ins: bool,
     /// Add no line for write-ins.
     #[arg(long)]
     no_write_ins: bool,
-    /// Add the test line for which `tally canary` reports.
+    /// Add the test line for which `tally canary` reports. This is the default.
     #[arg(long, overrides_with = "no_canary")]
     canary: bool,
     /// Add no test line.
@@ -61,8 +46,8 @@ enum Order {
 }
 
 impl BallotOptions {
-    pub(super) fn has_canary(&self, defaults: Defaults) -> bool {
-        defaults.is_enabled(self.canary, self.no_canary)
+    pub(super) const fn has_canary(&self) -> bool {
+        self.canary || !self.no_canary
     }
 
     pub(super) const fn has_canary_flag(&self) -> bool {
@@ -104,31 +89,21 @@ impl BallotOptions {
         Err(Failure::usage(what).advise(advice))
     }
 
-    /// The ballot. `dialogue` is where a missing title is asked for.
-    pub(super) fn ballot(
-        &self,
-        night: Night,
-        defaults: Defaults,
-        dialogue: Option<Output>,
-    ) -> Outcome<Ballot> {
-        let title = match (&self.title, defaults, dialogue) {
-            (Some(_), ..) | (None, Defaults::Legacy, _) => self.title.clone(),
-            (None, Defaults::Recommended, Some(output)) => {
-                Some(questions::ask_title(output, default_title(night))?)
-            }
-            (None, Defaults::Recommended, None) => Some(default_title(night).to_owned()),
-        };
-        let write_ins = defaults.is_enabled(self.write_ins, self.no_write_ins || night.awards());
-        Ok(Ballot {
-            title,
-            blank: defaults.is_enabled(self.blank_ballots, self.no_blank_ballots),
-            write_ins,
-            has_votes_only: self.votes_only,
-            keeps_order: defaults.is_enabled(
-                self.order == Some(Order::Given),
-                self.order == Some(Order::Surname),
-            ),
-        })
+    /// The ballot of a new election.
+    pub(super) fn ballot(&self, night: Night, dialogue: Dialogue) -> Outcome<Ballot> {
+        let title = dialogue.text(
+            self.title.clone(),
+            "Title on pages and guides",
+            Some(default_title(night)),
+            questions::parse_title,
+        )?;
+        Ok(self.apply_to(Ballot {
+            title: Some(title),
+            blank: true,
+            write_ins: !night.awards(),
+            keeps_order: true,
+            has_votes_only: false,
+        }))
     }
 }
 

@@ -5,7 +5,8 @@ use lists::candidates::{CandidateList, rules_of_contests, rules_of_one_contest};
 use lists::contest_file::ContestFile;
 use lists::import::{Ballot, Contest, DelegateSettings, Night, Sheets, Winning};
 
-use super::{ImportOptions, PrecinctOptions, delegates, questions, safeguards, winning_rule};
+use super::{ImportOptions, PrecinctOptions, delegates, questions, winning_rule};
+use crate::cli::shared::dialogue::Dialogue;
 use crate::cli::shared::{Failure, Outcome, Output, warn};
 
 impl ImportOptions {
@@ -16,7 +17,7 @@ impl ImportOptions {
             || self.ballot.has_canary_flag()
     }
 
-    /// The earlier rules with the sheet that the options ask for.
+    /// The earlier rules with the sheet that the options ask for. [`Self::protect`] completes them.
     pub(crate) fn change_sheet(
         &self,
         old_rules: &Rules,
@@ -32,27 +33,20 @@ impl ImportOptions {
         let has_one_contest = !self.candidates.is_empty() || self.candidates_file.is_some();
         let (rules, settings) =
             if self.contests.is_some() || old_rules.has_contests() && !has_one_contest {
-                self.rules_for_contests(night, old_rules, &ballot, output)?
+                self.rules_for_contests(night, old_rules, &ballot, self.dialogue(output))?
             } else {
-                self.rules_for_vote(night, old_rules, &ballot, output)?
+                self.rules_for_vote(night, old_rules, &ballot, self.dialogue(output))?
             };
         if old_rules.sheets().next().is_some() && !rules.has_contests() {
             return Err(list_required("the precincts have different sheets"));
         }
         let rules = self.partial.apply_or_inherit(rules, old_rules)?;
-        let rules = delegates::apply(rules, roster, &settings, Some(old_rules))?;
-        let mut rules = safeguards::set_enabled(rules, old_rules.has_safeguards());
+        let mut rules = delegates::apply(rules, roster, &settings, Some(old_rules))?;
         if let Some(telephone) = self.telephone.as_ref().or_else(|| old_rules.telephone()) {
             rules = rules.with_telephone(telephone.clone());
         }
-        if let Some(time) = old_rules.first_results() {
-            rules = rules.with_first_results(time.clone());
-        }
-        if old_rules.has_embargo() {
-            rules = rules.with_embargo();
-        }
-        questions::show_ballot(output, &rules, roster, true);
-        Ok(rules)
+        questions::show_ballot(output, &rules, roster);
+        Ok(rules.with_first_results(old_rules.first_results().cloned()))
     }
 
     fn rules_for_vote(
@@ -60,31 +54,30 @@ impl ImportOptions {
         night: Night,
         old_rules: &Rules,
         ballot: &Ballot,
-        output: Output,
+        dialogue: Dialogue,
     ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
         let CandidateList {
             names,
             winning: file_winning,
             delegates,
+            seats_doubt,
         } = if self.candidates.is_empty() && self.candidates_file.is_none() {
             let mut names = Contest::candidates_of(old_rules);
             names.extend(write_ins_name(old_rules, ballot));
             CandidateList::from_names(names)
         } else {
-            self.candidates(output)?
+            self.candidates(dialogue)?
         };
         let old = Winning::of_method(old_rules.method());
-        let new = self.winning.merge(None, file_winning)?;
+        let new = self.winning.merge(None, file_winning, seats_doubt)?;
         let keeps_seats = new.seats.or(new.marks).is_none();
         let winning = Winning {
             needs: new.needs.or(old.needs),
             ..if keeps_seats { old } else { new }
         };
-        let kinds = self.lines.choose(
-            (night, names.iter()),
-            Some(old_rules),
-            (!self.yes).then_some(output),
-        )?;
+        let kinds = self
+            .lines
+            .choose((night, names.iter()), Some(old_rules), dialogue)?;
         let rules = rules_of_one_contest(night, &names, (ballot, &kinds), winning, warn)?;
         Ok((rules, vec![self.delegates.flag_values().or(delegates)]))
     }
@@ -94,7 +87,7 @@ impl ImportOptions {
         night: Night,
         old_rules: &Rules,
         ballot: &Ballot,
-        output: Output,
+        dialogue: Dialogue,
     ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
         if self.winning.flag_values() != Winning::default() {
             return Err(Failure::usage(
@@ -124,13 +117,11 @@ impl ImportOptions {
             contests = new_contests;
             retain_contests(&mut sheets, &contests);
         }
-        self.ask_thresholds(&mut contests, output)?;
+        winning_rule::ask_thresholds(&mut contests, dialogue)?;
         let names = contests.iter().flat_map(|it| &it.candidates);
-        let kinds = self.lines.choose(
-            (night, names),
-            Some(old_rules),
-            (!self.yes).then_some(output),
-        )?;
+        let kinds = self
+            .lines
+            .choose((night, names), Some(old_rules), dialogue)?;
         let rules = rules_of_contests(night, &contests, &sheets, (ballot, &kinds), warn)?;
         Ok((rules, self.delegates_of(&contests)?))
     }
@@ -143,16 +134,6 @@ impl ImportOptions {
             return Err(Failure::usage(what).advise(advice));
         }
         Ok(contests.iter().map(|it| it.delegates.clone()).collect())
-    }
-
-    /// Asks for the thresholds that the table lacks.
-    pub(super) fn ask_thresholds(&self, contests: &mut [Contest], output: Output) -> Outcome<()> {
-        let remedy = "add a column `needs` with `majority` or `two thirds`, or with `none` if it is only a poll";
-        let mut ballot_questions = contests.iter_mut().filter(|it| it.is_question());
-        let dialogue = (!self.yes).then_some(output);
-        ballot_questions.try_for_each(|it| {
-            winning_rule::ask_threshold(&mut it.winning, &it.name, dialogue, remedy)
-        })
     }
 }
 

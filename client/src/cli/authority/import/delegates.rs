@@ -2,13 +2,12 @@
 
 use caucus::{DelegateRounding, DelegateRule, DistrictId, Method, Roster, Rules, counted};
 use clap::Args;
-use dialoguer::{Confirm, Input};
 use lists::import::{DelegateSettings, Reading, Threshold};
 use lists::table::named_lines;
 
-use super::questions::NO_ANSWER;
 use crate::cli::shared::delegate_plan::{delegate_plan, district_sizes};
-use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, warn};
+use crate::cli::shared::dialogue::Dialogue;
+use crate::cli::shared::{Failure, Outcome, Output, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct DelegateOptions {
@@ -134,9 +133,17 @@ fn warn_of_districts(rules: &Rules, roster: &Roster) {
     }
 }
 
-/// Refuses a cell with no single district, if districts have delegates.
+/// If districts have delegates, refuses a guess between their columns, and a cell with no single district.
 pub(super) fn check_district_cells(rules: &Rules, reading: &Reading) -> Outcome<()> {
-    if reading.unclear_districts.is_empty() || !rules.parts().any(goes_by_district) {
+    if !rules.parts().any(goes_by_district) {
+        return Ok(());
+    }
+    if !reading.district_columns.is_empty() {
+        return Err(Failure::usage("delegates go by district, but several columns could have the districts; nothing was written")
+            .why(reading.district_columns.join(", "))
+            .advise("name one with --column district=HEADER"));
+    }
+    if reading.unclear_districts.is_empty() {
         return Ok(());
     }
     Err(Failure::usage("delegates go by district, but some precincts have no single one; nothing was written")
@@ -185,6 +192,7 @@ pub(super) fn ask(
     rules: &Rules,
     roster: &Roster,
     settings: &mut [DelegateSettings],
+    dialogue: Dialogue,
     output: Output,
 ) -> Outcome<()> {
     let may_have_delegates = !rules.has_contests()
@@ -200,8 +208,14 @@ pub(super) fn ask(
         let name = part
             .contest()
             .map_or_else(String::new, |it| format!("{}: ", it.name));
-        let mut answers = ["none", "none", "never", "largest-fraction"].map(str::to_owned);
-        let mut is_new = ask_missing(&name, settings, &districts, &mut answers)?;
+        // `none` would drop the parts of a rule that options gave.
+        let parts = if *settings == DelegateSettings::default() {
+            "none"
+        } else {
+            ""
+        };
+        let mut answers = [parts, "none", "never", "largest-fraction"].map(str::to_owned);
+        let mut is_new = ask_missing(&name, settings, &districts, &mut answers, dialogue)?;
         while let Some(rule) = settings
             .delegation(None, &districts)
             .ok()
@@ -213,15 +227,12 @@ pub(super) fn ask(
                 rule.in_words(),
                 delegate_plan(&rule, part, &roster.part(rules, part))
             ));
-            let question = Confirm::new()
-                .with_prompt("Is this your party's rule?")
-                .wait_for_newline(true);
-            is_new = !question.interact().or_fail(Exit::Interrupted, NO_ANSWER)?;
+            is_new = !dialogue.confirm("Is this your party's rule?")?;
             if is_new {
                 if let Some(parts) = std::mem::take(settings).parts {
                     answers[0] = parts;
                 }
-                ask_missing(&name, settings, &districts, &mut answers)?;
+                ask_missing(&name, settings, &districts, &mut answers, dialogue)?;
             }
         }
     }
@@ -234,6 +245,7 @@ fn ask_missing(
     settings: &mut DelegateSettings,
     districts: &[&DistrictId],
     answers: &mut [String; 4],
+    dialogue: Dialogue,
 ) -> Outcome<bool> {
     let before = settings.clone();
     for (index, (prompt, answer)) in PROMPTS.into_iter().zip(answers).enumerate() {
@@ -252,15 +264,12 @@ fn ask_missing(
         if has_no_delegates || given.get(index) == Some(&true) {
             continue;
         }
-        *answer = Input::<String>::new()
-            .with_prompt(format!("{name}{prompt}"))
-            .default(answer.clone())
-            .validate_with(|input: &String| {
-                with_answer(input)?.delegation(None, districts).map(drop)
-            })
-            .interact_text()
-            .or_fail(Exit::Interrupted, NO_ANSWER)?;
-        *settings = with_answer(answer).unwrap_or_default();
+        let question = format!("{name}{prompt}");
+        (*answer, *settings) = dialogue.text(None, &question, Some(answer), |input| {
+            let settings = with_answer(input)?;
+            settings.delegation(None, districts)?;
+            Ok((input.to_owned(), settings))
+        })?;
     }
     Ok(*settings != before)
 }

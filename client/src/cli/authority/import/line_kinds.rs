@@ -2,13 +2,12 @@
 
 use caucus::{LineKind, Rules};
 use clap::Args;
-use dialoguer::Select;
 use lists::candidates::LineKinds;
 use lists::import::{Night, is_write_ins, proposed_kind};
 
-use super::questions::NO_ANSWER;
 use crate::cli::shared::contests::line_meaning;
-use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, warn};
+use crate::cli::shared::dialogue::Dialogue;
+use crate::cli::shared::{Failure, Outcome, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct LineOptions {
@@ -23,7 +22,7 @@ impl LineOptions {
         &self,
         (night, names): (Night, impl Iterator<Item = &'n String>),
         old_rules: Option<&Rules>,
-        dialogue: Option<Output>,
+        dialogue: Dialogue,
     ) -> Outcome<LineKinds> {
         let names: Vec<&String> = names
             .filter(|it| !night.awards() && !is_write_ins(it))
@@ -69,27 +68,23 @@ impl LineOptions {
     }
 }
 
-fn confirm(name: &str, proposed: LineKind, dialogue: Option<Output>) -> Outcome<LineKind> {
-    if !dialogue.is_some_and(Output::can_ask) {
-        let (meaning, option) = (line_meaning(proposed), format!("{name}=candidate"));
-        let option = client_core::shell::word(&option);
+fn confirm(name: &str, proposed: LineKind, dialogue: Dialogue) -> Outcome<LineKind> {
+    let default = LineKind::ALL.iter().position(|it| *it == proposed);
+    let meanings = LineKind::ALL.map(line_meaning);
+    let index = dialogue.select(
+        &format!("The line `{name}`"),
+        &meanings,
+        default.unwrap_or(0),
+    )?;
+    let kind = LineKind::ALL.get(index).copied().unwrap_or(proposed);
+    if kind == proposed {
+        let option = client_core::shell::word(&format!("{name}=candidate"));
         warn(&format!(
-            "`{name}` {meaning}; if it can win like a candidate, give --line {option}"
+            "`{name}` {}; if it can win like a candidate, give --line {option}",
+            line_meaning(kind)
         ));
-        return Ok(proposed);
     }
-    let index = Select::new()
-        .with_prompt(format!("The line `{name}`"))
-        .items(LineKind::ALL.map(line_meaning))
-        .default(
-            LineKind::ALL
-                .iter()
-                .position(|it| *it == proposed)
-                .unwrap_or(0),
-        )
-        .interact()
-        .or_fail(Exit::Interrupted, NO_ANSWER)?;
-    Ok(LineKind::ALL.get(index).copied().unwrap_or(proposed))
+    Ok(kind)
 }
 
 fn parse_line(text: &str) -> Result<(String, LineKind), &'static str> {

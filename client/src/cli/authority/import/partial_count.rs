@@ -2,11 +2,10 @@
 
 use caucus::Rules;
 use clap::Args;
-use dialoguer::{Confirm, MultiSelect};
 use lists::import::{DelegateSettings, Night};
 
-use super::questions::NO_ANSWER;
-use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output};
+use crate::cli::shared::dialogue::Dialogue;
+use crate::cli::shared::{Failure, Outcome};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct PartialOptions {
@@ -29,7 +28,7 @@ impl PartialOptions {
         rules: Rules,
         night: Night,
         settings: &[DelegateSettings],
-        dialogue: Option<Output>,
+        dialogue: Dialogue,
     ) -> Outcome<Rules> {
         let has_delegates =
             |it: &DelegateSettings| it.parts.as_ref().is_some_and(|it| it != "none");
@@ -40,8 +39,8 @@ impl PartialOptions {
             return self.apply_flags(rules);
         } else if night == Night::Observers {
             rules.with_partial(|_| true)
-        } else if dialogue.is_some_and(Output::can_ask) && with_delegates.len() < settings.len() {
-            ask(rules)?
+        } else if with_delegates.len() < settings.len() {
+            ask(rules, dialogue)?
         } else {
             rules
         };
@@ -85,24 +84,19 @@ impl PartialOptions {
     }
 }
 
-fn ask(rules: Rules) -> Outcome<Rules> {
-    let is_decisive = Confirm::new()
-        .with_prompt("Do these precincts alone decide who wins? Answer no if they are only a part of a larger race")
-        .default(true)
-        .wait_for_newline(true)
-        .interact()
-        .or_fail(Exit::Interrupted, NO_ANSWER)?;
+fn ask(rules: Rules, dialogue: Dialogue) -> Outcome<Rules> {
+    let is_decisive = dialogue.confirm(
+        "Do these precincts alone decide who wins? Answer no if they are only a part of a larger race",
+    )?;
     if is_decisive || !rules.has_contests() {
         return Ok(rules.with_partial(|_| !is_decisive));
     }
     let contests: Vec<_> = rules.parts().filter_map(Rules::contest).cloned().collect();
-    let indices = MultiSelect::new()
-        .with_prompt(
-            "The contests that these precincts do NOT decide (Space marks or unmarks one, Enter goes on)",
-        )
-        .items_checked(contests.iter().map(|it| (&it.name, true)))
-        .interact()
-        .or_fail(Exit::Interrupted, NO_ANSWER)?;
+    let names: Vec<&str> = contests.iter().map(|it| it.name.as_str()).collect();
+    let indices = dialogue.select_many(
+        "The contests that these precincts do NOT decide (Space marks or unmarks one, Enter goes on)",
+        &names,
+    )?;
     let marked: Vec<_> = indices.iter().map(|index| contests.get(*index)).collect();
     Ok(rules.with_partial(|contest_rules| marked.contains(&contest_rules.contest())))
 }

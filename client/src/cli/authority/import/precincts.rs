@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use caucus::Roster;
+use caucus::{Roster, Rules};
 use clap::Args;
+use client_core::shell;
 use lists::contest_file::{ContestFile, ContestsAndSheets};
 use lists::file_kind::ExpectedFileKind;
 use lists::import::{Choice, JoinRows, Night, Reading};
@@ -11,6 +12,8 @@ use lists::precinct_file::{PrecinctFile, warn_of_id_changes};
 
 use super::questions;
 use super::result::{ROSTER_FILE, RULES_FILE};
+use crate::cli::authority::safeguards::Protections;
+use crate::cli::shared::dialogue::{Alternative, Dialogue};
 use crate::cli::shared::{Outcome, Output, guessed_columns, input_files, names, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
@@ -24,7 +27,7 @@ pub(super) struct PrecinctOptions {
     /// Read lines with the same name as one precinct. Its voters are counted `once`, or `add` adds them up.
     #[arg(long, value_name = "HOW", value_parser = parse_join_rows)]
     join_rows: Option<JoinRows>,
-    /// The roster or the folder of an earlier import. Its precincts keep their ids.
+    /// The roster or the folder of an earlier import. Its precincts keep their ids; --no-embargo and --first-results stay too.
     #[arg(long, value_name = "PATH")]
     keep_ids: Option<PathBuf>,
 }
@@ -43,8 +46,23 @@ impl PrecinctOptions {
         let old_roster = self.keep_ids.as_deref().map(earlier_roster).transpose()?;
         let selection = (self.sheet.as_deref(), self.columns.as_slice());
         let mut list = PrecinctFile::open(file, selection, night, contests, warn)?;
+        while let Some(doubt) = list.doubt() {
+            let kind = doubt.kind;
+            let choices = doubt.columns.into_iter().map(|column| Alternative {
+                value: column.index,
+                option: format!(
+                    "--column {kind}={}",
+                    column.label.as_deref().map(shell::word).unwrap_or_default()
+                ),
+                meaning: column.contents,
+            });
+            let question =
+                format!("Which column has the {kind}? A wrong one can change the outcome.");
+            let dialogue = Dialogue::new(output, skip_questions);
+            list.settle(kind, dialogue.choose(&question, choices.collect())?);
+        }
         if let Some(column) = list.find_districts(may_need_districts && !night.awards()) {
-            let option = client_core::shell::word(&column);
+            let option = shell::word(&column);
             output.say(&format!("the congressional districts in `{column}` are not used; if delegates go by district, give --column district={option}"));
         }
         let guess = list.guessed_columns();
@@ -58,7 +76,7 @@ impl PrecinctOptions {
             output.say(&format!(
                 "telephone numbers are not imported; once the nodes run, load the chairs' numbers with `tally headquarters \
                  chairs {} --key REGISTRAR.key`",
-                client_core::shell::path(file)
+                shell::path(file)
             ));
         }
         warn_of_id_changes(old_roster.as_ref(), &roster, &reading.list.precincts, warn);
@@ -68,16 +86,20 @@ impl PrecinctOptions {
         Ok((reading, roster, sheets))
     }
 
-    /// Whether the rules beside the roster of `--keep-ids` have an embargo. A roster may come without rules.
-    pub(super) fn earlier_has_embargo(&self) -> bool {
-        self.keep_ids.as_deref().is_some_and(|path| {
-            let rules = if path.is_dir() {
-                path.join(RULES_FILE)
-            } else {
-                path.with_file_name(RULES_FILE)
-            };
-            input_files::read_rules(&rules).is_ok_and(|rules| rules.has_embargo())
-        })
+    /// The rules beside the roster of `--keep-ids`, with only those choices that somebody must have made. Before level
+    /// 5, rules lacked their protections unasked. A rehearsal's time is not that of the night.
+    pub(super) fn kept_rules(&self) -> Option<Rules> {
+        const EMBARGO_IS_DEFAULT_FROM_LEVEL: u32 = 5;
+        let path = self.keep_ids.as_deref()?;
+        let folder = if path.is_dir() { path } else { path.parent()? };
+        let rules = input_files::read_rules(&folder.join(RULES_FILE)).ok()?;
+        let protections = Protections {
+            has_embargo: rules.has_embargo() || rules.level() < EMBARGO_IS_DEFAULT_FROM_LEVEL,
+            has_safeguards: true,
+        };
+        let time = rules.first_results().cloned();
+        let time = time.filter(|_| !folder.join("bundle").exists());
+        Some(protections.apply(rules).with_first_results(time))
     }
 }
 

@@ -1,18 +1,17 @@
 //! What `tally election import` shows and asks before it writes anything.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use caucus::{County, Roster, Rules, Telephone};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
-use dialoguer::{Confirm, Input, Select};
 use lists::import::{HeadingUse, JoinRows, Night, Reading, SumLine};
 use lists::table::named_lines;
 
 use crate::cli::shared::contests::winning_rules;
 use crate::cli::shared::delegate_plan::delegate_plans;
+use crate::cli::shared::dialogue::{Alternative, Dialogue};
 use crate::cli::shared::output::counted;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, args, names, warn};
+use crate::cli::shared::{Outcome, Output, args, names, warn};
 
 /// The number of left-out lines that are listed one by one.
 const MAX_LISTED: usize = 5;
@@ -28,67 +27,39 @@ pub(super) fn night_parser() -> impl TypedValueParser<Value = Night> {
     })
 }
 
-/// Asks for one of these kinds of night.
-pub(super) fn ask_night(output: Output, nights: &[Night]) -> Outcome<Night> {
-    let names: Vec<&str> = nights.iter().map(|night| night.as_str()).collect();
-    if !output.can_ask() {
-        return Err(Failure::usage("the kind of night was not given")
-            .advise(format!("give --night with one of {}", names.join(", "))));
-    }
-    let choices = nights
-        .iter()
-        .map(|night| format!("{:<12} {}", night.as_str(), night.about()));
-    let index = Select::new()
-        .with_prompt("What the precincts report")
-        .items(choices)
-        .default(0)
-        .interact()
-        .or_fail(Exit::Interrupted, NO_ANSWER)?;
-    let night = nights.get(index).copied();
-    night.ok_or_else(|| Failure::usage("no kind of night was chosen"))
+const NIGHT_QUESTION: &str = "What do the precincts report?";
+
+/// The kinds of night count differently, so there is no default.
+pub(super) fn ask_night(dialogue: Dialogue) -> Outcome<Night> {
+    let choices = Night::ALL.map(|night| Alternative {
+        value: night,
+        option: format!("--night {}", night.as_str()),
+        meaning: night.about().to_owned(),
+    });
+    dialogue.choose(NIGHT_QUESTION, choices.into())
 }
 
-/// Offers a workbook's sheet of contests. Without a dialogue it only says how to use it.
-pub(super) fn offer_contests_tab(
-    output: Output,
-    workbook: &Path,
-    tab: &str,
-    skip_questions: bool,
-) -> Outcome<bool> {
-    if skip_questions || !output.can_ask() {
-        let file = client_core::shell::path(workbook);
-        warn(&format!(
-            "the sheet `{tab}` looks like a table of contests; to use it, give --contests {file}"
-        ));
-        return Ok(false);
-    }
-    let prompt = format!("The sheet `{tab}` looks like a table of contests. Use it?");
-    Confirm::new()
-        .with_prompt(prompt)
-        .default(true)
-        .wait_for_newline(true)
-        .interact()
-        .or_fail(Exit::Interrupted, NO_ANSWER)
+/// A table of contests shows that votes are counted.
+pub(super) fn ask_night_of_contests(dialogue: Dialogue) -> Outcome<Night> {
+    let mut nights = Night::ALL.to_vec();
+    nights.retain(|night| !night.awards());
+    let items: Vec<&str> = nights.iter().map(|night| night.about()).collect();
+    let index = dialogue.select(NIGHT_QUESTION, &items, 0)?;
+    Ok(nights.get(index).copied().unwrap_or(Night::Vote))
 }
 
-/// Asks for the candidates.
-pub(super) fn ask_candidates(output: Output) -> Outcome<Vec<String>> {
+pub(super) fn ask_candidates(dialogue: Dialogue) -> Outcome<Vec<String>> {
     let mut names = Vec::new();
-    while output.can_ask() {
+    loop {
         let number = names.len().saturating_add(1);
-        let name = Input::<String>::new()
-            .with_prompt(format!(
-                "Candidate {number} on the ballot (leave empty if there are no more)"
-            ))
-            .allow_empty(true)
-            .interact_text()
-            .or_fail(Exit::Interrupted, NO_ANSWER)?;
-        if name.trim().is_empty() {
-            break;
+        let question =
+            format!("Candidate {number} on the ballot (leave empty if there are no more)");
+        let name = dialogue.text(None, &question, None, |name| Ok(name.to_owned()))?;
+        if name.is_empty() {
+            return Ok(names);
         }
         names.push(name);
     }
-    Ok(names)
 }
 
 /// Reads a title.
@@ -98,25 +69,11 @@ pub(super) fn parse_title(text: &str) -> Result<String, String> {
     names::card_name_fault(&title).map_or(Ok(title), Err)
 }
 
-/// Asks for the title, and offers the usual one.
-pub(super) fn ask_title(output: Output, default: &str) -> Outcome<String> {
-    if !output.can_ask() {
-        return Ok(default.to_owned());
-    }
-    let title = Input::<String>::new()
-        .with_prompt("Title on pages and guides")
-        .default(default.to_owned())
-        .validate_with(|input: &String| parse_title(input).map(drop))
-        .interact_text()
-        .or_fail(Exit::Interrupted, NO_ANSWER)?;
-    Ok(text::normalize_name(&title))
-}
-
-/// Shows what chairs will fill in, and how each contest is won. One list of candidates is shown only if `is_verbose`.
-pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster, is_verbose: bool) {
+/// Shows what chairs will fill in, and how each contest is won.
+pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster) {
     if rules.has_contests() {
         show_contests(output, rules);
-    } else if is_verbose {
+    } else {
         show_sheet(output, rules);
     }
     let lines = winning_rules(rules, roster);
@@ -127,7 +84,7 @@ pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster, is_ver
     for plan in delegate_plans(rules, roster) {
         output.say(&plan);
     }
-    if rules.form().room().is_empty() && is_verbose {
+    if rules.form().room().is_empty() {
         output.say("the sheet has no number of ballots, so no check can find a mistyped number");
     }
     names::warn_of_unprintable_rules(rules);
@@ -158,22 +115,13 @@ fn show_contests(output: Output, rules: &Rules) {
 }
 
 /// Asks for the number that the rule file and the pages show.
-pub(super) fn ask_telephone(output: Output) -> Outcome<Option<Telephone>> {
-    if !output.can_ask() {
-        return Ok(None);
-    }
-    let number = Input::<String>::new()
-        .with_prompt(
-            "Public telephone number, which anybody can read on the pages (leave empty for none)",
-        )
-        .allow_empty(true)
-        .validate_with(|input: &String| match input.trim() {
-            "" => Ok(()),
-            number => args::parse_telephone(number).map(drop),
-        })
-        .interact_text()
-        .or_fail(Exit::Interrupted, NO_ANSWER)?;
-    Ok(Telephone::parse(number.trim()))
+pub(super) fn ask_telephone(dialogue: Dialogue) -> Outcome<Option<Telephone>> {
+    let question =
+        "Public telephone number, which anybody can read on the pages (leave empty for none)";
+    dialogue.text(None, question, Some(""), |text| {
+        let number = (!text.is_empty()).then(|| args::parse_telephone(text));
+        Ok(number.transpose()?)
+    })
 }
 
 /// Shows what was read from the list.
@@ -298,6 +246,3 @@ fn sum_line_text(line: &SumLine) -> String {
     let cells = [line.label.clone(), size.unwrap_or_default()].join(" ");
     format!("line {} ({})", line.line, cells.trim())
 }
-
-/// What the command says if a question gets no answer.
-pub(super) const NO_ANSWER: &str = "stopped at a question; nothing was written";

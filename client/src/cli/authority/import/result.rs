@@ -8,6 +8,7 @@ use client_core::shell;
 use export::page::{Map, NoMap};
 use lists::import::{Night, Reading, staff};
 
+use crate::cli::authority::safeguards::Protections;
 use crate::cli::shared::contests::{sheets, with_contests};
 use crate::cli::shared::{Exit, Facts, Outcome, Output, files, warn};
 
@@ -91,15 +92,12 @@ impl ImportResult {
         output.facts("tally.election-import/v1", "", &facts)?;
         let contests = contests.map(|file| format!(" --contests {}", shell::path(file)));
         let list = format!("{}{}", shell::path(list), contests.unwrap_or_default());
-        let embargo = if self.rules.has_embargo() {
-            " --embargo"
-        } else {
-            ""
-        };
+        let flags = Protections::of(&self.rules).flags();
+        let flags = flags.flat_map(|flag| [" ", flag]).collect::<String>();
         output.say(&format!(
             "next (add this command's other options, except --out):\n  \
-             to rehearse on this machine:  tally rehearse {list}{embargo}\n  \
-             to prepare the real night:    tally election setup {list}{embargo}"
+             to rehearse on this machine:  tally rehearse {list}{flags}\n  \
+             to prepare the real night:    tally election setup {list}{flags}"
         ));
         Ok(Exit::Done)
     }

@@ -1,11 +1,10 @@
 //! The options for seats and thresholds, and the question about a threshold that was not stated.
 
 use clap::Args;
-use dialoguer::Input;
-use lists::import::{Threshold, Winning, other_method, seats_warning};
+use lists::import::{Contest, Threshold, Winning, other_method, seats_warning};
 
-use super::questions::NO_ANSWER;
-use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, warn};
+use crate::cli::shared::dialogue::Dialogue;
+use crate::cli::shared::{Failure, Outcome, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct WinningOptions {
@@ -29,47 +28,48 @@ impl WinningOptions {
         }
     }
 
-    /// The options together with what the title and the file of candidates say.
-    pub(super) fn merge(&self, title: Option<&str>, from_file: Winning) -> Outcome<Winning> {
+    /// The options together with what the title and the file of candidates say. `file_doubt` says why that file may
+    /// mean several seats.
+    pub(super) fn merge(
+        &self,
+        title: Option<&str>,
+        from_file: Winning,
+        file_doubt: Option<String>,
+    ) -> Outcome<Winning> {
         if let Some(warning) = title.and_then(other_method) {
             warn(&warning);
         }
         let from_title = title.map(Winning::of_name).unwrap_or_default();
         let merged = self.flag_values().and(from_title);
         let merged = merged.and_then(|it| it.and(from_file));
-        if let Ok(merged) = merged {
-            seats_warning(title.map(|it| (it, merged)).into_iter())
-                .inspect(|warning| warn(warning));
-        }
         let what = "options, title and candidates disagree about the contest";
-        merged.map_err(|why| Failure::usage(what).why(why))
+        let merged = merged.map_err(|why| Failure::usage(what).why(why))?;
+        let title_doubt = seats_warning(title.map(|it| (it, merged)).into_iter());
+        if !merged.has_seats()
+            && let Some(doubt) = file_doubt.as_ref().or(title_doubt.as_ref())
+        {
+            return Err(
+                Failure::usage("the number of seats is not clear; nothing was written")
+                    .why(doubt)
+                    .advise("give --seats NUMBER, also if it is 1"),
+            );
+        }
+        title_doubt.inspect(|warning| warn(warning));
+        Ok(merged)
     }
 }
 
-/// Asks what a question needs to pass, unless that was stated. Without a `dialogue` it warns, with this `remedy`.
-pub(super) fn ask_threshold(
-    winning: &mut Winning,
-    name: &str,
-    dialogue: Option<Output>,
-    remedy: &str,
-) -> Outcome<()> {
-    if winning.needs.is_some() {
-        return Ok(());
+/// Asks for the thresholds that the table of contests lacks.
+pub(super) fn ask_thresholds(contests: &mut [Contest], dialogue: Dialogue) -> Outcome<()> {
+    let mut questions = contests.iter_mut().filter(|it| it.is_question());
+    questions.try_for_each(|it| ask_threshold(&mut it.winning, &it.name, dialogue))
+}
+
+/// Asks what a question needs to pass, unless that was stated.
+pub(super) fn ask_threshold(winning: &mut Winning, name: &str, dialogue: Dialogue) -> Outcome<()> {
+    if winning.needs.is_none() {
+        let question = format!("What `{name}` needs to pass (majority, 2/3, 60% of ballots, none)");
+        winning.needs = Some(dialogue.text(None, &question, Some("majority"), Threshold::parse)?);
     }
-    if !dialogue.is_some_and(Output::can_ask) {
-        warn(&format!(
-            "`{name}` has no threshold, so the results will say which answer leads, and not whether it passes; {remedy}"
-        ));
-        return Ok(());
-    }
-    let input = Input::<String>::new()
-        .with_prompt(format!(
-            "What `{name}` needs to pass (majority, 2/3, 60% of ballots, none)"
-        ))
-        .default("majority".to_owned())
-        .validate_with(|input: &String| Threshold::parse(input).map(drop))
-        .interact_text()
-        .or_fail(Exit::Interrupted, NO_ANSWER)?;
-    winning.needs = Threshold::parse(&input).ok();
     Ok(())
 }

@@ -12,12 +12,12 @@ use super::ports::Ports;
 use super::rehearsal::{Rehearsal, SETTINGS_FILE, Settings};
 use super::{Rehearse, staff};
 use crate::cli::authority::embargo::OpeningTime;
-use crate::cli::authority::import::{Defaults, ImportOptions, ImportResult};
-use crate::cli::authority::safeguards;
+use crate::cli::authority::import::{ImportOptions, ImportResult};
+use crate::cli::authority::safeguards::at_newest_level;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, time};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, input_files};
 
 /// Files are made in this inner folder first, so that an interrupted run leaves nothing else behind.
 const STAGING: &str = ".unfinished";
@@ -54,6 +54,7 @@ impl Rehearse {
             .option("--development", staging.path("made"))
             .option("--roster", staging.path("roster.txt"))
             .option("--rules", staging.path("rules.txt"))
+            .protections_of(&imported.rules)
             .options("--opens", opens.map(|opens| opens.get().to_string()))
             .run(output)?;
         let settings = Settings {
@@ -87,7 +88,10 @@ impl Rehearse {
                 Some(first_version.rules()),
             )?;
             imported.roster.to_string() == rehearsal.folder.read("roster.txt")?
-                && imported.rules.to_string() == rehearsal.folder.read("rules.txt")?
+                && imported.rules
+                    == at_newest_level(&input_files::read_rules(
+                        &rehearsal.folder.path("rules.txt"),
+                    )?)
         };
         let opens = self.opening_option()?;
         if is_same && opens.is_none_or(|opens| opens == first_version.manifest().opens) {
@@ -115,39 +119,19 @@ impl Rehearse {
             .transpose()
     }
 
-    /// `old_rules` has the time of the embargo and the safeguards of a rehearsal that continues. Otherwise an embargo
-    /// without a time is planned to end with the drill.
+    /// `old_rules` are those of a rehearsal that continues.
     fn import_precinct_list(
         &self,
         output: Output,
         opens: UnixSeconds,
         old_rules: Option<&Rules>,
     ) -> Outcome<ImportResult> {
-        let (mut options, mut imported) = if let Some(list) = self.list_file() {
-            let imported = self.import.read(list, Defaults::Recommended, output)?;
-            (self.import.clone(), imported)
-        } else {
-            let options = self.import.with_sample_answers();
-            let imported = read_sample(&options, output)?;
-            (options, imported)
+        let mut imported = match self.list_file() {
+            Some(list) => self.import.read(list, output)?,
+            None => read_sample(&self.import.with_sample_answers(), output)?,
         };
-        let zone = TimeZone::system();
-        let length = u64::from(self.minutes).saturating_add(1).saturating_mul(60);
-        let drill_ends = UnixSeconds::new(opens.get().saturating_add(length));
-        if let Some(old_rules) = old_rules {
-            imported.rules = safeguards::set_enabled(imported.rules, old_rules.has_safeguards());
-        }
-        let embargo_end = old_rules.and_then(Rules::planned_release).cloned();
-        options.embargo.default_time =
-            embargo_end.or_else(|| time::to_local_time(drill_ends, &zone));
-        let opening = OpeningTime::new(Some(opens), zone);
-        let embargo_offer = options.embargo.offer_for(imported.night);
-        imported.rules = options.apply_embargo_and_safeguards(
-            imported.rules,
-            embargo_offer,
-            &opening,
-            output,
-        )?;
+        let opening = OpeningTime::new(Some(opens), TimeZone::system());
+        imported.rules = self.import.protect(imported.rules, old_rules, &opening)?;
         Ok(imported)
     }
 }
@@ -160,5 +144,5 @@ fn read_sample(options: &ImportOptions, output: Output) -> Outcome<ImportResult>
         quiet: true,
         ..output
     };
-    options.read(&list, Defaults::Recommended, quiet)
+    options.read(&list, quiet)
 }

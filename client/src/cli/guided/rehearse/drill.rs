@@ -20,12 +20,12 @@ pub(super) const DRILL_FOLDER: &str = "drill";
 const EXCLUDED_FILE: &str = "nodes/not-in-drill.txt";
 
 impl Rehearsal {
-    /// Plans a drill unless there is one, publishes the results unless they have an embargo, and
-    /// loads the players' numbers.
+    /// Plans a drill unless there is one, and loads the players' numbers. Only its first start may publish.
     pub(super) fn prepare_drill(
         &self,
         output: Output,
         minutes: u16,
+        publishes: bool,
         user_unit: &UnitId,
     ) -> Outcome<()> {
         let (cluster, folder) = (self.cluster(), Folder::at(self.folder.path(DRILL_FOLDER)));
@@ -35,15 +35,16 @@ impl Rehearsal {
             output.say("planning the drill");
             self.plan_drill(output, minutes, user_unit)?;
         }
-        if self.reader_key_file().is_none() {
-            folder.run_if_changed("publish", "", || {
-                cluster
-                    .step("publish --all --yes --reason drill")
-                    .options("--key", [1, 2].map(|it| self.key_file("publisher", it)))
-                    .option("--outbox", self.folder.path(super::staff::OUTBOX))
-                    .run(output)
-            })?;
-        }
+        folder.run_if_changed("publish", "", || {
+            if !publishes {
+                return Ok(());
+            }
+            cluster
+                .step("publish --all --yes --reason drill")
+                .options("--key", [1, 2].map(|it| self.key_file("publisher", it)))
+                .option("--outbox", self.folder.path(super::staff::OUTBOX))
+                .run(output)
+        })?;
         if !folder.has(CHAIRS_LIST) {
             return Ok(());
         }

@@ -30,7 +30,7 @@ use crate::cli::authority::import::ImportOptions;
 use crate::cli::block_on;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::WrittenTime;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, page_files, warn};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, container, page_files, warn};
 
 /// Start here: run a rehearsal on this computer, from your list of precincts or a sample.
 #[derive(Debug, Args)]
@@ -60,7 +60,8 @@ pub(crate) struct Rehearse {
     /// Delete all reports and decisions first. Printed cards stay valid.
     #[arg(long)]
     reset: bool,
-    /// Let scripted chairs report, with some mistakes for you to catch at the desks.
+    /// Let scripted chairs report, with some mistakes for you to catch at the desks. The drill publishes the results at
+    /// its start; with --embargo it leaves that to you.
     #[arg(long)]
     drill: bool,
     /// How long a new drill lasts.
@@ -73,7 +74,7 @@ pub(crate) struct Rehearse {
     #[arg(long, value_name = "ADDRESS")]
     lan_address: Option<Ipv4Addr>,
     /// Listen at this address instead of the printed ones. A container needs 0.0.0.0.
-    #[arg(long, env = "TALLY_REHEARSAL_LISTEN", value_name = "ADDRESS")]
+    #[arg(long, env = container::IMAGE_VARIABLE, value_name = "ADDRESS")]
     listen: Option<Ipv4Addr>,
     /// The first of 25 ports. The pages are three higher [default: 7100, or the next free hundred].
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1024..=65_000))]
@@ -112,9 +113,12 @@ impl Rehearse {
             self.expect_same_election(output, &rehearsal)?;
         }
         self.prepare(output, &mut rehearsal)?;
-        let minutes = self.minutes;
         let (mode, option) = if self.drill {
-            (Mode::Drill { minutes }, " --drill")
+            let mode = Mode::Drill {
+                minutes: self.minutes,
+                publishes: !self.import.protections.embargo,
+            };
+            (mode, " --drill")
         } else {
             (Mode::ByHand, "")
         };
@@ -167,9 +171,9 @@ async fn serve(output: Output, rehearsal: &Rehearsal, proxy: Proxy, mode: Mode) 
     for problem in on_thread(rehearsal, move |it| it.finish_startup(output, &urls)).await? {
         warn(&problem);
     }
-    if let Mode::Drill { minutes } = mode {
+    if let Mode::Drill { minutes, publishes } = mode {
         on_thread(rehearsal, move |it| {
-            it.prepare_drill(output, minutes, &welcome::user_unit(it)?.id)
+            it.prepare_drill(output, minutes, publishes, &welcome::user_unit(it)?.id)
         })
         .await?;
     }

@@ -1,6 +1,6 @@
 //! What a rehearsal prints when it is ready: its addresses, and what to try first.
 
-use caucus::Unit;
+use caucus::{Slot, Unit};
 use client_core::{chair, shell};
 use headquarters::Role;
 use serde::Serialize;
@@ -11,9 +11,7 @@ use super::rehearsal::Rehearsal;
 use super::staff;
 use crate::cli::guided::changes;
 use crate::cli::headquarters::cards::sign_in_link;
-use crate::cli::shared::card_addresses::CardAddresses;
-use crate::cli::shared::time::local_in_words;
-use crate::cli::shared::{Failure, Outcome, Output, Passphrases};
+use crate::cli::shared::{Failure, Outcome, Output, Passphrases, container};
 
 /// The addresses of a rehearsal. Those of people open a page with their card.
 #[derive(Debug, Serialize)]
@@ -49,7 +47,7 @@ struct DeskLink {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Mode {
     ByHand,
-    Drill { minutes: u16 },
+    Drill { minutes: u16, publishes: bool },
 }
 
 /// The precinct whose chair the user plays.
@@ -66,19 +64,14 @@ pub(super) fn show(
     (proxy, documents): (&Proxy, &Documents),
     mode: Mode,
 ) -> Outcome {
-    let CardAddresses {
-        first: pages,
-        second,
-        readers,
-        ..
-    } = proxy.addresses_on_cards();
+    let addresses = proxy.addresses_on_cards();
     let fingerprint = rehearsal.cluster().fingerprint;
     let reissued = changes::units_with_later_cards(&rehearsal.folder)?;
     let unit = user_unit(rehearsal)?;
-    let link = |extension: &str| {
+    let link = |extension: &str, address: &str| {
         let name = format!("chairs/{}.{extension}", unit.id);
         let key = Passphrases::default().signer(output, &rehearsal.folder.path(&name));
-        key.map(|key| chair::page_of(&pages, &key, fingerprint))
+        key.map(|key| chair::page_of(address, &key, fingerprint))
     };
     let health = proxy.public_address(rehearsal.settings.ports.health_address());
     let welcome = Welcome {
@@ -86,13 +79,13 @@ pub(super) fn show(
         fingerprint: fingerprint.to_string(),
         unit: unit.id.to_string(),
         precinct: unit.name.clone(),
-        chair: link("key")?,
-        secretary: link("s.key")?,
-        headquarters: desk_links(rehearsal, &pages)?,
+        chair: link("key", &addresses.first)?,
+        secretary: link("s.key", &addresses.for_slot(Slot::S).first)?,
+        headquarters: desk_links(rehearsal, &addresses.first)?,
         later_cards: reissued.iter().map(ToString::to_string).collect(),
-        pages,
-        second_pages: second,
-        readers: readers.unwrap_or_default(),
+        pages: addresses.first,
+        second_pages: addresses.second,
+        readers: addresses.readers.unwrap_or_default(),
         health: format!("http://{health}/"),
         manual: documents
             .manual
@@ -107,26 +100,17 @@ pub(super) fn show(
     output.result("tally.rehearsal/v1", &welcome, || {
         let text = match mode {
             Mode::ByHand => welcome.text(rehearsal, proxy),
-            Mode::Drill { .. } => welcome.drill_text(rehearsal),
+            Mode::Drill { publishes, .. } => welcome.drill_text(rehearsal, publishes),
         };
         let warning =
             is_temporary(rehearsal, proxy).then_some(include_str!("welcome-container.txt"));
-        text + warning.unwrap_or_default() + &embargo_text(rehearsal).unwrap_or_default()
+        text + warning.unwrap_or_default()
     })
 }
 
 /// Whether the rehearsal's folder is deleted with its container.
 pub(super) fn is_temporary(rehearsal: &Rehearsal, proxy: &Proxy) -> bool {
-    proxy.is_in_container() && !rehearsal.folder.is_mounted()
-}
-
-fn embargo_text(rehearsal: &Rehearsal) -> Option<String> {
-    Some(format!(
-        include_str!("welcome-embargo.txt"),
-        time = local_in_words(rehearsal.election.latest().rules().planned_release()?),
-        environment = rehearsal.folder.quoted("tally.env"),
-        key = shell::path(rehearsal.reader_key_file()?),
-    ))
+    proxy.is_in_container() && !container::is_mounted(rehearsal.folder.root())
 }
 
 /// Two people of each role are enough for every act.
@@ -170,12 +154,18 @@ impl Welcome {
         desks.collect::<Vec<_>>().join("\n")
     }
 
-    fn drill_text(&self, rehearsal: &Rehearsal) -> String {
+    fn drill_text(&self, rehearsal: &Rehearsal, publishes: bool) -> String {
+        let publication = if publishes {
+            ""
+        } else {
+            "\n   The public gets no figure until both publishers choose \"Show results\"."
+        };
         format!(
             include_str!("welcome-drill.txt"),
             title = rehearsal.election.latest().rules().title(),
             readers = self.readers,
             health = self.health,
+            publication = publication,
             desks = self.desks(),
             folder = shell::path(rehearsal.folder.root().components().as_path()),
             precinct = self.precinct,
@@ -201,12 +191,10 @@ impl Welcome {
         } else {
             "Your list   tally rehearse precincts.xlsx --out NEW-FOLDER".to_owned()
         };
-        let embargo = match rehearsal.election.latest().rules().planned_release() {
-            Some(_) => "",
-            None => {
-                "\nAn embargo  is chosen with --embargo at the first start; without one, anybody can read unpublished figures"
-            }
-        };
+        let embargo = rehearsal.reader_key_file().map(|key| {
+            let key = shell::path(key);
+            format!("\nEmbargo     unpublished figures need a key: tally results --unreleased --read-key {key}")
+        });
         format!(
             include_str!("welcome.txt"),
             title = rehearsal.election.latest().rules().title(),
@@ -222,7 +210,7 @@ impl Welcome {
             manual = self.manual(),
             later_cards = self.later_cards_warning(),
             folder = folder,
-            embargo = embargo,
+            embargo = embargo.unwrap_or_default(),
             afterwards = afterwards,
             kept = if is_temporary(rehearsal, proxy) {
                 ""

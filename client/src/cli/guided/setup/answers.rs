@@ -6,6 +6,7 @@ use std::str::FromStr;
 use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
 
+use crate::cli::administrator::node::settings::bracket_ipv6;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::names;
 use crate::cli::shared::paper_size::PaperSize;
@@ -42,12 +43,12 @@ pub(super) struct Answers {
     /// The first URL on the cards.
     pub(super) pages: String,
     pub(super) second_pages: Option<String>,
-    /// The address for the press and the public.
+    /// The address for the press and the public. Without one they get a machine that is on no card.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) readers: Option<String>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) is_drill: bool,
-    /// The number for reports, which stands only on paper.
+    /// The number for reports, which stands only on cards.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) report_telephone: Option<String>,
     pub(super) paper: PaperSize,
@@ -61,7 +62,9 @@ impl Answers {
         CardAddresses {
             first: self.pages.clone(),
             second: self.second_pages.clone(),
-            readers: self.readers.clone(),
+            readers: self.readers.clone().or_else(|| {
+                free_address(&self.machines, &self.page_addresses().collect::<Vec<_>>())
+            }),
             report_telephone: self.report_telephone.clone(),
         }
     }
@@ -94,6 +97,25 @@ impl Answers {
     pub(super) fn page_addresses(&self) -> impl Iterator<Item = &String> {
         [&self.pages].into_iter().chain(&self.second_pages)
     }
+}
+
+/// The own address of a machine that none of the `taken` addresses names, with their port. Every machine has a
+/// certificate for its own name.
+pub(super) fn free_address(machines: &[String], taken: &[&String]) -> Option<String> {
+    let mut address = reqwest::Url::parse(taken.first()?).ok()?;
+    // A party's own names usually point to the first machines.
+    let mut hosts = machines
+        .iter()
+        .cycle()
+        .skip(taken.len())
+        .take(machines.len());
+    let host = hosts.find(|host| !taken.iter().any(|it| is_address_of(it, host)))?;
+    address.set_host(Some(&bracket_ipv6(host))).ok()?;
+    Some(address.origin().ascii_serialization())
+}
+
+pub(super) fn is_address_of(address: &str, machine: &str) -> bool {
+    host_of(address).is_some_and(|host| host.eq_ignore_ascii_case(machine))
 }
 
 /// The host in an address of the pages.
@@ -157,20 +179,23 @@ impl From<Holder> for String {
     }
 }
 
-/// Checks that different people can sign every act.
-pub(super) fn check_holders(holders: &[Holder]) -> Result<(), String> {
+/// Checks that different people can sign every act, also if one has lost a passphrase, unless `two_suffice`.
+pub(super) fn check_holders(holders: &[Holder], two_suffice: bool) -> Result<(), String> {
     if let Some(id) = first_duplicate(holders.iter().map(|holder| &holder.id)) {
         return Err(format!(
             "two key holders are called `{id}`; write names that differ"
         ));
     }
-    let lacks_holders =
-        |role: &&Role| holders.iter().filter(|it| it.roles.contains(role)).count() < MIN_SIGNERS;
-    ROLES.iter().find(lacks_holders).map_or(Ok(()), |role| {
-        Err(format!(
-            "two people must have the role {role}; name three, so that one may be ill"
-        ))
-    })
+    for role in ROLES {
+        let count = holders.iter().filter(|it| it.roles.contains(&role)).count();
+        if count < MIN_SIGNERS || count == MIN_SIGNERS && !two_suffice {
+            return Err(format!(
+                "three people must have the role {role}, so that two can act if one is ill or forgets a passphrase; \
+                 --two-holders accepts two people"
+            ));
+        }
+    }
+    Ok(())
 }
 
 pub(super) fn check_machines(hosts: &[String]) -> Result<(), String> {
@@ -194,7 +219,7 @@ mod tests {
 
     fn check(texts: &[&str]) -> Result<(), String> {
         let holders: Result<Vec<Holder>, _> = texts.iter().map(|text| text.parse()).collect();
-        check_holders(&holders?)
+        check_holders(&holders?, true)
     }
 
     #[test]

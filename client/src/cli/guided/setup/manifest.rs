@@ -55,6 +55,7 @@ impl SetupRun<'_> {
             folder.remove(CEREMONY_DIR)?;
             Step::new("election new")
                 .option("--plan", folder.path("election.toml"))
+                .protections_of(&input_files::read_rules(&folder.path("rules.txt"))?)
                 .option("--out", folder.path(CEREMONY_DIR))
                 .run(self.output)?;
             // Key holders proofread the hours in this zone, also on their own computers.

@@ -47,13 +47,14 @@ to do that person's or machine's part. Holders' keys are encrypted with their pa
 
 With your user on the machines, it checks and installs them through `ssh`: firewall, node,
 certificate, backups and alerts. Each later run completes the machines, and says whether all is READY.
-It never restarts a node. In scripts, --yes also signs without a question, accepts the terms of
-Let's Encrypt, deletes a drill on the machines, sends the test alert, and freezes the build on the eve.
+It never restarts a node. --yes answers the questions about the election as Enter does. It also
+signs without a question, accepts the terms of Let's Encrypt, deletes a drill on the machines,
+sends the test alert, and freezes the build on the eve.
 
 Examples:
   tally election setup precincts.xlsx
   tally election setup rehearsal
-  tally election setup rehearsal --embargo --first-results '9:00 PM'
+  tally election setup rehearsal --first-results '9:00 PM'
   tally election setup rehearsal --drill
   tally election setup live
   tally election setup live --hand-in /media/stick/public-cleo-marsh.txt
@@ -200,10 +201,10 @@ impl SetupRun<'_> {
         if !folder.has(print::SHEETS_PDF) {
             folder.mark_undone("sheets")?;
         }
+        let (card_addresses, paper) = (self.answers.addresses(), self.answers.paper);
         let inputs =
-            folder.list("bundle").join(" ") + self.answers.readers.as_deref().unwrap_or_default();
+            folder.list("bundle").join(" ") + card_addresses.readers.as_deref().unwrap_or_default();
         folder.run_if_changed("sheets", &inputs, || {
-            let (card_addresses, paper) = (self.answers.addresses(), self.answers.paper);
             print::sheets(self.output, folder, None, None, &card_addresses, paper)
         })
     }

@@ -3,13 +3,16 @@
 use caucus::ElectionId;
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock, timestamp};
-use dialoguer::Input;
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
-use super::answers::{Answers, Holder, check_holders, check_machines, host_of};
+use super::answers::{
+    Answers, Holder, check_holders, check_machines, free_address, host_of, is_address_of,
+};
 use crate::cli::administrator::node::install::parse_host;
 use crate::cli::authority::parse_origin;
+pub(super) use crate::cli::shared::dialogue::ask_or_parse;
+use crate::cli::shared::dialogue::{Dialogue, bad_answer};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::{WrittenTime, hours_in_words, in_words};
 use crate::cli::shared::zone_flag::parse_zone;
@@ -34,18 +37,18 @@ pub(super) struct AnswerOptions {
     /// The address of the pages on the cards, such as `https://report.example.org`.
     #[arg(long, value_name = "URL")]
     pages: Option<String>,
-    /// A second address for the cards, on other machines, such as `https://report2.example.org`. Without one, a dead
-    /// machine can keep chairs from opening the page.
+    /// A second address for the cards, on other machines, such as `https://report2.example.org` [default: the second
+    /// machine's own name].
     #[arg(long, value_name = "URL")]
     second_pages: Option<String>,
     /// The address for the press and the public, such as `https://results.example.org`. It leads to every node, or to a
-    /// cache.
+    /// cache [default: the third machine's own name].
     #[arg(long, value_name = "URL")]
     readers: Option<String>,
     /// Set up a drill: nothing counts, the chairs' keys are kept, and the next election replaces it on the machines.
     #[arg(long)]
     drill: bool,
-    /// The telephone number for reports. It stands only on cards, sheets and guides, so that strangers cannot jam it.
+    /// The telephone number for reports. It stands only on the cards and the telephone codes, so that strangers cannot jam it.
     #[arg(long, value_name = "NUMBER")]
     report_telephone: Option<String>,
     /// The host names of three or five machines, separated by commas.
@@ -58,6 +61,9 @@ pub(super) struct AnswerOptions {
     /// registrar, publisher, reviewer, operator and observer [default: all but observer].
     #[arg(long = "holder", value_name = "NAME")]
     holders: Vec<Holder>,
+    /// Accept two holders for a role. If one of them forgets the passphrase, nobody can act in that role.
+    #[arg(long)]
+    two_holders: bool,
     /// The paper size [default: letter].
     #[arg(long, value_enum)]
     paper: Option<PaperSize>,
@@ -98,29 +104,50 @@ impl AnswerOptions {
         )
     }
 
-    pub(super) fn answers(&self, output: Output, previous: Option<&Answers>) -> Outcome<Answers> {
+    pub(super) fn answers(
+        &self,
+        dialogue: Dialogue,
+        previous: Option<&Answers>,
+        is_signed: bool,
+    ) -> Outcome<Answers> {
         let preset = |option: &Option<String>, from_previous: fn(&Answers) -> String| {
             option.clone().or_else(|| previous.map(from_previous))
         };
         let question = "Short name of the election, such as straw-poll-2028";
         let election = preset(&self.election, |it| it.election.clone());
         let is_drill = self.drill || previous.is_some_and(|it| it.is_drill);
-        let election = ask_or_parse(election, question, |text| parse_name(text, is_drill))?;
+        let election =
+            dialogue.text(election, question, None, |text| parse_name(text, is_drill))?;
         let question = "Time zone of the caucuses, such as America/Chicago";
         let zone_name = preset(&self.time_zone, |it| it.time_zone.clone());
-        let zone = ask_or_parse(zone_name, question, parse_zone)?;
-        let [opens, closes] = self.hours(&zone, previous)?;
-        let (pages, second_pages) = self.addresses(output, previous)?;
-        let readers = self.readers(previous, [Some(&pages), second_pages.as_ref()])?;
+        let zone = dialogue.text(zone_name, question, None, parse_zone)?;
+        let [opens, closes] = self.hours(dialogue, &zone, previous)?;
+        let question = "Address of the pages on the cards, such as report.example.org";
+        let pages = preset(&self.pages, |it| it.pages.clone());
+        let pages = dialogue.text(pages, question, None, parse_address)?;
         let question = "Host names of the three or five machines, separated by commas";
         let machines = preset(&self.machines, |it| it.machines.join(","));
-        let machines = ask_or_parse(machines, question, parse_hosts)?;
+        let machines = dialogue.text(machines, question, None, parse_hosts)?;
+        let second_pages = match previous {
+            Some(signed) if is_signed && self.second_pages.is_none() => signed.second_pages.clone(),
+            Some(_) | None => self.second_pages(dialogue, previous, &pages, &machines)?,
+        };
+        let readers = preset(&self.readers, |it| it.readers.clone().unwrap_or_default());
+        let cards: Vec<&String> = [&pages].into_iter().chain(&second_pages).collect();
+        let question = format!(
+            "Address for the press and the public, which leads to all machines, such as results.example.org (leave empty for {})",
+            free_address(&machines, &cards).unwrap_or_default()
+        );
+        let readers = dialogue.text(readers, &question, Some(""), |text| {
+            further_address(text, &cards)
+        })?;
         let spare = preset(&self.spare, |it| it.spare.clone().unwrap_or_default());
-        let spare =
-            spare.or_else(|| (!output.can_ask() || self.machines.is_some()).then(String::new));
+        let spare = spare.or_else(|| self.machines.is_some().then(String::new));
         let question =
             "Host name for a spare machine, which need not exist yet (leave empty for none)";
-        let spare = ask_or_parse(spare, question, |text| spare_host(text, &machines))?;
+        let spare = dialogue.text(spare, question, Some(""), |text| {
+            spare_host(text, &machines)
+        })?;
         let paper = self.paper.or_else(|| previous.map(|it| it.paper));
         Ok(Answers {
             origin: log_name(&pages, &election),
@@ -135,68 +162,66 @@ impl AnswerOptions {
             paper: paper.unwrap_or(PaperSize::Letter),
             machines,
             spare,
-            holders: self.holders(previous)?,
-            report_telephone: self.report_telephone(output, previous)?,
+            holders: self.holders(dialogue, previous)?,
+            report_telephone: self.report_telephone(dialogue, previous)?,
         })
     }
 
     /// A script that names the machines is not asked.
     fn report_telephone(
         &self,
-        output: Output,
+        dialogue: Dialogue,
         previous: Option<&Answers>,
     ) -> Outcome<Option<String>> {
-        let is_settled = previous.is_some() || self.machines.is_some() || !output.can_ask();
+        let is_settled = previous.is_some() || self.machines.is_some();
         let preset = (self.report_telephone.clone())
             .or_else(|| previous?.report_telephone.clone())
             .or_else(|| is_settled.then(String::new));
-        let question = "Telephone number for reports, which is printed for chairs and shown on no page (leave empty for none)";
-        ask_or_parse(preset, question, |text| {
+        let question = "Telephone number for reports, which stands only on the chairs' cards (leave empty for none)";
+        dialogue.text(preset, question, Some(""), |text| {
             let number = (!text.is_empty()).then(|| args::parse_telephone(text));
             Ok(number.transpose()?.map(|it| it.to_string()))
         })
     }
 
-    /// A script that gives only the first address is not asked for the second.
-    fn addresses(
+    /// The second address of cards that are not printed yet. If it was a machine's own name, it follows the machines.
+    fn second_pages(
         &self,
-        output: Output,
+        dialogue: Dialogue,
         previous: Option<&Answers>,
-    ) -> Outcome<(String, Option<String>)> {
-        let preset = self.pages.clone().or_else(|| Some(previous?.pages.clone()));
-        let is_given = preset.is_some() || !output.can_ask();
-        let question = "Address of the pages on the cards, such as report.example.org";
-        let first = ask_or_parse(preset, question, parse_address)?;
-        let preset = self.second_pages.clone();
-        let preset = preset
-            .or_else(|| previous?.second_pages.clone())
-            .or_else(|| is_given.then(String::new));
-        let question = "Second address, for when a machine behind the first is dead, such as report2.example.org";
-        let second = ask_or_parse(preset, question, |text| further_address(text, [&first]))?;
-        Ok((first, second))
-    }
-
-    /// A script that gives the cards' address is not asked.
-    fn readers(
-        &self,
-        previous: Option<&Answers>,
-        cards: [Option<&String>; 2],
+        first: &String,
+        machines: &[String],
     ) -> Outcome<Option<String>> {
-        let preset = (self.readers.clone())
-            .or_else(|| previous?.readers.clone())
-            .or_else(|| (previous.is_some() || self.pages.is_some()).then(String::new));
-        let question = "Address for the press and the public, which leads to all machines, such as results.example.org";
-        ask_or_parse(preset, question, |text| {
-            further_address(text, cards.into_iter().flatten())
-        })
+        let default = free_address(machines, &[first]);
+        let earlier = previous.map(|previous| {
+            let is_among =
+                |address: &str, hosts: &[String]| hosts.iter().any(|it| is_address_of(address, it));
+            let is_kept = |it: &String| is_among(it, machines) || !is_among(it, &previous.machines);
+            previous
+                .second_pages
+                .clone()
+                .filter(is_kept)
+                .unwrap_or_default()
+        });
+        let question = "Second address on the cards, for when the machine behind the first is dead";
+        let preset = self.second_pages.clone().or(earlier);
+        let second = dialogue.text(preset, question, default.as_deref(), |text| {
+            further_address(text, &[first])
+        })?;
+        Ok(second.or(default))
     }
 
     /// The beginning and the end, each with its distance from UTC.
-    fn hours(&self, zone: &TimeZone, previous: Option<&Answers>) -> Outcome<[String; 2]> {
+    fn hours(
+        &self,
+        dialogue: Dialogue,
+        zone: &TimeZone,
+        previous: Option<&Answers>,
+    ) -> Outcome<[String; 2]> {
         let now = SystemClock::start().unix();
         let option = self.opens.clone().or_else(|| Some(previous?.opens.clone()));
         let question = "When the caucuses begin, such as 2028-01-31 7:00 PM";
-        let opens = ask_or_parse(option, question, |text| {
+        let opens = dialogue.text(option, question, None, |text| {
             let opens = parse_time(text, zone)?;
             if previous.is_none() && default_end(opens) < now {
                 return Err(format!("{} has passed", in_words(opens, zone)));
@@ -218,17 +243,19 @@ impl AnswerOptions {
         Ok([opens, closes].map(text))
     }
 
-    fn holders(&self, previous: Option<&Answers>) -> Outcome<Vec<Holder>> {
+    fn holders(&self, dialogue: Dialogue, previous: Option<&Answers>) -> Outcome<Vec<Holder>> {
+        let earlier = previous.map(|it| &it.holders);
         let option = Some(&self.holders).filter(|holders| !holders.is_empty());
-        if let Some(holders) = option.or_else(|| previous.map(|it| &it.holders)) {
-            check_holders(holders).map_err(bad_answer)?;
+        if let Some(holders) = option.or(earlier) {
+            let two_suffice = self.two_holders || earlier == Some(holders);
+            check_holders(holders, two_suffice).map_err(bad_answer)?;
             return Ok(holders.clone());
         }
         let question = "Three people who hold the keys, separated by commas (any two can act)";
-        ask_or_parse(None, question, |text| {
+        dialogue.text(None, question, None, |text| {
             let holders = text.split(',').map(str::parse);
             let holders = holders.collect::<Result<Vec<_>, _>>()?;
-            check_holders(&holders).map(|()| holders)
+            check_holders(&holders, self.two_holders).map(|()| holders)
         })
     }
 }
@@ -247,45 +274,16 @@ pub(super) fn summary(answers: &Answers) -> Facts {
         Ok(hours_in_words(opens, closes, &zone))
     });
     let holders: Vec<&str> = answers.holders.iter().map(|it| it.name.as_str()).collect();
-    let second_pages = answers.second_pages.as_deref();
-    let second_pages = second_pages.unwrap_or("none; add it with --second-pages URL");
     Facts::default()
         .with("election", &answers.election)
         .with("hours", hours.ok())
         .with("pages", &answers.pages)
-        .with("second_pages", second_pages)
-        .with(
-            "readers",
-            answers
-                .readers
-                .as_deref()
-                .unwrap_or("none; add it with --readers URL"),
-        )
+        .with("second_pages", &answers.second_pages)
+        .with("readers", answers.addresses().readers)
         .with("report_telephone", &answers.report_telephone)
         .with("machines", &answers.machines)
         .with("spare", &answers.spare)
         .with("key_holders", holders.join(", "))
-}
-
-/// Parses the known text. Without one, asks until the answer can be parsed.
-pub(super) fn ask_or_parse<T>(
-    preset: Option<String>,
-    question: &str,
-    parse: impl Fn(&str) -> Result<T, String>,
-) -> Outcome<T> {
-    let text = match preset {
-        Some(text) => text,
-        None => Input::<String>::new()
-            .with_prompt(question)
-            .allow_empty(true)
-            .validate_with(|input: &String| parse(input.trim()).map(drop))
-            .interact_text()?,
-    };
-    parse(text.trim()).map_err(|why| bad_answer(format!("`{text}`: {why}")))
-}
-
-fn bad_answer(why: String) -> Failure {
-    Failure::usage("an answer cannot be used; nothing was changed").why(why)
 }
 
 fn parse_time(text: &str, zone: &TimeZone) -> Result<UnixSeconds, String> {
@@ -325,15 +323,12 @@ fn parse_address(text: &str) -> Result<String, String> {
     Ok(address.origin().ascii_serialization())
 }
 
-fn further_address<'a>(
-    text: &str,
-    taken: impl IntoIterator<Item = &'a String>,
-) -> Result<Option<String>, String> {
+fn further_address(text: &str, taken: &[&String]) -> Result<Option<String>, String> {
     let address = (!text.is_empty())
         .then(|| parse_address(text))
         .transpose()?;
     let host = address.as_deref().and_then(host_of);
-    if taken.into_iter().any(|it| host_of(it) == host) {
+    if taken.iter().any(|it| host_of(it) == host) {
         return Err("each address needs a name of its own".to_owned());
     }
     Ok(address)

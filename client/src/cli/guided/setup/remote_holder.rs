@@ -7,7 +7,7 @@ use super::holders::{HolderMarker, LocalKey, MARKER_FILE, key_file};
 use super::next_step::{NextStep, SETUP_COMPUTER, Stage};
 use super::{Setup, manifest};
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Outcome, Output};
+use crate::cli::shared::{Outcome, Output, container};
 
 /// Makes her keys, or signs if the folder has a manifest.
 pub(super) fn run_holder_step(options: &Setup, output: Output, dir: &Folder) -> Outcome<NextStep> {
@@ -26,6 +26,7 @@ pub(super) fn run_holder_step(options: &Setup, output: Output, dir: &Folder) -> 
         );
         (Stage::Signatures, file, signatures, state)
     } else {
+        container::expect_lasting(dir.root())?;
         let keys = marker.make_keys(options, output, dir)?;
         let lines = keys.iter().map(|(role, key)| format!("key {role} {key}\n"));
         let lines: Vec<String> = lines.collect();

@@ -5,12 +5,11 @@ use caucus::{Roster, Rules};
 use super::answers::{ANSWERS_FILE, Answers};
 use super::questions::{opening_time, summary};
 use super::{Setup, manifest};
-use crate::cli::authority::embargo::{self, EmbargoOffer, OpeningTime};
-use crate::cli::authority::import::Defaults;
-use crate::cli::authority::safeguards;
+use crate::cli::authority::embargo::{self, OpeningTime};
+use crate::cli::authority::safeguards::at_newest_level;
 use crate::cli::guided::changes;
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Advise, Failure, Outcome, Output, files, input_files, warn};
+use crate::cli::shared::{Advise, Failure, Outcome, Output, container, files, input_files, warn};
 
 /// The hash of the list that was read last. The same list is not read again, so its questions are not repeated.
 const LIST_HASH_FILE: &str = ".list";
@@ -29,30 +28,34 @@ impl Setup {
                 .advise("give a new folder with --out DIR")?;
             folder.expect_private()?;
         }
+        let is_signed = manifest::is_signed(folder);
+        if !is_signed {
+            container::expect_lasting(folder.root())?;
+        }
         let imported = self.read_source(output, folder)?;
         if previous.is_none() {
             self.answers.expect_complete(output)?;
         }
-        let answers = self.answers.answers(output, previous.as_ref())?;
+        let answers =
+            self.answers
+                .answers(self.import.dialogue(output), previous.as_ref(), is_signed)?;
         self.hosting.check(&answers)?;
         // The time of the release is read in the election's zone, so it follows the answers.
         let (opens, zone) = opening_time(&answers)?;
         let opening = OpeningTime::new(Some(opens), zone);
-        let imported = imported.map(|source| self.with_embargo(source, &opening, folder, output));
+        let last_run = input_files::read_rules(&folder.path("rules.txt")).ok();
+        let protect = |rules| self.import.protect(rules, last_run.as_ref(), &opening);
+        let imported = imported.map(|(roster, rules)| protect(rules).map(|rules| (roster, rules)));
         let imported = imported.transpose()?;
-        if manifest::is_signed(folder) {
+        if is_signed {
             let signed_files = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
-            // The source still has the time that `ask_embargo_end` replaced.
-            let imported = imported.map(|(roster, rules)| match signed_files.1.planned_release() {
-                Some(time) if embargo::check_ends_after_opening(&rules, opens).is_err() => {
-                    (roster, rules.with_first_results(time.clone()))
-                }
-                Some(_) | None => (roster, rules),
-            });
+            let is_same = |(roster, rules): (Roster, Rules)| {
+                roster == signed_files.0 && rules == at_newest_level(&signed_files.1)
+            };
             if !previous
                 .as_ref()
                 .is_some_and(|it| it.has_same_manifest(&answers))
-                || imported.is_some_and(|imported| imported != signed_files)
+                || !imported.is_none_or(is_same)
             {
                 return Err(already_signed_failure(folder));
             }
@@ -78,76 +81,26 @@ impl Setup {
             output.say(&summary(&answers).lines().join("\n"));
         }
         // The answers are saved by now, so they need not be given again.
-        self.ask_embargo_end(output, folder, &answers)?;
+        let rules = raise_level(folder)?;
+        embargo::check_ends_after_opening(&rules, opens)?;
+        opening.say_planned_release(output, &rules);
         Ok(answers)
     }
 
-    /// Offers an embargo on the first run. Later runs keep it and the safeguards, unless an option says otherwise.
-    fn with_embargo(
-        &self,
-        (roster, rules, offer): (Roster, Rules, EmbargoOffer),
-        opening: &OpeningTime,
-        folder: &Folder,
-        output: Output,
-    ) -> Outcome<(Roster, Rules)> {
-        let (rules, offer) = match input_files::read_rules(&folder.path("rules.txt")) {
-            Ok(old_rules) => {
-                let time = old_rules.planned_release().filter(|_| !rules.has_embargo());
-                let with_earlier_time = time
-                    .cloned()
-                    .map(|time| rules.clone().with_first_results(time).with_embargo());
-                let rules = with_earlier_time.unwrap_or(rules);
-                let rules = safeguards::set_enabled(rules, old_rules.has_safeguards());
-                (rules, EmbargoOffer::None)
-            }
-            Err(_) => (rules, offer.max(EmbargoOffer::Optional)),
-        };
-        let rules = self
-            .import
-            .apply_embargo_and_safeguards(rules, offer, opening, output)?;
-        Ok((roster, rules))
-    }
-
-    /// Asks for another time if the embargo would end before the election opens, as a rehearsal's does.
-    fn ask_embargo_end(&self, output: Output, folder: &Folder, answers: &Answers) -> Outcome<()> {
-        let (opens, zone) = opening_time(answers)?;
-        let opening = OpeningTime::new(Some(opens), zone);
-        let mut rules = input_files::read_rules(&folder.path("rules.txt"))?;
-        while let Err(failure) = embargo::check_ends_after_opening(&rules, opens) {
-            if self.import.yes || !output.can_ask() {
-                return Err(failure);
-            }
-            opening.say_embargo(output, &rules);
-            output.say("the embargo needs a planned end after the opening");
-            rules = rules.with_first_results(opening.ask_release()?);
-            folder.write("rules.txt", rules.to_string())?;
-        }
-        opening.say_embargo(output, &rules);
-        safeguards::warn_if_absent(&rules, warn);
-        Ok(())
-    }
-
     /// The roster and rules that the command line names; nothing if they are those in the folder.
-    fn read_source(
-        &self,
-        output: Output,
-        folder: &Folder,
-    ) -> Outcome<Option<(Roster, Rules, EmbargoOffer)>> {
+    fn read_source(&self, output: Output, folder: &Folder) -> Outcome<Option<(Roster, Rules)>> {
         if !self.source.is_dir() {
             let hash = files::hash(&self.source)?;
             if self.import.is_empty() && folder.read(LIST_HASH_FILE) == Ok(hash) {
                 return Ok(None);
             }
-            let imported = self
-                .import
-                .read(&self.source, Defaults::Recommended, output)?;
+            let imported = self.import.read(&self.source, output)?;
             if let Ok(old_rules) = input_files::read_rules(&folder.path("rules.txt")) {
                 self.import
                     .check_keeps_delegates(&old_rules, &imported.rules)?;
             }
             imported.say_sheets(output);
-            let offer = EmbargoOffer::for_night(imported.night);
-            return Ok(Some((imported.roster, imported.rules, offer)));
+            return Ok(Some((imported.roster, imported.rules)));
         }
         if self.import.changes_precincts() {
             if manifest::is_signed(folder) {
@@ -164,7 +117,9 @@ impl Setup {
             return Ok(None);
         }
         let loaded = if source.has("bundle") && !source.has(ANSWERS_FILE) {
-            changes::roster_and_rules(output, &source)
+            // A rehearsal's time for the first results is not that of the night.
+            let loaded = changes::roster_and_rules(output, &source);
+            loaded.map(|(roster, rules)| (roster, rules.with_first_results(None)))
         } else {
             roster_and_rules(&source)
         };
@@ -173,7 +128,7 @@ impl Setup {
         if self.import.changes_sheet_or_precincts() {
             rules = self.import.change_sheet(&rules, &roster, output)?;
         }
-        Ok(Some((roster, rules, EmbargoOffer::None)))
+        Ok(Some((roster, rules)))
     }
 
     /// A source that says the same as last time does not undo corrections that were made in the folder since.
@@ -202,6 +157,16 @@ impl Setup {
             folder.write(LIST_HASH_FILE, files::hash(&self.source)?)
         }
     }
+}
+
+/// Raises rules that an earlier release or a person has written into the folder to the newest level.
+fn raise_level(folder: &Folder) -> Outcome<Rules> {
+    let written = input_files::read_rules(&folder.path("rules.txt"))?;
+    let rules = at_newest_level(&written);
+    if rules != written {
+        folder.write("rules.txt", rules.to_string())?;
+    }
+    Ok(rules)
 }
 
 /// A list that is read again brings none of the earlier answers, such as the title.

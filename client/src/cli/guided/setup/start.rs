@@ -218,7 +218,12 @@ impl SetupRun<'_> {
             format!(
                 include_str!("before_the_drill.txt"),
                 print = self.folder.quoted("print"),
-                folder = shell::path(self.folder.root())
+                folder = shell::path(self.folder.root()),
+                read_key = if self.folder.has(READ_KEY) {
+                    format!("  export TALLY_READ_KEY=$PWD/{READ_KEY}\n")
+                } else {
+                    String::new()
+                },
             )
         } else {
             text

@@ -75,7 +75,7 @@ pub(super) fn unit_card(
     let mut card = key_card(election, title, (PRECINCT, &label), key, advice);
     card.small_print = format!("precinct id: {} · {}", unit.id, card.small_print);
     let mut contacts = Vec::new();
-    if let Some(addresses) = addresses {
+    if let Some(addresses) = addresses.map(|it| it.for_slot(slot)) {
         let fingerprint = Fingerprint::of(*election.genesis());
         let link = |base_url: &str| chair::page_of(base_url, key, fingerprint);
         card.qr_text = Some(link(&addresses.first));

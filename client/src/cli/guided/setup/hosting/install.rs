@@ -263,7 +263,8 @@ fn certificate_names<'s>(server: &'s Server, inspection: &'s Inspection) -> Vec<
         return Vec::new();
     }
     let card_names = inspection.card_names.iter();
-    let own_names = card_names.filter(|it| it.same_machine(&server.name));
+    let own_names =
+        card_names.filter(|it| it.same_machine(&server.name) && it.text != server.name.text);
     let names = own_names.chain([&server.name]);
     names.map(|it| it.text.as_str()).collect()
 }

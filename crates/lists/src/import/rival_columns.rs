@@ -1,0 +1,85 @@
+//! Finds the guesses of columns that a person must make, because a wrong one would change an outcome.
+
+use spreadsheet::Table;
+
+use super::column_kind::ColumnKind;
+use super::columns::Columns;
+use super::districts::is_congressional_heading;
+use super::night::Night;
+use super::profile::ColumnProfile;
+
+/// A number that the list does not clearly have in one column.
+#[derive(Debug)]
+pub struct Doubt {
+    /// What the column must contain.
+    pub kind: ColumnKind,
+    /// The columns to choose from.
+    pub columns: Vec<RivalColumn>,
+}
+
+/// One answer to a [`Doubt`].
+#[derive(Debug)]
+pub struct RivalColumn {
+    /// `None` for the answer that no column has the number.
+    pub index: Option<usize>,
+    /// Its name for `--column`.
+    pub label: Option<String>,
+    /// What helps a person to recognise it.
+    pub contents: String,
+}
+
+impl Columns {
+    /// The doubt about the guessed column of this kind, if there is one.
+    pub(crate) fn doubt(&self, table: &Table, night: Night, kind: ColumnKind) -> Option<Doubt> {
+        let profiles = ColumnProfile::all(table);
+        let guessed = profiles.get(self.place(kind)?)?;
+        let mut numbers: Vec<_> = profiles.iter().collect();
+        numbers.retain(|it| !self.uses(it.index) && it.sum().is_some());
+        let is_rival = |it: &&ColumnProfile<'_>| {
+            it.match_rank(kind).is_some() || kind == ColumnKind::Voters && it.may_count_voters()
+        };
+        let rivals: Vec<_> = numbers.iter().copied().filter(is_rival).collect();
+        let may_be_votes = guessed.header_has_only("total") && numbers.len() > 1;
+        if rivals.is_empty() && !may_be_votes {
+            return None;
+        }
+        let columns = [guessed].into_iter().chain(rivals).map(|it| RivalColumn {
+            index: Some(it.index),
+            label: Some(Self::label(table, it.index)),
+            contents: self.contents(table, night, kind, it.index),
+        });
+        let none = (kind == ColumnKind::Voters).then(|| RivalColumn {
+            index: None,
+            label: None,
+            contents: "no column: no lead is decided while a precinct is missing".to_owned(),
+        });
+        let columns = columns.chain(none).collect();
+        Some(Doubt { kind, columns })
+    }
+
+    /// The sum of a precinct's number, without the rows of totals. A county's number stands in several rows.
+    fn contents(&self, table: &Table, night: Night, kind: ColumnKind, index: usize) -> String {
+        let mut columns = self.clone();
+        columns.set(kind, vec![index]);
+        let reading = super::read_precincts(table, &columns, night, None, |_| None).ok();
+        let is_of_precinct = matches!(kind, ColumnKind::Voters | ColumnKind::Delegates);
+        if let Some(reading) = reading.filter(|_| is_of_precinct) {
+            let sizes = reading.list.precincts.iter().filter_map(|it| it.size);
+            return format!("{} in all", sizes.fold(0, u64::saturating_add));
+        }
+        let first = table.rows().next().map_or("", |row| row.cell(index));
+        format!("`{first}` in the first row")
+    }
+
+    /// The names of all columns that could have the congressional districts, if there are several.
+    pub(crate) fn district_rivals(table: &Table) -> Vec<String> {
+        let columns = table.header().iter().zip(ColumnProfile::all(table));
+        let rivals = columns.filter(|(name, it)| {
+            let has_heading =
+                is_congressional_heading(name) || it.match_rank(ColumnKind::District).is_some();
+            has_heading && it.has_district_numbers()
+        });
+        let labels: Vec<String> = rivals.map(|(_, it)| Self::label(table, it.index)).collect();
+        if labels.len() > 1 { labels } else { Vec::new() }
+    }
+}
