@@ -479,7 +479,8 @@ fn import_shows_the_delegate_plan_and_applies_most_votes() {
 #[test]
 fn import_proposes_what_a_line_means_and_the_organiser_decides() {
     let folder = Folder::new();
-    let ballot = format!("{VOTE} --candidate 'All others' --candidate 'None of the above'");
+    let ballot =
+        format!("{VOTE} {BARE_SHEET} --candidate 'All others' --candidate 'None of the above'");
     let said = folder.import(TWO_DISTRICTS, "proposed", &ballot).unwrap();
     assert!(
         said.contains("give --line 'All others=candidate'"),

@@ -66,7 +66,10 @@ fn import_reads_or_refuses_each_table_of_contests() {
 fn import_gives_contests_the_form_of_each_count() {
     let cases = [
         ("--votes-only", "column votes Votes\nresult votes\ncontest"),
-        ("--no-blank-ballots", "result votes\nmust votes <= ballots\n"),
+        (
+            "--no-blank-ballots",
+            "result votes\nmust votes <= ballots\n",
+        ),
         ("", "cast\neach rejected Blank"),
         (
             "--night early-vote --blank-ballots",
@@ -76,7 +79,9 @@ fn import_gives_contests_the_form_of_each_count() {
     ];
     for (options, lines) in cases {
         let stage = stage();
-        stage.tally(&format!("election import list.csv --contests contests.csv --yes {options}"));
+        stage.tally(&format!(
+            "election import list.csv --contests contests.csv --yes {options}"
+        ));
         let rules = stage.text("caucus/rules.txt");
         assert!(rules.contains(lines), "{options}: {rules}");
         assert_eq!(rules.contains("room "), options != "--votes-only");

@@ -245,7 +245,7 @@ impl ImportOptions {
         let (reading, roster, (mut contest_list, sheets)) = self.precincts.read(
             file,
             (night, contests),
-            self.may_need_districts(contests),
+            self.needs_districts(contests),
             self.yes,
             output,
         )?;
@@ -304,18 +304,16 @@ impl ImportOptions {
         Ok(roster)
     }
 
-    /// Whether delegates go by district, or a person may still say so.
-    fn may_need_districts(&self, contests: Option<&ContestFile<'_>>) -> bool {
+    /// Whether the options or the table of contests say that delegates go by district.
+    fn needs_districts(&self, contests: Option<&ContestFile<'_>>) -> bool {
         let in_table = contests
             .iter()
             .flat_map(|it| &it.contests)
             .map(|it| it.delegates.clone());
-        let mut parts = in_table
+        in_table
             .chain([self.delegates.flag_values()])
             .filter_map(|it| it.parts)
-            .peekable();
-        let may_be_asked = contests.is_none() && parts.peek().is_none();
-        may_be_asked || parts.any(|it| it.to_lowercase().contains("district"))
+            .any(|it| it.to_lowercase().contains("district"))
     }
 
     fn night(&self, dialogue: Dialogue) -> Outcome<Night> {

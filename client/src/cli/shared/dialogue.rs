@@ -131,7 +131,10 @@ pub(crate) fn ask_or_parse<T>(
             .interact_text()
             .or_fail(Exit::Interrupted, NO_ANSWER)?,
     };
-    parse(text.trim()).map_err(|why| bad_answer(format!("`{text}`: {why}")))
+    parse(text.trim()).map_err(|why| match text.as_str() {
+        "" => bad_answer(why),
+        text => bad_answer(format!("`{text}`: {why}")),
+    })
 }
 
 pub(crate) fn bad_answer(why: String) -> Failure {

@@ -36,7 +36,12 @@ impl Columns {
         let mut numbers: Vec<_> = profiles.iter().collect();
         numbers.retain(|it| !self.uses(it.index) && it.sum().is_some());
         let is_rival = |it: &&ColumnProfile<'_>| {
-            it.match_rank(kind).is_some() || kind == ColumnKind::Voters && it.may_count_voters()
+            let has_heading = |kind| it.match_rank(kind).is_some();
+            let is_of_county = [ColumnKind::StateDelegates, ColumnKind::Convention]
+                .into_iter()
+                .any(has_heading);
+            has_heading(kind) && !(kind == ColumnKind::Delegates && is_of_county)
+                || kind == ColumnKind::Voters && it.may_count_voters()
         };
         let rivals: Vec<_> = numbers.iter().copied().filter(is_rival).collect();
         let may_be_votes = guessed.header_has_only("total") && numbers.len() > 1;

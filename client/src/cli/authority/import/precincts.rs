@@ -37,7 +37,7 @@ impl PrecinctOptions {
         &self,
         file: &Path,
         (night, contests): (Night, Option<&ContestFile<'_>>),
-        may_need_districts: bool,
+        needs_districts: bool,
         skip_questions: bool,
         output: Output,
     ) -> Outcome<(Reading, Roster, ContestsAndSheets)> {
@@ -61,7 +61,7 @@ impl PrecinctOptions {
             let dialogue = Dialogue::new(output, skip_questions);
             list.settle(kind, dialogue.choose(&question, choices.collect())?);
         }
-        if let Some(column) = list.find_districts(may_need_districts && !night.awards()) {
+        if let Some(column) = list.find_districts(needs_districts && !night.awards()) {
             let option = shell::word(&column);
             output.say(&format!("the congressional districts in `{column}` are not used; if delegates go by district, give --column district={option}"));
         }

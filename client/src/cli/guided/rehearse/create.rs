@@ -81,20 +81,21 @@ impl Rehearse {
         let first_version = rehearsal.election.first();
         let list_hash = self.list_file().map(files::hash).transpose()?;
         let is_same_list = list_hash.is_none() || list_hash == rehearsal.settings.list_hash;
-        let is_same = (is_same_list && self.import.is_empty()) || {
-            let imported = self.import_precinct_list(
-                output,
-                first_version.manifest().opens,
-                Some(first_version.rules()),
-            )?;
+        let old_rules = input_files::read_rules(&rehearsal.folder.path("rules.txt"))?;
+        let old_opens = first_version.manifest().opens;
+        let is_same = if is_same_list && !self.import.changes_sheet_or_precincts() {
+            let opening = OpeningTime::new(Some(old_opens), TimeZone::system());
+            let rules = self
+                .import
+                .protect(old_rules.clone(), Some(&old_rules), &opening)?;
+            rules == at_newest_level(&old_rules)
+        } else {
+            let imported = self.import_precinct_list(output, old_opens, Some(&old_rules))?;
             imported.roster.to_string() == rehearsal.folder.read("roster.txt")?
-                && imported.rules
-                    == at_newest_level(&input_files::read_rules(
-                        &rehearsal.folder.path("rules.txt"),
-                    )?)
+                && imported.rules == at_newest_level(&old_rules)
         };
         let opens = self.opening_option()?;
-        if is_same && opens.is_none_or(|opens| opens == first_version.manifest().opens) {
+        if is_same && opens.is_none_or(|opens| opens == old_opens) {
             return Ok(());
         }
         let folder = shell::path(rehearsal.folder.root());

@@ -81,10 +81,22 @@ impl Setup {
             output.say(&summary(&answers).lines().join("\n"));
         }
         // The answers are saved by now, so they need not be given again.
-        let rules = raise_level(folder)?;
+        let rules = self.protect_written_rules(folder, &opening)?;
         embargo::check_ends_after_opening(&rules, opens)?;
         opening.say_planned_release(output, &rules);
         Ok(answers)
+    }
+
+    /// An earlier release or a person may have written the folder's rules. They too get the options and the newest level.
+    fn protect_written_rules(&self, folder: &Folder, opening: &OpeningTime) -> Outcome<Rules> {
+        let written = input_files::read_rules(&folder.path("rules.txt"))?;
+        let rules = self
+            .import
+            .protect(written.clone(), Some(&written), opening)?;
+        if rules != written {
+            folder.write("rules.txt", rules.to_string())?;
+        }
+        Ok(rules)
     }
 
     /// The roster and rules that the command line names; nothing if they are those in the folder.
@@ -157,16 +169,6 @@ impl Setup {
             folder.write(LIST_HASH_FILE, files::hash(&self.source)?)
         }
     }
-}
-
-/// Raises rules that an earlier release or a person has written into the folder to the newest level.
-fn raise_level(folder: &Folder) -> Outcome<Rules> {
-    let written = input_files::read_rules(&folder.path("rules.txt"))?;
-    let rules = at_newest_level(&written);
-    if rules != written {
-        folder.write("rules.txt", rules.to_string())?;
-    }
-    Ok(rules)
 }
 
 /// A list that is read again brings none of the earlier answers, such as the title.
