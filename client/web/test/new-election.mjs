@@ -36,13 +36,11 @@ export class NewElection {
   /** The first node's address for clients, if it is not to be a free one. */
   firstAddress = null;
 
-  /** `given` has further options of `tally election new`. It gets only the protections that they or the rules name. */
-  async start(rules, roster, given = "") {
-    const waived = ["embargo", "safeguards"].filter((it) => !`${rules} ${given}`.includes(it));
-    const options = [given, ...waived.map((it) => `--no-${it}`)].join(" ");
+  /** `options` are further options of `tally election new`. */
+  async start(rules, roster, options = "") {
     writeFileSync(this.path("rules.txt"), rules);
     writeFileSync(this.path("roster.txt"), roster);
-    await this.startNodes(`election new --development night --rules rules.txt --roster roster.txt ${options}`, "night");
+    await this.startNodes(`election new --development night --rules rules.txt --exact-rules --roster roster.txt ${options}`, "night");
     this.tally("cluster init --key night/keys/admin/admin-1.key");
   }
 

@@ -130,6 +130,9 @@ pub(crate) struct NewElection {
     /// A rule file [default: the Iowa rules of 2020 with twelve groups].
     #[arg(long, value_name = "FILE")]
     rules: Option<PathBuf>,
+    /// Add no line to the rule file, to rehearse an election of an earlier release.
+    #[arg(long, requires = "rules", conflicts_with_all = ["live", "plan", "embargo", "no_embargo", "safeguards", "no_safeguards"])]
+    exact_rules: bool,
     /// The telephone number of headquarters for chairs, instead of the one in the rule file.
     #[arg(long, value_name = "NUMBER", value_parser = args::parse_telephone)]
     telephone: Option<Telephone>,
@@ -274,7 +277,11 @@ impl NewElection {
             None => rules,
         };
         let opening = embargo::OpeningTime::new(Some(opens), self.zone_flag.local_zone());
-        let rules = self.protections.apply(rules);
+        let rules = if self.exact_rules {
+            rules
+        } else {
+            self.protections.apply(rules)
+        };
         let rules = self.first_results.apply(rules, &opening)?;
         let roster = match (&self.releases, &self.roster) {
             (Some(folder), _) => {

@@ -13,7 +13,7 @@ cd "$work"
 # Starts the election of rules.txt and roster.txt.
 start() {
     night=$1
-    tally election new --development "$night" --rules rules.txt --roster roster.txt --no-embargo --base-port "$port"
+    tally election new --development "$night" --rules rules.txt --exact-rules --roster roster.txt --base-port "$port"
     port=$((port + 30))
     for node in n1 n2 n3; do
         tally-node --config "$night/nodes/$node/node.toml" &>/dev/null &
