@@ -11,7 +11,7 @@ use axum::response::{IntoResponseParts, ResponseParts};
 
 use crate::Core;
 use crate::figures::snapshot::confirmed_ms_ago;
-use crate::front::problem::Problem;
+use crate::front::freshness::is_current;
 use crate::front::response::SHARED_CACHE;
 
 /// The time since a leader last confirmed this node's state, in milliseconds.
@@ -20,13 +20,11 @@ pub(crate) const CONFIRMED_AGO: HeaderName = HeaderName::from_static("tally-lead
 /// When that was, in Unix seconds. A cache keeps this header, so a page can tell how old its figures are.
 const AS_OF: HeaderName = HeaderName::from_static("tally-as-of");
 
-/// After this time without a leader, a node may have missed a hold. It is longer than an election of a leader.
-const MAX_LEADER_AGE_MS: u64 = 4_000;
+/// For files and for the answers to programs, which nobody warns of their age. A cache serves them for a second, and
+/// for two more while it fetches the next.
+const CURRENT_ONLY: &str = "public, max-age=1, stale-while-revalidate=2";
 
 /// The headers of a response with published results.
-///
-/// A node that is cut off refuses caches. They then ask another node or keep their copy, and never go back to older
-/// results. Readers who call it directly still get its figures, with their age.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ResultsCacheHeaders {
     age_ms: u64,
@@ -43,6 +41,11 @@ impl ResultsCacheHeaders {
         }
     }
 
+    /// For a document of the results page. The page says how old it is, so a cache may serve it while no node answers.
+    pub(crate) fn for_page(self) -> Self {
+        self.with_cache_control(self.cache_control.and(Some(SHARED_CACHE)))
+    }
+
     /// Keeps the response out of caches unless it has only published figures.
     pub(crate) const fn only_if(self, is_published: bool) -> Self {
         if is_published {
@@ -57,20 +60,15 @@ impl<S: Sync> FromRequestParts<S> for ResultsCacheHeaders
 where
     Arc<Core>: FromRef<S>,
 {
-    type Rejection = Problem;
+    type Rejection = Infallible;
 
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
+    async fn from_request_parts(_: &mut Parts, state: &S) -> Result<Self, Infallible> {
         let core = Arc::<Core>::from_ref(state);
         let age_ms = confirmed_ms_ago(&core);
-        let cache_headers = ["via", "cdn-loop"].map(|name| parts.headers.contains_key(name));
-        if age_ms > MAX_LEADER_AGE_MS && cache_headers.contains(&true) {
-            let message = "this node has no leader, and its results may be old; use another node";
-            return Err(Problem::unavailable(message));
-        }
         Ok(Self {
             age_ms,
             as_of_seconds: core.clock.millis().get().saturating_sub(age_ms) / 1000,
-            cache_control: Some(SHARED_CACHE),
+            cache_control: is_current(&core).then_some(CURRENT_ONLY),
         })
     }
 }

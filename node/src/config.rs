@@ -59,6 +59,10 @@ pub struct Config {
     /// Whether to start on a log that a power failure has torn. This is not a setting: an option sets it for one start.
     #[serde(skip)]
     pub accept_torn_log: bool,
+    /// The file `nodes.txt` beside the configuration: addresses such as `https://n2.example`, to which a node without
+    /// a log sends its visitors. It is no setting, because it changes while the node runs.
+    #[serde(skip)]
+    pub nodes_file: PathBuf,
 }
 
 /// Files of secret keys. Each has one line, `PRIVATE+KEY+<name>+<key id>+<base64>`, or is encrypted as `tally node
@@ -403,6 +407,7 @@ impl Config {
     }
 
     fn resolve_paths(&mut self, folder: &Path) {
+        self.nodes_file = folder.join("nodes.txt");
         let paths = [
             &mut self.data_dir,
             &mut self.keys.log,

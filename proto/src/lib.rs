@@ -24,6 +24,9 @@ pub use generated::{log, raft, v1};
 /// The header or metadata by which a node that lacks a leaf says that the current log of a majority lacks it too.
 pub const ABSENCE_CONFIRMED_HEADER: &str = "tally-confirmed";
 
+/// The header or metadata with which a caller accepts the state of a node that may be behind. Its value is `true`.
+pub const LOCAL_HEADER: &str = "tally-local";
+
 /// The message of the status for an unknown precinct. Released clients compare it.
 pub const NO_SUCH_UNIT: &str = "the roster has no such unit";
 

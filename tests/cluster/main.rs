@@ -2,6 +2,8 @@
 //! its end checks the log as an outside auditor could.
 
 #[cfg(test)]
+mod behind;
+#[cfg(test)]
 mod callers;
 #[cfg(test)]
 mod ceremony;

@@ -125,14 +125,14 @@ async function answerErrors(night, status, failing) {
 
 /**
  * `cause` brings the fault about, and `prepare` runs before the phones are first used. `firstVisit` is what a new phone
- * gets at the first address, if that is not the working page: `nothing`, the `notice` of a node without a log, or a
+ * gets at the first address, if that is not the working page: `nothing`, the `redirect` of a node without a log, or a
  * page of an `other election`.
  */
 export const FAULTS = {
   "is dead": { cause: (night) => night.killFirst(), firstVisit: "nothing" },
   "is frozen": { cause: (night) => night.nodes[0].child.kill("SIGSTOP"), firstVisit: "nothing" },
-  "has an empty disk": { cause: empty, firstVisit: "notice" },
-  "has not joined yet": { cause: notJoined, firstVisit: "notice" },
+  "has an empty disk": { cause: empty, firstVisit: "redirect" },
+  "has not joined yet": { cause: notJoined, firstVisit: "redirect" },
   "is restored from a snapshot": { prepare: saveDisk, cause: restore },
   "belongs to another election": {
     cause: (night) => replaceByElection(night, "--election other"),

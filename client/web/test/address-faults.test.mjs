@@ -6,7 +6,7 @@ import { appendFileSync } from "node:fs";
 import { connect, constants } from "node:http2";
 import { after, before, test as nodeTest } from "node:test";
 import { CardElection, FAULTS, remount } from "./address-faults.mjs";
-import { closePages, DESK, hold, launch, open, picture, textOfPages, WORKER } from "./browser.mjs";
+import { closePages, DESK, hold, launch, open, textOfPages, WORKER } from "./browser.mjs";
 import { button, say as desk, enter, gridIsReady, next, sign } from "./desks.mjs";
 import { Person } from "./person.mjs";
 import { en } from "./sheet.mjs";
@@ -87,11 +87,7 @@ async function secondsToReceipt(page, begin = () => button(page, en.report.send)
 
 /** Opens a card for the first time. If the first address gives no working page, it opens the second one. */
 async function visitFirst(page, firstVisit, addressOf) {
-  if (firstVisit === "notice") {
-    assert.equal((await visit(page, addressOf(0))).status(), 503);
-    await page.getByText(/scan its second square code/).waitFor();
-  }
-  await visit(page, addressOf(firstVisit === undefined ? 0 : 1));
+  await visit(page, addressOf([undefined, "redirect"].includes(firstVisit) ? 0 : 1));
 }
 
 /** Brings a phone into its state. Returns what its chair does after the fault, which resolves to her wait. */
@@ -247,11 +243,12 @@ test("a phone that has stored an empty node's page names the other ways, and rec
   });
 });
 
-test("a first visit that meets an empty node or another election names the second code, and the status the cause", {}, async (night) => {
+test("a first visit that meets an empty node goes on, another election names the second code, and the status the cause", {}, async (night) => {
   const phone = await newDevice();
   await FAULTS["has an empty disk"].cause(night);
   await visit(phone, cardOf(night, "P-1"));
-  await picture(phone, "no-log");
+  await yes(phone).waitFor();
+  assert.notEqual(new URL(phone.url()).port, new URL(night.cardAddresses[0]).port);
   assert.match(night.tally("status", 5), /n1 is uninitialized, although it is a member: put its own data directory/);
   await FAULTS["belongs to another election"].cause(night);
   await visit(phone, cardOf(night, "P-1"));

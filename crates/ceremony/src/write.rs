@@ -163,6 +163,12 @@ fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathB
     let ca = Authority::new(&made.plan.election, now)?;
     write_file(&folder.join("ca.crt"), &ca.pair().certificate)?;
     write_secret_file(&folder.join("ca.key"), &ca.pair().key)?;
+    let addresses = made
+        .plan
+        .nodes
+        .iter()
+        .map(|it| format!("https://{}", it.api));
+    let addresses = Vec::from_iter(addresses).join("\n");
     let pairs = made.plan.nodes.iter().zip(&made.nodes);
     pairs
         .map(|(plan, keys)| {
@@ -173,7 +179,8 @@ fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathB
                 authority: &ca,
                 witnesses: &made.plan.witnesses,
             };
-            write_node(&folder, &shared_config, plan, keys, now)
+            let config = write_node(&folder, &shared_config, plan, keys, now)?;
+            write_file(&folder.join("nodes.txt"), &addresses).map(|()| config)
         })
         .collect()
 }

@@ -10,6 +10,7 @@ use admin::members::phones::{CertificateReader, machines_behind};
 use client_core::cause;
 use client_core::clock::{Clock as _, SystemClock};
 use futures::future::join_all;
+use reqwest::header::{HeaderName, HeaderValue};
 use reqwest::{Certificate, Client, ClientBuilder, Response};
 use runbooks::limits;
 use tokio::time::timeout;
@@ -192,7 +193,13 @@ impl Browser {
     /// The settings for one machine behind a site.
     pub(crate) fn builder(&self, site: &Site, machine: SocketAddr) -> ClientBuilder {
         let host = site.0.host_str().unwrap_or_default();
+        // A node that is empty or behind redirects only a visitor, so it cannot pass for the node that it names.
+        let mode = (
+            HeaderName::from_static("sec-fetch-mode"),
+            HeaderValue::from_static("no-cors"),
+        );
         let builder = Client::builder().no_proxy().resolve(host, machine);
+        let builder = builder.default_headers([mode].into_iter().collect());
         match site.0.scheme() {
             "http" => builder.tls_certs_only([]),
             _ => builder.tls_certs_merge(self.ca_certificates.clone()),

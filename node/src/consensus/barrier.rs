@@ -17,10 +17,9 @@ const TIMEOUT: Duration = Duration::from_secs(1);
 /// same reason as in `Core::read_with`.
 pub(crate) fn wait(core: &Arc<Core>) -> BoxFuture<'_, Result<(), replica::Error>> {
     Box::pin(async {
+        let asked_at = core.uptime();
         match timeout(TIMEOUT, catch_up(core)).await {
-            Ok(result) => {
-                result.inspect(|()| core.observations().record_confirmation(core.uptime()))
-            }
+            Ok(result) => result.inspect(|()| core.observations().record_confirmation(asked_at)),
             Err(_elapsed) => Err(replica::Error::Unavailable {
                 what: "no leader confirmed the state within a second",
             }),

@@ -108,12 +108,14 @@ pub(crate) fn confirmed_ms_ago(core: &Core) -> u64 {
     if core.is_leader() && core.has_leader() {
         return 0;
     }
-    u64::try_from(
-        core.observations()
-            .unconfirmed_for(core.uptime())
-            .as_millis(),
-    )
-    .unwrap_or(u64::MAX)
+    let age = core.observations().confirmation_age(core.uptime());
+    if let Some(age) = age {
+        return u64::try_from(age.as_millis()).unwrap_or(u64::MAX);
+    }
+    // A node that has just started may have been off for hours. Its state was current when its last entry was made.
+    let logged = core.read_on_this_thread(|_, tables| View::new(tables).last_time());
+    let now = core.clock.millis().get();
+    now.saturating_sub(logged.map_or(0, |time| time.get()))
 }
 
 /// The figures of a night as a message. With a summary it has the areas too.

@@ -15,6 +15,7 @@ use super::acceptor::Acceptor;
 use super::connections::{ConnectionLimits, Connections};
 use super::middleware::{PortKind, admit_call};
 use super::policy::RoutePolicies;
+use super::redirect::Redirector;
 use crate::Core;
 use crate::config::{Config, Proxies};
 use crate::identity::tls::TlsIdentity;
@@ -112,6 +113,7 @@ impl Port {
         let kind = PortKind::Api(
             Arc::clone(core),
             Some(identity.clone()),
+            Redirector::new(config, Some(identity.clone())),
             Arc::clone(policies),
         );
         let mut port = Self::new(listener, max_total, max_total.div_ceil(2), kind);
@@ -137,9 +139,11 @@ impl Port {
     pub(crate) fn pages(
         listener: TcpListener,
         core: &Arc<Core>,
+        config: &Config,
         policies: &Arc<RoutePolicies>,
     ) -> Self {
-        let kind = PortKind::Api(Arc::clone(core), None, Arc::clone(policies));
+        let redirector = Redirector::new(config, None);
+        let kind = PortKind::Api(Arc::clone(core), None, redirector, Arc::clone(policies));
         Self::new(listener, MAX_PAGES_CONNECTIONS, MAX_PAGES_CONNECTIONS, kind)
     }
 

@@ -21,12 +21,14 @@ use tracing::{Instrument as _, trace_span};
 use super::access::Access;
 use super::connections::Connection;
 use super::cross_origin::{self, EXPOSED_HEADERS};
+use super::freshness::{Freshness, is_current};
 use super::origin::is_own_page;
 use super::policy::{
     ARRIVAL_TIMEOUT, Class, Disclosure, NoteTransport, OPERATIONS, Policy, RequestBody,
     RoutePolicies, UNKNOWN,
 };
 use super::problem::Problem;
+use super::redirect::{Redirector, Visit};
 use super::request_id::REQUEST_ID;
 use super::response_body::ResponseBody;
 use super::source::Source;
@@ -41,7 +43,12 @@ const GRPC_PREFIX_BYTES: usize = 5;
 #[derive(Debug, Clone)]
 pub(super) enum PortKind {
     /// The public port, with its certificate if it uses TLS.
-    Api(Arc<Core>, Option<TlsIdentity>, Arc<RoutePolicies>),
+    Api(
+        Arc<Core>,
+        Option<TlsIdentity>,
+        Arc<Redirector>,
+        Arc<RoutePolicies>,
+    ),
     /// The port for operators.
     Operations(Arc<Core>),
 }
@@ -76,6 +83,7 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     let deadline = deadline.and_then(|limit| Instant::now().checked_add(limit));
     let connection = connection.inspect(|it| it.classify(policy.class));
     let call = connection.map(|connection| connection.start_call(deadline));
+    let visit = Visit::from_request(&policy, &request);
     let admitted = if origin.is_some() || port.allows_calling_page(&policy, &request) {
         port.core().admit(&policy, source, request).await
     } else {
@@ -95,6 +103,12 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
             Problem::from(rejection).into_response()
         }
     });
+    if let (PortKind::Api(_, _, redirector, _), Some(visit)) = (port, visit)
+        && response.status() == StatusCode::SERVICE_UNAVAILABLE
+        && !is_current(core)
+    {
+        response = redirector.redirect(core, visit).await.unwrap_or(response);
+    }
     log_call(&id, &uri, &response);
     let headers = response.headers_mut();
     headers.insert(REQUEST_ID, id);
@@ -189,7 +203,7 @@ impl PortKind {
     /// the certificate.
     fn addresses(&self) -> Vec<String> {
         let mut addresses = self.core().api_addresses();
-        if let Self::Api(_, identity, _) = self {
+        if let Self::Api(_, identity, ..) = self {
             let certificate = identity.as_ref().map(TlsIdentity::current);
             addresses.extend(certificate.iter().flat_map(|it| it.hosts.iter().cloned()));
         }
@@ -200,7 +214,7 @@ impl PortKind {
 impl Core {
     /// Waits for the request and takes a permit for it. Adds the caller to the request for the service.
     async fn admit(
-        &self,
+        self: &Arc<Self>,
         policy: &Policy,
         source: Source,
         request: Request,
@@ -231,6 +245,11 @@ impl Core {
         })?;
         if policy.needs_election && !self.is_initialized() {
             return Err(CallError::NoElection);
+        }
+        if policy.needs_current_state() {
+            let freshness = Freshness::from_request(&parts);
+            freshness.check(self).await?;
+            parts.extensions.insert(freshness);
         }
         if policy.disclosure != Disclosure::NoFigures {
             let access = Access::from_request(self, source, &parts)?;

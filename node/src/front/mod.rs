@@ -6,6 +6,7 @@
 //! another node's             peers                 ─┘
 //! a call    middleware ─► policy       the rules for its method or route
 //!                     ├─► claim        the identity that it claims
+//!                     ├─► freshness    whether this node may give figures; if not, `redirect` finds one that may
 //!                     ├─► access       which figures the caller may read under an embargo
 //!                     ├─► permits      how many calls of that kind are in progress, in total and for each source
 //!                     ├─► reputation   which callers lately sent invalid signatures, and which authentic notes
@@ -18,6 +19,7 @@ pub(crate) mod access;
 pub(crate) mod claim;
 pub(crate) mod connections;
 mod cross_origin;
+pub(crate) mod freshness;
 mod guarded_stream;
 pub(crate) mod listeners;
 mod middleware;
@@ -30,6 +32,7 @@ pub(crate) mod policy;
 pub(crate) mod problem;
 pub(crate) mod proxy;
 mod rate;
+mod redirect;
 mod reputation;
 pub(crate) mod request_id;
 pub(crate) mod response;
@@ -102,6 +105,8 @@ pub(crate) enum CallError {
     Embargoed(Box<EmbargoNotice>),
     /// The state cannot be read, so it is unknown whether there is an embargo.
     Unreadable,
+    /// No leader has confirmed this node's state lately.
+    MayBeBehind,
 }
 
 /// The identity that a call claims, before any signature is checked.

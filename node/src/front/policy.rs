@@ -23,6 +23,8 @@ pub(crate) struct Policy {
     pub(crate) any_origin: bool,
     /// Which figures its response can contain. Only an embargo makes a difference of it.
     pub(crate) disclosure: Disclosure,
+    /// Whether a node that may be behind lets the call in although it can show figures.
+    is_admitted_if_behind: bool,
 }
 
 /// The figures that a response can contain. `tests/cluster/embargo/decisions.txt` lists this for every call.
@@ -118,6 +120,7 @@ const READ: Policy = Policy {
     writes: false,
     any_origin: false,
     disclosure: Disclosure::Figures,
+    is_admitted_if_behind: false,
 };
 
 const RESULTS: Policy = Policy {
@@ -130,6 +133,18 @@ pub(crate) const CHAIR_READ: Policy = Policy {
     class: Class::ChairRead,
     any_origin: true,
     ..READ
+};
+
+/// A receipt is as true on a node that is behind, and a chair must get it from any node.
+pub(crate) const RECEIPT: Policy = Policy {
+    is_admitted_if_behind: true,
+    ..CHAIR_READ.one_unit()
+};
+
+/// A method whose request has the field `local`. Without it, the service asks a majority for each call.
+const CONFIRMED_BY_SERVICE: Policy = Policy {
+    is_admitted_if_behind: true,
+    ..RESULTS
 };
 
 const RESULTS_STREAM: Policy = Policy {
@@ -237,18 +252,21 @@ pub(super) const UNKNOWN: Policy = PROBE.no_figures();
 /// The methods of gRPC.
 pub(crate) const METHODS: [(&str, Policy); 27] = [
     ("/tally.v1.Submissions/Submit", NOTE.no_figures()),
-    ("/tally.v1.Receipts/GetReceipt", CHAIR_READ.one_unit()),
-    ("/tally.v1.Results/GetResults", RESULTS.published_only()),
+    ("/tally.v1.Receipts/GetReceipt", RECEIPT),
+    (
+        "/tally.v1.Results/GetResults",
+        CONFIRMED_BY_SERVICE.published_only(),
+    ),
     (
         "/tally.v1.Results/WatchResults",
         RESULTS_STREAM.published_only(),
     ),
-    ("/tally.v1.Results/GetOutlook", RESULTS),
-    ("/tally.v1.Exports/GetExport", RESULTS),
+    ("/tally.v1.Results/GetOutlook", CONFIRMED_BY_SERVICE),
+    ("/tally.v1.Exports/GetExport", CONFIRMED_BY_SERVICE),
     ("/tally.v1.Exports/GetFeed", RESULTS),
-    ("/tally.v1.Canvass/GetCanvass", RESULTS),
+    ("/tally.v1.Canvass/GetCanvass", CONFIRMED_BY_SERVICE),
     ("/tally.v1.Effects/GetEffect", RESULTS.published_only()),
-    ("/tally.v1.Trace/GetUnit", RESULTS.one_unit()),
+    ("/tally.v1.Trace/GetUnit", CONFIRMED_BY_SERVICE.one_unit()),
     ("/tally.v1.Transparency/GetCheckpoint", READ.no_figures()),
     ("/tally.v1.Transparency/GetEntries", READ),
     (
@@ -317,6 +335,11 @@ impl Policy {
 
     const fn disclosing(self, disclosure: Disclosure) -> Self {
         Self { disclosure, ..self }
+    }
+
+    /// Whether a node that may be behind refuses the call. That is so for every new call that can show figures.
+    pub(crate) fn needs_current_state(&self) -> bool {
+        self.disclosure != Disclosure::NoFigures && !self.is_admitted_if_behind
     }
 
     /// The row of a method.

@@ -145,6 +145,9 @@ impl From<CallError> for Problem {
             CallError::NoElection => {
                 Self::unavailable("this node has no election yet; run `tally cluster init`")
             }
+            CallError::MayBeBehind => Self::unavailable(
+                "this node may be behind; use another node, or add `local=true` for figures that may be old",
+            ),
             CallError::TimedOut => Self::new(
                 StatusCode::REQUEST_TIMEOUT,
                 "the request did not arrive in time",

@@ -14,7 +14,7 @@ pub(crate) use crate::front::problem::{NO_CACHE, TEXT};
 /// For content that never changes. Caches may keep it for a year, the longest time in use.
 pub(crate) const IMMUTABLE: &str = "public, max-age=31536000, immutable";
 
-/// For published results. A cache serves them for a second, and for a week while no node answers. `s-maxage` would
+/// For the results page and its documents. A cache serves them for a second, and for a week while no node answers. `s-maxage` would
 /// forbid the latter (RFC 9111, section 5.2.2.10).
 pub(crate) const SHARED_CACHE: &str = "public, max-age=1, stale-if-error=604800";
 

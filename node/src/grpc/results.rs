@@ -31,6 +31,7 @@ use crate::figures::outlook::{self, OpenUnitFilter};
 use crate::figures::response_cache::{MIN_GAP, ResponseCache};
 use crate::figures::{CACHED_SNAPSHOTS, Detail, contest, snapshot};
 use crate::front::access::Access;
+use crate::front::freshness::Freshness;
 use crate::grpc::status;
 use crate::{Core, ReadError};
 
@@ -193,14 +194,21 @@ impl ResultsService {
         request: Request<WatchResultsRequest>,
     ) -> Result<Response<ReceiverStream<Result<SharedAnswer, Status>>>, Status> {
         let access = Access::from_grpc(&request)?;
+        let freshness = request.extensions().get().copied();
+        let freshness = freshness.unwrap_or(Freshness::Current);
         let request = request.into_inner();
         let contest = contest::choose(&self.core, &request.contest)?;
         let key = snapshot_key(&access, request.units, request.unreleased, contest)?;
         let service = self.clone();
         // The channel holds one snapshot for a slow reader. The next one is made after that has been taken.
         let (sender, receiver) = tokio::sync::mpsc::channel(1);
-        // The task ends when its reader disconnects or the node drains.
-        tokio::spawn(async move { watch(&service, &access, key, &sender).await });
+        // The task ends when its reader disconnects, or the node drains or falls behind.
+        tokio::spawn(async move {
+            tokio::select! {
+                () = watch(&service, &access, key, &sender) => {}
+                error = freshness.lost(&service.core) => drop(sender.send(Err(error.into())).await),
+            }
+        });
         Ok(Response::new(ReceiverStream::new(receiver)))
     }
 }

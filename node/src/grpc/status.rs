@@ -79,6 +79,10 @@ impl From<CallError> for Status {
             CallError::Embargoed(notice) => notice.to_status(),
             CallError::Unreadable => Self::data_loss("this node's state cannot be read"),
             CallError::NoElection => not_initialized(),
+            CallError::MayBeBehind => with_pushback(
+                Self::unavailable("this node may be behind: no leader confirms its state"),
+                SHORT_RETRY,
+            ),
             CallError::TimedOut => Self::deadline_exceeded("the call did not arrive in time"),
             CallError::TooLarge => {
                 Self::invalid_argument("the request is too large or was interrupted")

@@ -15,6 +15,7 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use caucus::ContestId;
 use export::Shown;
+use futures::StreamExt as _;
 use replica::AppliedPosition;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
@@ -28,6 +29,7 @@ use crate::figures::contest_query::{ContestOrAll, ContestOrFirst};
 use crate::figures::response_cache::ResponseCache;
 use crate::figures::snapshot::{self, cacheable_json};
 use crate::front::access::Access;
+use crate::front::freshness::Freshness;
 use crate::front::problem::Problem;
 
 /// The pause between two events for one page. Together with [`MAX_AGE`], no page is two seconds behind.
@@ -65,10 +67,11 @@ pub(super) async fn results(
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
     ContestOrFirst(contest): ContestOrFirst,
+    Extension(freshness): Extension<Freshness>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let topic = Topic::Results(visibility(&access, &query)?, access, contest);
-    Ok(stream(core, cache, topic, &headers))
+    Ok(stream(core, cache, topic, freshness, &headers))
 }
 
 /// `GET /v1/page/events?contest=`
@@ -77,24 +80,33 @@ pub(super) async fn page(
     State(cache): State<Arc<EventCache>>,
     State(page): State<Arc<PageCache>>,
     ContestOrAll(contest): ContestOrAll,
+    Extension(freshness): Extension<Freshness>,
     headers: HeaderMap,
 ) -> Response {
-    stream(core, cache, Topic::PageTotals(page, contest), &headers)
+    let topic = Topic::PageTotals(page, contest);
+    stream(core, cache, topic, freshness, &headers)
 }
 
-fn stream(core: Arc<Core>, cache: Arc<EventCache>, topic: Topic, headers: &HeaderMap) -> Response {
+fn stream(
+    core: Arc<Core>,
+    cache: Arc<EventCache>,
+    topic: Topic,
+    freshness: Freshness,
+    headers: &HeaderMap,
+) -> Response {
     let last_id = headers.get("last-event-id");
     let last_id = last_id.and_then(|id| note::parse_decimal(id.to_str().ok()?));
     let subscriber = Subscriber {
         applied: core.replica.applied_watch(),
         topic,
-        core,
+        core: Arc::clone(&core),
         cache,
         last_sent: last_id,
         is_confirmed: false,
         send_at: Instant::now(),
     };
     let events = futures::stream::unfold(subscriber, Subscriber::next);
+    let events = events.take_until(async move { freshness.lost(&core).await });
     let headers = [
         (header::CONTENT_TYPE, "text/event-stream"),
         (header::CACHE_CONTROL, "no-store"),

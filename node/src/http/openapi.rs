@@ -118,7 +118,14 @@ fn signed_notes() -> Map<String, Value> {
 fn operation(route: &Route) -> Value {
     let in_path = route.path.split('/').filter_map(path_parameter);
     let in_path = in_path.map(|param| parameter("path", param));
-    let in_query = route.query.iter().map(|param| parameter("query", *param));
+    let local = route.policy.needs_current_state().then_some(Parameter {
+        name: "local",
+        schema: Schema::Flag,
+        description: "true: a node that may be behind answers with what it has, instead of 503",
+        is_required: false,
+    });
+    let in_query = route.query.iter().chain(&local);
+    let in_query = in_query.map(|param| parameter("query", *param));
     // Without this header a receipt comes as a file, which a generated client would read as JSON.
     let is_receipt =
         |(_, _, body_schema): &(_, _, Schema)| matches!(body_schema, Schema::Named("Receipt"));

@@ -151,7 +151,7 @@ pub(super) async fn timeline(
     };
     let size = core.applied_size().get();
     let newest = cache.timeline.get(contest, size, MAX_AGE, compute);
-    Ok((cache_headers, newest.await?.respond(&headers)).into_response())
+    Ok((cache_headers.for_page(), newest.await?.respond(&headers)).into_response())
 }
 
 pub(super) fn visibility(

@@ -145,7 +145,7 @@ pub(super) async fn document(
     let compute = Arc::clone(&cache).compute(&core, &timeline, key);
     let size = core.applied_size().get();
     let newest = cache.documents.get(key, size, MAX_AGE, compute).await?;
-    Ok((cache_headers, newest.respond(&headers)).into_response())
+    Ok((cache_headers.for_page(), newest.respond(&headers)).into_response())
 }
 
 /// `GET /v1/page/precinct/{unit}`
@@ -168,5 +168,5 @@ pub(super) async fn precinct(
     });
     let response = reading.await?.map(|it| response::json(&it));
     let not_found = || Problem::not_found(format!("the roster has no unit `{unit}`"));
-    Ok((cache_headers, response.ok_or_else(not_found)).into_response())
+    Ok((cache_headers.for_page(), response.ok_or_else(not_found)).into_response())
 }

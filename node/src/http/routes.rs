@@ -13,7 +13,7 @@ use super::{
 use crate::figures::contest_query::ContestOrAll;
 use crate::front::policy::{
     CHAIR_FORM, CHAIR_READ, DESK, DESK_WRITE, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC,
-    PUBLIC_RESULTS,
+    PUBLIC_RESULTS, RECEIPT,
 };
 use crate::front::response::{self, JSON};
 use crate::headquarters::http::{
@@ -262,20 +262,16 @@ fn reports() -> Vec<Route> {
             .returns(&[202], JSON, Named("Pending"))
             .returns(&[403, 409, 413, 422, 503], JSON, Named("NoteRefusal"))
             .returns(&[403, 413, 503], TEXT, Text),
-        Route::get(
-            "/v1/receipts/{handle}",
-            CHAIR_READ.one_unit(),
-            receipts::receipt,
-        )
-        .summary("A leaf's receipt; JSON for clients that accept only JSON")
-        .query(
-            "level",
-            Enum(&["receipt", "final"]),
-            "receipt, or final for one that outside witnesses have cosigned",
-        )
-        .text()
-        .json("Receipt")
-        .returns(&[202], JSON, Named("Pending")),
+        Route::get("/v1/receipts/{handle}", RECEIPT, receipts::receipt)
+            .summary("A leaf's receipt; JSON for clients that accept only JSON")
+            .query(
+                "level",
+                Enum(&["receipt", "final"]),
+                "receipt, or final for one that outside witnesses have cosigned",
+            )
+            .text()
+            .json("Receipt")
+            .returns(&[202], JSON, Named("Pending")),
         Route::get("/v1/status", CHAIR_READ.no_figures(), node_status::status)
             .summary("The node that answers, and whether it accepts reports")
             .json("Node"),

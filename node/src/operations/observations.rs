@@ -201,9 +201,14 @@ impl Observations {
         self.committed
     }
 
-    /// Records that a leader confirmed this node's state.
-    pub(crate) fn record_confirmation(&mut self, now: Duration) {
-        self.confirmed_at = Some(now);
+    /// Records that a leader confirmed this node's state, which then had everything from before `asked_at`.
+    pub(crate) fn record_confirmation(&mut self, asked_at: Duration) {
+        self.confirmed_at = self.confirmed_at.max(Some(asked_at));
+    }
+
+    /// The time since the last such confirmation; `None` if there was none since the start.
+    pub(crate) fn confirmation_age(&self, now: Duration) -> Option<Duration> {
+        self.confirmed_at.map(|at| now.saturating_sub(at))
     }
 
     /// Whether a leader has confirmed this node's state since the start.
@@ -213,7 +218,7 @@ impl Observations {
 
     /// The time since the last such confirmation, or since the start if there was none.
     pub(crate) fn unconfirmed_for(&self, now: Duration) -> Duration {
-        now.saturating_sub(self.confirmed_at.unwrap_or_default())
+        self.confirmation_age(now).unwrap_or(now)
     }
 
     /// Records why a leader did not confirm this node's state; `None` if it did.

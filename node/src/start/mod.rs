@@ -366,7 +366,7 @@ impl Ports {
         let operations = Port::operations(listeners.operations, core, identity);
         let mut secondary_ports = vec![("operations", operations, routes.operations)];
         if let Some(listener) = listeners.pages {
-            let port = Port::pages(listener, core, &routes.policies);
+            let port = Port::pages(listener, core, config, &routes.policies);
             secondary_ports.push(("pages", port, routes.pages.fallback(http::unknown)));
         }
         let connections = secondary_ports

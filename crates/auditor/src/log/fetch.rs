@@ -14,8 +14,9 @@ const PAGE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Entries that are requested at once; a node sends no more.
 const PAGE_SIZE: u64 = 256;
 
-/// Fetches every leaf that the node at this place in the list has, in order.
+/// Fetches every leaf that the node at this place in the list has, in order. The node may be behind.
 pub async fn fetch_log(connections: &Connections, node: usize) -> Result<Vec<Vec<u8>>, Trouble> {
+    let connections = &connections.local();
     let mut entries: Vec<Vec<u8>> = Vec::new();
     loop {
         let from = u64::try_from(entries.len()).unwrap_or(u64::MAX);

@@ -121,6 +121,7 @@ pub fn each_trouble(troubles: &[(NodeAddress, Trouble)]) -> String {
 pub struct Connections {
     nodes: Vec<(NodeAddress, Channel)>,
     read_key: Option<Arc<ReadKey>>,
+    is_local: bool,
     /// The genesis of the election that the caller has verified, in base64.
     election: Arc<OnceLock<String>>,
 }
@@ -163,6 +164,7 @@ impl Connections {
         Ok(Connections {
             nodes,
             read_key: None,
+            is_local: false,
             election: Arc::default(),
         })
     }
@@ -172,6 +174,15 @@ impl Connections {
     pub fn reading_with(self, key: &SignerKey) -> Connections {
         let read_key = Some(Arc::new(ReadKey::new(key)));
         Connections { read_key, ..self }
+    }
+
+    /// The same channels, whose reads accept the state of a node that may be behind, such as the last one left.
+    #[must_use]
+    pub fn local(&self) -> Connections {
+        Connections {
+            is_local: true,
+            ..self.clone()
+        }
     }
 
     /// From now on, an answer from a node of another election leads to the next node.
@@ -199,6 +210,10 @@ impl Connections {
         let key = self.read_key.as_ref();
         if let Some(header) = key.and_then(|key| key.authorization().clone()) {
             request.metadata_mut().insert("authorization", header);
+        }
+        if self.is_local {
+            let value = tonic::metadata::MetadataValue::from_static("true");
+            request.metadata_mut().insert(proto::LOCAL_HEADER, value);
         }
         request
     }

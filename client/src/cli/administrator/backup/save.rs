@@ -109,7 +109,13 @@ pub(super) async fn save(
     }
     let temporary = source::temporary_folder()?;
     let fingerprint = source::expected_fingerprint(&remote.trust, temporary.path())?;
-    let sources = source::sources(output, &[], &remote.network, reader)?;
+    let mut sources = source::sources(output, &[], &remote.network, reader)?;
+    // A backup matters most when the majority is lost.
+    for source in &mut sources {
+        if let Source::Node { connections, .. } = source {
+            *connections = connections.local();
+        }
+    }
     let (_, election) =
         source::fetch_bundle(&sources, fingerprint, ActivationProof::ByReceipt).await?;
     let sources = longest_first(sources, &election).await;

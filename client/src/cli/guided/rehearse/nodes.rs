@@ -126,6 +126,8 @@ impl Node {
         folder.run_if_changed("settings", &plan.api.to_string(), || {
             folder.write("node.toml", node_toml(rehearsal, plan))
         })?;
+        let [first, second, _] = rehearsal.settings.ports.proxy_addresses();
+        folder.write("nodes.txt", format!("http://{first}\nhttp://{second}\n"))?;
         let path = folder.path("log");
         let log = File::create(&path).or_unwritable(&path)?;
         // The node inherits the lock with the file.

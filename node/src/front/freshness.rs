@@ -1,0 +1,63 @@
+//! A node that may be behind gives no figures, because it may have missed a hold, a correction or a revoked key. A
+//! caller who wants them anyway says `local`. That discloses nothing: the node has no entry from after what it missed.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::http::request::Parts;
+
+use super::CallError;
+use crate::Core;
+use crate::consensus::barrier;
+
+/// How long a leader's confirmation lasts. Nodes get one twice a second, and this outlasts an election of a leader.
+const MAX_AGE: Duration = Duration::from_secs(4);
+
+/// How often an open stream checks its node.
+const STREAM_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The state that a caller accepts. Admission adds it to every request that it has checked.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Freshness {
+    /// One that a leader has confirmed within [`MAX_AGE`].
+    Current,
+    /// This node's, however old it is.
+    Local,
+}
+
+impl Freshness {
+    pub(super) fn from_request(request: &Parts) -> Self {
+        let mut query = request.uri.query().unwrap_or_default().split('&');
+        let header = request.headers.get(proto::LOCAL_HEADER);
+        if query.any(|pair| pair == "local=true") || header.is_some_and(|it| it == "true") {
+            Self::Local
+        } else {
+            Self::Current
+        }
+    }
+
+    /// Refuses the call if this node may be behind. It first asks the leader, which may have been elected just now.
+    pub(super) async fn check(self, core: &Arc<Core>) -> Result<(), CallError> {
+        if self == Self::Local || is_current(core) {
+            return Ok(());
+        }
+        let is_confirmed = barrier::wait(core).await.is_ok() && is_current(core);
+        is_confirmed.then_some(()).ok_or(CallError::MayBeBehind)
+    }
+
+    /// Returns when a stream must end.
+    pub(crate) async fn lost(self, core: &Arc<Core>) -> CallError {
+        loop {
+            if let Err(error) = self.check(core).await {
+                return error;
+            }
+            tokio::time::sleep(STREAM_CHECK_INTERVAL).await;
+        }
+    }
+}
+
+/// A log that a recovery has replaced, or is still importing, is behind although it has a leader.
+pub(crate) fn is_current(core: &Core) -> bool {
+    let age = core.observations().confirmation_age(core.uptime());
+    age.is_some_and(|age| age <= MAX_AGE) && core.gives_receipts()
+}
