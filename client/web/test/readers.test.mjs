@@ -25,6 +25,7 @@ const tally = (...words) =>
   });
 const key = (role, number) => ["--key", join(election, "keys", role, `${role}-${number}.key`)];
 const publishers = [...key("publisher", 1), ...key("publisher", 2), "--yes"];
+const FOR_PROGRAMS = ["/v1/results", "/v1/outlook", "/v1/canvass", "/v1/exports/press"];
 let browser;
 
 before(async () => {
@@ -44,19 +45,11 @@ async function certify() {
 test("only published answers may be kept by a shared cache", async () => {
   const keptFor = async (path) => (await fetch(new URL(path, kept.board))).headers.get("cache-control");
   const page = ["totals", "counties", "corrections", "precincts", `precinct/${unit}`].map((name) => `/v1/page/${name}`);
-  for (const path of [
-    "/",
-    "/feeds",
-    "/v1/results",
-    "/v1/outlook",
-    "/v1/canvass",
-    "/v1/page/disputes",
-    "/v1/timeline",
-    "/v1/exports/press",
-    "/v1/feed",
-    ...page,
-  ]) {
+  for (const path of ["/", "/feeds", "/v1/page/disputes", "/v1/timeline", ...page]) {
     assert.equal(await keptFor(path), "public, max-age=1, stale-if-error=604800", path);
+  }
+  for (const path of [...FOR_PROGRAMS, "/v1/feed"]) {
+    assert.equal(await keptFor(path), "public, max-age=1, stale-while-revalidate=2", path);
   }
   const unpublished = [
     "/v1/results?unreleased=true",
@@ -148,8 +141,11 @@ isolatedTest("a hold removes figures and scans from the cache, and the page outl
   tally("hold", "--unit", unit, "--reason", "it is counted again", ...publishers);
   await hurry(page, page.getByText("it is counted again").first().waitFor());
   await hurry(page, page.locator(".counties a").first().waitFor());
+  for (const path of FOR_PROGRAMS) assert.equal((await cache.ask(path)).status, 200, path);
   await cluster.stop();
-  await until("no scan is served without a node", async () => (await cache.ask(scan)).status >= 500);
+  for (const path of [scan, ...FOR_PROGRAMS]) {
+    await until(`${path} is not served without a node`, async () => (await cache.ask(path)).status >= 500);
+  }
   await page.reload();
   await page.getByRole("heading", { name: / leads .* by / }).waitFor();
   await page.locator(".counties a").first().waitFor();
@@ -160,9 +156,51 @@ isolatedTest("a hold removes figures and scans from the cache, and the page outl
   assert.equal(await page.getByRole("table").count(), 0);
   await page.route("**/v1/page/totals", (route) => route.abort());
   await hurry(page, page.getByText(/^! These figures are \d+ \w+ old$/).waitFor());
-  await page.getByText(/^Files for download may be older/).waitFor();
   await hold(page, "board-without-nodes");
   assert.deepEqual([[...hosts], page.faults], [[cache.address], []]);
+});
+
+isolatedTest("a page without a majority shows the figures of the last node, with their age", async () => {
+  await certify();
+  await Promise.all([cluster.kill(1), cluster.kill(2)]);
+  const totals = new URL("/v1/page/totals", kept.pages[0]);
+  const ageMs = async () => Number((await fetch(`${totals}?local=true`)).headers.get("tally-leader-heard-ms-ago"));
+  await until("the figures are old", async () => (await ageMs()) > 11_000);
+  assert.equal((await fetch(totals)).status, 503);
+  const page = await open(browser, kept.pages[0], { size: DESK });
+  await page.getByText(/^! These figures are \d+ seconds old$/).waitFor();
+  await page.locator(".counties a").first().waitFor();
+  assert.equal(await page.locator(".state .tag").textContent(), "Old copy");
+  await hold(page, "board-without-majority");
+});
+
+isolatedTest("a page passes over its own node if that may be behind", async () => {
+  const page = await open(browser, "about:blank", { size: DESK });
+  const asked = [];
+  page.on("request", (request) => asked.push(request.url()));
+  await page.route(new URL("/v1/page/**", kept.board).href, (route) => route.fulfill({ status: 503, body: "behind" }));
+  await page.goto(kept.board);
+  await page.locator(".counties a").first().waitFor();
+  assert.equal(await page.locator(".old").count(), 0);
+  assert.ok(!asked.some((url) => url.includes("local=true")));
+});
+
+isolatedTest("the cache serves no copy of an election that another has replaced", NGINX, async (t) => {
+  const cache = await startCache(t, election, folder);
+  const status = async () => (await cache.ask("/v1/page/counties")).status;
+  assert.equal(await status(), 200);
+  await cluster.stop();
+  await until("the cache serves an old copy", async () => (await cache.ask("/v1/results")).status >= 500);
+  assert.equal(await status(), 200);
+  const { configure } = cluster;
+  t.after(() => Object.assign(cluster, { configure }));
+  cluster.configure = (text) => configure(text).replace(/^fingerprint = .*/m, `fingerprint = "${"A".repeat(43)}="`);
+  const withoutElection = new Error("the nodes stay empty");
+  await assert.rejects(
+    cluster.start(() => Promise.reject(withoutElection)),
+    withoutElection,
+  );
+  await until("the copy is gone", async () => (await status()) >= 500);
 });
 
 /** A CDN that lets browsers keep everything for four hours. With `copies`, it also keeps what it has seen, silently. */
@@ -220,7 +258,7 @@ isolatedTest("a precinct's copy from before a certification is not called certif
 });
 
 isolatedTest(
-  "the feeds page behind the cache offers what it serves, and says which files are old",
+  "the feeds page behind the cache offers what it serves, and says when it has no files",
   NGINX,
   async (t) => {
     await cluster.settle();
@@ -232,18 +270,6 @@ isolatedTest(
       .evaluateAll((all) => all.map((one) => one.getAttribute("href")));
     assert.ok(paths.includes("/v1/results"));
     for (const path of paths) assert.equal((await cache.ask(path)).status, 200, path);
-    const numberOfFile = async () => {
-      const { headers } = await fetch(new URL("/v1/exports/press", kept.board));
-      return Number(/-(\d+)\.press/.exec(headers.get("content-disposition"))[1]);
-    };
-    const first = await numberOfFile();
-    await page.getByText(`below ${first},`).waitFor();
-    tally("hold", "--unit", unit, "--reason", "it is counted again", ...publishers);
-    await until("there is a newer file", async () => (await numberOfFile()) > first);
-    await until("the cache has the hold", async () =>
-      (await cache.ask("/v1/page/totals")).text.includes("counted again"),
-    );
-    await hurry(page, page.getByText(`below ${await numberOfFile()},`).waitFor());
     await page.route("**/v1/page/totals", (route) => route.abort());
     await hurry(page, page.getByText(/No update has come since/).waitFor());
     await hold(page, "feeds-cache");

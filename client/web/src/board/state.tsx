@@ -12,8 +12,8 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
   const at = lags.reduce<Date>((oldest, lag) => (lag instanceof Date && lag < oldest ? lag : oldest), live.at);
   const seconds = live.seconds + Math.floor((live.at.getTime() - at.getTime()) / 1000);
   const { isPolling } = live;
-  const tag = tagOf(totals, lags);
   const isOld = areOld({ seconds, isPolling });
+  const tag = tagOf(totals, isOld || lags.some((lag) => lag instanceof Date));
   const recovered = totals.recovered == null ? null : new Date(1000 * totals.recovered);
   return (
     <p class="state">
@@ -27,7 +27,6 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
           ! {words.old(seconds)}
         </strong>
       )}
-      {isOld && <span>{words.oldFiles}</span>}
       {recovered !== null && <span>{words.recovered(time(recovered), day(recovered))}</span>}
       {lags.includes("missing") && (
         <strong class="old" role="status">
@@ -38,10 +37,10 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
   );
 }
 
-function tagOf(totals: Totals, lags: readonly (Lag | null)[]): string {
+function tagOf(totals: Totals, isOld: boolean): string {
   const { official = "unofficial", withheld } = totals;
-  // A document that is older than the totals may have other figures than the certified ones.
-  if (official === "certified" && lags.some((lag) => lag instanceof Date)) return "copy";
+  // Old totals may have been withheld since, and a document that is older than them may have other figures.
+  if (official === "certified" && isOld) return "copy";
   if (official !== "unofficial" || hasResults(totals)) return official;
   return withheld.some(({ units }) => units > 0) ? "unpublished" : "none";
 }

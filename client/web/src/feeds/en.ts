@@ -4,7 +4,7 @@ export const en = {
   lede: "Everybody gets the same figures, without a key or a permission.",
   newest: (size: number) => `Each file's name ends with a number, its “log_size”. If that is below ${size}, the file is older than the results page.`,
   certified: (leaf: number) => `The latest certification is log entry ${leaf}. A file with a higher number that says “certified” has its totals.`,
-  outage: (time: string, day: string) => `No update has come since ${time}, ${day}. You get old copies: compare their numbers. Their figures may have been corrected or withheld since, even if they say “certified”.`,
+  outage: (time: string, day: string) => `No update has come since ${time}, ${day}. Files can be downloaded again when the results are current.`,
   contest: "Contest",
   aboutContests: (id: string) => `The files and addresses on this page have only the contest that you select; the NIST file has all. Programs add “contest=${id}” to each address. Without that they get the first contest.`,
   allContests: "All contests, each with its ID and its leader",

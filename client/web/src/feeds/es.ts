@@ -6,7 +6,7 @@ export const es: Words = {
   lede: "Todos reciben las mismas cifras, sin clave ni permiso.",
   newest: (size) => `El nombre de cada archivo termina en un número, su «log_size». Si es menor que ${size}, el archivo es más antiguo que la página de resultados.`,
   certified: (leaf) => `La última certificación es la entrada ${leaf} del registro. Un archivo con un número mayor que diga «certified» tiene sus totales.`,
-  outage: (time, day) => `No llegan actualizaciones desde el ${day}, ${time}. Recibe copias antiguas: compare sus números. Sus cifras pueden haberse corregido o retenido después, aunque digan «certified».`,
+  outage: (time, day) => `No llegan actualizaciones desde el ${day}, ${time}. Los archivos se podrán descargar de nuevo cuando los resultados estén al día.`,
   contest: "Contienda",
   aboutContests: (id) => `Los archivos y las direcciones de esta página tienen solo la contienda que elija; el archivo NIST las tiene todas. Los programas añaden «contest=${id}» a cada dirección. Sin eso reciben la primera contienda.`,
   allContests: "Todas las contiendas, cada una con su ID y quién va primero",

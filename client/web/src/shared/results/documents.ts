@@ -3,6 +3,8 @@ import { createContext } from "preact";
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import type { components } from "../../schema.d.ts";
 import { ask, Refused } from "../api.ts";
+import { inTurn, SLOW_MS } from "../in-turn.ts";
+import { addresses, isForeign, members } from "../submission/nodes.ts";
 import { CONTEST, withContest } from "./addresses.ts";
 
 type Schemas = components["schemas"];
@@ -74,6 +76,25 @@ export function ageOf(headers: Headers): number {
   return Math.max(1000 * number("age") + number("tally-leader-heard-ms-ago"), Number.isNaN(since) ? 0 : since);
 }
 
+/** Asks the nodes for a document. If all say that they may be behind, it takes the answer that was current last. */
+export async function askForDocument(path: string, asked: RequestInit): Promise<Response> {
+  try {
+    return await ask(path, asked);
+  } catch (error) {
+    if (!(error instanceof Refused) || error.status !== 503 || members().length === 0) throw error;
+    const askLocally = async (address: string, signal: AbortSignal): Promise<Response | null> => {
+      const answer = await fetch(`${address}${path}${path.includes("?") ? "&" : "?"}local=true`, { ...asked, signal });
+      return answer.ok && !(await isForeign(address, answer)) ? answer : null;
+    };
+    const answers = await Promise.all(addresses().map((it) => inTurn([it], askLocally, { patienceMs: SLOW_MS })));
+    const [newest] = answers
+      .filter((it) => it !== null)
+      .sort((one, other) => ageOf(one.headers) - ageOf(other.headers));
+    if (newest === undefined) throw error;
+    return newest;
+  }
+}
+
 /** A document that lags behind the totals: when it was current, or that none can be had. */
 export type Lag = Date | "missing";
 
@@ -90,7 +111,7 @@ interface Copy<T> {
 
 async function copyOf<T>(path: string): Promise<Copy<T> | null> {
   try {
-    const answer = await ask(path, { headers: { accept: "application/json" }, cache: "no-cache" });
+    const answer = await askForDocument(path, { headers: { accept: "application/json" }, cache: "no-cache" });
     const document = (await answer.json()) as T & { tree_size?: number };
     const at = ageOf(answer.headers) > PAUSE_MS ? confirmedAt(answer.headers) : null;
     return { path, document, size: document.tree_size ?? Number.POSITIVE_INFINITY, at };

@@ -6,13 +6,13 @@
  * nodes. A page from there therefore only polls, and never calls a node.
  */
 import { useEffect, useState } from "preact/hooks";
-import { ask, Refused } from "../api.ts";
+import { Refused } from "../api.ts";
 import { SLOW_MS } from "../in-turn.ts";
 import { about, follow, type Stream } from "../stream.ts";
 import { learnNodes } from "../submission/nodes.ts";
 import { showTimesIn } from "../words/language.ts";
 import { CONTEST } from "./addresses.ts";
-import { ARCHIVED_AT, ageOf, confirmedAt, pathOf, source, type Totals } from "./documents.ts";
+import { ARCHIVED_AT, ageOf, askForDocument, confirmedAt, pathOf, source, type Totals } from "./documents.ts";
 
 export interface Live {
   /** Null until the first answer. */
@@ -98,7 +98,7 @@ function watch(contest: string | null, show: (live: Live) => void): () => void {
   const fetchTotals = async (): Promise<void> => {
     // The first answer is preloaded. Later ones must not come from the browser's cache, whose lifetime a CDN may raise.
     const isFirst = dated === null;
-    const asked = ask(pathOf("totals", contest), isFirst ? {} : { cache: "no-cache" });
+    const asked = askForDocument(pathOf("totals", contest), isFirst ? {} : { cache: "no-cache" });
     const answer = await asked.catch((error: unknown) => {
       if (contest !== null && error instanceof Refused && error.status === 404) change({ isUnknown: true });
       else if (live.totals === null) change({ isUnreachable: true });
