@@ -52,7 +52,7 @@ declare -A groups=(
 groups[first]="${groups[build]} ${groups[pages]} ${groups[download]} ${groups[python]} Poppler Chromium?
     chromium-headless-shell? ip? libheif?"
 groups[test]="${groups[first]} venv xz nginx? Dovecot? faketime? HAProxy? Prometheus? systemd?"
-groups[ops]="${groups[test]} ${groups[package]} ${groups[image]} ${groups[try]} bindfs docker-registry lintian systemd-nspawn"
+groups[ops]="${groups[test]} ${groups[package]} ${groups[image]} ${groups[try]} bindfs docker-registry lintian nft systemd-nspawn"
 
 # Debian's packages of each tool whose name differs.
 declare -A packages=(
@@ -61,6 +61,7 @@ declare -A packages=(
     [Poppler]=poppler-utils [script]=bsdutils [systemd-nspawn]=systemd-container [venv]=python3-venv [xz]=xz-utils
     [libheif]="libheif-examples libheif-plugin-libde265 libheif-plugin-x265"
     [mmdebstrap]="mmdebstrap debian-archive-keyring"
+    [nft]=nftables
     [Prometheus]="prometheus prometheus-alertmanager"
     [WebKit]="webkit2gtk-driver xvfb"
 )

@@ -133,7 +133,10 @@ fn the_election_replaces_the_drill(party: &Party) {
     follow(
         &party.desk,
         "desk",
-        &OPERATIONS.replace("\ndone", " || true\ndone"),
+        &OPERATIONS.replace("\ndone", " || true\ndone").replace(
+            "\ntally backup save --out b",
+            "\n! tally backup save --out b",
+        ),
         |section| section == "Remove everything",
     );
     run(&party.desk, "cd ~");

@@ -1,16 +1,19 @@
 //! The one name for the public, which leads to every node.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tests::figures::Figures;
 
-use crate::guide::{NEXT_RELEASE, run};
+use crate::guide::{NEXT_RELEASE, remove_everything, run};
 use crate::machine::wait_until;
 use crate::party::{ANSWERS, FROM_LIST, NODES, Party};
 use crate::straw_poll::EARLIER_PACKAGE;
 
 const RENEW: &str = "certbot renew --force-renewal --no-random-sleep-on-renew";
 const PATIENCE: Duration = Duration::from_mins(1);
+
+/// The longest time that a reader may wait for the results and the check of a receipt together.
+const FIRST_VISIT: Duration = Duration::from_secs(10);
 
 fn address_of(node: &str) -> String {
     node.replace('n', "10.32.0.1")
@@ -135,37 +138,68 @@ fn machines_of_release_1_2_renew_after_the_upgrade_and_the_public_name_blocks_no
     assert_eq!(n1.run("cat /etc/tally/n1/api.crt"), own());
 }
 
-/// Prints the figures of `docs/readers.md`.
+/// Whether a reader's connection to the node is refused.
+fn is_closed(party: &Party, node: &str) -> bool {
+    let script = format!("curl --silent --insecure --max-time 0.3 https://{node}.example/livez");
+    party.internet.outside.try_run(&script).status.code() == Some(7)
+}
+
+/// Freezes a node, and waits until its port is closed. Returns how long that took.
+fn freeze(party: &Party, node: &str) -> Duration {
+    // The restart gives the visit a whole period of systemd's watchdog.
+    party.machines[node].run(&format!(
+        "systemctl restart tally-node@{node}; systemctl kill --signal STOP tally-node@{node}"
+    ));
+    let frozen = Instant::now();
+    assert!(wait_until(PATIENCE, || is_closed(party, node)));
+    frozen.elapsed()
+}
+
+/// Prints the figures of `docs/architecture.md`.
 #[test]
 #[ignore = "runs with ./ops/test --only ops; runs with ./ops/test --nightly; needs root to run containers"]
 fn three_browsers_meet_a_dead_a_stopped_a_frozen_and_an_empty_node() {
     let mut party = Party::rent();
     party.install();
     let code = receipt_code(&party);
-    let visit = |party: &Party, fault: &str| {
+    let visit = |party: &Party, fault: &str, engines: &[&str]| {
         let mut figures = Figures::of("a first visit to the public name");
-        let visits = ["chromium", "firefox", "webkit"].map(|engine| {
+        for engine in engines {
             if fault == "frozen" {
-                party.machines["n1"].run(
-                    "systemctl restart tally-node@n1; systemctl kill --signal STOP tally-node@n1",
-                );
+                figures = figures.time(&format!("closed_{engine}"), freeze(party, "n1"));
             }
-            (engine, first_visit(party, engine, "n1", &code))
-        });
-        for (engine, visit) in &visits {
-            match visit {
-                Ok(time) => figures = figures.time(&format!("{fault}_{engine}"), *time),
-                Err(why) => println!("{fault}, {engine}: {why}"),
-            }
+            let time = first_visit(party, engine, "n1", &code);
+            println!("{fault}, {engine}: {time:?}");
+            let time = time.unwrap();
+            assert!(time <= FIRST_VISIT, "{fault}, {engine}");
+            figures = figures.time(&format!("{fault}_{engine}"), time);
         }
         figures.print();
-        visits.iter().all(|(_, it)| it.is_ok())
     };
-    assert!(visit(&party, "sound"));
-    without_power(&mut party, "n1", |party| _ = visit(party, "dead"));
-    visit(&party, "frozen");
-    party.machines["n1"].run("systemctl stop tally-node@n1");
-    assert!(visit(&party, "stopped"));
-    party.machines["n1"].run("rm -r /var/lib/tally/n1; systemctl start tally-node@n1 || true");
-    visit(&party, "empty");
+    let all = ["chromium", "firefox", "webkit"];
+    visit(&party, "sound", &all);
+    // Firefox waits 90 s for a machine without power.
+    without_power(&mut party, "n1", |party| {
+        visit(party, "dead", &["chromium", "webkit"]);
+    });
+    visit(&party, "frozen", &all);
+    let n1 = &party.machines["n1"];
+    party.machines["n2"].run("timeout 5 bash -c ': < /dev/tcp/n1.example/7101'");
+    n1.run("systemctl kill --signal CONT tally-node@n1");
+    assert!(wait_until(PATIENCE, || !is_closed(&party, "n1")));
+    certificate_at(&party, "n1", "results.example");
+    n1.run("systemctl stop tally-node@n1");
+    visit(&party, "stopped", &all);
+    n1.run("rm -r /var/lib/tally/n1; systemctl start tally-node@n1");
+    assert!(!is_closed(&party, "n1"));
+    visit(&party, "empty", &all);
+
+    for backup in ["/dev/null", "$(ls backups/*.tar | tail --lines 1)"] {
+        let clear =
+            "ssh $ssh_user@n2.example sudo /usr/share/tally/clear-machine $TALLY_FINGERPRINT";
+        let refusal = run(&party.desk, &format!("! {clear} < {backup} 2>&1"));
+        println!("{refusal}");
+        assert!(refusal.contains("nothing was removed there"), "{refusal}");
+    }
+    remove_everything(&party);
 }

@@ -13,6 +13,8 @@ mod canary;
 #[cfg(test)]
 mod defaults;
 #[cfg(test)]
+mod guard_port;
+#[cfg(test)]
 mod image;
 #[cfg(test)]
 mod manual;

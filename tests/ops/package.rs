@@ -218,6 +218,7 @@ fn is_newer_than_earlier_commits(package: &Path) {
 fn the_units_give_nothing_away() {
     for unit in [
         "tally-node@.service",
+        "tally-port@.service",
         "tally-witness@.service",
         "tally-canary.service",
         "tally-backup.service",
