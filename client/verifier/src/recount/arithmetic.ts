@@ -1,8 +1,9 @@
 /** Finds the errors in the arithmetic of a sheet. They put its precinct under review, and have the codes of the nodes. */
 import type { Cell } from "../figures.js";
 import type { Unit } from "../files.js";
-import { awardErrors } from "./award.js";
+import { awardErrors, tiedGroups } from "./award.js";
 import { type Night, type Part, rowOf } from "./night.js";
+import { field, type LogRecord } from "./records.js";
 import { columnsOf } from "./sums.js";
 
 /** Adds up some columns of a sheet. */
@@ -32,6 +33,14 @@ function sumsOf(night: Night, part: Part, cells: readonly Cell[]): { rows: Sum[]
     return whole(columns) - whole(votes) + ballots;
   };
   return { rows, whole, fewestBallots };
+}
+
+/** The places of the rows that a game of chance could still change, because the sheet records none. */
+export function drawnRows(night: Night, unit: Unit, part: Part, sheet: LogRecord): number[] {
+  const { award } = night.rules;
+  if (award === null || field(sheet, "tie") !== null) return [];
+  const { rows, whole } = sumsOf(night, part, sheet.figures?.cells ?? []);
+  return tiedGroups(night, award, unit, [whole, ...rows]);
 }
 
 /** The codes of the errors in one contest of a unit's sheet. */

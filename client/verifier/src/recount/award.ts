@@ -15,14 +15,44 @@ interface Group {
 const codesOf = (checks: Record<string, boolean>): string[] =>
   Object.keys(checks).flatMap((code) => (checks[code] ? `E_${code}` : []));
 
-/** `whole` adds up the sheet, and `rows` each group. */
-export function awardErrors(night: Night, award: Award, unit: Unit, [whole, ...rows]: [Sum, ...Sum[]]): string[] {
+/** A sheet's people and delegates, and what the rules make of them. */
+function roomOf(night: Night, award: Award, unit: Unit, [whole, ...rows]: [Sum, ...Sum[]]) {
   const { result } = columnsOf(night.rules);
   const groupOf = (sum: Sum): Group => ({ first: sum(award.first), final: sum(award.final), given: sum(result) });
-  const [present, { first, final, given }, groups] = [whole(award.attendees), groupOf(whole), rows.map(groupOf)];
+  const [present, groups] = [whole(award.attendees), rows.map(groupOf)];
   const elects = unit.size ?? night.rules.satellites.filter(({ from }) => from <= present).at(-1)?.delegates ?? 0n;
   const steps = night.ruleValues("viability").map((line) => line.split(/[ /]/));
-  const [, above = "", below] = steps.filter(([from], at) => at === 0 || BigInt(from ?? 0) <= elects).at(-1) ?? [];
+  const [, word = "", below] = steps.filter(([from], at) => at === 0 || BigInt(from ?? 0) <= elects).at(-1) ?? [];
+  const above = below === undefined ? 0 : word;
+  const roundedDown = (present * BigInt(above)) / BigInt(below ?? 1);
+  const isRaised = night.has("rounding up") && (present * BigInt(above)) % BigInt(below ?? 1) > 0n;
+  const needed = roundedDown + (isRaised ? 1n : 0n) || 1n;
+  const viable = groups.filter((group) => group.final >= needed);
+  // With a form, the rules are those of Nevada: every viable group gets a delegate.
+  const isNevada = night.rules.form !== null;
+  const seats = isNevada && viable.length > elects ? BigInt(viable.length) : elects;
+  const hasViability = below !== undefined;
+  return { ...groupOf(whole), present, groups, elects, hasViability, roundedDown, needed, viable, isNevada, seats };
+}
+
+/** The places of the groups between which a game of chance may have been due. */
+export function tiedGroups(night: Night, award: Award, unit: Unit, sums: [Sum, ...Sum[]]): number[] {
+  const room = roomOf(night, award, unit, sums);
+  const { present, groups, elects, viable } = room;
+  if (present === 0n || !room.hasViability) return [];
+  const couldPass = (from: Group, to: Group): boolean => {
+    if (from === to || ((from.final - to.final) * elects) % present !== 0n) return false;
+    const moved = viable.map((it) => ({ ...it, given: it.given + (it === to ? 1n : it === from ? -1n : 0n) }));
+    return isAward(night, moved, room) || !isAward(night, viable, room);
+  };
+  const tied = viable.filter((one) => viable.some((other) => couldPass(one, other) || couldPass(other, one)));
+  return tied.map((group) => groups.indexOf(group));
+}
+
+/** The first of `sums` adds up the sheet, and the others each group. */
+export function awardErrors(night: Night, award: Award, unit: Unit, sums: [Sum, ...Sum[]]): string[] {
+  const room = roomOf(night, award, unit, sums);
+  const { present, first, final, given, groups, elects, roundedDown, needed, viable, isNevada, seats } = room;
   const ofTotals = codesOf({
     empty_row: first + final + given === 0n && present > 0n,
     first_missing: first === 0n && final > 0n,
@@ -33,15 +63,8 @@ export function awardErrors(night: Night, award: Award, unit: Unit, [whole, ...r
     final_gt_first: first > 0n && final > first,
     award_without_votes: groups.some((group) => group.given > 0n && group.final === 0n),
   });
-  if (below === undefined) return [...ofTotals, ...codesOf({ over_awarded: given > elects })];
+  if (!room.hasViability) return [...ofTotals, ...codesOf({ over_awarded: given > elects })];
 
-  const roundedDown = (present * BigInt(above)) / BigInt(below);
-  const isRaised = night.has("rounding up") && (present * BigInt(above)) % BigInt(below) > 0n;
-  const needed = roundedDown + (isRaised ? 1n : 0n) || 1n;
-  const viable = groups.filter((group) => group.final >= needed);
-  // With a form, the rules are those of Nevada: every viable group gets a delegate.
-  const isNevada = night.rules.form !== null;
-  const seats = isNevada && viable.length > elects ? BigInt(viable.length) : elects;
   const locked = groups.filter((group) => group.first >= needed);
   const shrunk = final > 0n && (isNevada || locked.length <= seats) ? locked.filter((it) => it.final < it.first) : [];
   const rewarded = groups.filter((group) => group.given > 0n && group.final < needed);

@@ -3,6 +3,7 @@ import { fromBase64, hex } from "../bytes.js";
 import { latest } from "../election.js";
 import type { Unit } from "../files.js";
 import { number } from "../lines.js";
+import { isProvenFinal } from "./bounds.js";
 import { type Claim, openClaims } from "./claims.js";
 import type { Head } from "./course.js";
 import { holders, openSeats } from "./delegates.js";
@@ -35,6 +36,8 @@ export class ContestRecount {
   outcome = "";
   /** The national delegates of the published figures. Empty if no line has any. */
   delegates = "";
+  /** Whether the file calls an outcome final that open precincts may be able to change. */
+  isFinalUnproven = false;
   private readonly counted = new Map<Unit, Counted>();
 
   constructor(
@@ -79,6 +82,8 @@ export class ContestRecount {
       passed,
       is_final: isFinal,
     });
+    this.isFinalUnproven = isFinal && stated.is_final === true && !isProvenFinal(precincts, part);
+    if (this.isFinalUnproven) return;
     if (isCertified && passed !== null) this.outcome = passed ? "Passed" : "Failed";
     if (isCertified && names.length > 0) this.outcome = `Elected: ${names.join("; ")}`;
   }

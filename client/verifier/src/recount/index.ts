@@ -31,7 +31,7 @@ const MAX_DIFFERENCES = 20;
 const CONFIRMED = [
   "CONFIRMED: these results count the right record of every precinct, and have its figures, their sums and the status.",
   "Only the data of the files named above were compared, and none of their sentences. Compare a page or a press file yourself.",
-  "The recount takes `can_change` from the file, unless one open dispute or count alone changes a final outcome.",
+  "The recount has tested each final outcome against all open precincts. It takes a file's word that an outcome can change.",
   "It does not check a caucus's `recomputed` delegates. `tally statement` derives both.",
   "Only the paper sheets show whether the signed figures are true.",
 ];
@@ -76,6 +76,7 @@ function ownResults(folder: Folder, { election, entries }: Archive): Published[]
 /** Compares files that name this log. */
 export function compare(records: Records, published: Published[]): Report {
   const lines: string[] = [];
+  const unproven: string[] = [];
   let differences = 0;
   for (const size of new Set(published.map((file) => file.size))) {
     const precincts = new Precincts(records, size);
@@ -89,6 +90,14 @@ export function compare(records: Records, published: Published[]): Report {
     if (found === 0 || result !== "passed") lines.push(`${MARKS[result]} ${sentence}`);
     lines.push(...remarks(precincts, contests).map((remark) => `${MARKS.not_checked} ${remark}`));
     differences += found + Number(result === "failed");
+    unproven.push(...contests.flatMap(({ isFinalUnproven, file }) => (isFinalUnproven ? `\`${file.name}\`` : [])));
+  }
+  if (differences === 0 && unproven.length > 0) {
+    const verdict = [
+      `NOT CONFIRMED: the figures are right, but open precincts may change the outcome that ${unproven.join(", ")} calls final.`,
+      "Run `tally statement --from ARCHIVE`, which computes closer limits. If it does not call the outcome final, tell the party.",
+    ];
+    return { lines: [...lines, "", ...verdict], exit: EXIT.incomplete };
   }
   if (differences === 0) return { lines: [...lines, "", ...CONFIRMED], exit: EXIT.done };
   const verdict = [

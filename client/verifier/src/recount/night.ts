@@ -35,6 +35,8 @@ export class Night {
   /** For each scope, whether its newest act publishes. */
   private readonly gates = new Map<string, boolean>();
   private readonly histories = new Map<string, LogRecord[]>();
+  /** The leaf that has closed or merged each precinct. */
+  private readonly removals = new Map<string, number>();
 
   constructor(readonly records: Records) {
     // Every manifest names the same rules and roster. They are read again, because the leaves change them.
@@ -102,6 +104,14 @@ export class Night {
   reportsOfRemovedUnits(): LogRecord[] {
     const removed = [...this.histories].filter(([id]) => !this.roster.units.has(id));
     return removed.flatMap(([, history]) => history.filter(({ type }) => type === "submission"));
+  }
+
+  /** Whether a precinct has reported after it was closed or merged, and reviewers have not counted it since. */
+  hasReportAfterRemoval(): boolean {
+    return [...this.removals].some(([id, removedAt]) => {
+      const later = (this.histories.get(id) ?? []).filter(({ index, figures }) => index > removedAt && figures !== null);
+      return !this.roster.units.has(id) && ["submission", "attest"].includes(later.at(-1)?.type ?? "");
+    });
   }
 
   /** The units that have this contest on their sheet. */
@@ -185,6 +195,7 @@ export class Night {
     const [merged = "", into = "", size = "0"] = (field(record, "merge") ?? "").split(" ");
     Object.assign(this.roster.units.get(into) ?? {}, { size: BigInt(size) || null });
     this.roster.units.delete(field(record, "close unit") ?? merged);
+    this.removals.set(field(record, "close unit") ?? merged, record.index);
     const withdrawn = field(record, "withdraw");
     if (withdrawn !== null) this.withdrawn.add(withdrawn);
   }

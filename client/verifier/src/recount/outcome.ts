@@ -39,7 +39,7 @@ const ABSTAIN = "abstain|abstencion|abstention|abstentions";
 const bare = (id: string): string => id.replace(/^\d*-/, "");
 const isAbstention = (id: string): boolean => ABSTAIN.split("|").includes(bare(id));
 const nameOf = ({ groups }: Part, id: string): string => `“${groups.find((group) => group.id === id)?.name}”`;
-const isUnnamed = (night: Night, part: Part, id: string): boolean =>
+export const isUnnamed = (night: Night, part: Part, id: string): boolean =>
   isWriteIns(id) || night.marked(part, "several").includes(id);
 const canLead = (night: Night, part: Part, id: string): boolean =>
   !isUnnamed(night, part, id) && !isAbstention(id) && !night.marked(part, "never").includes(id);
@@ -67,7 +67,7 @@ function questionOf(night: Night, part: Part): { answer: string | null } | null 
 }
 
 /** The words of a contest's threshold. A partial count has none. */
-const thresholdOf = (night: Night, part: Part): string[] | undefined =>
+export const thresholdOf = (night: Night, part: Part): string[] | undefined =>
   (night.method(part, "partial") === null ? night.method(part, "needs") : null)?.split(/[ /]/);
 
 /** The fewest votes that are enough. Null without a threshold. */
@@ -81,15 +81,23 @@ function votesNeeded(night: Night, part: Part, rows: Row[]): bigint | null {
   return (share + BigInt(below) - (bound === "at-least" ? 1n : 0n)) / BigInt(below) || 1n;
 }
 
+export const districtOf = (night: Night, unit: Unit): string | undefined =>
+  (night.countyOf(unit) ?? night.rules.pools.get(unit.pool ?? ""))?.district;
+
+/** Equal for figures that give the same seats and delegates. */
+export function printOfFigures(night: Night, part: Part, units: UnitRows[]): string {
+  const sheets = units.map(({ rows }) => rows);
+  const { print } = decide(night, part, sumOf(night.rules, part, sheets));
+  return `${print} ${printOfParts(delegatesOf(night, part, units) ?? [])}`;
+}
+
 /** The national delegates that these precincts give. Null if the contest has none. */
 export function delegatesOf(night: Night, part: Part, units: UnitRows[]): DividedPart[] | null {
   const { rules } = night;
   const lines = rules.award === null ? night.terms(part, "delegates") : night.ruleValues("national");
-  const districtOf = (unit: Unit): string | undefined =>
-    (night.countyOf(unit) ?? rules.pools.get(unit.pool ?? ""))?.district;
   const votesIn = (district: string | null): Votes => {
     const isWhole = district === null || (district === "state" && rules.award === null);
-    const inside = units.flatMap(({ unit, rows }) => (isWhole || districtOf(unit) === district ? [rows] : []));
+    const inside = units.flatMap(({ unit, rows }) => (isWhole || districtOf(night, unit) === district ? [rows] : []));
     const all = totalsOf(sumOf(rules, part, inside));
     const votes = all.filter(({ id }) => id !== "" && (rules.award !== null || !isAbstention(id)));
     return new Map(votes.map(({ id, total }) => [id, total]));

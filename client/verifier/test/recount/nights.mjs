@@ -23,8 +23,10 @@ const FORGERIES = [
   ({ units: [{ head }] }) => head && Object.assign(head, { seq: head.seq + 1 }),
 ];
 
+const callFinal = ({ outcome }) => !outcome.is_final && Object.assign(outcome, { is_final: true, can_change: false });
+
 assert.ok(useEquation(nativeEd25519Verify));
-const counts = { confirmed: 0, refused: 0, rejected: 0, undecided: 0, deceived: 0 };
+const counts = { confirmed: 0, refused: 0, rejected: 0, undecided: 0, deceived: 0, final: 0, unproven: 0 };
 const elections = new Map();
 let turn = 0;
 for await (const line of createInterface({ input: process.stdin })) {
@@ -53,15 +55,23 @@ for await (const line of createInterface({ input: process.stdin })) {
   };
   for (const state of states) {
     const { exit, lines } = run(state);
+    if (state.some(({ outcome }) => outcome.is_final)) count("final");
     if (exit === 0) count("confirmed");
+    else if (exit === 11 && lines.at(-2)?.endsWith("calls final.")) count("unproven");
     else count(exit === 11 ? "undecided" : "rejected", lines.join("\n"));
     turn += 1;
-    const forged = structuredClone(state[turn % state.length]);
-    const forge = FORGERIES[turn % FORGERIES.length];
-    if (exit !== 0 || !forge(forged)) continue;
-    if (run([forged]).exit === 10) count("refused");
-    else count("deceived", String(forge));
+    const file = state[turn % state.length];
+    const forgeries = [FORGERIES[turn % FORGERIES.length], ...(file.outcome.stage === "certified" ? [callFinal] : [])];
+    for (const forge of exit === 0 ? forgeries : []) {
+      const forged = structuredClone(file);
+      if (!forge(forged)) continue;
+      const refusals = forged.outcome.is_final && !file.outcome.is_final ? [10, 11] : [10];
+      if (refusals.includes(run([forged]).exit)) count("refused");
+      else count("deceived", `${forge}\n${JSON.stringify(file.outcome)}`);
+    }
   }
 }
 console.log(`figures ${JSON.stringify(counts)}`);
 assert.ok(counts.refused > 0 && counts.rejected + counts.undecided + counts.deceived === 0);
+// These nights leave many precincts open. The generous limits must still confirm most final outcomes.
+assert.ok(counts.unproven * 4 <= counts.final);

@@ -117,7 +117,7 @@ by registrar roster merge depot school --delegates 5 --reason 'one hall'
 caucus_sheet school 10 1 40 4
 by operator submit sheet.toml --channel phone --voucher "$(head -n 1 caucus/chairs/school.vouchers)"
 by registrar roster add annex --name Annex --county alder --delegates 4 --reason 'hall split'
-by registrar key replace --unit barn --out caucus/chairs/barn.new.key --reason 'card lost'
+by registrar key replace --unit barn --out caucus/chairs/barn.new.key --plain --reason 'card lost'
 caucus_sheet barn 22 2 18 2
 chair submit barn.new
 tally attest sheet.toml --yes --key caucus/chairs/barn.s.key
