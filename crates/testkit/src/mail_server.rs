@@ -90,11 +90,16 @@ impl MailServer {
 
     /// Adds a message to the inbox.
     pub fn receive(&self, mail: Vec<u8>) {
+        self.receive_in("INBOX", mail);
+    }
+
+    /// Adds a message to a folder, and makes the folder if it is missing.
+    pub fn receive_in(&self, folder: &str, mail: Vec<u8>) {
         let mut state = lock(&self.state);
         state.last_uid += 1;
         let (number, flags) = (state.last_uid, BTreeSet::new());
-        let inbox = state.folders.entry("INBOX".to_owned()).or_default();
-        inbox.insert(number, Message { bytes: mail, flags });
+        let messages = state.folders.entry(folder.to_owned()).or_default();
+        messages.insert(number, Message { bytes: mail, flags });
     }
 
     /// Commands that begin with `command` fail from now on.
@@ -195,6 +200,18 @@ impl State {
             "CREATE" => {
                 self.folders.entry(last_argument.to_owned()).or_default();
                 ok_reply("")
+            }
+            "LIST" => {
+                // Gmail translates the name of its junk folder, and marks it.
+                let line = |name: &String| {
+                    let mark = if name.starts_with("[Gmail]/") {
+                        r" \Junk"
+                    } else {
+                        ""
+                    };
+                    format!("* LIST (\\HasNoChildren{mark}) \"/\" \"{name}\"\r\n")
+                };
+                ok_reply(&self.folders.keys().map(line).collect::<String>())
             }
             "SEARCH" => self.search(folder, command),
             "FETCH" => self.fetch(folder, uid_set, command),

@@ -31,6 +31,7 @@ line. When a majority of the nodes has a message's photographs, the program mark
 the keyword $TallyTaken. If the server has no keywords, such as Exchange, it moves the message to
 the folder `Tally taken` instead. It does not matter whether people have read the message. You can
 stop and restart the program at any time: it loses no message and brings none twice.
+If it reads the inbox, it first moves the messages of the junk folder there.
 
 Exchange Online accepts no passwords, and Gmail only app passwords. To use access tokens, write
 these lines into --password-file instead of a password:

@@ -42,6 +42,8 @@ pub(super) struct Responses {
     pub(super) uids: Vec<u32>,
     /// The reports about messages.
     pub(super) messages: Vec<FetchedMessage>,
+    /// The folders that a list has named, as the server writes them, each with whether it is marked as junk.
+    pub(super) folders: Vec<(String, bool)>,
     /// The flags that the folder can store, if the server names them.
     pub(super) permanent_flags: Option<Vec<String>>,
     /// The number for this state of the folder.
@@ -152,6 +154,12 @@ impl Responses {
     fn add(&mut self, answer: &Response<'_>) {
         match answer {
             Response::MailboxData(MailboxDatum::Search(uids)) => self.uids.extend(uids),
+            Response::MailboxData(MailboxDatum::List(folder)) => {
+                let is_junk = folder
+                    .name_attributes
+                    .contains(&async_imap::types::NameAttribute::Junk);
+                self.folders.push((folder.name.to_string(), is_junk));
+            }
             Response::Fetch(_, attributes) => self
                 .messages
                 .push(FetchedMessage::from_attributes(attributes)),

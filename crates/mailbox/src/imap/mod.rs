@@ -141,6 +141,8 @@ pub struct Mailbox {
     uid_validity: u32,
     /// Messages that are known to be marked.
     marked_uids: BTreeSet<u32>,
+    /// The folder that is read, as it is written in commands.
+    folder: String,
 }
 
 impl Address {
@@ -199,7 +201,10 @@ impl Mailbox {
         let marked_by = if keeps_keyword(&selected, &marks.keyword) {
             MarkedBy::Keyword
         } else {
-            if restore_earlier_messages(&mut connection, &marks.earlier_folders, &folder).await? {
+            // This log was recovered from the earlier ones, and has none of the photographs that they took.
+            if !marks.earlier_folders.is_empty() {
+                let earlier = marks.earlier_folders.iter().map(|name| quoted(name));
+                move_all(&mut connection, earlier.collect(), &folder).await?;
                 selected = connection.run(&select_command).await?;
             }
             MarkedBy::Folder
@@ -210,7 +215,26 @@ impl Mailbox {
             marked_by,
             uid_validity: selected.uid_validity.unwrap_or_default(),
             marked_uids: BTreeSet::new(),
+            folder,
         })
+    }
+
+    /// Moves the messages of the junk folders into the inbox, because filters take a photograph without a text for spam.
+    /// If another folder is read, the mailbox also has other people's mail, and its junk stays where it is.
+    pub async fn rescue_junk(&mut self) -> Result<(), MailboxError> {
+        if !self.folder.eq_ignore_ascii_case("\"INBOX\"") {
+            return Ok(());
+        }
+        let folders = self.connection.run(r#"LIST "" "*""#).await?.folders;
+        let junk = folders
+            .iter()
+            .filter(|(name, is_marked)| *is_marked || has_junk_name(name));
+        let junk = junk.map(|(name, _)| format!("\"{name}\""));
+        let moved = move_all(&mut self.connection, junk.collect(), &self.folder).await;
+        self.connection
+            .run(&format!("SELECT {}", self.folder))
+            .await?;
+        moved
     }
 
     /// The server's number for this state of the folder: messages keep their numbers as long as it stays the same.
@@ -304,15 +328,20 @@ fn keeps_keyword(selected: &Responses, keyword: &str) -> bool {
     flags.is_none_or(|flags| flags.iter().any(is_kept))
 }
 
-/// Moves back the messages that earlier logs have taken, because this log was recovered from one of them
-/// and has none of their photographs. Returns whether there are earlier logs.
-async fn restore_earlier_messages(
+/// Whether a folder is named as the junk folders of servers that mark none.
+fn has_junk_name(name: &str) -> bool {
+    let last_part = name.rsplit(['/', '.']).next().unwrap_or(name);
+    ["junk", "junk e-mail", "junk email", "spam"].contains(&last_part.to_lowercase().as_str())
+}
+
+/// Moves all messages of those `sources` that exist. All names are quoted. Afterwards another folder is selected.
+async fn move_all(
     connection: &mut Connection,
-    earlier_folders: &[String],
+    sources: Vec<String>,
     folder: &str,
-) -> Result<bool, MailboxError> {
-    for name in earlier_folders {
-        match connection.run(&format!("SELECT {}", quoted(name))).await {
+) -> Result<(), MailboxError> {
+    for source in sources {
+        match connection.run(&format!("SELECT {source}")).await {
             Err(MailboxError::Refused { .. }) => continue,
             selected => drop(selected?),
         }
@@ -321,5 +350,5 @@ async fn restore_earlier_messages(
             connection.run_within(MESSAGE_TIMEOUT, &command).await?;
         }
     }
-    Ok(!earlier_folders.is_empty())
+    Ok(())
 }

@@ -69,6 +69,35 @@ async fn pause_is_the_time_that_exchange_suggests() {
     }
 }
 
+#[tokio::test]
+async fn rescue_junk_brings_junk_to_the_inbox_and_leaves_other_folders() {
+    let token = SignIn::Token(TOKEN.to_owned());
+    for (provider, junk) in [
+        (MailProvider::Exchange, "Junk Email"),
+        (MailProvider::Gmail, "[Gmail]/Ind&AOk-sirables"),
+        (MailProvider::Gmail, "INBOX.spam"),
+    ] {
+        let server = MailServer::start(provider, TOKEN, mails(1)).unwrap();
+        for (folder, mail) in [junk, "Sent", "Sheets"].into_iter().zip(mails(3)) {
+            server.receive_in(folder, mail);
+        }
+        let address = format!("imap://sheets@127.0.0.1:{}/Sheets", server.port);
+        let address = Address::parse(&address).unwrap();
+        let shared = Mailbox::open_for(Marks::default(), &address, &token, tls()).await;
+        shared.unwrap().rescue_junk().await.unwrap();
+        assert_eq!(server.messages_in(junk), Some(1));
+
+        let mut mailbox = open(&server, Marks::default(), &token).await.unwrap();
+        server.fail("UID MOVE", MailFailure::Refusal("no"));
+        mailbox.rescue_junk().await.unwrap_err();
+        assert_eq!(mailbox.untaken().await.unwrap(), [1]);
+        server.recover();
+        mailbox.rescue_junk().await.unwrap();
+        assert_eq!(mailbox.untaken().await.unwrap().len(), 2, "{junk}");
+        assert_eq!(server.messages_in("Sent"), Some(1));
+    }
+}
+
 fn marks_of_recovered_log() -> Marks {
     let origin = note::Origin::parse_election("tally.example/night/r2").unwrap();
     Marks::default().after_recovery(&origin)

@@ -80,6 +80,11 @@ impl Poller {
         mailbox: &mut Mailbox,
         uploader: &Uploader,
     ) -> Result<(), PollError> {
+        // A junk folder that cannot be read must not keep back the inbox.
+        let junk_result = match mailbox.rescue_junk().await {
+            Err(error) if error.pause().is_some() => return Err(error.into()),
+            other => other,
+        };
         let uid_validity = mailbox.validity();
         let mut pending_uids = mailbox.untaken().await?;
         pending_uids.retain(|uid| !self.skipped.contains(&(uid_validity, *uid)));
@@ -105,6 +110,7 @@ impl Poller {
                 self.record_unmarked(key, error)?;
             }
         }
+        junk_result?;
         let keep_alive = Act::Stay;
         Ok(uploader.send_act(keep_alive).await?)
     }
