@@ -73,7 +73,6 @@ pub fn photograph(
         figures: Some(figures),
         blot,
         site_url: None,
-        telephone: None,
     };
     let printed = pdf::sheets(Paper::Letter, election, &[sheet]).map_err(io::Error::other)?;
     let header = format!("P6\n{} {}\n255\n", PAGE_PX.0, PAGE_PX.1);

@@ -5,6 +5,7 @@
 //! Names can have Latin, Greek, Cyrillic and Vietnamese letters (see `fonts`). A card with other letters is refused,
 //! and the error lists them. No card therefore has a misspelt name. Codes are drawn as filled squares.
 
+mod card_sides;
 mod fonts;
 mod guide;
 mod page;
@@ -185,9 +186,9 @@ const MONO_FONT_ID: i32 = 5;
 /// From here on, each page has two objects: itself and its content.
 const FIRST_PAGE_ID: i32 = 6;
 
-/// Returns the cards as one PDF, with one sheet for each card.
+/// Returns the cards as one PDF that is safe on a printer that prints on both sides: no sheet has two people's secrets.
 pub fn cards(paper: Paper, cards: &[Card]) -> Result<Vec<u8>, Error> {
-    document(paper, cards)
+    document(paper, &card_sides::pages(cards))
 }
 
 /// Returns the guides as one PDF, with one sheet for each guide.

@@ -35,8 +35,6 @@ pub struct ReportingSheet<'s> {
     pub blot: Option<&'s Cell>,
     /// The address of the pages, such as `https://report.example`, for the stub that the chair keeps.
     pub site_url: Option<&'s str>,
-    /// The telephone number for reports. It stands on the stub, which a public copy of the sheet covers.
-    pub telephone: Option<&'s str>,
 }
 
 impl ReportingSheet<'_> {

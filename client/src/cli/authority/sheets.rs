@@ -11,7 +11,7 @@ use receipt::{Election, Leaf};
 
 use crate::cli::block_on;
 use crate::cli::headquarters::publish;
-use crate::cli::shared::card_addresses::{ReadersFlag, ReportTelephoneFlag, web_address};
+use crate::cli::shared::card_addresses::{ReadersFlag, web_address};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Progress, ReadKeyFlag,
@@ -52,8 +52,9 @@ pub(crate) struct PrintSheets {
     pages: Option<String>,
     #[command(flatten)]
     readers: ReadersFlag,
-    #[command(flatten)]
-    telephone: ReportTelephoneFlag,
+    /// Has no effect: campaigns sign the sheets, so only cards have the number for reports.
+    #[arg(long = "report-telephone", value_name = "NUMBER")]
+    _report_telephone: Option<String>,
     /// The paper size.
     #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
     paper: PaperSize,
@@ -73,11 +74,6 @@ impl PrintSheets {
         let site_url = self.readers.address().or_else(|| self.pages.clone());
         for sheet in &mut sheets {
             sheet.site_url = site_url.as_deref();
-            sheet.telephone = self
-                .telephone
-                .report_telephone
-                .as_ref()
-                .map(caucus::Telephone::as_str);
         }
         let rules = election.latest().rules();
         let kinds = spare_sheet_rules(rules, &sheets);

@@ -136,12 +136,7 @@ impl SheetPage<'_> {
             Some(url) => format!("{url}/check"),
             None => words::CHECK_WITHOUT_HOST.to_owned(),
         };
-        let telephone = self
-            .sheet
-            .telephone
-            .map(|number| format!("   Tel. {number}"));
-        let contacts = check_text + &telephone.unwrap_or_default();
-        canvas.text(Typeface::Bold, 10.0, address, &contacts);
+        canvas.text(Typeface::Bold, 10.0, address, &check_text);
         draw_code_boxes(canvas, code.inset(0.0, 2.0), 14.0, 4.0);
     }
 }
