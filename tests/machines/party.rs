@@ -17,9 +17,9 @@ pub(crate) const PASSPHRASES: &str = "(umask 077; mkdir typed; cd typed
 echo 'correct horse battery' | tee ana ben cleo machines tally-passphrase)
 export CREDENTIALS_DIRECTORY=~/typed";
 
-/// Stands in for the answers at the terminal. The night is tomorrow.
+/// Stands in for the answers at the terminal. The night is today, so that reports are no trials.
 pub(crate) const ANSWERS: &str = "--election poll --time-zone America/Chicago \
-    --opens \"$(date --date tomorrow --iso-8601=seconds)\" --pages report.example --second-pages report2.example --readers results.example \
+    --opens \"$(date --date '11 hours' --iso-8601=seconds)\" --pages report.example --second-pages report2.example --readers results.example \
     --machines n1.example,n2.example,n3.example --spare n4.example --holder Ana --holder Ben --holder Cleo";
 
 pub(crate) const PRECINCTS: &str = "County,Precinct\nAlder,Library\nBirchwood,Library\n";
@@ -170,7 +170,7 @@ impl Party {
         let genesis = run(&self.desk, "tally election fingerprint | tail --lines 1");
         for unit in ["alder-library", "birchwood-library"] {
             let replace = format!(
-                "tally key replace --unit {unit} --out {unit}.key --reason lost --key=holders/{{ana,ben}}/registrar.key"
+                "tally key replace --unit {unit} --out {unit}.key --plain --reason lost --key=holders/{{ana,ben}}/registrar.key"
             );
             let file = tempfile::NamedTempFile::new().unwrap();
             let script = format!("{} >&2; cat {unit}.key", without_prompts(&replace));
@@ -207,6 +207,12 @@ impl Party {
         self.practise();
         let [first, second] = self.alert_options(watchers);
         let output = self.setup(&format!(". {first}"));
+        assert!(
+            output.contains("NOT READY: 6 of 8") && output.contains("still on this disk"),
+            "{output}"
+        );
+        run(&self.desk, "rm print/cards-*.pdf");
+        let output = self.setup(".");
         assert!(output.contains("NOT READY: 7 of 8"), "{output}");
         self.expect_ready(&format!(". {second}"));
     }

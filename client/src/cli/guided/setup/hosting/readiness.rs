@@ -12,6 +12,7 @@ use super::settings::NTFY_URL;
 use super::ssh::Ssh;
 use crate::cli::administrator::doctor::checklist;
 use crate::cli::block_on;
+use crate::cli::guided::print::{CHAIRS_CARDS, HEADQUARTERS_CARDS};
 use crate::cli::guided::setup::questions::{ask_or_parse, opening_time};
 use crate::cli::guided::step::Step;
 use crate::cli::shared::installed_docs::with_doc_paths;
@@ -21,8 +22,8 @@ use crate::cli::shared::{Outcome, warn};
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(150);
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
-/// The freeze is offered from this long before the night.
-const FREEZE_LEAD_SECONDS: u64 = 48 * 3_600;
+/// From this long before the night, the freeze is offered and the cards must be off the disk.
+const EVE_SECONDS: u64 = 48 * 3_600;
 
 /// A machine that sends alerts.
 struct Watcher<'w> {
@@ -72,7 +73,35 @@ impl Installer<'_> {
             }
             readiness = self.checklist(&watchers, self.signed_doctor_step()?)?;
         }
-        Ok(readiness)
+        Ok(readiness.with(self.cards_on_disk()?))
+    }
+
+    /// From the eve on, a PDF of cards is a fault: whoever copies it can sign with every card in it.
+    fn cards_on_disk(&self) -> Outcome<Option<Check>> {
+        let folder = &self.setup.folder;
+        let files = [CHAIRS_CARDS, HEADQUARTERS_CARDS]
+            .into_iter()
+            .filter(|file| folder.has(file));
+        let files: Vec<String> = files.map(|file| folder.quoted(file)).collect();
+        Ok((!files.is_empty() && self.is_eve()?).then(|| Check {
+            topic: Topic::Chairs,
+            state: State::Missing,
+            says: format!(
+                "the secrets of the cards are still on this disk: {}",
+                files.join(", ")
+            ),
+            remedy: Some("print the cards if you have not yet, then delete their PDFs".to_owned()),
+            limit: None,
+            checked: None,
+        }))
+    }
+
+    fn is_eve(&self) -> Outcome<bool> {
+        let (opens, now) = (
+            opening_time(&self.setup.answers)?.0,
+            SystemClock::start().unix(),
+        );
+        Ok(opens.get().saturating_sub(now.get()) <= EVE_SECONDS)
     }
 
     fn doctor_step(&self) -> Step {
@@ -206,11 +235,9 @@ impl Installer<'_> {
     }
 
     fn offer_freeze(&self) -> Outcome<()> {
-        let (setup, now) = (self.setup, SystemClock::start().unix().get());
+        let setup = self.setup;
         let question = "Freeze the build, so that no update changes the nodes before the night?";
-        let is_due =
-            opening_time(&setup.answers)?.0.get().saturating_sub(now) <= FREEZE_LEAD_SECONDS;
-        if !is_due
+        if !self.is_eve()?
             || !(setup.options.import.yes || setup.output.ask_with_default(question, true)?)
         {
             return Ok(());
