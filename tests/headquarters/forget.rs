@@ -78,6 +78,7 @@ async fn signed_by(stage: &Stage, role: &str, words: &[&str]) -> Answer {
     keys.sort();
     let laptop = stage.folder().join("laptop");
     let tally = stage.cluster.tally().variable("TALLY_OUTBOX", laptop);
+    let tally = tally.folder(stage.folder());
     let mut tally = tally.word("--json").words(words).word("--yes");
     for key in keys.iter().take(2) {
         tally = tally.word("--key").word(key);
@@ -175,12 +176,13 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     .await;
     closed.exits(0);
     let begun = Instant::now();
-    let records = stage.folder().join("records");
-    let saving = format!("--save-photographs={}", records.display());
-    let words = ["headquarters", "forget", "--wait", "30", &saving];
+    // With --yes the photographs are saved, as with Enter.
+    let records = stage.folder().join("photographs");
+    let words = ["headquarters", "forget", "--wait", "30"];
     let forgotten = signed_by(&stage, "registrar", &words).await.exits(0);
     let took = begun.elapsed();
     has_photographs_by_precinct(&stage, &records);
+    assert!(forgotten.list("copies")[0].contains("private/images"));
     assert_eq!(
         forgotten.list("missing"),
         [format!("n{down}")],

@@ -20,6 +20,9 @@ use crate::cli::shared::{
 /// The pause between two checks of what the nodes have deleted.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
+/// The folder for the photographs, if no other is named.
+const PHOTOGRAPHS: &str = "photographs";
+
 /// Delete headquarters' personal data on every node; two registrars sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
@@ -29,7 +32,7 @@ is not changed; it has only the hashes of photographs. The cluster refuses while
 open (`tally close`) or a dispute has no answer.
 
 Some organisations must keep the photographs of sheets for a year. So the command first offers to
-save them. With --yes it saves them only if you give --save-photographs.
+save them. With --yes it saves them into `photographs`, unless you give --discard-photographs.
 
 All cards of headquarters end, and sign nothing any more; key files still do. A node that is down
 deletes the data when it is back: see that with --check. At the end the command lists the copies
@@ -51,12 +54,16 @@ pub(crate) struct Forget {
     /// First save the photographs into this folder, by precinct. With --dry-run that is all it does.
     #[arg(long, value_name = "DIR", conflicts_with = "check")]
     save_photographs: Option<PathBuf>,
+    /// Delete the photographs without saving them.
+    #[arg(long, conflicts_with_all = ["check", "save_photographs"])]
+    discard_photographs: bool,
     #[command(flatten)]
     signers: SignerFlags,
 }
 
 /// Other places with copies of the data. `tally backup` saves only the public log, which has none of it.
-const COPY_LOCATIONS: [&str; 4] = [
+const COPY_LOCATIONS: [&str; 5] = [
+    "`private/images` in the folder of `tally election setup`, which is its copy of the photographs",
     "copies of a node's data directory (`data_dir` in node.toml), and of `images/` in it",
     "disk snapshots and machine backups of the nodes",
     "the mailbox that photographs were sent to",
@@ -69,6 +76,7 @@ impl Forget {
             note,
             check,
             save_photographs,
+            discard_photographs,
             signers,
         } = *self;
         let wait = Duration::from_secs(signers.options.retry.wait);
@@ -92,7 +100,9 @@ impl Forget {
             None => (request_text(deletion_count?, &session.election), Vec::new()),
         };
         check_preconditions(&session, &desks, signatures.len()).await?;
-        offer_to_save(&session, &desks, save_photographs).await?;
+        if !discard_photographs {
+            offer_to_save(&session, &desks, save_photographs).await?;
+        }
         let deletion_number =
             parse_signed_text::<ForgetRequest>(&text).map_or(0, |request| request.time);
         warn(if deletion_number > 1 {
@@ -152,17 +162,13 @@ async fn offer_to_save(
         "Some organisations must keep the photographs of sheets. Save them by precinct first?";
     let folder = match folder_flag {
         Some(folder) => folder,
-        None if !options.yes && !options.dry_run && output.ask_with_default(question, true)? => {
+        None if options.dry_run => return Ok(()),
+        None if options.yes => PathBuf::from(PHOTOGRAPHS),
+        None if output.ask_with_default(question, true)? => {
             let prompt = Input::<String>::new().with_prompt("Into which folder");
-            let name = prompt.default("photographs".to_owned()).interact_text()?;
-            PathBuf::from(name)
+            PathBuf::from(prompt.default(PHOTOGRAPHS.to_owned()).interact_text()?)
         }
-        None => {
-            warn(
-                "the photographs are deleted too, and this command has not saved them; --save-photographs DIR does",
-            );
-            return Ok(());
-        }
+        None => return Ok(()),
     };
     let count = photographs::save(session, desks, &folder).await?;
     let (count_text, folder) = (counted(count, "photograph"), folder.display());
