@@ -35,7 +35,12 @@ export function isProvenFinal(precincts: Precincts, part: Part): boolean {
     districts.set(districtOf(night, unit), district);
   }
   const sums = [...districts.values()].map(({ unit, ranges }) => {
-    const sum = (end: keyof Range): Row[] => sumOf(night.rules, part, ranges.map((range) => range[end]));
+    const sum = (end: keyof Range): Row[] =>
+      sumOf(
+        night.rules,
+        part,
+        ranges.map((range) => range[end]),
+      );
     return { unit, low: sum("low"), high: sum("high") };
   });
   const prints = new Set<string>();
@@ -62,12 +67,20 @@ function rangeOf(precincts: Precincts, part: Part, unit: Unit, ratio: Fraction):
   const claims = possibleClaims(precincts, unit).map((claim) => rowsOf(night.rules, part, claim.sheet, ratio));
   const range = rangeOfSheets(night, part, current, claims, ratio);
   // In a caucus, other numbers of people can give any award.
-  const isAwardOpen = night.rules.award !== null && range.low.some(({ numbers }, at) =>
-    [...numbers].some(([column, low]) => (unit.pool !== null || !result.includes(column)) && low !== range.high[at]?.numbers.get(column)));
+  const isAwardOpen =
+    night.rules.award !== null &&
+    range.low.some(({ numbers }, at) =>
+      [...numbers].some(
+        ([column, low]) =>
+          (unit.pool !== null || !result.includes(column)) && low !== range.high[at]?.numbers.get(column),
+      ),
+    );
   if (sheet !== null && precincts.standing(unit) !== "held" && !isAwardOpen) {
     const drawn = drawnRows(night, unit, part, sheet);
     const moved = (rows: Row[], step: bigint): Row[] =>
-      rows.map((row, at) => (drawn.includes(at) ? { ...row, worth: times(ratio, most(0n, resultOf(night, row) + step)) } : row));
+      rows.map((row, at) =>
+        drawn.includes(at) ? { ...row, worth: times(ratio, most(0n, resultOf(night, row) + step)) } : row,
+      );
     return { low: moved(range.low, -1n), high: moved(range.high, 1n) };
   }
   if (unit.pool !== null || unit.size === null || (unit.size === 0n && night.rules.award === null)) return null;
@@ -78,7 +91,11 @@ function rangeOf(precincts: Precincts, part: Part, unit: Unit, ratio: Fraction):
   const high = current.map(({ group, numbers }): Row => {
     // One ballot can name several people as write-ins.
     const votes = group === null ? 0n : isUnnamed(night, part, group) ? limit * marks : limit;
-    return { group, numbers: new Map([...numbers.keys()].map((column) => [column, column === blank ? 0n : limit])), worth: times(ratio, votes) };
+    return {
+      group,
+      numbers: new Map([...numbers.keys()].map((column) => [column, column === blank ? 0n : limit])),
+      worth: times(ratio, votes),
+    };
   });
   return { low: rowsOf(night.rules, part, null, ratio), high };
 }

@@ -26,7 +26,9 @@ function claimsSince(precincts: Precincts, unit: Unit, settles: (record: LogReco
   if (counted?.figures == null || night.isTestLine(unit)) return [];
   const { figures } = counted;
   const isRejected = ({ hash, index }: LogRecord): boolean =>
-    night.records.all.slice(index, night.size).some((one) => one.type === "answer" && field(one, "to") === hash && field(one, "upheld") === "no");
+    night.records.all
+      .slice(index, night.size)
+      .some((one) => one.type === "answer" && field(one, "to") === hash && field(one, "upheld") === "no");
   return history.slice(Math.max(history.map(settles).lastIndexOf(true), 0)).flatMap((record) => {
     const isClaim = record.type === "dispute" ? !isRejected(record) : field(record, "adopt") === "no";
     if (!isClaim || precincts.isStolen(record)) return [];

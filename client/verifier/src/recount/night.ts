@@ -109,7 +109,9 @@ export class Night {
   /** Whether a precinct has reported after it was closed or merged, and reviewers have not counted it since. */
   hasReportAfterRemoval(): boolean {
     return [...this.removals].some(([id, removedAt]) => {
-      const later = (this.histories.get(id) ?? []).filter(({ index, figures }) => index > removedAt && figures !== null);
+      const later = (this.histories.get(id) ?? []).filter(
+        ({ index, figures }) => index > removedAt && figures !== null,
+      );
       return !this.roster.units.has(id) && ["submission", "attest"].includes(later.at(-1)?.type ?? "");
     });
   }
