@@ -82,6 +82,8 @@ codes! {
     TestLineVotes = "test_line_votes", Stop;
     /// For desks: only key holders can sign the act, with their files.
     KeyFilesOnly = "key_files_only", Stop;
+    /// The reason has a telephone number, a mail address, or a name from headquarters' private lists.
+    PrivateData = "private_data", Stop;
     /// The nodes would refuse the act now.
     Refused = "refused", Confirm;
     /// The act would undo one that was recorded at `time`, after its first signature.

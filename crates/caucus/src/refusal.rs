@@ -59,7 +59,7 @@ macro_rules! refusals {
 
         impl Refusal {
             /// Every code, in the order in which refusals are decided. Stored refusals are numbered by it.
-            pub const ALL_CODES: [&'static str; 29] = [$($code,)+];
+            pub const ALL_CODES: [&'static str; 30] = [$($code,)+];
 
             /// The refusal's name on the wire and in metrics; it never changes.
             pub const fn code(&self) -> &'static str {
@@ -249,6 +249,10 @@ refusals! {
     Embargoed, Unfit, "embargoed",
         "under this election's embargo, this part cannot be published alone",
         "publish everything with `tally publish --all`";
+    /// The reason of an act has a telephone number, a mail address, or a name from headquarters' private lists.
+    PrivateData, Unfit, "private_data",
+        "the reason would be public for ever, and has a telephone number, a mail address or the name of a chair or volunteer",
+        "leave that out, and write for example \"called the chair\"; a comment on the precinct at /desk stays private";
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@
 //! ```text
 //! 1  too_large, malformed
 //! 2  its text is a leaf already: the outcome names that leaf, even if the key was revoked since
+//!    private_data: refused before step 7, so that no node keeps the note
 //! 3  wrong_election (before the first manifest: no_manifest)
 //! 4  unknown_unit
 //! 5  unknown_key, wrong_role, too_few_signers, revoked_key
@@ -24,6 +25,7 @@ use receipt::Manifest;
 use receipt::leaf::{Amendment, KeyReference, Leaf, Place, Scope};
 
 use crate::apply_error::ApplyError;
+use crate::contact_details;
 use crate::embargo::reader_role_refusal;
 use crate::examined::{Examined, KnownKeys, ParsedNote};
 use crate::outcome::{Effect, Outcome};
@@ -81,6 +83,9 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
     if let Some(leaf) = rows::leaf_by_text(tables, &parsed.text_hash)? {
         let (effect, head) = (Effect::AlreadyRecorded, head()?);
         return Ok(Admission::Decided(Outcome::Recorded { effect, leaf, head }));
+    }
+    if let Some(refusal) = contact_details::refusal(tables, &parsed.leaf)? {
+        return refuse(refusal, None);
     }
     match authenticate(tables, parsed) {
         Ok(act) => Ok(Admission::Authentic(Box::new(act))),
@@ -159,6 +164,9 @@ pub(crate) fn admit_unsigned<T: Tables>(
     if let Some(refusal) =
         premature(tables, leaf.text().as_bytes())?.or(reader_role_refusal(tables, leaf)?)
     {
+        return Err(refusal.into());
+    }
+    if let Some(refusal) = contact_details::refusal(tables, leaf)? {
         return Err(refusal.into());
     }
     check_election(tables, leaf)?;

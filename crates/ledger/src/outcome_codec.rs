@@ -168,6 +168,7 @@ mod tests {
                 what: "there is no county".into(),
             },
             Refusal::Embargoed,
+            Refusal::PrivateData,
         ]
     }
 

@@ -32,6 +32,9 @@ impl RuleLevel {
     /// Headquarters: a dispute is a task, a correction ends its question, and desks learn of each change.
     pub const TASKS_FOLLOW_LOG: Self = Self(3);
 
+    /// The reason of an act has no telephone number and no mail address.
+    pub(crate) const PRIVATE_DATA: Self = Self(5);
+
     /// A recovery ends the certifications that were signed before it. Without safeguards it now ends publications too.
     pub(crate) const RECOVERY_ENDS_ACTS: Self = Self(4);
 

@@ -16,6 +16,8 @@ mod nights;
 mod outcomes;
 mod preview;
 mod properties;
+#[cfg(test)]
+mod reasons;
 mod refusals;
 mod rows_digest;
 #[cfg(test)]

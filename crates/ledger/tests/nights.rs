@@ -26,10 +26,14 @@ mod tests {
         assert!(played >= 8, "only {played} scripts were found");
     }
 
-    /// Every refusal code occurs in a script or in the tests of `refusals.rs` and `embargo.rs`.
+    /// Every refusal code occurs in a script or in the tests of `refusals.rs`, `embargo.rs` and `reasons.rs`.
     #[test]
     fn every_refusal_is_reached() {
-        let tests = concat!(include_str!("refusals.rs"), include_str!("embargo.rs"));
+        let tests = concat!(
+            include_str!("refusals.rs"),
+            include_str!("embargo.rs"),
+            include_str!("reasons.rs")
+        );
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/nights");
         let mut scripts = String::new();
         for entry in std::fs::read_dir(folder).unwrap() {

@@ -10,11 +10,12 @@ use std::collections::BTreeSet;
 use std::iter::once;
 use std::sync::Arc;
 
-use caucus::{Finding, Roster, Standing, UnitId};
+use caucus::{Finding, Refusal, Roster, Standing, UnitId};
 use export::{Shown, Summary};
-use ledger::{Fault, Preview, Release, Tables, View};
+use headquarters::{Headquarters, PersonNumber, SecretHash};
+use ledger::{Fault, Preview, Reach, Release, Tables, View};
 use merkle::{LeafIndex, sha256};
-use note::UnixSeconds;
+use note::{SignatureLine, SignedNote, UnixSeconds};
 use proto::v1::{
     ActEffect, ActToSign, EarlyReport, Exception, GetEffectRequest, NightState, UnitEffect,
 };
@@ -30,7 +31,7 @@ use warnings::WarningList;
 const MAX_UNITS: usize = 20;
 
 /// The act that a caller asks about.
-#[derive(Debug, Clone, Default)]
+#[derive(derive_more::Debug, Clone, Default)]
 pub(crate) struct EffectQuery {
     /// `None` asks for the state.
     pub(crate) leaf: Option<Leaf>,
@@ -38,6 +39,11 @@ pub(crate) struct EffectQuery {
     is_unsigned: bool,
     /// Whether headquarters' cards would sign it.
     pub(crate) is_for_cards: bool,
+    /// The session of the desk that asks.
+    #[debug(skip)]
+    pub(crate) session: Option<SecretHash>,
+    #[debug(skip)]
+    read_request: Option<SignedNote>,
 }
 
 impl EffectQuery {
@@ -50,7 +56,25 @@ impl EffectQuery {
             with_exceptions: request.with_named,
             is_unsigned: request.is_new,
             is_for_cards: false,
+            session: None,
+            read_request: SignedNote::parse(request.read_request.as_bytes()).ok(),
         })
+    }
+
+    /// Whether the reason names a person on headquarters' lists. Only callers of headquarters learn that.
+    fn names_listed_person<T: Tables>(&self, tables: &T, now: UnixSeconds) -> Result<bool, Fault> {
+        let hq = Headquarters::new(tables, 0);
+        // The key of a card outlasts the card, so desks need their session.
+        let is_of_card = |line: &SignatureLine| PersonNumber::of_key(&line.name).is_some();
+        let is_known = match (&self.session, &self.read_request) {
+            (Some(session), _) => hq.signed_in(session)?.is_some(),
+            (None, Some(note)) if !note.signatures().iter().any(is_of_card) => {
+                View::new(tables).reach_of(note, now)? == Some(Reach::Everything)
+            }
+            (None, _) => false,
+        };
+        let leaf = self.leaf.as_ref().filter(|_| is_known);
+        leaf.map_or(Ok(false), |leaf| hq.is_listed_person_in(leaf))
     }
 }
 
@@ -97,6 +121,7 @@ fn compute<T: Tables>(
         ..ActEffect::default()
     };
     let is_for_cards = query.is_for_cards;
+    let names_listed_person = query.names_listed_person(tables, node.now)?;
     let Some((leaf, extra_scopes)) = plan_acts(&view, query, &mut effect)? else {
         return Ok(effect);
     };
@@ -108,6 +133,9 @@ fn compute<T: Tables>(
     if let Some(recorded_leaf) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
         effect.recorded = true;
         list_units(&mut effect, &leaf, Some(recorded_leaf.index), &view, &view)?;
+    } else if names_listed_person {
+        effect.refusal = Refusal::PrivateData.to_string();
+        details.refusal = Some(Refusal::PrivateData);
     } else {
         at_risk = leaf_at_risk(&view, &leaf, node.recorded_at)?;
         effect.undoes = at_risk.map_or(0, |(_, time)| time.get());

@@ -14,6 +14,7 @@
 
 mod batches;
 mod leader;
+mod listed_names;
 mod lost_cards;
 mod propose;
 mod receipt;

@@ -19,7 +19,7 @@ use tracing::{Instrument as _, trace_span};
 use super::RecordError;
 use super::batches;
 use super::leader::run_on_leader;
-use super::lost_cards;
+use super::{listed_names, lost_cards};
 use crate::consensus::peer_calls::ForwardAnswer;
 use crate::{Core, ReadError};
 
@@ -62,8 +62,12 @@ pub(super) async fn screen_and_record(
     if let Some(outcome) = early_outcome.filter(is_final) {
         return Ok(outcome);
     }
-    let refused =
-        core.read_on_this_thread(|_, tables| lost_cards::refuse_lost_card(tables, &command));
+    let refused = core.read_on_this_thread(|_, tables| {
+        match lost_cards::refuse_lost_card(tables, &command)? {
+            None if authentic => listed_names::refuse_listed_person(tables, &command),
+            refused => Ok(refused),
+        }
+    });
     if let Some(refused) = refused.map_err(RecordError::stopped)? {
         return Ok(refused);
     }

@@ -2388,6 +2388,10 @@ pub struct GetEffectRequest {
     /// Nobody has signed the act yet. The node treats it as if its id named the leaf in `acts`.
     #[prost(bool, tag = "3")]
     pub is_new: bool,
+    /// A signed request to read, as under an embargo. If its key may read all figures, the node also compares the act's
+    /// reason with headquarters' private lists of people.
+    #[prost(string, tag = "4")]
+    pub read_request: ::prost::alloc::string::String,
 }
 /// The effect of an act. If the act is recorded or would be refused, both states are the current one.
 #[derive(serde::Serialize)]

@@ -237,6 +237,14 @@ impl Leaf {
         }
     }
 
+    /// The text that a person has written: the reason, unless it is that of a certification, which names a hash.
+    pub fn free_text(&self) -> Option<&str> {
+        let is_certification = matches!(self, Self::Close(close) if close.certified().is_some());
+        self.reason()
+            .filter(|_| !is_certification)
+            .map(StatedReason::as_str)
+    }
+
     /// Whether this leaf has this election's name and genesis. For version 1 of the manifest, the genesis is
     /// the hash of its own text.
     pub fn is_of(&self, election: &ElectionId, genesis: &Hash) -> bool {

@@ -72,6 +72,7 @@ impl PreviewedNight {
             with_exceptions,
             is_unsigned,
             is_for_cards: false,
+            ..EffectQuery::default()
         };
         let node = NodeFacts {
             now: self.fixture.header("now").time,

@@ -123,6 +123,8 @@ impl<T: Tables> WarningList<'_, T> {
         let checks_overtaking = view.has_safeguards()? || view.named_by(self.leaf)?.is_some();
         if refusal == Some(&Refusal::Embargoed) {
             self.add(Code::Embargoed, Refusal::Embargoed.to_string());
+        } else if refusal == Some(&Refusal::PrivateData) {
+            self.add(Code::PrivateData, Refusal::PrivateData.to_string());
         } else if checks_overtaking && let Some(later) = self.overtaking_leaf()? {
             self.warnings
                 .push(self.later_leaf_warning(Code::Overtaken, later)?);
@@ -181,10 +183,16 @@ impl<T: Tables> WarningList<'_, T> {
             _ => "results were withheld".to_owned(),
         };
         let time = (self.node.recorded_at)(index).or(early_reports::claimed_time(&view, index)?);
+        let goes_by_leaf = view.shared_rules()?.is_some_and(|rules| rules.level() >= 5);
+        let text = if goes_by_leaf && names.is_empty() && view.named_by(self.leaf)?.is_none() {
+            format!("{event}, and this act was made without the nodes, so it may be older")
+        } else {
+            format!("{event} after this act was made")
+        };
         Ok(Warning {
             names,
             time: time.map_or(0, note::UnixSeconds::get),
-            ..warning(code, format!("{event} after this act was made"))
+            ..warning(code, text)
         })
     }
 
@@ -196,7 +204,11 @@ impl<T: Tables> WarningList<'_, T> {
         }
         let time = self.leaf.header().map_or(0, |it| it.time.get());
         let is_ahead = time > self.node.now.get().saturating_add(MAX_CLOCK_LEAD_SECONDS);
-        if is_ahead && matches!(self.leaf, Leaf::Publish(_)) && view.named_by(self.leaf)?.is_none()
+        let goes_by_time = view.shared_rules()?.is_none_or(|rules| rules.level() < 5);
+        if is_ahead
+            && goes_by_time
+            && matches!(self.leaf, Leaf::Publish(_))
+            && view.named_by(self.leaf)?.is_none()
         {
             let text = "the first signer's clock is ahead, so a hold might not cancel this act";
             self.warnings.push(Warning {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::{Query, State};
-use axum::http::StatusCode;
+use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use caucus::{CountyId, UnitId};
 use export::Shown;
@@ -21,7 +21,7 @@ use crate::figures::paper_cache::PaperCache;
 use crate::figures::snapshot::cacheable_json;
 use crate::figures::{Detail, effect, snapshot};
 use crate::front::problem::Problem;
-use crate::front::response;
+use crate::front::{claim, response};
 use crate::{Core, ReadPriority};
 
 /// `GET /v1/headquarters/preview?act=&county=&unit=&named=&contest=`
@@ -117,14 +117,17 @@ fn parse_flag(query: &BTreeMap<String, String>, name: &str) -> Result<bool, Prob
 pub(crate) async fn effect(
     State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
+    headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let request = GetEffectRequest {
         text: query.get("text").cloned().unwrap_or_default(),
         with_named: parse_flag(&query, "named")?,
         is_new: parse_flag(&query, "new")?,
+        ..GetEffectRequest::default()
     };
     let mut effect_query = effect::EffectQuery::parse(&request).map_err(Problem::invalid)?;
     effect_query.is_for_cards = true;
+    effect_query.session = claim::session(&headers);
     // Another node may have recorded an act a moment ago. Without a leader, this node's state is the best there is.
     let _ = barrier::wait(&core).await;
     let effect = effect::read(&core, ReadPriority::High, effect_query).await?;

@@ -1,0 +1,111 @@
+//! Finds the people of headquarters' private lists, chairs and staff, in the reason of an act. The answer tells who is
+//! on a list, so nodes give it only to callers whom they know.
+
+use ledger::{Fault, Tables};
+use receipt::Leaf;
+use receipt::leaf::Role;
+
+use crate::chairs::phone_list::CHAIRS;
+use crate::queries::Headquarters;
+use crate::state::rows::PEOPLE;
+
+/// Parts of names that identify no person, and are common in other texts.
+const TITLES_AND_PARTICLES: &str = "da de del der dr el jr la las los mr mrs ms sr st the van von";
+
+/// A number is recognised by its last digits, so that its area code may be missing.
+const LOCAL_DIGITS: usize = 7;
+
+impl<T: Tables> Headquarters<'_, T> {
+    /// Whether the reason of a leaf has the telephone number of a listed person, or two parts of her name side by side.
+    /// Names that the election itself makes public do not count.
+    pub fn is_listed_person_in(&self, leaf: &Leaf) -> Result<bool, Fault> {
+        let Some(reason) = leaf.free_text() else {
+            return Ok(false);
+        };
+        let chairs = self.rows.all(CHAIRS)?.into_iter().flat_map(|it| it.people);
+        let (mut names, numbers): (Vec<_>, Vec<_>) = chairs.map(|it| (it.name, it.phone)).unzip();
+        names.extend(self.rows.all(PEOPLE)?.into_iter().map(|it| it.name));
+        let rules = self.rows.ledger().shared_rules()?;
+        let own_number = rules.as_ref().and_then(|it| it.telephone());
+        let is_private =
+            |number: &&String| !own_number.is_some_and(|own| has_number(own.as_str(), number));
+        if numbers
+            .iter()
+            .filter(is_private)
+            .any(|it| has_number(reason, it))
+        {
+            return Ok(true);
+        }
+        let words = name_words(&reason.replace("'s", ""));
+        let mut pairs: Vec<&[String]> = words.windows(2).collect();
+        let listed: Vec<_> = names.iter().map(|name| name_words(name)).collect();
+        pairs.retain(|pair| listed.iter().any(|name| is_part_of(pair, name)));
+        if !pairs.is_empty() {
+            for name in self.public_names(leaf)?.iter().map(|name| name_words(name)) {
+                pairs.retain(|pair| !is_part_of(pair, &name));
+            }
+        }
+        Ok(!pairs.is_empty())
+    }
+
+    /// The names of candidates, places and keys, with those that the leaf itself adds.
+    fn public_names(&self, leaf: &Leaf) -> Result<Vec<String>, Fault> {
+        let ledger = self.rows.ledger();
+        let (Some(rules), Some(roster)) = (ledger.shared_rules()?, ledger.shared_roster()?) else {
+            return Ok(Vec::new());
+        };
+        let mut names = vec![rules.title().to_owned()];
+        names.extend(rules.groups().iter().map(|it| it.name.clone()));
+        names.extend(roster.units().map(|it| it.name.clone()));
+        names.extend(roster.counties().map(|it| it.name.clone()));
+        for role in Role::of_rules(&rules) {
+            let keys = ledger.keys_of(role)?;
+            names.extend(
+                keys.iter()
+                    .filter_map(|key| Some(key.split_once('+')?.0.to_owned())),
+            );
+        }
+        if let Leaf::Enrol(enrol) = leaf {
+            names.push(enrol.key.name().to_string());
+        } else if let Leaf::Amend(amend) = leaf {
+            names.extend(amend.edits.iter().map(|it| it.text().to_owned()));
+        }
+        Ok(names)
+    }
+}
+
+/// The words of a text that can be part of a name. Initials are left out; figures stay, because they separate names.
+fn name_words(text: &str) -> Vec<String> {
+    let mut words = text::words(text);
+    words.retain(|word| {
+        let is_initial = word.len() == 1 && !text::is_digits(word);
+        !is_initial && !text::is_listed_word(word, TITLES_AND_PARTICLES)
+    });
+    words
+}
+
+fn is_part_of(pair: &[String], name: &[String]) -> bool {
+    pair.first() != pair.last()
+        && pair
+            .iter()
+            .all(|word| name.contains(word) && !text::is_digits(word))
+}
+
+/// Whether a text has the last digits of a number, whatever separates them.
+fn has_number(text: &str, number: &str) -> bool {
+    let without_extension = number
+        .split(char::is_alphabetic)
+        .find(|it| it.len() >= LOCAL_DIGITS);
+    let digits: String = without_extension
+        .unwrap_or_default()
+        .matches(char::is_numeric)
+        .collect();
+    let local = digits
+        .len()
+        .checked_sub(LOCAL_DIGITS)
+        .and_then(|start| digits.get(start..));
+    local.is_some_and(|local| {
+        text.replace([' ', '-', '.', '/', '(', ')'], "")
+            .contains(local)
+    })
+}

@@ -1,0 +1,123 @@
+//! A reason names no person of headquarters' lists, and strangers cannot find out who is on them.
+
+use headquarters::{ChairContact, Role};
+use proto::v1::GetEffectRequest;
+use proto::v1::effects_client::EffectsClient;
+use testkit::Answer;
+use tests::desks::Headquarters;
+use tests::stage::Stage;
+
+/// Runs a command as two publishers.
+async fn publishers(stage: &Stage, words: &[&str]) -> Answer {
+    let keys = stage.cluster.written.folder.join("keys/publisher");
+    let mut tally = stage.cluster.tally().folder(stage.folder()).words(words);
+    for file in ["publisher-1.key", "publisher-2.key"] {
+        tally = tally.word("--key").word(keys.join(file));
+    }
+    tally
+        .words(["--outbox", "laptop", "--yes"])
+        .run_async()
+        .await
+}
+
+async fn hold(stage: &Stage, reason: &str, options: &[&str]) -> Answer {
+    publishers(
+        stage,
+        &[&["hold", "--all", "--reason", reason], options].concat(),
+    )
+    .await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers() {
+    let stage = Stage::open(4).await.unwrap();
+    let people = [
+        ("Olivia de la Cruz", Role::Operator),
+        ("Reviewer 1", Role::Reviewer),
+    ];
+    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let (unit, _) = stage.unit(0).unwrap();
+    let rules = std::fs::read_to_string(stage.cluster.written.folder.join("bundle/rules.txt"));
+    let rules = caucus::Rules::parse(&rules.unwrap()).unwrap();
+    let mut names = rules.groups().iter().map(|group| group.name.as_str());
+    let candidate = names
+        .find(|name| name.contains(' '))
+        .unwrap_or_else(|| rules.title());
+    let (second_unit, _) = stage.unit(1).unwrap();
+    let chairs = [(&unit, "Dr. Dana Q. Peña"), (&second_unit, candidate)].map(|(unit, name)| {
+        let (name, phone) = (name.to_owned(), "(515) 555-2142".to_owned());
+        (unit, ChairContact { name, phone })
+    });
+    place
+        .list_chairs(&stage.cluster, chairs.into_iter())
+        .await
+        .unwrap();
+
+    for reason in [
+        "Dana Pena's sheet",
+        "asked PENA, DANA",
+        "Olivia Cruz typed it",
+        "see 555 2142",
+        "dana@example.org",
+    ] {
+        for options in [&[][..], &["--sign-only", "half.note"], &["--dry-run"]] {
+            let said = hold(&stage, reason, options).await.exits(4).stderr;
+            assert!(
+                said.contains("nothing was signed") && said.contains("public for ever"),
+                "{said}"
+            );
+        }
+    }
+    assert!(!stage.folder().join("half.note").exists());
+    for reason in [
+        "Dana called",
+        "la hoja de la sede",
+        "Reviewer 1 asks",
+        "950-1020 on 2028-02-07",
+        candidate,
+    ] {
+        hold(&stage, reason, &[]).await.exits(0);
+    }
+
+    // This act is signed without the nodes, so only they can refuse it.
+    let bundle = stage.cluster.written.folder.join("bundle");
+    let offline = [
+        "--nodes",
+        "127.0.0.1:1",
+        "--bundle",
+        bundle.to_str().unwrap(),
+        "--sign-only",
+        "offline.note",
+    ];
+    hold(&stage, "Dana Pena asks", &offline).await.exits(0);
+    let note = std::fs::read(stage.folder().join("offline.note")).unwrap();
+    let send = ["sign", "offline.note", "--outbox", "laptop", "--yes"];
+    let sent = stage
+        .cluster
+        .tally()
+        .folder(stage.folder())
+        .words(send)
+        .run_async()
+        .await
+        .exits(4);
+    assert!(
+        format!("{}{}", sent.stdout, sent.stderr).contains("public for ever"),
+        "{}",
+        sent.stderr
+    );
+
+    // A stranger gets the same preview as for any other name, also with a request that no key has signed.
+    let note = note::SignedNote::parse(&note).unwrap();
+    let request = GetEffectRequest {
+        text: note.text().to_owned(),
+        read_request: String::from_utf8_lossy(note.bytes()).into_owned(),
+        ..GetEffectRequest::default()
+    };
+    let connections = &stage.cluster.connections;
+    let ask = async |channel| {
+        EffectsClient::new(channel)
+            .get_effect(request.clone())
+            .await
+    };
+    assert_eq!(connections.any(ask).await.unwrap().refusal, "");
+}
