@@ -166,6 +166,16 @@ test("an acceptance needs each finding confirmed, and the first reviewer reads w
   assert.ok(table.y + table.height < signs.y, "a figure is not above the button");
   await button(rita, say.propose).click();
   await rita.getByText(say.reasonMissing).waitFor();
+  for (const reason of ["called 515-555-0142", "Olivia Operator has called the chair"]) {
+    await rita.getByLabel(say.reason).fill(reason);
+    await button(rita, say.propose).click();
+    await rita.getByText(warning("private_data")).waitFor();
+    assert.equal(await rita.getByLabel(say.reason).inputValue(), reason);
+    await button(rita, say.saveAsComment).waitFor();
+    await picture(rita, "desk-private-reason");
+    await button(rita, say.saveAsComment).click();
+    await rita.getByText(say.savedAsComment).waitFor();
+  }
   await rita.getByLabel(say.reason).fill("the chair confirms it by telephone");
   await button(rita, say.propose).click();
   await rita.getByText(say.waitsForReviewer).waitFor();

@@ -13,6 +13,8 @@ const signIn = (...who) => sitDown(browser, ...who);
 before(async () => { browser = await launch(); });
 after(() => browser?.close());
 
+const storedIn = (page) => page.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }]));
+
 const twoOperators = () => Promise.all(desks.operators.map((card, at) => signIn(card, `desk ${at + 1}`)));
 
 test("a card and a PIN are enough, and what its holder signs counts at once", async () => {
@@ -42,6 +44,25 @@ test("the code of a card and the PIN stay in the browser, and every act is signe
   assert.match(sent, /PROVEN_ACT/);
   assert.doesNotMatch(sent, /"ACT":/, "an act was sent without a signature");
   for (const secret of [code, code.replaceAll("-", ""), '"4711"']) assert.ok(!sent.includes(secret), `${secret} was sent`);
+});
+
+test("a desk has a card only in its tab, and only until its holder signs out or her session is over", async () => {
+  const [, code] = /#card=(.*)/.exec(desks.operators[0]);
+  const ana = await signIn(desks.operators[0], "desk 1");
+  assert.ok(!(await ana.evaluate(() => JSON.stringify({ ...localStorage }))).includes(code));
+  await ana.getByRole("button", { name: say.signOut }).click();
+  assert.equal(await ana.getByLabel(say.card).inputValue(), "");
+  assert.ok(!(await storedIn(ana)).includes(code));
+  await ana.getByLabel(say.card).fill(code);
+  await enter(ana);
+  await ana.evaluate((one) => localStorage.setItem("tally.cards", JSON.stringify({ 1: one })), code);
+  await ana.reload();
+  await enter(ana);
+  await ana.reload();
+  await ana.getByLabel(say.card).waitFor();
+  await ana.evaluate(() => { const now = Date.now; Date.now = () => now() + 5 * 60_000; });
+  await ana.waitForFunction((one) => !JSON.stringify([{ ...localStorage }, { ...sessionStorage }]).includes(one), code);
+  await ana.context().close();
 });
 
 test("a card of the release before signs in as well, and signs when the registrars have confirmed it", async () => {
@@ -116,7 +137,11 @@ isolatedTest("a supervisor sees the room, moves people, and lets a desk in", asy
   await guest.getByRole("button", { name: say.signOut }).waitFor();
   await sam.getByRole("button", { name: "Zoë =1+1 <b>", exact: true }).click();
   await sam.getByText(/let in by Sam/).waitFor();
-  await guest.waitForFunction(() => localStorage.getItem("tally.cards") !== null);
+  const written = await guest.locator("#new-card").textContent();
+  await hold(guest, "desk-new-card");
+  await guest.getByRole("button", { name: say.signOut }).click();
+  await guest.getByLabel(say.card).fill(written);
+  await enter(guest, { pin: "5831" });
   await guest.reload();
   await enter(guest, { pin: "5831" });
   const bar = await ana.locator(".bar button").allTextContents();
@@ -133,6 +158,7 @@ isolatedTest("a supervisor sees the room, moves people, and lets a desk in", asy
   await guest.getByRole("button", { name: say.signOut }).waitFor();
   await confirm(sam, say.dismisses("Zoë =1+1 <b>"));
   await guest.getByRole("heading", { name: say.signInTitle }).waitFor();
+  assert.ok(!(await storedIn(guest)).includes(written), "an ended session has left its card");
   await sam.getByText(say.dismissed).click();
   await sam.getByText(/Zoë.*by Sam/).waitFor();
   await hold(sam, "desk-dismissed");

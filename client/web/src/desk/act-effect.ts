@@ -1,9 +1,8 @@
 /** The effect of an act as the nodes compute it. Reviewers and publishers see it before they sign. */
 import { useState } from "preact/hooks";
 import type { components } from "../schema.d.ts";
-import { get } from "../shared/api.ts";
-import { valueIn } from "../shared/lines.ts";
 import { useFollowed } from "./reader.ts";
+import { read } from "./session.ts";
 
 export type Effect = components["schemas"]["ActEffect"];
 export type Warning = components["schemas"]["Warning"];
@@ -32,18 +31,8 @@ export const stopIn = (effect: Effect | null): Warning | undefined =>
 const pathOf = (text: string, { isNew = false, withNamed = false }: Flags): string =>
   `/v1/headquarters/effect?${new URLSearchParams({ text, new: String(isNew), named: String(withNamed) }).toString()}`;
 
-export async function effectOf(text: string, flags: Flags = {}): Promise<Effect> {
-  const effect = await get<Effect>(pathOf(text, flags));
-  return effect.signers > 0 ? effect : ofEarlierRelease(effect, text, flags);
-}
-
-/** Completes the answer of a node that sends no warnings and no acts. */
-function ofEarlierRelease(effect: Effect, text: string, { withNamed }: Flags): Effect {
-  const own = valueIn(text, "scope") ?? "";
-  const scopes = [own, ...(withNamed ? effect.exceptions.map(({ scope }) => scope) : [])];
-  const missing = { code: "no_warnings", weight: "note", count: 0, names: [], time: 0, text: "" };
-  return { ...effect, warnings: [missing], acts: scopes.map((scope) => ({ scope, leaf: "" })), signers: 2 };
-}
+/** Only with its session does a desk learn whether the reason names a person on headquarters' lists. */
+export const effectOf = (text: string, flags: Flags = {}): Promise<Effect> => read<Effect>(pathOf(text, flags));
 
 /**
  * The effect of the act with this text. Null until a node has answered for this very text and these flags.

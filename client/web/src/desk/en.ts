@@ -7,11 +7,11 @@ export const en = {
   title: "Headquarters",
   signInTitle: "Sign in",
   signInLede:
-    "You need your card and nothing else. The first time you choose a PIN; later the number on the card and the PIN are enough at this desk.",
-  card: "The code on your card, or its number",
+    "You need your card and nothing else. The first time you choose a PIN. When you sign out, this desk forgets your card.",
+  card: "The code on your card",
   pin: "PIN, four digits or more",
   misread: "A letter or digit of the code is wrong. Compare it with your card.",
-  unknownHere: (number: string) => `This desk does not know card ${number} yet. Type the long code once.`,
+  unknownHere: (number: string) => `This desk does not have card ${number}. Scan the card, or type its long code.`,
   upgrading: "Headquarters is being upgraded. Try again in a minute.",
   firstUse: (name: string) => `${name}, this is the first use of your card. Write the PIN once more to choose it.`,
   pinRepeated: "The same PIN again",
@@ -40,9 +40,16 @@ export const en = {
   tellThem: "Tell a supervisor this code:",
   waitingForSupervisor: "This page continues when you are let in.",
   locked: (name: string) => `${name} is still signed in here. Enter the PIN to go on; nothing is lost.`,
+  ended: (name: string) =>
+    `The session of ${name} has ended. Type the code on the card and the PIN to go on; nothing is lost.`,
+  writeDownCard: (number: number) =>
+    `Write this code down, and show it to nobody. It is your card, number ${number}. You need it after you have signed out.`,
+  writtenDown: "I have written it down",
+  saveAsComment: "Save this text as a private comment",
+  savedAsComment: "The text is saved as a comment that only headquarters can read. Now change the reason.",
   forget: "Forget this desk",
-  reallyForget: "Remove the codes of all cards, the names and the keys from this device",
-  forgotten: "All cards were removed.",
+  reallyForget: "Remove the name of the desk and all keys from this device",
+  forgotten: "The name and the keys were removed.",
   refused: {
     signedOut: "You are signed out. Sign in with your card.",
     unknownCard: "There is no such card. Compare the code letter by letter.",

@@ -6,16 +6,16 @@ import { secret } from "../shared/secret.ts";
 import { forgetKeys } from "./keys.ts";
 import { isTrivial } from "./pin.ts";
 import { Problem } from "./problem.tsx";
-import { type Desk, type Holder, type Me, forgetPeople, holderOf, knock, lastNumber, nameStation, remembers, signIn, station } from "./session.ts";
+import { type Desk, type Holder, type Me, forgetPeople, holderOf, knock, lastNumber, nameStation, signIn, station } from "./session.ts";
 import { hasKeys, touchIn } from "./touch.ts";
 import { say } from "./words.ts";
 
-/** The code of a scanned card. */
-const scanned = /^#card=([0-9A-Za-z-]+)$/.exec(secret)?.[1] ?? "";
+/** The code of a scanned card, until its holder has signed in. */
+let scanned = /^#card=([0-9A-Za-z-]+)$/.exec(secret)?.[1] ?? "";
 
 /** `owner` is the person who left this desk with an unfinished item. */
 export function Enter({ take, owner }: { take: (desk: Desk) => void; owner: Me | null }) {
-  const [card, setCard] = useState(owner === null ? scanned || lastNumber() : String(owner.number));
+  const [card, setCard] = useState(scanned || lastNumber());
   const [pin, setPin] = useState("");
   const [repeated, setRepeated] = useState("");
   const [first, setFirst] = useState<Holder | null>(null);
@@ -36,7 +36,9 @@ export function Enter({ take, owner }: { take: (desk: Desk) => void; owner: Me |
       setRepeated("");
       if (pin !== repeated) throw new Refused(422, say.pinsDiffer);
     }
-    take(await signIn(card, pin));
+    const desk = await signIn(card, pin);
+    scanned = "";
+    take(desk);
   };
   const again = useRef<HTMLInputElement>(null);
   useEffect(() => again.current?.focus(), [first]);
@@ -44,7 +46,7 @@ export function Enter({ take, owner }: { take: (desk: Desk) => void; owner: Me |
   return (
     <>
       <h1>{say.signInTitle}</h1>
-      {owner !== null ? <Says what="again">{say.locked(owner.name)}</Says> : <p>{say.signInLede}</p>}
+      {owner !== null ? <Says what="again">{lastNumber() === "" ? say.ended(owner.name) : say.locked(owner.name)}</Says> : <p>{say.signInLede}</p>}
       <form onSubmit={(event) => { event.preventDefault(); void attempt(enter); }}>
         <p><label for="card">{say.card}</label><input id="card" required autocomplete="off" spellcheck={false} autofocus={!isKnown} value={card} onInput={({ currentTarget }) => { setCard(currentTarget.value); setFirst(null); }} /></p>
         <p><label for="pin">{say.pin}</label><input id="pin" required type="password" inputmode="numeric" pattern="[0-9]{4,}" autocomplete="off" autofocus={isKnown} value={pin} onInput={({ currentTarget }) => setPin(currentTarget.value)} /></p>
@@ -90,12 +92,12 @@ function AskIn({ attempt }: { attempt: (work: () => Promise<void>) => Promise<vo
   );
 }
 
-/** Removes the data from this device with which people can return by a number and a PIN. */
+/** Removes this desk's name, and the signing keys that it has made for people with a security key. */
 function Forget() {
   const [isSure, setSure] = useState(false);
   const [isDone, setDone] = useState(false);
   const forget = async (): Promise<void> => { forgetPeople(); await forgetKeys(); setDone(true); };
   if (isDone) return <p role="status">{say.forgotten}</p>;
-  if (!remembers()) return null;
+  if (station() === "") return null;
   return <p><button class="plain" type="button" onBlur={() => setSure(false)} onClick={() => { if (isSure) void forget(); else setSure(true); }}>{isSure ? say.reallyForget : say.forget}</button></p>;
 }

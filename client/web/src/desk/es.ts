@@ -6,11 +6,11 @@ export const es: DeskWords = {
   title: "Sede",
   signInTitle: "Entrar",
   signInLede:
-    "Solo necesita su tarjeta. La primera vez elige un PIN; después bastan en este puesto el número de la tarjeta y el PIN.",
-  card: "El código de su tarjeta, o su número",
+    "Solo necesita su tarjeta. La primera vez elige un PIN. Cuando usted sale, este puesto olvida su tarjeta.",
+  card: "El código de su tarjeta",
   pin: "PIN, cuatro cifras o más",
   misread: "Una letra o cifra del código no es correcta. Compárelo con su tarjeta.",
-  unknownHere: (number) => `Este puesto aún no conoce la tarjeta ${number}. Escriba una vez el código largo.`,
+  unknownHere: (number) => `Este puesto no tiene la tarjeta ${number}. Escanéela o escriba su código largo.`,
   upgrading: "La sede se está actualizando. Inténtelo de nuevo en un minuto.",
   firstUse: (name) => `${name}, es el primer uso de su tarjeta. Escriba el PIN otra vez para elegirlo.`,
   pinRepeated: "El mismo PIN otra vez",
@@ -40,9 +40,16 @@ export const es: DeskWords = {
   tellThem: "Diga este código a un supervisor:",
   waitingForSupervisor: "Esta página sigue por sí sola cuando le dejen entrar.",
   locked: (name) => `${name} sigue conectado aquí. Escriba el PIN para seguir; no se ha perdido nada.`,
+  ended: (name) =>
+    `La sesión de ${name} terminó. Escriba el código de la tarjeta y el PIN para seguir; no se ha perdido nada.`,
+  writeDownCard: (number) =>
+    `Anote este código y no lo muestre a nadie. Es su tarjeta, la número ${number}. La necesita después de salir.`,
+  writtenDown: "Ya lo anoté",
+  saveAsComment: "Guardar este texto como comentario privado",
+  savedAsComment: "El texto se guardó como comentario que solo la sede puede leer. Ahora cambie el motivo.",
   forget: "Olvidar este puesto",
-  reallyForget: "Quitar de este dispositivo los códigos de todas las tarjetas, los nombres y las llaves",
-  forgotten: "Se quitaron todas las tarjetas.",
+  reallyForget: "Quitar de este dispositivo el nombre del puesto y todas las llaves",
+  forgotten: "Se quitaron el nombre y las llaves.",
   refused: {
     signedOut: "Ha salido. Entre con su tarjeta.",
     unknownCard: "No existe esa tarjeta. Compare el código letra por letra.",

@@ -33,7 +33,7 @@ import { Review } from "./review/review.tsx";
 import { Room } from "./room/room.tsx";
 import { SupervisorRequest } from "./room/supervisor-request.tsx";
 import { SecurityKeys } from "./security-keys.tsx";
-import { type Act, type Desk, type Me, act, isCutOff, isSignedIn, lock, look, signOut, takeCard } from "./session.ts";
+import { type Act, type Desk, type Me, act, endSession, isCutOff, isSignedIn, lock, look, signOut, takeCard } from "./session.ts";
 import { isAsked, open } from "./sheets/filter.ts";
 import { Sheets } from "./sheets/sheets.tsx";
 import { SignOut } from "./sign-out.tsx";
@@ -85,6 +85,8 @@ function App() {
   const [outcome, setOutcome] = useState<string | null>(null);
   /** The item that this person closed or left last, which can be undone. */
   const [closed, setClosed] = useState<{ item: number; says: string } | null>(null);
+  /** The code of a card that was just made for a person without one. */
+  const [newCard, setNewCard] = useState<string | null>(null);
   const touched = useRef(Date.now());
   const hasRung = useRef(false);
   /** The review that was opened from the pile of paper. Its end leads back there. */
@@ -98,7 +100,7 @@ function App() {
     setSilence(null);
     if (seen.me === null && owner.current !== null) {
       // Typed figures remain on this page until their owner returns, even if another person has ended the session.
-      lock();
+      if (isSignedIn()) endSession();
       return setLocked(true);
     }
     owner.current = seen.me;
@@ -149,12 +151,12 @@ function App() {
   const number = desk?.me?.number;
   useEffect(() => {
     setOwn(null);
-    if (desk === null || desk.me === null) return;
+    setNewCard(null);
+    if (desk === null || desk.me === null || isLocked) return;
     const { me } = desk;
     if (desk.item === null && draftAt(desk) !== null) choose("paper");
     let isHere = true;
-    // Nodes of the previous release support no cards for people who were let in without one.
-    const carded = me.has_card ? Promise.resolve() : takeCard(me).catch(() => undefined);
+    const carded = me.has_card ? Promise.resolve() : takeCard(me).then(setNewCard, () => undefined);
     const take = async (): Promise<void> => {
       await carded;
       // Without a key no entry can be signed, so this is repeated until there is one.
@@ -166,7 +168,7 @@ function App() {
     };
     void take();
     return () => { isHere = false; };
-  }, [number]);
+  }, [number, isLocked]);
 
   useRenewal(() => desk?.me === null && !isLocked);
   const place = desk === null ? null : { rehearsal: desk.rehearsal, title };
@@ -204,6 +206,7 @@ function App() {
           {silence === null && isCutOff() && <Says what="wait">{say.cutOff}</Says>}
           {old !== null && <Says what="wait">{say.oldParts(time(old))}</Says>}
           <Problem text={refusal} />
+          {newCard !== null && <div class="panel again" role="status"><p>{say.writeDownCard(me.number)}</p><p class="code" id="new-card">{newCard}</p><button class="second" type="button" onClick={() => setNewCard(null)}>{say.writtenDown}</button></div>}
           {(desk.mailbox_silent_seconds ?? 0) > UNREAD_SECONDS && <Says what="again">{say.mailboxUnread(desk.mailbox_silent_seconds ?? 0)}</Says>}
           {own !== null && counting === null && <Says what="again">{desk.embargoed ? say.keyWaitsToRead : say.keyWaits} {say.keyId(own.vkey.split("+")[1] ?? "")}</Says>}
           {code !== null && isIdle && <div class="panel done" role="status"><p>{code.sentence}</p><span class="code">{code.code}</span></div>}

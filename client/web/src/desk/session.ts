@@ -1,7 +1,6 @@
 /**
  * The session of the person at this desk. Its token is created here and only stored in this page's memory, so people
- * must enter their PIN again after a reload. The desk stores the codes of cards that were used at it. So a returning
- * person needs only a number and a PIN.
+ * must enter their PIN again after a reload. `held-card.ts` has the card of that person, and of no other.
  */
 import type { components } from "../schema.d.ts";
 import { isFromCutOffNode } from "../shared/anywhere.ts";
@@ -9,9 +8,10 @@ import { Refused, ask, imageAt } from "../shared/api.ts";
 import { readAs } from "../shared/embargo.ts";
 import { type Signer, signed } from "../shared/report/note.ts";
 import { codeOf } from "../../../verifier/src/code.ts";
+import { dropCard, heldCard, holdCard, prolongCard } from "./held-card.ts";
 import { type Card, actNote, cardOf, sessionHash, sessionKey, sessionText } from "./proof.ts";
 import { refusedBecause } from "./refusals.ts";
-import { inTab, onDevice } from "./remembered.ts";
+import { onDevice } from "./remembered.ts";
 import { isDrawable } from "../shared/dimensions.ts";
 import { say } from "./words.ts";
 
@@ -35,10 +35,7 @@ export type Ending = Schemas["Ending"];
 export type Touch = Schemas["Touch"];
 export type Asked = Schemas["DeskRequest"];
 
-/** The number of the card that was used last in this tab. */
-const NUMBER = "tally.number";
 const STATION = "tally.station";
-const CARDS = "tally.cards";
 
 const drawn = (): string => Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, "0")).join("");
 
@@ -61,8 +58,8 @@ export function lock(): void {
 export const station = (): string => onDevice.read(STATION) ?? "";
 export const nameStation = (name: string): void => onDevice.write(STATION, name);
 
-/** The number that was used last in this tab. It survives a reload. */
-export const lastNumber = (): string => inTab.read(NUMBER) ?? "";
+/** The number of the card that this tab holds. */
+export const lastNumber = (): string => String(heldCard()?.number ?? "");
 
 let wasCutOff = false;
 
@@ -101,6 +98,8 @@ let shown: Desk | null = null;
 
 export async function look(): Promise<Desk> {
   const asked = token();
+  // Reading the card deletes it once its time is over.
+  heldCard();
   const seen = await call("/v1/headquarters", asked);
   // If the session has changed during the request, the answer is outdated.
   return asked === token() ? (shown = seen) : look();
@@ -126,6 +125,7 @@ export const findCode = async (code: string, unit: string | null): Promise<Found
 /** Sends an act. If the session began with a proof, the act is signed, and every node checks the signature. */
 export async function act(what: Act): Promise<Desk> {
   const { me, ...place } = shown ?? (await look());
+  if (session !== null) prolongCard();
   if (session === null || me?.proven !== true) return (shown = await post({ act: what }));
   const note = await actNote(place, sessionHash(session.token), ++session.acts, what, session.key);
   return (shown = await post({ proven_act: { note } }));
@@ -143,21 +143,20 @@ export async function signedInWith(asked: (fresh: Fresh, desk: Desk & { time: nu
   const key = await sessionKey(crypto.getRandomValues(new Uint8Array(32)));
   shown = await call("/v1/headquarters/acts", null, await asked({ token, session: sessionHash(token), key: key.vkey }, { ...desk, time }));
   session = { token, key, acts: 0 };
-  if (shown.me !== null) inTab.write(NUMBER, String(shown.me.number));
+  if (shown.me?.number !== heldCard()?.number) dropCard();
   return shown;
 }
 
-/** The codes of the cards that were used at this desk, by card number. */
-const cards = (): Record<string, string> => JSON.parse(onDevice.read(CARDS) ?? "{}") as Record<string, string>;
+const codeNumbered = (number: number): string | undefined => (heldCard()?.number === number ? heldCard()?.code : undefined);
 
-/** The card with this number, if it was used at this desk. */
-export const cardNumbered = async (number: number): Promise<Card | null> => cardOf(cards()[number] ?? "");
+/** The card with this number, if this tab holds it. */
+export const cardNumbered = async (number: number): Promise<Card | null> => cardOf(codeNumbered(number) ?? "");
 
 /** The card's number, if a person has typed it in place of the code. */
 const numberIn = (typed: string): string | null => /^\s*0*(\d{1,5})\s*\.?\s*$/.exec(typed)?.[1] ?? null;
 
-/** The typed code. If a number was typed, the code of that card, if this desk has stored it. */
-const codeTyped = (typed: string): string => cards()[numberIn(typed) ?? ""] ?? typed;
+/** The typed code. If a number was typed, the code of that card, if this tab holds it. */
+const codeTyped = (typed: string): string => codeNumbered(Number(numberIn(typed))) ?? typed;
 
 async function cardTyped(typed: string): Promise<Card> {
   const [card, number] = [await cardOf(codeTyped(typed)), numberIn(typed)];
@@ -171,7 +170,7 @@ export const holderOf = async (typed: string): Promise<Holder> => {
   return (await post({ card: { key: key.vkey, card: hash } })) as unknown as Holder;
 };
 
-/** Signs a person in with a card's code, or with its number if this desk has stored the code. The code is not sent. */
+/** Signs a person in with a card's code, or with its number if this tab holds it. The code is not sent. */
 export async function signIn(typed: string, digits: string): Promise<Desk> {
   const code = codeTyped(typed);
   const card = await cardTyped(typed);
@@ -179,11 +178,9 @@ export async function signIn(typed: string, digits: string): Promise<Desk> {
     const text = sessionText(place, { time: place.time, session, key, station: station(), with: { card: { key: card.key.vkey, pin: card.pin(digits) } } });
     return { proven_sign_in: { note: await signed(text, card.key), card: card.hash } };
   });
-  if (desk.me !== null) keepCard(desk.me.number, code);
+  if (desk.me !== null) holdCard(desk.me.number, code);
   return desk;
 }
-
-const keepCard = (number: number, code: string): void => onDevice.write(CARDS, JSON.stringify({ ...cards(), [number]: code }));
 
 /** The PIN of a person without a card, until a supervisor has let the person in. */
 let chosen = "";
@@ -196,32 +193,34 @@ export async function knock(name: string, pin: string): Promise<string> {
   return code;
 }
 
-/** Creates a card for a person who was let in without one. Its code is created and stored only on this device. */
-export async function takeCard({ number }: Me): Promise<void> {
-  if (chosen === "") return;
+/** Creates a card for a person who was let in without one. Returns its code, which only this tab has. */
+export async function takeCard({ number }: Me): Promise<string | null> {
+  if (chosen === "") return null;
   const code = codeOf(crypto.getRandomValues(new Uint8Array(10)));
   const card = await cardTyped(code);
   await act({ take_card: { key: card.key.vkey, pin: card.pin(chosen) } });
   chosen = "";
-  keepCard(number, code);
-  inTab.write(NUMBER, String(number));
+  holdCard(number, code);
+  return code;
 }
 
-/** Whether any card is stored on this device. */
-export const remembers = (): boolean => Object.keys(cards()).length > 0;
-
-/** Removes all stored cards, and the name of the desk. */
+/** Removes the card and the name of the desk. */
 export function forgetPeople(): void {
-  lock();
-  onDevice.forget(CARDS);
+  endSession();
   onDevice.forget(STATION);
-  inTab.forget(NUMBER);
+}
+
+/** As `lock`, and the person needs her card again. */
+export function endSession(): void {
+  lock();
+  dropCard();
 }
 
 export async function signOut(): Promise<void> {
+  // The card goes first, because no node may answer.
+  dropCard();
   await act("sign_out").catch(() => undefined);
   lock();
-  inTab.forget(NUMBER);
 }
 
 /** An address with which this page can show an image. */

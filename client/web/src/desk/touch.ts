@@ -44,10 +44,8 @@ export async function addKey({ number, name, proven }: Me): Promise<Desk> {
 
 /** Signs in the person with this number. The security key signs the text that begins the session. */
 export async function touchIn(number: number): Promise<Desk> {
-  const { challenge, credentials } = await drawn(number);
-  return signedInWith(async ({ token, session, key }, place) => {
-    // Until every node can check that text, the requested node creates the challenge and confirms the answer.
-    if (!place.proofs) return { touch: { number, touch: await touched(bytes(challenge), credentials), session: token, station: station() } };
+  const { credentials } = await drawn(number);
+  return signedInWith(async ({ session, key }, place) => {
     const text = sessionText(place, { time: place.time, session, key, station: station(), with: { security_key: { person: number } } });
     return { proven_touch: { text, touch: await touched(Uint8Array.from(sha256(utf8(text))), credentials) } };
   });

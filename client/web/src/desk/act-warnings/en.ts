@@ -25,6 +25,8 @@ export const en = {
     amendment_refused: ({ text }: Values) => `The nodes would refuse this amendment: ${text}.`,
     test_line_votes: (_: Values) =>
       "The totals in the log include votes of the test line. Two registrars void its report with “tally void”; then close the night again.",
+    private_data: (_: Values) =>
+      "Nothing was signed. The reason would be public for ever, and it has a telephone number, a mail address, or the name of a chair or volunteer. Leave that out; write for example “called the chair”.",
     refused: ({ text }: Values) => `The nodes would refuse this: ${text}.`,
     may_undo: ({ names, time }: Values) =>
       `${names === "" ? "The opposite was decided" : `${names} got a new record`} at ${time}, after this was first signed. Signing undoes that.`,
@@ -82,7 +84,5 @@ export const en = {
       "That record has the figures that count already. Taking it settles nothing, so accept the figures instead.",
     under_review_for: ({ names }: Values) => `Reason for that review: ${names}`,
     no_paper: (_: Values) => "No paper sheet has been typed to check the reports.",
-    // The page adds this itself.
-    no_warnings: (_: Values) => "This node runs an earlier release, which sends no warnings.",
   },
 };

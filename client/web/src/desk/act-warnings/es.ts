@@ -17,6 +17,8 @@ export const es: typeof en = {
     amendment_refused: ({ text }) => `Los nodos rechazarían esta enmienda: ${text}.`,
     test_line_votes: () =>
       "Los totales del registro incluyen votos de la línea de prueba. Dos registradores anulan su reporte con «tally void»; después cierre la noche otra vez.",
+    private_data: () =>
+      "No se firmó nada. El motivo sería público para siempre, y tiene un teléfono, un correo o el nombre de un presidente o voluntario. Quítelo; escriba por ejemplo «llamé al presidente».",
     refused: ({ text }) => `Los nodos rechazarían esto: ${text}.`,
     may_undo: ({ names, time }) =>
       `${names === "" ? "Se decidió lo contrario" : `${names} recibió un registro nuevo`} a las ${time}, después de la primera firma. Firmar lo deshace.`,
@@ -71,7 +73,6 @@ export const es: typeof en = {
     takes_same_figures: () =>
       "Ese registro tiene las cifras que ya cuentan. Tomarlo no resuelve nada, así que acepte las cifras.",
     under_review_for: ({ names }) => `Motivo de esa revisión: ${names}`,
-    no_warnings: () => "Este nodo usa una versión anterior, que no envía avisos.",
     no_paper: () => "No se ha transcrito ninguna hoja de papel para cotejar los reportes.",
   },
 };

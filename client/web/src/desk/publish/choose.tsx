@@ -7,6 +7,7 @@ import { type Effect, effectOf, leafToName, naming, stopIn, useEffectOf } from "
 import { signed } from "../keys.ts";
 import { plain } from "../notes.ts";
 import { Problem } from "../problem.tsx";
+import { useReasonCheck } from "../public-reason.tsx";
 import { SignButton } from "../sign-button.tsx";
 import { TextField } from "../text-field.tsx";
 import { actText, hasScope, type Scope, scopeIn, written } from "./act.ts";
@@ -47,6 +48,7 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
   // The release of one precinct vouches for its figures, so it names what was on record when they appeared.
   const earliest = useMemo<{ effect: Effect | null }>(() => ({ effect: null }), [text, withNamed]);
   earliest.effect ??= effect;
+  const reasonCheck = useReasonCheck(reason, scope?.of === "unit" ? scope.id : null, does);
   const sign = async (shown: Effect): Promise<void> => {
     setProblem(null);
     if (own === null) return setProblem(say.notConfirmed);
@@ -61,6 +63,7 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
     );
     setSigning(true);
     try {
+      if (kind !== "certify" && !(await reasonCheck.passes(texts[0] ?? ""))) return;
       if (kind === "publish" && stopIn(await effectOf(texts[0] ?? "", { withNamed })) !== undefined) {
         setReadings(readings + 1);
         return setProblem(say.unseenRecord);
@@ -104,6 +107,7 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
       {figures !== null && kind !== "certify" && (
         <TextField id="why" label={say.reason} required maxLength={200} value={reason} change={setReason} />
       )}
+      {reasonCheck.notice}
       <Problem what="again" text={problem} />
       {figures !== null && effect !== null && (
         <div class="row">

@@ -24,7 +24,7 @@ export function OpenWork({
   const paper =
     unchecked === null ? [pointOf("no_paper")] : unchecked > 0 ? [pointOf("paper_unchecked", unchecked)] : [];
   const lines = [...work, ...paper];
-  const isDecided = !warned.some(({ code }) => ["outcomes_open", "no_warnings"].includes(code));
+  const isDecided = !warned.some(({ code }) => code === "outcomes_open");
   const isPrimary = proposals.length === 0 && (isClosed || work.length === 0);
   const begin = (kind: "close" | "certify", label: string) => (
     <button class={isPrimary && next === kind ? "" : "second"} type="button" onClick={() => open({ kind })}>

@@ -7,6 +7,7 @@ import { type Effect, leafToName, naming, useEffectOf } from "../act-effect.ts";
 import { type Cells, changesOf } from "../figures.ts";
 import { signed } from "../keys.ts";
 import { evidence, plain, recanvassText, reportText, reviewText } from "../notes.ts";
+import { useReasonCheck } from "../public-reason.tsx";
 import { inTab } from "../remembered.ts";
 import { TextField } from "../text-field.tsx";
 import { useUndo } from "../undo.ts";
@@ -57,6 +58,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
     () => inTab.write("review", JSON.stringify(hasOwnFigures ? { of, corrected, reason, isTyping, decision } : null)),
     [decision, corrected, reason, isTyping],
   );
+  const reasonCheck = useReasonCheck(reason, place.unit, does);
   const remember = useUndo(setCorrected, decision);
   const correct = (cells: Cells): void => {
     remember(corrected, cells);
@@ -105,7 +107,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
     const text = textWith(reason);
     tell(own === null ? say.keyWaits : plain(reason) === "" ? say.reasonMissing : null);
     if (plain(reason) === "") return document.getElementById("reason")?.focus();
-    if (own === null || text === null) return;
+    if (own === null || text === null || !(await reasonCheck.passes(text))) return;
     const note = await signed(naming(leafToName(seen), text), own);
     if (seen.signers === 1) return settle(note);
     if (!(await reviewed.isCurrent())) return;
@@ -173,6 +175,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
         other={other}
       >
         {!isCall && <TextField id="reason" label={say.reason} maxLength={200} value={reason} change={setReason} />}
+        {reasonCheck.notice}
       </Signing>
     </SigningPage>
   );

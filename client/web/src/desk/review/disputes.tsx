@@ -8,8 +8,10 @@ import { listed } from "../../shared/words/forms.ts";
 import { words } from "../../shared/words/index.ts";
 import { useEffectOf } from "../act-effect.ts";
 import { sentenceOf } from "../act-warnings/sentence.ts";
+import type { Does } from "../current-item.ts";
 import { figuresOn } from "../figures.ts";
-import { answerText, type Figures } from "../notes.ts";
+import { answerText, type Figures, plain } from "../notes.ts";
+import { useReasonCheck } from "../public-reason.tsx";
 import { SignButton } from "../sign-button.tsx";
 import { TextField } from "../text-field.tsx";
 import { say } from "../words.ts";
@@ -21,6 +23,8 @@ type Dispute = Unit["disputes"][number];
 /** How a reviewer answers. `sign` signs and records the answer to the dispute with this hash. */
 interface Answer {
   election: { election: string; genesis: string };
+  unit: string;
+  does: Does;
   sign: (dispute: string, isUpheld: boolean, reason: string) => Promise<void>;
 }
 
@@ -76,6 +80,11 @@ function AnswerForm({ dispute, answer, isMet }: { dispute: string; answer: Answe
     useMemo(() => answerText(answer.election, dispute, false, "preview"), [dispute]),
     { isNew: true },
   );
+  const reasonCheck = useReasonCheck(reason, answer.unit, answer.does);
+  const sign = async (isUpheld: boolean): Promise<void> => {
+    const text = answerText(answer.election, dispute, isUpheld, reason);
+    if (plain(reason) === "" || (await reasonCheck.passes(text))) await answer.sign(dispute, isUpheld, reason);
+  };
   const moves = effect?.warnings.filter(({ code }) => code === "claim_decides");
   return (
     <>
@@ -85,14 +94,15 @@ function AnswerForm({ dispute, answer, isMet }: { dispute: string; answer: Answe
         </p>
       ))}
       <TextField id={`answer-${dispute}`} label={say.disputeAnswer} maxLength={200} value={reason} change={setReason} />
+      {reasonCheck.notice}
       <p>{say.answerChangesNothing}</p>
       <p>
         {isMet && (
-          <SignButton kind="second" sign={() => answer.sign(dispute, true, reason)}>
+          <SignButton kind="second" sign={() => sign(true)}>
             {say.uphold}
           </SignButton>
         )}{" "}
-        <SignButton kind="second" sign={() => answer.sign(dispute, false, reason)}>
+        <SignButton kind="second" sign={() => sign(false)}>
           {say.rejectDispute}
         </SignButton>
       </p>

@@ -129,7 +129,11 @@ export function Review({ current }: { current: CurrentItem }) {
       <OpenDisputes
         unit={unit}
         rules={rules}
-        answer={isFirstStep && desk.me?.role === "reviewer" ? { election: desk, sign: answer } : undefined}
+        answer={
+          isFirstStep && desk.me?.role === "reviewer"
+            ? { election: desk, unit: place.unit, does, sign: answer }
+            : undefined
+        }
       />
     </>
   );
