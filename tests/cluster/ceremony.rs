@@ -14,8 +14,19 @@ use tests::ports;
 use tests::process::NodeProcess;
 
 /// Prompts and editors of the manual, replaced by options that need no terminal.
-const TYPED: [(&str, &str); 5] = [
-    ("--encrypt", "--encrypt --passphrase-file tally-passphrase"),
+const TYPED: [(&str, &str); 7] = [
+    (
+        "tally cert init",
+        "tally cert init --passphrase-file tally-passphrase",
+    ),
+    (
+        "tally key new",
+        "tally key new --passphrase-file tally-passphrase",
+    ),
+    (
+        "tally cert issue",
+        "tally cert issue --passphrase-file tally-passphrase",
+    ),
     (
         "tally node keygen",
         "tally node keygen --passphrase-file tally-passphrase",

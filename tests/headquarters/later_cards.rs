@@ -29,7 +29,7 @@ async fn added_unit_reports_with_its_cards(night: &LiveNight) {
         .await;
     assert_eq!(night.done("sheet 5").await.json["name"], "Annex");
     let sheets = sheets(night, "5.pdf");
-    for (sheet, slot) in sheets[..3].iter().zip(["a", "b", "s"]) {
+    for (sheet, slot) in sheets.iter().step_by(2).zip(["a", "b", "s"]) {
         type_card(night, sheet, &format!("5/{slot}"), &format!("{slot}.key"));
     }
     write_sheet(night, "5", 3);
@@ -98,7 +98,7 @@ async fn refused_addition_enrols_no_key(night: &LiveNight) {
 }
 
 async fn telephone_code_works_once(night: &LiveNight) {
-    let code = groups(&sheets(night, "6.pdf")[3])[0].replace(' ', "");
+    let code = groups(&sheets(night, "6.pdf")[1])[0].replace(' ', "");
     let call = format!("submit sheet.json --channel phone --voucher {code} {OPERATORS} --yes");
     write_sheet(night, "6", 8);
     night.done(&call).await;
@@ -200,7 +200,15 @@ fn type_card(night: &LiveNight, sheet: &str, place: &str, file: &str) {
     );
     let name = sheet.split_whitespace().find(|word| word.ends_with(place));
     let tally = night.cluster.tally().folder(&night.folder);
-    let tally = tally.words(["key", "from-card", "--name", name.unwrap(), "--out", file]);
+    let tally = tally.words([
+        "key",
+        "from-card",
+        "--plain",
+        "--name",
+        name.unwrap(),
+        "--out",
+        file,
+    ]);
     let (_, after_label) = sheet.split_once("key id:").expect(sheet);
     let tally = tally.words(["--key-id", after_label.split_whitespace().next().unwrap()]);
     let typed = groups(sheet).join(" ") + "\n";

@@ -26,9 +26,13 @@ mod mailbox;
 #[cfg(test)]
 mod networks;
 #[cfg(test)]
+mod other_election;
+#[cfg(test)]
 mod photographs;
 #[cfg(test)]
 mod publishers;
+#[cfg(test)]
+mod reasons;
 #[cfg(test)]
 mod recovered;
 #[cfg(test)]

@@ -37,7 +37,7 @@ people = "people.txt"
 machines = "machines.txt"
 END
 for person in authority-1 admin-1 admin-2 registrar-1 registrar-2 operator-1 operator-2 publisher-1 publisher-2 reviewer-1 reviewer-2; do
-  key=$(tally --quiet key new --election "$election" --person $person --out $person.key)
+  key=$(tally --quiet key new --election "$election" --person $person --out $person.key --plain)
   echo "key ${person%-*} $key" >> people.txt
 done
 tally election chairs --election "$election" --roster roster.txt --out sealed

@@ -23,10 +23,10 @@ tally node install n1 --host 127.0.0.1 --from election/nodes/n1 --bundle electio
 /// Creates a certificate of a public authority that this machine trusts, as phones do. It has the file names that
 /// certbot uses.
 const PUBLIC_CERTIFICATE: &str = r"
-tally cert init public --election public-authority
+tally cert init public --election public-authority --plain
 cp public/ca.crt /usr/local/share/ca-certificates/public.crt
 update-ca-certificates
-tally cert issue live --ca public --election any --id n1 --ordinal 1 --host n1.example
+tally cert issue live --plain --ca public --election any --id n1 --ordinal 1 --host n1.example
 mv live/api.crt live/fullchain.pem
 mv live/api.key live/privkey.pem
 rm live/peer.*

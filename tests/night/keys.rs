@@ -50,7 +50,7 @@ fn code(answer: &Value) -> &str {
 
 /// Runs `tally key replace` for the key named by `which`, with these registrars.
 fn replace(laptop: &Laptop<'_>, which: &[&str], out: &str, registrars: &[String]) -> Value {
-    let mut words = vec!["key", "replace", "--out", out, "--yes"];
+    let mut words = vec!["key", "replace", "--plain", "--out", out, "--yes"];
     words.extend_from_slice(which);
     words.extend(["--reason", "lost on the night"]);
     words.extend(registrars.iter().flat_map(|key| ["--key", key.as_str()]));

@@ -1,9 +1,8 @@
 //! `tally completions`: scripts for shells.
 
-use clap::{Args, CommandFactory as _};
+use clap::Args;
 use clap_complete::Shell;
 
-use super::Cli;
 use super::shared::{Exit, Failure, Outcome, print};
 
 /// Print a completion script for a shell.
@@ -19,7 +18,7 @@ pub(crate) struct Completions {
 impl Completions {
     pub(crate) fn run(self) -> Outcome {
         let mut script = Vec::new();
-        clap_complete::generate(self.shell, &mut Cli::command(), "tally", &mut script);
+        clap_complete::generate(self.shell, &mut super::command(), "tally", &mut script);
         let script = String::from_utf8(script)
             .map_err(|_| Failure::new(Exit::Failed, "the script is not text"))?;
         print(&script)

@@ -18,7 +18,7 @@ use std::ffi::OsString;
 use std::io::Write as _;
 use std::process::ExitCode;
 
-use clap::{CommandFactory as _, Parser, Subcommand};
+use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use administrator::debug::DebugCommand;
 use administrator::pages::PagesCommand;
@@ -175,14 +175,22 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     }
 }
 
+/// All commands with their flags.
+fn command() -> clap::Command {
+    shared::expected_election::add_flag(Cli::command())
+}
+
 /// Parses the command line. The grouped help is laid out only if clap has something to print.
 fn parse(arguments: &[OsString]) -> Result<Cli, clap::Error> {
-    Cli::try_parse_from(arguments).map_err(|plain_error| {
-        let grouped = help::grouped(Cli::command()).try_get_matches_from(arguments);
-        let mut error = grouped.err().unwrap_or(plain_error);
-        help::suggest(&Cli::command(), arguments, &mut error);
-        error
-    })
+    let matches = command().try_get_matches_from(arguments);
+    matches
+        .and_then(|it| Cli::from_arg_matches(&it))
+        .map_err(|plain_error| {
+            let grouped = help::grouped(command()).try_get_matches_from(arguments);
+            let mut error = grouped.err().unwrap_or(plain_error);
+            help::suggest(&command(), arguments, &mut error);
+            error
+        })
 }
 
 /// Prints clap's message: help and version on standard output, anything else as an error.
@@ -277,10 +285,8 @@ fn block_on<T>(work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
 
 #[cfg(test)]
 mod tests {
-    use clap::CommandFactory as _;
-
     #[test]
     fn the_command_line_is_sound() {
-        super::Cli::command().debug_assert();
+        super::command().debug_assert();
     }
 }

@@ -19,11 +19,14 @@ fn stage() -> (CeremonyStage, String) {
             "key encrypt n2/{key}.key --passphrase-file passphrase"
         ));
     }
-    stage.tally("cert init ca --election caucus");
-    stage.tally("cert issue n2 --ca ca --election caucus --id n2 --ordinal 2 --host n2.example");
+    stage.write("of-ca", "the authority's own passphrase\n");
+    stage.tally("cert init ca --election caucus --passphrase-file of-ca");
+    stage.tally(&format!("cert issue n2 --ca ca --election caucus --id n2 --ordinal 2 --host n2.example {BOTH_PASSPHRASES}"));
     std::fs::create_dir_all(stage.path("root/etc/tally")).unwrap();
     (stage, fingerprint)
 }
+
+const BOTH_PASSPHRASES: &str = "--passphrase-file of-ca --passphrase-file passphrase";
 
 fn mode(path: &Path) -> u32 {
     std::fs::metadata(path).unwrap().permissions().mode() & 0o777
@@ -107,7 +110,7 @@ fn install_names_each_fault_with_its_remedy_and_writes_nothing() {
 
     stage.write("other", "another passphrase\n");
     std::fs::copy(stage.path("n2/log.key"), stage.path("n3/log.key")).unwrap();
-    stage.tally("cert issue n3 --ca ca --election caucus --id n3 --ordinal 3 --host n3.example");
+    stage.tally("cert issue n3 --ca ca --election caucus --id n3 --ordinal 3 --host n3.example --passphrase-file of-ca --plain");
     std::fs::copy(stage.path("ca/ca.crt"), stage.path("n3/ca.crt")).unwrap();
     let wrong = install
         .replace("n2", "n3")
@@ -139,11 +142,11 @@ fn a_renewed_public_certificate_is_put_into_place_by_certbots_hook() {
     ));
 
     // The public authority. This machine is configured to trust it.
-    stage.tally("cert init public --election caucus");
+    stage.tally("cert init public --election caucus --plain");
     let renewed = |host: &str| {
         let _ = std::fs::remove_dir_all(stage.path("live"));
         stage.tally(&format!(
-            "cert issue live --ca public --election caucus --id n2 --ordinal 2 --host {host}"
+            "cert issue live --plain --ca public --election caucus --id n2 --ordinal 2 --host {host}"
         ));
         for (from, to) in [("api.crt", "fullchain.pem"), ("api.key", "privkey.pem")] {
             std::fs::rename(stage.path("live").join(from), stage.path("live").join(to)).unwrap();
@@ -192,7 +195,7 @@ fn a_renewed_public_certificate_is_put_into_place_by_certbots_hook() {
 fn expect_both_pairs_or_none(stage: &CeremonyStage, before: &str) {
     for (folder, authority) in [("both", "ca"), ("other", "public")] {
         stage.tally(&format!(
-            "cert issue {folder} --ca {authority} --election caucus --id n2 --ordinal 2 --host n2.example"
+            "cert issue {folder} --ca {authority} --election caucus --id n2 --ordinal 2 --host n2.example {BOTH_PASSPHRASES}"
         ));
     }
     for file in ["peer.crt", "peer.key"] {
@@ -203,7 +206,10 @@ fn expect_both_pairs_or_none(stage: &CeremonyStage, before: &str) {
         .unwrap();
     }
     let refused = stage.refused("node renew n2 --root root --from both");
-    assert!(refused.contains("nothing was changed"), "{refused}");
+    assert!(
+        refused.contains("peer.crt") && refused.contains("nothing was changed"),
+        "{refused}"
+    );
     assert_eq!(stage.text("root/etc/tally/n2/api.crt"), before);
 }
 

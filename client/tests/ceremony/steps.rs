@@ -84,7 +84,7 @@ impl CeremonyStage {
                 let how = if role == "authority" {
                     "--encrypt --passphrase-file passphrase"
                 } else {
-                    ""
+                    "--plain"
                 };
                 let made = self.tally(&format!(
                     "key new --election caucus --person {role}-{number} --out {role}-{number}.key {how}"
@@ -418,6 +418,82 @@ fn a_rehearsal_becomes_the_night_with_nothing_secret_of_it() {
     assert!(again.contains("live already"), "{again}");
 }
 
+/// With a printer that prints on both sides, the only sheet with two secrets has the chair's card and her own codes.
+#[test]
+fn cards_on_both_sides_keep_people_apart() {
+    let stage = CeremonyStage::new();
+    stage.tally("election new --development desk --units 2");
+    stage.tally("key cards desk/chairs --bundle desk/bundle --out cards.pdf");
+    let pdf = std::fs::read(stage.path("cards.pdf")).unwrap();
+    let text = String::from_utf8_lossy(&pdf);
+    let kinds = [
+        "Cover",
+        "Chair's key card",
+        "Telephone codes",
+        "Sealed spare",
+        "Secretary's key card",
+    ];
+    let kind_of = |page: &str| {
+        kinds
+            .into_iter()
+            .find(|kind| page.contains(&format!("({kind}")))
+    };
+    let pages: Vec<&str> = text.split("endstream").filter_map(kind_of).collect();
+    let unit = [1, 2, 3, 0, 4, 0].map(|place| kinds[place]);
+    assert_eq!(pages, [unit, unit].concat()[..11]);
+}
+
+/// Each command that writes a secret key needs a passphrase or `--plain`.
+#[test]
+fn new_keys_are_encrypted_unless_plain_is_given() {
+    let stage = CeremonyStage::new();
+    stage.tally("election new --development desk --units 2");
+    stage.tally("cert init ca --election caucus --plain");
+    let card = stage.text("desk/chairs/P-0001.key");
+    let replace = "key replace --unit P-0001 --out OUT --reason lost --yes --outbox box --bundle desk/bundle \
+                   --key desk/keys/registrar/registrar-1.key";
+    let commands = [
+        (
+            "key new --election caucus --person maria --out OUT",
+            "",
+            "--passphrase-file",
+        ),
+        ("key from-card --out OUT", "", "--passphrase-file"),
+        (replace, "", "--new-passphrase-file"),
+        (
+            "cert init OUT --election caucus",
+            "/ca.key",
+            "--passphrase-file",
+        ),
+        (
+            "cert issue OUT --ca ca --election caucus --id n1 --ordinal 1",
+            "/peer.key",
+            "--passphrase-file",
+        ),
+        (
+            "node keygen --origin tally.example/caucus --id n1 --out OUT",
+            "/log.key",
+            "--passphrase-file",
+        ),
+    ];
+    for (number, (command, file, flag)) in commands.into_iter().enumerate() {
+        let run = |name: &str, option: &str| {
+            let out = format!("{name}{number}");
+            let answer =
+                stage.run_with(&format!("{} {option}", command.replace("OUT", &out)), &card);
+            let text = std::fs::read_to_string(stage.path(&format!("{out}{file}")));
+            (answer.code, text.ok().map(|it| it.contains("ENCRYPTED")))
+        };
+        assert_eq!(run("none", ""), (2, None), "{command}");
+        assert_eq!(run("plain", "--plain"), (0, Some(false)), "{command}");
+        assert_eq!(
+            run("sealed", &format!("{flag} passphrase")),
+            (0, Some(true)),
+            "{command}"
+        );
+    }
+}
+
 /// Cards are printed for every unit. Typing or scanning a card gives its key. If a group was misread, the program names
 /// it.
 #[test]
@@ -429,7 +505,6 @@ fn a_card_gives_its_key_back_typed_and_scanned() {
     let pdf = std::fs::read(stage.path("cards.pdf")).unwrap();
     let text = String::from_utf8_lossy(&pdf);
     assert_eq!(text.matches("(REHEARSAL / ENSAYO) Tj").count(), 8);
-    // The third sheet of the first unit is the secretary's.
     let secret = stage.text("desk/chairs/P-0001.s.key");
     let key = note::SignerKey::from_secret_text(secret.trim_end()).unwrap();
     let genesis = stage.text("desk/fingerprint.txt");
@@ -445,7 +520,7 @@ fn a_card_gives_its_key_back_typed_and_scanned() {
         let name = key.verifier().name();
         let id = key.verifier().id();
         stage.run_with(
-            &format!("--json key from-card --name {name} --key-id {id} --out {out}"),
+            &format!("--json key from-card --plain --name {name} --key-id {id} --out {out}"),
             input,
         )
     };

@@ -33,7 +33,7 @@ const textOf = async (page) => (await page.locator("main").innerText()).replaceA
 /** Enrols a key for this card, and returns its file. */
 function newKey(unit, slot) {
   const file = `${unit}-${slot}.key`;
-  tally(`key replace --unit ${unit} --slot ${slot} --out ${file} --reason missing ${night.both("registrar")}`);
+  tally(`key replace --unit ${unit} --slot ${slot} --out ${file} --plain --reason missing ${night.both("registrar")}`);
   return file;
 }
 

@@ -56,7 +56,7 @@ function startMachine(number) {
     ip -n ${name} addr add ${address}/24 dev eth0
     for link in lo eth0; do ip -n ${name} link set $link up; done`);
   const hosts = `--host ${name}.example --host report.example --host report2.example`;
-  tally(`cert issue ${name} --ca ca --election night --id ${name} --ordinal ${number} ${hosts}`);
+  tally(`cert issue ${name} --plain --ca ca --election night --id ${name} --ordinal ${number} ${hosts}`);
   const own = join(folder, "night/nodes", name);
   for (const file of ["api.crt", "api.key"]) cpSync(join(folder, name, file), join(own, file));
   const config = readFileSync(join(own, "node.toml"), "utf8")
@@ -94,7 +94,7 @@ export async function startMachines() {
   const units = Array.from({ length: 18 }, (_, index) => `unit P-${10 + index} precinct adair 5 Ward ${index}\n`);
   writeFileSync(join(folder, "roster.txt"), `precinct-tally/roster/v1\ncounty adair 90 3 - Adair\n${units.join("")}`);
   tally(`election new --development night --election night --roster roster.txt --no-embargo --no-safeguards ${nodes.join(" ")}`);
-  tally("cert init ca --election night");
+  tally("cert init ca --election night --plain");
   const machines = NUMBERS.map(startMachine);
   const [fingerprint] = readFileSync(join(folder, "night/fingerprint.txt"), "utf8").split("\n");
   tally(`cluster init --key night/keys/admin/admin-1.key --fingerprint ${fingerprint}`);

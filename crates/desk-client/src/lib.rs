@@ -23,11 +23,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use client_core::connection::NodeAddress;
+use client_core::connection::{NodeAddress, OTHER_ELECTION, is_of_other_election};
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use headquarters::{Desk, DeskRequest, Photograph, Signable, text_to_sign};
 use merkle::{Hash, sha256};
 use note::{NoteError, SignedNote, SignerKey};
+use receipt::Fingerprint;
 use reqwest::{RequestBuilder, StatusCode};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -63,6 +64,8 @@ pub struct Desks {
     nodes: Vec<String>,
     /// The node that answered last is asked first, so a dead machine delays one request and not all.
     last_answered: Arc<AtomicUsize>,
+    /// The only election whose nodes may answer.
+    election: Option<Fingerprint>,
 }
 
 /// Why something was not done.
@@ -124,7 +127,14 @@ impl Desks {
             client,
             nodes: urls,
             last_answered: Arc::default(),
+            election: None,
         })
+    }
+
+    /// The same desks, which refuse the nodes of any other election than this one.
+    #[must_use]
+    pub fn of_election(self, election: Option<Fingerprint>) -> Self {
+        Self { election, ..self }
     }
 
     /// The desk as this session sees it; without a session, only the queues.
@@ -151,7 +161,7 @@ impl Desks {
         }
         let calls = self.nodes.iter().map(|node| {
             let request = self.client.get(format!("{node}/v1/status"));
-            Box::pin(fetch_json::<Status>(request))
+            Box::pin(fetch_json::<Status>(request, self.election))
         });
         let mut answers: FuturesUnordered<_> = calls.collect();
         while let Some(answer) = answers.next().await {
@@ -247,7 +257,10 @@ impl Desks {
         &self,
         request: impl Fn(&str) -> RequestBuilder,
     ) -> Vec<Result<T, NotDone>> {
-        let calls = self.nodes.iter().map(|node| fetch_json(request(node)));
+        let calls = self
+            .nodes
+            .iter()
+            .map(|node| fetch_json(request(node), self.election));
         futures::future::join_all(calls).await
     }
 
@@ -262,7 +275,7 @@ impl Desks {
             let start_index = self.last_answered.load(Ordering::Relaxed);
             let nodes = self.nodes.iter().enumerate().cycle().skip(start_index);
             for (index, node) in nodes.take(self.nodes.len()) {
-                match send_request(request(&self.client, node)).await {
+                match send_request(request(&self.client, node), self.election).await {
                     Err(NotDone::Unavailable(reason)) => last_error = format!("{node}: {reason}"),
                     result => {
                         self.last_answered.store(index, Ordering::Relaxed);
@@ -285,10 +298,16 @@ fn with_session(request: RequestBuilder, session: Option<&str>) -> RequestBuilde
     }
 }
 
-async fn send_request(request: RequestBuilder) -> Result<Vec<u8>, NotDone> {
+async fn send_request(
+    request: RequestBuilder,
+    election: Option<Fingerprint>,
+) -> Result<Vec<u8>, NotDone> {
     let unavailable =
         |error: reqwest::Error| NotDone::Unavailable(client_core::cause::root_cause(&error));
     let answer = request.send().await.map_err(unavailable)?;
+    if is_of_other_election(answer.headers(), election.as_ref()) {
+        return Err(NotDone::Unavailable(OTHER_ELECTION.to_owned()));
+    }
     let status = answer.status();
     let body = answer.bytes().await.map_err(unavailable)?.to_vec();
     if status == StatusCode::OK {
@@ -340,8 +359,11 @@ fn sign_as_lists<T: Clone, S: Signable>(
     Ok(notes)
 }
 
-async fn fetch_json<T: DeserializeOwned>(request: RequestBuilder) -> Result<T, NotDone> {
-    parse_answer(&send_request(request).await?)
+async fn fetch_json<T: DeserializeOwned>(
+    request: RequestBuilder,
+    election: Option<Fingerprint>,
+) -> Result<T, NotDone> {
+    parse_answer(&send_request(request, election).await?)
 }
 
 fn parse_answer<T: DeserializeOwned>(body: &[u8]) -> Result<T, NotDone> {

@@ -48,7 +48,7 @@ pub(crate) struct InspectBackup {
 It needs no cluster, no network and no other bundle. Give the fingerprint as it was published
 before the night: without it the bundle in the backup is not checked.
 
-Exit codes: 0 if the backup is valid, 10 if it is not.
+Exit codes: 0 if the backup is valid, 10 if it is not, 11 without a fingerprint.
 
 Example:
   tally backup verify night.tar --fingerprint CODE")]
@@ -134,7 +134,8 @@ impl VerifyBackup {
         }
         output.result("tally.backup-verified/v1", &verdict, || {
             format!("{}\n{}", describe(&inventory), log.describe(&self.trust))
-        })
+        })?;
+        Ok(self.trust.exit_after_check())
     }
 }
 

@@ -7,14 +7,20 @@ use certificate::{Authority, Description, NodeName, Pair};
 use clap::{Args, Subcommand};
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::disk::write_secret;
+use keyfile::Passphrase;
 use serde_json::json;
 
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Passphrases, files};
+use crate::cli::shared::{
+    Exit, Failure, OrFail, Outcome, Output, Passphrases, container, files, secrets,
+};
 
 /// Make and show certificates for the nodes.
 #[derive(Debug, Subcommand)]
 #[command(after_help = "\
 `tally election new` makes all of them. Use `tally cert` to renew one, or to add a node.
+
+All keys are encrypted. `issue` needs the passphrase of ca.key, and then the one that the node's
+other keys have. If they differ, give --passphrase-file twice, in this order.
 
 Example:
   tally cert init ca --election caucus-2028
@@ -34,6 +40,10 @@ pub(crate) struct InitCa {
     /// The election's name.
     #[arg(long, value_name = "NAME")]
     election: ElectionId,
+    #[command(flatten)]
+    encryption: secrets::Encryption,
+    #[command(flatten)]
+    passphrases: Passphrases,
 }
 
 /// Issue a node's two certificates: api.crt for clients, peer.crt for the other nodes.
@@ -56,6 +66,8 @@ pub(crate) struct IssueCertificates {
     /// Another name or address that clients use, besides localhost. Repeat it for each.
     #[arg(long = "host", value_name = "HOST")]
     hosts: Vec<String>,
+    #[command(flatten)]
+    encryption: secrets::Encryption,
     #[command(flatten)]
     passphrases: Passphrases,
 }
@@ -81,17 +93,22 @@ impl CertCommand {
 impl InitCa {
     fn run(self, output: Output) -> Outcome {
         let ca = Authority::new(&self.election, SystemClock::start().unix())?;
-        output.files(&write(&self.folder, &[("ca", ca.pair())])?)
+        let passphrase =
+            self.encryption
+                .passphrase(output, &self.passphrases, secrets::CHOOSE_PASSPHRASE)?;
+        output.files(&write(
+            &self.folder,
+            &[("ca", ca.pair())],
+            passphrase.as_ref(),
+        )?)
     }
 }
 
 impl IssueCertificates {
     fn run(self, output: Output) -> Outcome {
-        let pair = Pair {
-            certificate: files::read_text(&self.ca.join("ca.crt"))?,
-            key: self.passphrases.pem(output, &self.ca.join("ca.key"))?,
-        };
-        let ca = Authority::open(pair)?;
+        let certificate = files::read_text(&self.ca.join("ca.crt"))?;
+        let key = self.passphrases.pem(output, &self.ca.join("ca.key"))?;
+        let ca = Authority::open(Pair { certificate, key })?;
         let node = NodeName {
             election: &self.election,
             id: &self.id,
@@ -100,7 +117,13 @@ impl IssueCertificates {
         let now = SystemClock::start().unix();
         let api_pair = ca.api(&node, &self.hosts, now)?;
         let peer_pair = ca.peer(&node, now)?;
-        let written = write(&self.folder, &[("api", &api_pair), ("peer", &peer_pair)])?;
+        let files = Vec::from_iter(self.passphrases.files.last().cloned());
+        let hint = "type the passphrase of this node's other keys, which the new ones get too";
+        let passphrase = self
+            .encryption
+            .passphrase(output, &Passphrases { files }, hint)?;
+        let pairs = [("api", &api_pair), ("peer", &peer_pair)];
+        let written = write(&self.folder, &pairs, passphrase.as_ref())?;
         if let Ok(description) = certificate::describe(&api_pair.certificate) {
             output.say(&format!("valid until {}", description.not_after));
         }
@@ -145,14 +168,22 @@ fn describe_certificate(description: &Description) -> String {
     )
 }
 
-fn write(folder: &Path, pairs: &[(&str, &Pair)]) -> Outcome<Vec<String>> {
+fn write(
+    folder: &Path,
+    pairs: &[(&str, &Pair)],
+    passphrase: Option<&Passphrase>,
+) -> Outcome<Vec<String>> {
+    container::expect_lasting(folder)?;
     std::fs::create_dir_all(folder).or_unwritable(folder)?;
     let mut written = Vec::new();
     for (name, pair) in pairs {
         let key = folder.join(format!("{name}.key"));
         let certificate = folder.join(format!("{name}.crt"));
         files::expect_absent(&key, "choose another folder; keys are never overwritten")?;
-        write_secret(&key, &pair.key).or_unwritable(&key)?;
+        let sealed = passphrase
+            .map(|it| secrets::seal_pem(&pair.key, it))
+            .transpose()?;
+        write_secret(&key, sealed.as_ref().unwrap_or(&pair.key)).or_unwritable(&key)?;
         std::fs::write(&certificate, &pair.certificate).or_unwritable(&certificate)?;
         written.extend([certificate.display().to_string(), key.display().to_string()]);
     }

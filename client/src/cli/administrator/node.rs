@@ -109,10 +109,6 @@ impl Keygen {
         } else {
             Some(self.new_passphrase(output)?)
         };
-        let text = |key: &SecretKey| match &passphrase {
-            None => Ok(key.to_plain()),
-            Some(passphrase) => secrets::seal(key, passphrase),
-        };
         let files = [("log.key", &log), ("cosigner.key", &cosigner)]
             .map(|(file, key)| (self.out.join(file), key));
         for (file, _) in &files {
@@ -121,7 +117,7 @@ impl Keygen {
         }
         files::make_folder(&self.out)?;
         for (file, key) in &files {
-            secrets::write_new(file, &text(key)?)?;
+            secrets::write_key(file, key, passphrase.as_ref())?;
         }
         let [(log_file, _), (cosigner_file, _)] = &files;
         let keyword = if self.spare { "spare" } else { "node" };

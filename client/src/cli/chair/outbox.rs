@@ -242,9 +242,6 @@ impl Send {
         for warning in &answer.warnings {
             warnings::print(warning, &wording);
         }
-        if effect::predates_warnings(&answer) && answer.undoes > 0 {
-            warn("it would undo an act that was recorded after it was made");
-        }
         if warnings::blocking(&answer).is_some() {
             return Ok(Some(Exit::Refused));
         }

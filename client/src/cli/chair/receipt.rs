@@ -46,14 +46,14 @@ Marks: \u{2713} passed, \u{2717} failed, \u{2013} not checked, and why.
 
 Exit codes: 0 if all receipts are valid, 10 if one is not, 11 if one cannot be verified with this
 bundle or was changed on its way, for example by a mail program. Changes that editors make to the
-ends of lines and files are repaired.
+ends of lines and files are repaired. Without a fingerprint it ends with 11.
 
 A receipt may be a file, JSON or the text of a QR code. With a QR code, give the report in --note.
 
 Examples:
   tally receipt verify P-0001.receipt --bundle bundle --fingerprint CODE
-  tally receipt verify receipts/*.receipt --bundle bundle --quiet
-  tally receipt verify scanned.qr --note P-0001.note --bundle bundle")]
+  tally receipt verify receipts/*.receipt --bundle bundle --fingerprint CODE --quiet
+  tally receipt verify scanned.qr --note P-0001.note --bundle bundle --fingerprint CODE")]
 pub(crate) struct VerifyReceipts {
     /// Receipts in any form; `-` reads standard input.
     #[arg(required = true)]
@@ -158,7 +158,11 @@ impl VerifyReceipts {
         output.result("tally.receipts-verified/v1", &verdicts, || {
             verdicts_text(&verdicts, election.genesis(), output.quiet)
         })?;
-        Ok(exit)
+        Ok(if exit == Exit::Done {
+            self.trust.exit_after_check()
+        } else {
+            exit
+        })
     }
 }
 

@@ -12,6 +12,7 @@ use super::folder::Folder;
 use super::step::Step;
 use crate::cli::block_on;
 use crate::cli::shared::card_addresses::CardAddresses;
+use crate::cli::shared::expected_election::ExpectedElection;
 use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, Output};
 
 /// How long nodes that have just started may take to become healthy.
@@ -53,6 +54,8 @@ impl Cluster {
     pub(super) fn network(&self) -> Outcome<NetworkFlags> {
         let nodes: Result<_, _> = self.nodes.iter().map(|node| node.parse()).collect();
         Ok(NetworkFlags {
+            // Setup itself tells which machines serve another election.
+            election: ExpectedElection(None),
             nodes: nodes.or_fail(Exit::Usage, "a node's address cannot be used")?,
             ca: Some(self.ca.clone()),
         })

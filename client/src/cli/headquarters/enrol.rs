@@ -17,7 +17,7 @@ public key that the command prints.
 
 To replace a publisher who is ill, the substitute makes a key, and two registrars enrol it. The ill
 person is not needed. `tally election show` prints the election's NAME. Other roles work alike.
-  tally key new --election NAME --person maria --out maria.key --encrypt > maria.pub
+  tally key new --election NAME --person maria --out maria.key > maria.pub
   tally enrol --role publisher --verifier maria.pub --reason 'stands in for Lee' \\
       --key registrar-1.key --key registrar-2.key
 The ill person's key stays valid, unless you run `tally revoke`. If publishers sign in at /desk,

@@ -19,9 +19,9 @@ use crate::cli::shared::{Facts, Failure, Outcome, Output, Passphrases, files, ke
 /// Print the chairs' cards, replace a lost card, and make personal keys.
 #[derive(Debug, Subcommand)]
 #[command(after_help = "\
-A key is one line of text in a file that only its owner can read, or a file encrypted with a
-passphrase. Give the public key to the registrars, who enrol it. The secret key never leaves the
-machine.")]
+A key is a file that is encrypted with a passphrase; with --plain it is one line of text. Only its
+owner can read it. Give the public key to the registrars, who enrol it. The secret key never
+leaves the machine.")]
 pub(crate) enum KeyCommand {
     New(NewKey),
     Show(ShowKey),
@@ -36,9 +36,9 @@ pub(crate) enum KeyCommand {
 #[command(after_help = "\
 Examples:
   tally key new --election caucus-2028 --unit P-0001 --slot a --out P-0001.key
-  tally key new --election caucus-2028 --person operator-7 --out operator-7.key --encrypt
+  tally key new --election caucus-2028 --person operator-7 --out operator-7.key
 
-With --encrypt the file has the public key as plain text and the secret key as encrypted PKCS#8
+The file has the public key as plain text and the secret key as encrypted PKCS#8
 (scrypt and AES-256). The passphrase is typed twice or read from a file; it is never an argument.")]
 pub(crate) struct NewKey {
     /// The election's name.
@@ -56,9 +56,8 @@ pub(crate) struct NewKey {
     /// The file for the secret key; it must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// Encrypt the secret key with a passphrase.
-    #[arg(long)]
-    encrypt: bool,
+    #[command(flatten)]
+    encryption: secrets::Encryption,
     #[command(flatten)]
     passphrases: Passphrases,
 }
@@ -125,8 +124,10 @@ impl NewKey {
         let name = key_name(&name)?;
         files::expect_absent(&self.out, "choose another file; keys are never overwritten")?;
         let key = SecretKey::Signer(SignerKey::from_seed(name, SystemRandom.card_seed()));
-        self.passphrases
-            .write_new(output, &self.out, &key, self.encrypt)?;
+        let passphrase =
+            self.encryption
+                .passphrase(output, &self.passphrases, secrets::CHOOSE_PASSPHRASE)?;
+        secrets::write_key(&self.out, &key, passphrase.as_ref())?;
         let file = self.out.display();
         output.say(&format!("the secret key is in {file}; keep it secret"));
         print_public_key(output, key.verifier())
@@ -151,7 +152,7 @@ impl Encrypt {
         }
         let failure = |error| secrets::failure(&self.file, &error);
         let key = file.open(None).map_err(failure)?;
-        let text = self.passphrases.seal(output, &key)?;
+        let text = secrets::seal(&key, &self.passphrases.new_passphrase(output)?)?;
         keyfile::overwrite(&self.file, &text).map_err(failure)?;
         output.say("the disk or a copy may still contain the unencrypted key");
         print_public_key(output, key.verifier())

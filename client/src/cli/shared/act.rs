@@ -107,13 +107,7 @@ fn pending_acts(
     answer: Option<&ActEffect>,
     overrides_narrower: bool,
 ) -> Acts {
-    let scopes: Vec<&String> = match answer {
-        Some(answer) if overrides_narrower && effect::predates_warnings(answer) => {
-            answer.exceptions.iter().map(|it| &it.scope).collect()
-        }
-        Some(answer) => answer.acts.iter().skip(1).map(|it| &it.scope).collect(),
-        None => Vec::new(),
-    };
+    let listed_acts = answer.into_iter().flat_map(|it| it.acts.iter().skip(1));
     let base_leaf = answer.and_then(|it| Hash::from_hex(&it.acts.first()?.leaf));
     // Nothing overtakes the other acts, so they keep a random id.
     let is_decision = effect::as_publish_or_hold(&leaf).is_some()
@@ -132,8 +126,8 @@ fn pending_acts(
         Some(base_leaf) => PendingAct::from(leaf.naming(&LeafHash::from_hash(base_leaf))),
         None => leaf.into(),
     };
-    let narrower = scopes.into_iter().filter(|_| overrides_narrower);
-    let narrower = narrower.filter_map(|scope| act_for_scope(session, &leaf, scope));
+    let narrower = listed_acts.filter(|_| overrides_narrower);
+    let narrower = narrower.filter_map(|act| act_for_scope(session, &leaf, &act.scope));
     Acts {
         narrower: narrower.map(pending).collect(),
         first: pending(leaf),

@@ -10,7 +10,8 @@ use client_core::outbox::Outbox;
 use desk_client::Desks;
 use receipt::Fingerprint;
 
-use super::{Advise, Exit, Failure, OrFail, Outcome, Output, files};
+use super::expected_election::ExpectedElection;
+use super::{Advise, Exit, Failure, OrFail, Outcome, Output, files, warn};
 
 /// The largest answer that the client reads. It is enough for every unit of the largest election with all its groups.
 pub(crate) const MAX_ANSWER_BYTES: usize = 256 * 1024 * 1024;
@@ -36,13 +37,17 @@ pub(crate) struct NetworkFlags {
     /// Certificate of the authority that signed the nodes' certificates (PEM) [default: the system's].
     #[arg(long, env = "TALLY_CA", value_name = "FILE", hide_env_values = true)]
     pub(crate) ca: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) election: ExpectedElection,
 }
 
 impl NetworkFlags {
     /// Prepares connections to the nodes; it sends nothing yet.
     pub(crate) fn connect(&self) -> Outcome<Connections> {
         let ca = files::read(self.ca_file()?)?;
-        Connections::open(&self.nodes, &ca).or_fail(Exit::Usage, "cannot set up the connections")
+        let connections = Connections::open(&self.nodes, &ca);
+        let connections = connections.or_fail(Exit::Usage, "cannot set up the connections")?;
+        Ok(connections.of_election(self.election.0))
     }
 
     /// The clients for headquarters on each node. Call this inside the runtime that drives the connections.
@@ -50,7 +55,9 @@ impl NetworkFlags {
         // Fails with the same messages as other commands if a flag is missing.
         self.connect()?;
         let ca = files::read(self.ca_file()?)?;
-        Desks::open(&self.nodes, &ca).or_fail(Exit::Usage, "cannot set up the connections")
+        let desks = Desks::open(&self.nodes, &ca);
+        let desks = desks.or_fail(Exit::Usage, "cannot set up the connections")?;
+        Ok(desks.of_election(self.election.0))
     }
 
     /// The file with the authority's certificate. Fails if no nodes were given.
@@ -92,6 +99,17 @@ pub(crate) struct BundleFlags {
 }
 
 impl BundleFlags {
+    /// The exit of a check that has passed. Without a fingerprint it has only shown that the data fit some bundle.
+    pub(crate) fn exit_after_check(&self) -> Exit {
+        if self.fingerprint.is_some() {
+            return Exit::Done;
+        }
+        warn(
+            "not verified, because a forger can make a bundle too; give --fingerprint CODE, as it was published before the night",
+        );
+        Exit::CannotVerify
+    }
+
     /// Warns if the fingerprint is the short code of earlier elections. The client accepts it, but the author of the
     /// election could have made a second one with the same code.
     pub(crate) fn warn_if_short_fingerprint(&self, output: Output) {

@@ -110,11 +110,12 @@ impl SigningSession {
             Some(answer) => self.check_warnings(answer, &signers, &wording)?,
             None => self.warn_without_answer(leaf),
         }
+        let mut warnings = answer.iter().flat_map(|it| &it.warnings);
+        let question = warnings.find_map(warning_question).unwrap_or(question);
+        self.confirm_act(question, leaf).await?;
         if self.options.dry_run {
             return self.print_dry_run(leaf, &description, &signers, answer);
         }
-        let mut warnings = answer.iter().flat_map(|it| &it.warnings);
-        self.confirm(warnings.find_map(warning_question).unwrap_or(question))?;
         let notes = acts
             .all()
             .map(|act| self.sign(&act.leaf, act.signatures.clone()));
@@ -155,8 +156,6 @@ impl SigningSession {
         if matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
             return description;
         }
-        // An earlier release computes the effect of the first act alone.
-        let answer = answer.filter(|it| names.is_empty() || !effect::predates_warnings(it));
         if let Some(answer) = answer {
             description.extend(EffectView { leaf, answer }.changes(wording));
         }
@@ -207,12 +206,6 @@ impl SigningSession {
         }
         for warning in &answer.warnings {
             warnings::print(warning, wording);
-        }
-        if effect::predates_warnings(answer) {
-            warn("the nodes run an earlier release, which sends no warnings about an act");
-            if !answer.refusal.is_empty() {
-                warn(&format!("the nodes will refuse this: {}", answer.refusal));
-            }
         }
         Ok(())
     }

@@ -13,7 +13,7 @@ use receipt::leaf::{Close, Gate, Role, Scope};
 use super::describe::row;
 use super::{Output, Wording, warnings};
 
-/// Asks the nodes for the effect of an act. `None` if no node answers, or all run a release without effects.
+/// Asks the nodes for the effect of an act. `None` if no node answers.
 pub(crate) async fn fetch_for_request(
     connections: &Connections,
     request: GetEffectRequest,
@@ -39,12 +39,6 @@ pub(crate) async fn fetch_for_text(connections: &Connections, text: &str) -> Opt
 /// The state of the election.
 pub(crate) async fn fetch_night_state(connections: &Connections) -> Option<NightState> {
     fetch_for_text(connections, "").await?.before
-}
-
-/// Whether an answer comes from a release that sends no warnings.
-pub(crate) const fn predates_warnings(answer: &ActEffect) -> bool {
-    // Later releases always say how many signers the act needs.
-    answer.signers == 0
 }
 
 /// Makes later requests carry the reading key's signature, if `leaf` publishes or withholds. Under an embargo nodes

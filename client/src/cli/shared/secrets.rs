@@ -9,7 +9,7 @@ use client_core::random::{Random as _, SystemRandom};
 use keyfile::{ExposedSecret, KeyFile, Passphrase, SaltAndIv, SecretFile, SecretKey};
 use note::SignerKey;
 
-use super::{Advise, Exit, Failure, OrFail, Outcome, Output, warn};
+use super::{Advise, Exit, Failure, OrFail, Outcome, Output, container, warn};
 
 /// The passphrases of encrypted keys.
 #[derive(Debug, Clone, Default, Args)]
@@ -19,6 +19,43 @@ pub(crate) struct Passphrases {
     /// command uses the service manager's credential `tally-passphrase`, or asks at the terminal.
     #[arg(long = "passphrase-file", value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
+}
+
+// A doc comment here would replace the command's own in `--help`.
+#[derive(Debug, Clone, Copy, Args)]
+pub(crate) struct Encryption {
+    /// Write the secret key without a passphrase, for a service or a test.
+    #[arg(long)]
+    plain: bool,
+    /// Encrypt the secret key with a passphrase. This is the default.
+    #[arg(long, conflicts_with = "plain")]
+    encrypt: bool,
+}
+
+/// The usual hint before a new passphrase.
+pub(crate) const CHOOSE_PASSPHRASE: &str = "choose a passphrase for the new key";
+
+impl Encryption {
+    /// The passphrase for a new key; none with `--plain`. A person who must type it reads `hint` first.
+    pub(crate) fn passphrase(
+        self,
+        output: Output,
+        from: &Passphrases,
+        hint: &str,
+    ) -> Outcome<Option<Passphrase>> {
+        if self.plain {
+            return Ok(None);
+        }
+        if from.files.is_empty() && !output.can_ask() {
+            return Err(Failure::usage("no passphrase to encrypt the new key with").advise(
+                "run the command at a terminal, or give a file with the passphrase (see --help); --plain writes the key unencrypted",
+            ));
+        }
+        if from.files.is_empty() {
+            output.with_quiet(false).say(hint);
+        }
+        from.new_passphrase(output).map(Some)
+    }
 }
 
 impl Passphrases {
@@ -99,28 +136,6 @@ impl Passphrases {
         paths.iter().map(|path| self.signer(output, path)).collect()
     }
 
-    /// Writes a new key to a new file that only its owner can read.
-    pub(crate) fn write_new(
-        &self,
-        output: Output,
-        file: &Path,
-        key: &SecretKey,
-        encrypt: bool,
-    ) -> Outcome<()> {
-        let text = if encrypt {
-            self.seal(output, key)?
-        } else {
-            key.to_plain()
-        };
-        write_new(file, &text)
-    }
-
-    /// Encrypts a key with a new passphrase; returns the text of its file.
-    pub(crate) fn seal(&self, output: Output, key: &SecretKey) -> Outcome<String> {
-        let passphrase = self.new_passphrase(output)?;
-        seal(key, &passphrase)
-    }
-
     /// Reads a passphrase for new keys: from a file, or typed twice.
     pub(crate) fn new_passphrase(&self, output: Output) -> Outcome<Passphrase> {
         match self.files.as_slice() {
@@ -157,6 +172,17 @@ pub(crate) fn seal(key: &SecretKey, passphrase: &Passphrase) -> Outcome<String> 
         .or_fail(Exit::Failed, "cannot encrypt the key")
 }
 
+/// Writes a new key to a new file that only its owner can read. Without a passphrase it is not encrypted.
+pub(crate) fn write_key(
+    file: &Path,
+    key: &SecretKey,
+    passphrase: Option<&Passphrase>,
+) -> Outcome<()> {
+    container::expect_lasting(file)?;
+    let text = passphrase.map_or_else(|| Ok(key.to_plain()), |it| seal(key, it))?;
+    write_new(file, &text)
+}
+
 /// As [`seal`], for the key of a certificate.
 pub(crate) fn seal_pem(pem: &str, passphrase: &Passphrase) -> Outcome<String> {
     keyfile::seal_pem(pem, passphrase, &new_salt_and_iv())
@@ -169,7 +195,7 @@ pub(crate) fn open_pem(path: &Path, sealed_pem: &str, input: &str) -> Outcome<St
     Passphrase::parse(input)
         .and_then(|passphrase| keyfile::open_pem(&name, sealed_pem, &passphrase))
         .or_fail(Exit::Usage, "the key of a certificate was not opened")
-        .advise("give the passphrase that was chosen for the machines in `tally election setup`")
+        .advise("give the passphrase that was chosen for it in `tally cert`, or for the machines in `tally election setup`")
 }
 
 fn new_salt_and_iv() -> SaltAndIv {

@@ -73,7 +73,7 @@ pub(crate) struct SendOptions {
 /// The reason for an act.
 #[derive(Debug, Args)]
 pub(crate) struct ReasonFlag {
-    /// The reason, in one line. It is public in the log.
+    /// The reason, in one line. It is public for ever, so it takes no telephone number, mail address or volunteer's name.
     #[arg(long, value_parser = parse_reason)]
     pub(crate) reason: StatedReason,
 }
@@ -303,6 +303,7 @@ impl SigningSession {
 
     /// The signed note of a leaf: the existing signatures and those of the keys here.
     pub(crate) fn sign(&self, leaf: &Leaf, earlier: Vec<SignatureLine>) -> Outcome<SignedNote> {
+        self.check_contact_details(leaf)?;
         let text = leaf.text();
         let mut signatures = earlier;
         signatures.extend(self.signatures(&text)?);

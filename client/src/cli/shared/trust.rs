@@ -137,9 +137,9 @@ pub(crate) async fn open_for_sending(
             }
             (None, error @ (FetchError::Malformed | FetchError::Untrusted(_))) => {
                 let what = "the nodes serve another election; nothing was sent";
-                let advice =
-                    "check the addresses and the fingerprint; if both are right, tell headquarters";
-                Err(Failure::invalid(what).caused_by(&error).advise(advice))
+                Err(Failure::invalid(what)
+                    .caused_by(&error)
+                    .advise(OTHER_ELECTION_ADVICE))
             }
         },
     }
@@ -151,8 +151,10 @@ fn explain_fallback(output: Output, error: &FetchError) {
         FetchError::NoAnswer(error) if awaits_init(error) => {
             warn(&format!("{NOT_STARTED}; {START_ADVICE}"));
         }
-        FetchError::NoAnswer(_) => output.say("no node sent the bundle; using the saved one"),
-        FetchError::Malformed | FetchError::Untrusted(_) => {
+        FetchError::NoAnswer(error) if !error.is_other_election() => {
+            output.say("no node sent the bundle; using the saved one");
+        }
+        FetchError::NoAnswer(_) | FetchError::Malformed | FetchError::Untrusted(_) => {
             output.say("no node has the bundle of this election; using the saved one");
         }
     }
@@ -180,6 +182,8 @@ fn save_bundle(bundle: &Bundle, fingerprint: &Fingerprint, outbox: &Path) {
     let _ = bundle::write_folder(bundle, &cache_folder(outbox, fingerprint));
 }
 
+const OTHER_ELECTION_ADVICE: &str =
+    "check the addresses and the fingerprint; if both are right, tell headquarters";
 const NOT_STARTED: &str = "the cluster has not been started";
 const START_ADVICE: &str = "an administrator must run `tally cluster init --key FILE`";
 
@@ -196,6 +200,12 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
     };
     if let Some(notice) = errors.iter().find_map(|(_, it)| it.embargo()) {
         return embargo_failure(action, notice);
+    }
+    let causes = errors.iter().map(|(node, why)| format!("{node}: {why}"));
+    if error.is_other_election() {
+        let failure =
+            Failure::invalid(format!("cannot {action}: the nodes serve another election"));
+        return failure.why_each(causes).advise(OTHER_ELECTION_ADVICE);
     }
     let is_reachable = errors.iter().any(|(_, node_error)| match node_error {
         Trouble::Unreachable(_) | Trouble::TimedOut => false,
@@ -214,7 +224,6 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
             "check the addresses (TALLY_NODES), the certificate (TALLY_CA) and the network",
         )
     };
-    let causes = errors.iter().map(|(node, why)| format!("{node}: {why}"));
     Failure::new(Exit::NoAnswer, what)
         .why_each(causes)
         .advise(advice)

@@ -85,6 +85,7 @@ const fn remedy(code: Code) -> Option<&'static str> {
             "two registrars void its report with `tally void`, if it still counts; then close the night again"
         }
         Code::KeyFilesOnly | Code::KeyHoldersCertify => "give each holder's file with --key",
+        Code::PrivateData => caucus::Refusal::PrivateData.advice(),
         Code::Refused => "correct the command, or change the state first",
         Code::MayUndo => "it would undo that, so talk to the first signer",
         Code::SignedAhead => "let the first signer make it again while the nodes answer",

@@ -13,7 +13,9 @@ use std::time::Duration;
 use futures::stream::{FuturesUnordered, StreamExt};
 use note::SignerKey;
 use proto::v1;
+use receipt::Fingerprint;
 use tokio::time::Instant;
+use tonic::codegen::http::HeaderMap;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
 use self::classify::{classify_status, may_be_choosing_leader};
@@ -40,6 +42,11 @@ const LEADER_CHANGE_TIMEOUT: Duration = Duration::from_secs(3);
 const LEADER_CHANGE_PAUSE: Duration = Duration::from_millis(250);
 /// The largest answer that is read; a bundle with the roll of the largest contest fits.
 const MAX_ANSWER_BYTES: usize = 256 * 1024 * 1024;
+
+/// Why the answer of a node was not used.
+pub const OTHER_ELECTION: &str = "it belongs to another election";
+
+type CallResult<T> = Result<tonic::Response<T>, tonic::Status>;
 
 /// How long to wait for nodes.
 #[derive(Clone, Copy)]
@@ -108,6 +115,21 @@ pub enum Error {
     AllFailed(Vec<(NodeAddress, Trouble)>),
 }
 
+impl Error {
+    /// Whether nodes of another election have answered, and no other node.
+    pub fn is_other_election(&self) -> bool {
+        let Self::AllFailed(troubles) = self else {
+            return false;
+        };
+        let answers = troubles.iter().map(|(_, trouble)| trouble);
+        let mut answers = answers
+            .filter(|it| !matches!(it, Trouble::Unreachable(_) | Trouble::TimedOut))
+            .peekable();
+        answers.peek().is_some()
+            && answers.all(|it| matches!(it, Trouble::Unavailable(why) if why == OTHER_ELECTION))
+    }
+}
+
 /// Each node with the reason why it did not answer, in one line.
 pub fn each_trouble(troubles: &[(NodeAddress, Trouble)]) -> String {
     let lines = troubles
@@ -122,8 +144,8 @@ pub struct Connections {
     nodes: Vec<(NodeAddress, Channel)>,
     read_key: Option<Arc<ReadKey>>,
     is_local: bool,
-    /// The genesis of the election that the caller has verified, in base64.
-    election: Arc<OnceLock<String>>,
+    /// The only election whose nodes may answer.
+    election: Arc<OnceLock<Fingerprint>>,
 }
 
 impl Connections {
@@ -185,23 +207,27 @@ impl Connections {
         }
     }
 
-    /// From now on, an answer from a node of another election leads to the next node.
-    pub(crate) fn expect_election(&self, genesis: &merkle::Hash) {
-        self.election
-            .get_or_init(|| note::b64::encode_hash(genesis));
+    /// The same connections, which refuse the nodes of any other election than this one.
+    #[must_use]
+    pub fn of_election(self, fingerprint: Option<Fingerprint>) -> Connections {
+        let election = Arc::new(fingerprint.map(OnceLock::from).unwrap_or_default());
+        Connections { election, ..self }
     }
 
-    /// Nodes of earlier releases do not name their election.
-    fn check_election<T>(
-        &self,
-        answer: tonic::Response<T>,
-    ) -> Result<tonic::Response<T>, tonic::Status> {
-        match (answer.metadata().get("tally-genesis"), self.election.get()) {
-            (Some(theirs), Some(own)) if theirs != own => {
-                Err(tonic::Status::unavailable("it belongs to another election"))
-            }
-            (_, _) => Ok(answer),
+    /// From now on, an answer from a node of another election leads to the next node.
+    pub(crate) fn expect_election(&self, genesis: &merkle::Hash) {
+        self.election.get_or_init(|| Fingerprint::of(*genesis));
+    }
+
+    /// Replaces an answer or a refusal by a failure if it is from a node of another election.
+    fn check_election<T>(&self, answer: CallResult<T>) -> CallResult<T> {
+        let metadata = answer
+            .as_ref()
+            .map_or_else(tonic::Status::metadata, tonic::Response::metadata);
+        if is_of_other_election(metadata.as_ref(), self.election.get()) {
+            return Err(tonic::Status::unavailable(OTHER_ELECTION));
         }
+        answer
     }
 
     /// The request for a call that reads figures. Make it inside `ask`, which is called again after a refusal.
@@ -219,21 +245,17 @@ impl Connections {
     }
 
     /// Calls one node, and once more with a new signature if it refuses because of an embargo.
-    async fn call<T, F>(
-        &self,
-        channel: &Channel,
-        ask: &impl Fn(Channel) -> F,
-    ) -> Result<T, tonic::Status>
+    async fn call<T, F>(&self, channel: &Channel, ask: &impl Fn(Channel) -> F) -> CallResult<T>
     where
-        F: Future<Output = Result<T, tonic::Status>>,
+        F: Future<Output = CallResult<T>>,
     {
-        let refusal = match ask(channel.clone()).await {
+        let refusal = match self.check_election(ask(channel.clone()).await) {
             Ok(answer) => return Ok(answer),
             Err(refusal) => refusal,
         };
         let key = self.read_key.as_ref();
         key.and_then(|key| key.renew(&refusal)).ok_or(refusal)?;
-        ask(channel.clone()).await
+        self.check_election(ask(channel.clone()).await)
     }
 
     /// The addresses, in the order in which this client numbers the nodes.
@@ -341,8 +363,7 @@ impl Connections {
         loop {
             let next = unasked.next();
             if let Some((address, channel)) = next {
-                let call = async { self.check_election(self.call(channel, ask).await?) };
-                let call = with_timeout(timeouts.total, call);
+                let call = with_timeout(timeouts.total, self.call(channel, ask));
                 in_flight.push(async move { (address, call.await) });
             }
             // If every node has been asked, only wait for the pending answers.
@@ -428,6 +449,15 @@ impl Connections {
         });
         futures::future::join_all(calls).await
     }
+}
+
+/// Whether the headers of an answer name another election than the expected one. Proxies' own answers name none.
+pub fn is_of_other_election(headers: &HeaderMap, expected: Option<&Fingerprint>) -> bool {
+    let named = headers.get("tally-genesis").and_then(|it| it.to_str().ok());
+    let genesis = named.and_then(note::b64::decode_hash);
+    expected
+        .zip(genesis)
+        .is_some_and(|(expected, genesis)| !expected.matches(&genesis))
 }
 
 async fn with_timeout<T>(

@@ -24,6 +24,7 @@ const FILE_PAIRS: [(&str, &str, &str); 3] = [
 It takes fullchain.pem and privkey.pem from certbot, or api.crt, api.key, peer.crt and peer.key
 from `tally cert issue`: all pairs that it finds. If clients or other nodes would refuse a pair,
 nothing is changed. The node reads new files within six seconds, and open connections stay.
+Encrypted keys are opened with the node's own passphrase.
 
 Examples:
   tally node renew n1 --from /etc/letsencrypt/live/report.example
@@ -38,6 +39,8 @@ pub(crate) struct RenewCertificates {
     /// Another root folder, such as that of a disk image.
     #[arg(long, value_name = "DIR", default_value = "/")]
     root: PathBuf,
+    #[command(flatten)]
+    passphrases: secrets::Passphrases,
 }
 
 /// The parts of node.toml with the paths of certificates.
@@ -68,7 +71,7 @@ impl RenewCertificates {
     pub(super) fn run(self, output: Output) -> Outcome {
         let etc = EtcFolder::open(&self.root)?;
         let node = NodeSettings::read(&etc, &self.id)?;
-        let new_files = self.checked_files(&node)?;
+        let new_files = self.checked_files(output, &node)?;
         let mut renewed = Vec::new();
         for (path, text) in new_files {
             etc.replace(&path, text.as_bytes())?;
@@ -87,14 +90,24 @@ impl RenewCertificates {
     }
 
     /// The new files with their paths. If one is refused, none is installed.
-    fn checked_files(&self, node: &NodeSettings) -> Outcome<Vec<(PathBuf, String)>> {
+    fn checked_files(
+        &self,
+        output: Output,
+        node: &NodeSettings,
+    ) -> Outcome<Vec<(PathBuf, String)>> {
         let mut accepted = Vec::new();
         for (certificate, key, table) in FILE_PAIRS {
             let (certificate, key) = (self.from.join(certificate), self.from.join(key));
             if !certificate.exists() || !key.exists() {
                 continue;
             }
-            let texts = [files::read_text(&certificate)?, secrets::read_text(&key)?];
+            let mut key_text = secrets::read_text(&key)?;
+            if keyfile::is_sealed_pem(&key_text) {
+                let installed = Some(node.folder.join("passphrase")).filter(|it| it.exists());
+                let passphrase = self.passphrases.text(output, installed.into_iter())?;
+                key_text = secrets::open_pem(&key, &key_text, &passphrase)?;
+            }
+            let texts = [files::read_text(&certificate)?, key_text];
             self.check(node, table, &texts).map_err(|error| {
                 let remedy = if table == "peers" {
                     "issue it with the authority of this node's ca.crt: `tally cert issue`"

@@ -28,7 +28,7 @@ The log's own bundle is used, because it has all manifest versions. It must belo
 election as the one in --bundle, if that is given. Give the fingerprint as it was published before
 the night: without it the bundle itself is not checked.
 
-Exit codes: 0 if the log is valid, 10 if it is not, 11 if data to verify it is missing.
+Exit codes: 0 if the log is valid, 10 if it is not, 11 if data or the fingerprint are missing.
 
 Examples:
   tally log verify --from night-log --fingerprint CODE
@@ -56,7 +56,8 @@ impl VerifyLog {
         let trust = &self.source.remote.trust;
         output.result("tally.log-verified/v1", &log.verdict(trust), || {
             log.describe(trust)
-        })
+        })?;
+        Ok(trust.exit_after_check())
     }
 }
 

@@ -62,10 +62,13 @@ impl AddedUnitCards {
             files::expect_absent(file, advice)?;
         }
         show_acts(session, &leaves).await?;
+        if let Some(first) = leaves.first() {
+            let question = "Make the cards and sign these acts?";
+            session.confirm_act(question, first).await?;
+        }
         if session.options.dry_run {
             return Ok(Exit::Done);
         }
-        session.confirm("Make the cards and sign these acts?")?;
 
         let notes = leaves.iter().map(|leaf| session.sign(leaf, Vec::new()));
         let notes = notes.collect::<Outcome<Vec<_>>>()?;

@@ -17,15 +17,16 @@ use crate::cli::shared::card_addresses::{
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     BundleFlags, Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, files,
-    key_card, trust, unit_name, warn,
+    key_card, secrets, trust, unit_name, warn,
 };
 
 /// Print the cards of chairs, spares and secretaries, and the vouchers, for the envelopes.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Reads DIR/UNIT.key, DIR/UNIT.b.key, DIR/UNIT.s.key and DIR/UNIT.vouchers and writes one PDF: for
-each unit a sheet for the chair's card, one for the sealed spare, one for the secretary's, and one
-with the codes for reports by telephone. Each card has a code to scan and the same secret to type.
+each unit the chair's card and her codes for reports by telephone, the sealed spare and the
+secretary's card. The last two are each followed by a cover, so the PDF may be printed on both sides.
+Each card has a code to scan and the same secret to type.
 Print it on a machine without a network, seal the envelopes, then delete the PDF and the folder.
 
 Example:
@@ -89,7 +90,7 @@ the text of the scanned code, from standard input.
 
 Examples:
   tally key from-card --name caucus-2028-ia/P-0001/a --key-id 0123abcd --out P-0001.key
-  zbarimg -q --raw card.jpg | tally key from-card --out P-0001.key")]
+  zbarimg -q --raw card.jpg | tally key from-card --out P-0001.key --passphrase-file FILE")]
 pub(crate) struct FromCard {
     /// The key's name, as printed on the card. A scanned code includes it.
     #[arg(long, value_name = "NAME", value_parser = KeyName::parse)]
@@ -103,9 +104,8 @@ pub(crate) struct FromCard {
     /// Show the typed groups.
     #[arg(long)]
     show: bool,
-    /// Encrypt the secret key with a passphrase.
-    #[arg(long)]
-    encrypt: bool,
+    #[command(flatten)]
+    encryption: secrets::Encryption,
     #[command(flatten)]
     passphrases: Passphrases,
 }
@@ -213,8 +213,10 @@ impl FromCard {
             key_card::check_id(&key, printed_id)?;
         }
         let key = SecretKey::Signer(key);
-        self.passphrases
-            .write_new(output, &self.out, &key, self.encrypt)?;
+        let passphrase =
+            self.encryption
+                .passphrase(output, &self.passphrases, secrets::CHOOSE_PASSPHRASE)?;
+        secrets::write_key(&self.out, &key, passphrase.as_ref())?;
         output.facts("tally.key/v1", "", &super::key_facts(key.verifier()))
     }
 

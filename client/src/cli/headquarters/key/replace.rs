@@ -24,6 +24,8 @@ use crate::cli::shared::{
     files, key_flags, send, warn,
 };
 
+use crate::cli::shared::secrets;
+
 const SCHEMA: &str = "tally.key-replaced/v1";
 
 /// Replace a lost or stolen card or key; two registrars sign.
@@ -88,11 +90,10 @@ struct NewKeyFiles {
     print_card: Option<PathBuf>,
     #[command(flatten)]
     layout: CardLayout,
-    /// Encrypt the new secret key with a passphrase, typed twice or read from --new-passphrase-file.
-    #[arg(long, requires = "out")]
-    encrypt: bool,
-    /// A file with the passphrase for the new key.
-    #[arg(long, value_name = "FILE", requires = "encrypt")]
+    #[command(flatten)]
+    encryption: secrets::Encryption,
+    /// A file with the passphrase for the new key. Without it, the command asks twice.
+    #[arg(long, value_name = "FILE", requires = "out", conflicts_with = "plain")]
     new_passphrase_file: Option<PathBuf>,
 }
 
@@ -159,13 +160,16 @@ impl ReplaceKey {
             session.print_leaf(leaf);
             session.print_effect(leaf).await;
         }
+        if let Some(enrolment) = leaves.first() {
+            let question = "Make the new key and sign these acts?";
+            session.confirm_act(question, enrolment).await?;
+        }
         if session.options.dry_run {
             for leaf in &leaves {
                 session.sign_and_send(leaf, Vec::new()).await?;
             }
             return Ok(Exit::Done);
         }
-        session.confirm("Make the new key and sign these acts?")?;
 
         let notes = sign(&mut session, &leaves, new_key.as_ref(), old_key.as_ref())?;
         let mut facts = Facts::default()
@@ -222,7 +226,9 @@ impl NewKeyFiles {
             let passphrases = Passphrases {
                 files: self.new_passphrase_file.into_iter().collect(),
             };
-            passphrases.write_new(output, out, &SecretKey::Signer(key), self.encrypt)?;
+            let hint = "the holder of the new key chooses its passphrase";
+            let passphrase = self.encryption.passphrase(output, &passphrases, hint)?;
+            secrets::write_key(out, &SecretKey::Signer(key), passphrase.as_ref())?;
         }
         if let Some((file, card)) = self.print_card.as_ref().zip(card) {
             files::write_private(file, &card)?;

@@ -1,0 +1,49 @@
+//! The election whose nodes a command may ask. Every command with `--nodes` takes `--fingerprint`, and its connections
+//! refuse the nodes of any other election.
+
+use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
+use receipt::Fingerprint;
+
+const ID: &str = "fingerprint";
+
+/// The value of a command's `--fingerprint`. Many commands define that flag themselves, so this only reads it. It must
+/// come before their own field, which takes the value away.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct ExpectedElection(pub(crate) Option<Fingerprint>);
+
+/// Adds the flag to each command that has `--nodes` and lacks it.
+pub(crate) fn add_flag(command: Command) -> Command {
+    let has = |id: &str| command.get_arguments().any(|it| it.get_id() == id);
+    if !has("nodes") || !has("ca") || has(ID) {
+        return command.mut_subcommands(add_flag);
+    }
+    let flag = Arg::new(ID)
+        .long(ID)
+        .env("TALLY_FINGERPRINT")
+        .hide_env_values(true)
+        .value_name("CODE")
+        .value_parser(Fingerprint::parse)
+        .help_heading("Cluster")
+        .help("The election's fingerprint as published. Nodes of another election are refused");
+    command.arg(flag)
+}
+
+impl FromArgMatches for ExpectedElection {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        Ok(Self(matches.try_get_one(ID).ok().flatten().copied()))
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        Self::from_arg_matches(matches).map(|new| *self = new)
+    }
+}
+
+impl Args for ExpectedElection {
+    fn augment_args(command: Command) -> Command {
+        command
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        command
+    }
+}

@@ -1,0 +1,71 @@
+//! Stops an act whose reason has private data, before it is signed. The nodes refuse such an act too.
+
+use caucus::Refusal;
+use note::{SignedNote, UnixSeconds};
+use proto::v1::GetEffectRequest;
+use proto::warning::Code;
+use receipt::{Leaf, ReadRequest};
+
+use super::{Exit, Failure, OrFail, Outcome, SessionKey, SigningSession, effect};
+
+/// A request to read is valid for ten minutes. Dating it back lets this machine's clock be ahead as well as behind.
+const BACKDATE_SECONDS: u64 = 240;
+
+impl SigningSession {
+    /// Asks the question before an act is signed, unless its reason must not become public.
+    pub(crate) async fn confirm_act(&self, question: &str, leaf: &Leaf) -> Outcome<()> {
+        self.check_contact_details(leaf)?;
+        // The nodes compare names only for a key, and its passphrase is asked for after the question.
+        if self.keys.first().is_some_and(SessionKey::is_locked) {
+            self.confirm(question)?;
+            if self.options.dry_run {
+                return Ok(());
+            }
+            return self.check_listed_names(leaf).await;
+        }
+        self.check_listed_names(leaf).await?;
+        self.confirm(question)
+    }
+
+    /// Fails for a telephone number or a mail address. It needs no node.
+    pub(crate) fn check_contact_details(&self, leaf: &Leaf) -> Outcome<()> {
+        if ledger::has_contact_details(leaf, self.rules(), self.election.latest().roster()) {
+            return Err(private_data());
+        }
+        Ok(())
+    }
+
+    /// If no node answers now, the nodes compare the names when the act is sent.
+    async fn check_listed_names(&self, leaf: &Leaf) -> Outcome<()> {
+        let needs_check = leaf.free_text().is_some() && !self.keys.is_empty();
+        let Some(connections) = self.reachable_connections().filter(|_| needs_check) else {
+            return Ok(());
+        };
+        let key = self.first_key()?;
+        let mut header = self.header();
+        header.time = UnixSeconds::new(header.time.get().saturating_sub(BACKDATE_SECONDS));
+        let text = ReadRequest::new(header).to_string();
+        let note = SignedNote::assemble(&text, vec![key.sign(&text)])
+            .or_fail(Exit::Failed, "cannot ask the nodes about the reason")?;
+        let request = GetEffectRequest {
+            text: leaf.text(),
+            read_request: String::from_utf8_lossy(note.bytes()).into_owned(),
+            ..GetEffectRequest::default()
+        };
+        let answer =
+            effect::fetch_for_request(&connections.clone().reading_with(key), request).await;
+        if answer.is_some_and(|it| it.warnings.iter().any(|it| it.is(Code::PrivateData))) {
+            return Err(private_data());
+        }
+        Ok(())
+    }
+}
+
+fn private_data() -> Failure {
+    Failure::new(
+        Exit::Refused,
+        "this act cannot be recorded, so nothing was signed",
+    )
+    .why(Refusal::PrivateData.to_string())
+    .advise(Refusal::PrivateData.advice())
+}

@@ -1,0 +1,55 @@
+//! With the fingerprint of one election, no connection takes an answer from the nodes of another.
+
+use std::time::Duration;
+
+use proto::v1::GetStatusRequest;
+use proto::v1::status_client::StatusClient;
+use receipt::Fingerprint;
+use tests::desks::Headquarters;
+use tests::stage::Stage;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn nodes_of_another_election_are_refused_by_every_connection() {
+    let stage = Stage::open(4).await.unwrap();
+    let other = Fingerprint::of(merkle::sha256(b"another election"));
+    let desks = Headquarters::open(&stage.cluster, &[]).await.unwrap().desks;
+    let ask = async |channel| {
+        StatusClient::new(channel)
+            .get_status(GetStatusRequest {})
+            .await
+    };
+    for (fingerprint, answering) in [(stage.cluster.made.fingerprint, 3), (other, 0)] {
+        let connections = stage
+            .cluster
+            .connections
+            .clone()
+            .of_election(Some(fingerprint));
+        let patience = Duration::from_secs(20);
+        let all = connections.all(patience, ask).await;
+        assert_eq!(all.iter().filter(|(_, it)| it.is_ok()).count(), answering);
+        assert_eq!(
+            connections.one(0, patience, ask).await.is_ok(),
+            answering > 0
+        );
+        let desks = desks.clone().of_election(Some(fingerprint));
+        assert_eq!(desks.each().await.len(), answering);
+    }
+    let commands = [
+        "results",
+        "export --format press",
+        "watch --changes 1",
+        "outlook",
+        "canvass",
+        "feed",
+    ];
+    let runs = commands.map(|words| {
+        let tally = stage.cluster.tally().words(words.split(' '));
+        tally
+            .variable("TALLY_FINGERPRINT", other.to_string())
+            .run_async()
+    });
+    for (words, answer) in commands.iter().zip(futures::future::join_all(runs).await) {
+        let said = answer.exits(10).stderr;
+        assert!(said.contains("another election"), "{words}: {said}");
+    }
+}
