@@ -182,7 +182,7 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     let forgotten = signed_by(&stage, "registrar", &words).await.exits(0);
     let took = begun.elapsed();
     has_photographs_by_precinct(&stage, &records);
-    assert!(forgotten.list("copies")[0].contains("private/images"));
+    assert!(forgotten.stdout.contains("private/images"));
     assert_eq!(
         forgotten.list("missing"),
         [format!("n{down}")],

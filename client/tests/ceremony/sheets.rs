@@ -154,7 +154,6 @@ fn check(rules: &Rules, id: &str, name: &str, (paper, left, top): (pdf::Paper, f
         figures: Some(&figures),
         blot: None,
         site_url: None,
-        telephone: None,
     };
     let printed = pdf::sheets(paper, &election, &[sheet]).unwrap();
     std::fs::write(stage.path("s.pdf"), printed.pdf).unwrap();
