@@ -9,6 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use ledger::RuleLevel;
 use merkle::Hash;
 use proto::v1::Member;
 use receipt::Manifest;
@@ -18,7 +19,6 @@ use store::Incarnation;
 use tonic::Status;
 
 use crate::Core;
-use crate::consensus::peer_calls::ReleaseFeatures;
 use crate::directory::membership::AdmitError;
 
 /// The members of a new cluster.
@@ -93,33 +93,41 @@ impl InitialMembers {
         admitted.map_err(|error| to_status(core, &error))
     }
 
-    /// Founds the cluster, unless that was done before. Returns what every member supports, or what the first
-    /// release did if the members were not asked.
-    pub(crate) async fn create_cluster(&self, core: &Arc<Core>) -> Result<ReleaseFeatures, Status> {
-        if core.is_initialized() {
-            return Ok(ReleaseFeatures::FIRST_RELEASE);
+    /// Founds the cluster, unless that was done before. Returns the highest rule level that every member supports. It
+    /// fails if that is below the `required` level of the rule file.
+    pub(crate) async fn create_cluster(
+        &self,
+        core: &Arc<Core>,
+        required: RuleLevel,
+    ) -> Result<RuleLevel, Status> {
+        let (hash, is_founded) = (self.hash(), core.is_initialized());
+        if !is_founded {
+            let agreed = core.disk.membership.agree(hash);
+            agreed.map_err(|error| to_status(core, &error))?;
         }
-        let hash = self.hash();
-        let agreed = core.disk.membership.agree(hash);
-        agreed.map_err(|error| to_status(core, &error))?;
         let peers = self.0.iter();
         let peers = peers.filter(|(ordinal, _)| **ordinal != core.whoami.ordinal);
-        let mut features = ReleaseFeatures::THIS_RELEASE;
+        let mut level = RuleLevel::NEWEST;
         for (ordinal, node) in peers {
-            let response = core.peers.agree(*ordinal, node, hash).await;
-            let peer_features = response.map_err(|why| {
+            let response = core.peers.agree(*ordinal, node, hash, is_founded).await;
+            level = level.min(response.map_err(|why| {
                 Status::failed_precondition(format!(
                     "the cluster was not founded because node {ordinal} does not agree: {why}"
                 ))
-            })?;
-            features.level = features.level.min(peer_features.level);
-            features.restores_amendments &= peer_features.restores_amendments;
+            })?);
+            if level < required {
+                return Err(Status::failed_precondition(format!(
+                    "the election needs rule level {required}, and node {ordinal} supports only {level}: upgrade it"
+                )));
+            }
         }
-        tracing::info!(members = self.0.len(), "founding the cluster");
-        core.disk.allowed_builds.mark_up_to_date();
-        let founded = core.replica.initialize(self.0.clone()).await;
-        founded.map_err(|error| Status::failed_precondition(error.to_string()))?;
-        Ok(features)
+        if !is_founded {
+            tracing::info!(members = self.0.len(), "founding the cluster");
+            core.disk.allowed_builds.mark_up_to_date();
+            let founded = core.replica.initialize(self.0.clone()).await;
+            founded.map_err(|error| Status::failed_precondition(error.to_string()))?;
+        }
+        Ok(level)
     }
 }
 

@@ -17,7 +17,6 @@ use tonic::Status;
 use crate::Core;
 use crate::cluster::bootstrap::InitialMembers;
 use crate::cluster::bundles;
-use crate::consensus::peer_calls::ReleaseFeatures;
 use crate::identity::whoami;
 use crate::submission;
 
@@ -32,7 +31,8 @@ pub(crate) struct RecoveryPlan {
     recovered: Recovered,
     /// The signed amendments that the bundle has and the recovered leaves lack.
     amendments: Vec<Vec<u8>>,
-    has_safeguards: bool,
+    /// The level that the rule file names.
+    pub(crate) required_level: RuleLevel,
 }
 
 /// Opens the chain of versions in a bundle and checks it against the pinned manifest. This takes a while and should run
@@ -84,7 +84,7 @@ pub(crate) fn check(
     let amendments = bundle.lost_amendments(&election).into_iter();
     Ok(RecoveryPlan {
         amendments: amendments.map(|it| it.entry().to_vec()).collect(),
-        has_safeguards: election.latest().rules().has_safeguards(),
+        required_level: RuleLevel::new(election.latest().rules().level()),
         members: InitialMembers::new(&manifest, members)?,
         bundle,
         manifest,
@@ -145,27 +145,24 @@ impl RecoveryPlan {
     /// recovered leaves were judged by the first rules, which accept everything that later rules accept. New leaves are
     /// judged by the level that all members support.
     ///
-    /// The lost amendments go into the same entry, so that no report comes between. A member of an earlier release
-    /// would ignore them there, so they then follow one by one. No such member can read rules with safeguards.
+    /// The lost amendments go into the same entry, so that no report comes between.
     pub(crate) async fn finish(
         &self,
         core: &Arc<Core>,
-        features: ReleaseFeatures,
+        imported: TreeSize,
+        level: RuleLevel,
     ) -> Result<Outcome, Status> {
+        // The stream of a caller that is interrupted just ends. A refused version would raise the level too, and the
+        // remaining leaves would then meet rules that may refuse them.
+        if imported != self.recovered.size {
+            return Err(Status::invalid_argument(
+                "there are fewer leaves than the recovering version names",
+            ));
+        }
         let mut files = self.files_of(&self.manifest);
-        let mut amendments_left = self.amendments.clone();
-        if features.restores_amendments || self.has_safeguards {
-            files.append(&mut amendments_left);
-        }
+        files.extend(self.amendments.iter().cloned());
         let command = Command::manifest(core.command_time(), self.note.clone(), files);
-        let outcome = submission::record_at_founding(core, command, features.level).await?;
-        if outcome.leaf().is_some() {
-            for note in amendments_left {
-                let command = Command::note(core.command_time(), note);
-                submission::record_at_founding(core, command, RuleLevel::FIRST).await?;
-            }
-        }
-        Ok(outcome)
+        Ok(submission::record_at_founding(core, command, level).await?)
     }
 
     fn files_of(&self, manifest: &Manifest) -> Vec<Vec<u8>> {

@@ -38,27 +38,6 @@ const IMAGE_TIMEOUT: Duration = Duration::from_secs(10);
 /// The deadline for all other calls.
 const DEFAULT_TIMEOUT: Duration = Duration::from_millis(800);
 
-/// What the release of a new cluster's member supports.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct ReleaseFeatures {
-    pub(crate) level: RuleLevel,
-    /// Whether it applies the amendments that come with a recovering manifest.
-    pub(crate) restores_amendments: bool,
-}
-
-impl ReleaseFeatures {
-    pub(crate) const THIS_RELEASE: Self = Self {
-        level: RuleLevel::NEWEST,
-        restores_amendments: true,
-    };
-
-    /// What every release supports.
-    pub(crate) const FIRST_RELEASE: Self = Self {
-        level: RuleLevel::FIRST,
-        restores_amendments: false,
-    };
-}
-
 /// The result of forwarding a command to the presumed leader.
 #[derive(Debug)]
 pub(crate) enum ForwardAnswer<A> {
@@ -244,25 +223,23 @@ impl PeerCalls {
         test().or_else(|_| test()).await
     }
 
-    /// Asks a future member whether it agrees to a new cluster of these members. Returns the highest rule level that it
-    /// supports.
+    /// Asks a member for the highest rule level that it supports. Unless the cluster `is_founded`, it must also agree to
+    /// a new cluster of these members.
     pub(crate) async fn agree(
         &self,
         peer: u64,
         node: &PeerNode,
         members_hash: Hash,
-    ) -> Result<ReleaseFeatures, String> {
+        is_founded: bool,
+    ) -> Result<RuleLevel, String> {
         let request = AgreeRequest {
             members: members_hash.as_bytes().to_vec().into(),
+            is_founded,
         };
         let call = self.call_at(peer, node, AGREE_TIMEOUT, |mut client| async move {
             client.agree(request).await
         });
-        let response = call.await?;
-        Ok(ReleaseFeatures {
-            level: RuleLevel::new(response.rule_level),
-            restores_amendments: response.restores_amendments,
-        })
+        Ok(RuleLevel::new(call.await?.rule_level))
     }
 
     async fn call_peer<T, F: Future<Output = Result<tonic::Response<T>, Status>>>(

@@ -41,7 +41,7 @@ pub(crate) async fn locate(core: &Arc<Core>, hash: LeafHash) -> Result<LeafLocat
     if let Some(index) = read().await? {
         return Ok(LeafLocation::At(index));
     }
-    let is_complete = core.gives_receipts() && !core.recovery_gate.is_closed();
+    let is_complete = core.gives_receipts() && !core.disk.recovery_gate.is_closed();
     if !is_complete || barrier::wait(core).await.is_err() {
         return Ok(LeafLocation::NotOnThisNode);
     }

@@ -32,6 +32,7 @@ use crate::orders::administrators;
 use crate::orders::allowed_builds::{AllowedBuilds, SignedBuildFreeze};
 use crate::process::fatal_error::FatalError;
 use crate::process::node_error::NodeError;
+use crate::submission::LostNotes;
 
 /// Opens the data directory, and refuses one of another node. A new directory gets the name `incarnation`.
 pub(crate) fn open_disk(
@@ -69,6 +70,7 @@ pub(crate) fn open_disk(
     };
     let membership = Arc::new(DirectoryMembership::open(directory.file("admitted"))?);
     let log_replaced = LogReplacedMark::open(directory.file("retired"))?;
+    let recovery_gate = LostNotes::open(directory.file("lost-notes"))?;
     let allowed_builds = AllowedBuilds::open(directory.file("freeze"))?;
     let fatal = Arc::new(FatalError::default());
     let monitor = Arc::new(LogMonitor {
@@ -89,6 +91,7 @@ pub(crate) fn open_disk(
         directory,
         membership,
         log_replaced,
+        recovery_gate,
         allowed_builds,
         log: Arc::new(log),
         state: Arc::new(state),

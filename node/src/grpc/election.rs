@@ -1,8 +1,8 @@
 //! `Election`: the bundle for verifiers, and the start of a cluster.
 
 use bytes::Bytes;
-use ledger::{Command, Outcome};
-use merkle::{LeafIndex, sha256};
+use ledger::{Command, Outcome, RuleLevel};
+use merkle::{LeafIndex, TreeSize, sha256};
 use note::{Limits, SignedNote};
 use proto::v1::election_server::Election;
 use proto::v1::{
@@ -57,7 +57,8 @@ impl Service {
         let plan = checked.await?;
         let _guard = self.lock_start()?;
         plan.members.admit(&self.core)?;
-        let features = plan.members.create_cluster(&self.core).await?;
+        let founding = plan.members.create_cluster(&self.core, plan.required_level);
+        let level = founding.await?;
         let mut index = 0_u64;
         while let Some(part) = stream.message().await? {
             let Some(recover_request::Part::Leaves(leaves)) = part.part else {
@@ -72,7 +73,7 @@ impl Service {
             }
         }
         verify_recovery(&self.core, &order_copy, &plan.manifest).await?;
-        let outcome = plan.finish(&self.core, features).await?;
+        let outcome = plan.finish(&self.core, TreeSize::new(index), level).await?;
         Ok(encode_outcome(&self.core, &outcome))
     }
 }
@@ -117,9 +118,12 @@ impl Election for Service {
             if let Some(refill) = refill {
                 let leaves = refill.leaf_hashes.iter().map(|it| status::parse_hash(it));
                 let leaves = leaves.collect::<Result<_, _>>()?;
-                self.core
-                    .recovery_gate
-                    .set(leaves, self.core.has_log_begun()?);
+                let gate = &self.core.disk.recovery_gate;
+                gate.set(leaves, self.core.has_log_begun()?)
+                    .map_err(|error| {
+                        self.core.fail_on_disk_error(&error);
+                        Status::internal("this node could not save the list of lost notes")
+                    })?;
             }
             Ok(initialized_response(&self.core))
         };
@@ -141,7 +145,10 @@ impl Election for Service {
                 return Err(Status::already_exists(message).into());
             }
             start.members.admit(&self.core)?;
-            let level = start.members.create_cluster(&self.core).await?.level;
+            let level = start
+                .members
+                .create_cluster(&self.core, start.required_level);
+            let level = level.await?;
             submission::check_log_is_open(&self.core)?;
             let command = Command::manifest(self.core.command_time(), start.note, start.files);
             let outcome = submission::record_at_founding(&self.core, command, level).await?;
@@ -234,6 +241,8 @@ struct FoundingRequest {
     note: Vec<u8>,
     files: Vec<Vec<u8>>,
     members: InitialMembers,
+    /// The level that the rule file names.
+    required_level: RuleLevel,
 }
 
 /// Checks a request against the pinned manifest, this node's own line in it, and the members.
@@ -245,11 +254,16 @@ fn check_founding(
     let (note, manifest) = pinned_manifest(core, &bundle)?;
     whoami::check_manifest_entry(&core.whoami, &core.disk.public_keys, &manifest)
         .map_err(|error| Status::failed_precondition(error.to_string()))?;
+    // The ledger refuses a manifest whose rule file is missing or unreadable, and says why.
+    let rules = bundle.files.iter().find(|it| sha256(it) == manifest.rules);
+    let rules = rules.and_then(|file| ledger::read_rules(file).ok());
+    let required_level = RuleLevel::new(rules.map_or(0, |it| it.level()));
     let files = bundle.files.into_iter();
     let files = files.filter(|file| manifest.named_files().contains(&sha256(file)));
     Ok(FoundingRequest {
         members: InitialMembers::new(&manifest, members)?,
         files: files.map(Vec::from).collect(),
+        required_level,
         manifest,
         note: note.bytes().to_vec(),
     })

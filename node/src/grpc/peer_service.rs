@@ -23,7 +23,6 @@ use tonic::{Request, Response, Status};
 use tracing::{Instrument as _, trace_span};
 
 use crate::cluster::bootstrap;
-use crate::consensus::peer_calls::ReleaseFeatures;
 use crate::cosigning::{cosign_request, gossip};
 use crate::front::listeners::{MAX_HEADER_BYTES, MAX_STREAMS, PING_INTERVAL, PING_TIMEOUT};
 use crate::front::peers::incoming;
@@ -233,17 +232,21 @@ impl Peer for PeerService {
         request: Request<AgreeRequest>,
     ) -> Result<Response<AgreeResponse>, Status> {
         let caller = self.guard.check(&request)?;
-        let members = status::parse_hash(&request.into_inner().members)?;
-        let core = Arc::clone(&self.core);
-        let agreement = blocking::run(move || bootstrap::agree(&core, members)).await;
-        agreement.map_err(|_interrupted| ReadError::Interrupted)??;
-        tracing::info!(
-            peer = caller,
-            "agreed to start with the members that it names"
-        );
+        let request = request.into_inner();
+        if !request.is_founded {
+            let members = status::parse_hash(&request.members)?;
+            let core = Arc::clone(&self.core);
+            let agreement = blocking::run(move || bootstrap::agree(&core, members)).await;
+            agreement.map_err(|_interrupted| ReadError::Interrupted)??;
+            tracing::info!(
+                peer = caller,
+                "agreed to start with the members that it names"
+            );
+        }
         Ok(self.guard.answer(AgreeResponse {
-            rule_level: ReleaseFeatures::THIS_RELEASE.level.get(),
-            restores_amendments: ReleaseFeatures::THIS_RELEASE.restores_amendments,
+            rule_level: ledger::RuleLevel::NEWEST.get(),
+            // Nodes of 1.3.0 read this.
+            restores_amendments: true,
         }))
     }
 }

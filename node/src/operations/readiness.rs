@@ -177,7 +177,7 @@ pub(crate) fn report(checks: &[ReadinessCheck]) -> String {
 }
 
 fn check_intake(core: &Core) -> Verdict {
-    if core.recovery_gate.is_closed() {
+    if core.disk.recovery_gate.is_closed() {
         let why = "takes only lost reports until `tally recover start` has ended; if it was interrupted, run it again";
         return Verdict::Failed(Cause::Refilling, why.to_owned());
     }

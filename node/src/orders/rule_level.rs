@@ -2,7 +2,8 @@
 //!
 //! The leader raises the level when every member has supported a higher one for `[upgrade] way_back_seconds`, and no
 //! freeze names more than one build. Until then, operators can return to the previous release. A new cluster starts
-//! with the highest level that all its members support.
+//! with the highest level that all its members support. A cluster that an earlier release left below the level of its rule
+//! file is raised to it at once: no release without that level can read the election.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -49,13 +50,20 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
         let required = blocking::in_place(|| core.disk.directory.require_rule_level(current.get()));
         required.unwrap_or_else(|error| core.fail_on_disk_error(&error));
     }
-    let NextLevel::After(level, Duration::ZERO) = next_level(core, current) else {
-        return Ok(());
-    };
+    let rules = core.read_on_this_thread(|_, tables| View::new(tables).shared_rules())?;
+    let named = RuleLevel::new(rules.map_or(0, |rules| rules.level()));
     let peers = core.other_members().into_iter().map(|(peer, _)| peer);
-    if !core.observations().has_fresh_levels(peers, core.uptime()) {
-        return Ok(());
-    }
+    let level = match next_level(core, current) {
+        _ if current < named => named,
+        NextLevel::After(level, Duration::ZERO)
+            if core.observations().has_fresh_levels(peers, core.uptime()) =>
+        {
+            level
+        }
+        NextLevel::After(..) | NextLevel::Unsupported | NextLevel::SeveralBuildsAllowed => {
+            return Ok(());
+        }
+    };
     let own_id = Some(core.whoami.ordinal);
     if core.replica.read_status(|status| status.leader != own_id) || !core.has_log_begun()? {
         return Ok(());

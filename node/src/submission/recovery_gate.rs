@@ -4,29 +4,56 @@ use std::collections::BTreeSet;
 use std::sync::Mutex;
 
 use merkle::{Hash, leaf_hash};
+use store::DurableFile;
 
-use crate::process::lock;
+use crate::process::{blocking, lock};
 
-/// The leaf hashes of the only notes that this node takes; empty if it takes all.
+/// Holds nothing; the data directory has the [`LostNotes`].
 #[derive(Debug, Default)]
-pub(crate) struct RecoveryGate(Mutex<BTreeSet<Hash>>);
+pub(crate) struct RecoveryGate;
 
-impl RecoveryGate {
+/// The leaf hashes of the only notes that this node takes; empty if it takes all. Its file has one on each line.
+#[derive(Debug)]
+pub(crate) struct LostNotes {
+    file: DurableFile,
+    lost_leaves: Mutex<BTreeSet<Hash>>,
+}
+
+impl LostNotes {
+    /// Reads the gate of this directory.
+    pub(crate) fn open(file: DurableFile) -> Result<Self, store::Error> {
+        let text = file.read_checksummed()?.unwrap_or_default();
+        let lost_leaves = Mutex::new(text.lines().filter_map(Hash::from_hex).collect());
+        Ok(Self { file, lost_leaves })
+    }
+
     /// Replaces the list. A log that has begun and is open is never closed again, because the order that founds a
     /// cluster can be repeated at any time.
-    pub(crate) fn set(&self, leaves: BTreeSet<Hash>, has_log_begun: bool) {
-        let mut lost_leaves = lock(&self.0);
-        if !has_log_begun || !lost_leaves.is_empty() {
+    pub(crate) fn set(
+        &self,
+        leaves: BTreeSet<Hash>,
+        has_log_begun: bool,
+    ) -> Result<(), store::Error> {
+        let mut lost_leaves = lock(&self.lost_leaves);
+        if *lost_leaves != leaves && (!has_log_begun || !lost_leaves.is_empty()) {
+            let text = leaves
+                .iter()
+                .map(Hash::to_hex)
+                .collect::<Vec<_>>()
+                .join("\n")
+                + "\n";
+            blocking::in_place(|| self.file.replace_checksummed(&text))?;
             *lost_leaves = leaves;
         }
+        Ok(())
     }
 
     pub(crate) fn is_closed(&self) -> bool {
-        !lock(&self.0).is_empty()
+        !lock(&self.lost_leaves).is_empty()
     }
 
     pub(super) fn admits(&self, note: &[u8]) -> bool {
-        let lost_leaves = lock(&self.0);
+        let lost_leaves = lock(&self.lost_leaves);
         lost_leaves.is_empty() || lost_leaves.contains(leaf_hash(note).as_hash())
     }
 }
@@ -36,14 +63,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn recovery_gate_admits_only_lost_notes_and_never_closes_an_open_log() {
-        let (gate, lost) = (RecoveryGate::default(), || {
-            [*leaf_hash(b"lost").as_hash()].into()
-        });
-        gate.set(lost(), false);
-        assert!(gate.admits(b"lost") && !gate.admits(b"new"));
-        gate.set(BTreeSet::new(), true);
-        gate.set(lost(), true);
-        assert!(gate.admits(b"new") && !gate.is_closed());
+    fn recovery_gate_survives_restarts_and_never_closes_an_open_log() {
+        let folder = tempfile::tempdir().unwrap();
+        let open = || LostNotes::open(DurableFile::new(folder.path().join("gate"))).unwrap();
+        let lost = || [*leaf_hash(b"lost").as_hash()].into();
+        open().set(lost(), false).unwrap();
+        assert!(open().admits(b"lost") && !open().admits(b"new"));
+        open().set(BTreeSet::new(), true).unwrap();
+        open().set(lost(), true).unwrap();
+        assert!(open().admits(b"new") && !open().is_closed());
     }
 }

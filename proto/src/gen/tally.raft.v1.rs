@@ -495,6 +495,9 @@ pub struct AgreeRequest {
     /// SHA-256 over the members: names, addresses and incarnations of the data directories.
     #[prost(bytes = "bytes", tag = "1")]
     pub members: ::prost::bytes::Bytes,
+    /// An interrupted start is repeated. The caller has founded the cluster, and asks only for the rule level.
+    #[prost(bool, tag = "2")]
+    pub is_founded: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AgreeResponse {
