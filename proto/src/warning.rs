@@ -130,6 +130,10 @@ codes! {
     Withheld = "withheld", Confirm;
     /// `count` reports came before the election opened; the first are in `names`.
     EarlyReports = "early_reports", Confirm;
+    /// `count` precincts have sent trials in the last twelve hours, which do not count; the first are in `names`.
+    Trials = "trials", Confirm;
+    /// The hold opens the night before its date. The trials of `count` precincts then count; the first are in `names`.
+    OpensNight = "opens_night", Confirm;
     /// The figures of `count` precincts came after the night was first closed; the first are in `names`.
     LateReports = "late_reports", Confirm;
     /// `count` precincts have a report that waits for reviewers; the first are in `names`.

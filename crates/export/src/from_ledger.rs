@@ -218,6 +218,7 @@ fn kind_of(event: UnitEvent) -> Option<ChangeKind> {
         }
         UnitEvent::Superseded
         | UnitEvent::Stray
+        | UnitEvent::Trial
         | UnitEvent::Attested
         | UnitEvent::Accepted
         | UnitEvent::Asked

@@ -16,7 +16,7 @@ use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{
     amend, attest, close, dispute, keys, manifest, publish, recount, review, roster, side_state,
-    staleness, submit,
+    staleness, submit, trials,
 };
 
 /// Applies a command to the state in `tables`.
@@ -41,7 +41,7 @@ pub fn screen<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome
     let examined = Examined::from_cache(tables, command.note_bytes());
     Ok(match intake::admit(tables, examined)? {
         Admission::Authentic(_) => None,
-        Admission::Decided(outcome) => Some(outcome),
+        Admission::Decided(outcome) => Some(trials::mark_repeated(tables, outcome)?),
     })
 }
 
@@ -55,7 +55,7 @@ pub fn apply_examined<T: Tables>(
 ) -> Result<(Outcome, Changes), Fault> {
     let mut txn = Transaction::new(tables);
     let outcome = match intake::admit(tables, examined)? {
-        Admission::Decided(outcome) => outcome,
+        Admission::Decided(outcome) => trials::mark_repeated(tables, outcome)?,
         Admission::Authentic(act) => match dispatch(&mut txn, &act, files) {
             Ok(outcome) => {
                 if (act.leaf.manifest()).is_some_and(|it| it.recovered.is_some()) {
@@ -104,7 +104,10 @@ pub(crate) fn dispatch<T: Tables>(
         Leaf::Recanvass(count) => recount::record(txn, act, count, CountKind::Recanvass),
         Leaf::Recount(count) => recount::record(txn, act, count, CountKind::Recount),
         Leaf::Publish(gate) => publish::set_gate(txn, act, gate, Release::Released),
-        Leaf::Hold(gate) => publish::set_gate(txn, act, gate, Release::Withheld),
+        Leaf::Hold(gate) => {
+            trials::open_night(txn, gate)?;
+            publish::set_gate(txn, act, gate, Release::Withheld)
+        }
         Leaf::Vouchers(vouchers) => roster::add_vouchers(txn, act, vouchers),
         Leaf::Roster(change) => roster::amend(txn, act, change),
         Leaf::Amend(amend) => amend::record(txn, act, amend),

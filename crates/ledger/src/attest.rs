@@ -1,7 +1,8 @@
 //! Attestations: second entries of a sheet, made without seeing the first. They need no head, and are compared with
 //! the current head and with every later one.
 
-use caucus::{Refusal, Slot};
+use caucus::{Refusal, Rules, Slot, Unit};
+use merkle::LeafIndex;
 use receipt::leaf::Attest;
 
 use crate::added_groups;
@@ -11,10 +12,11 @@ use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::override_limits;
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, AttestRow, MAX_RIVALS};
+use crate::rows::{self, AttestRow, MAX_RIVALS, Signer};
 use crate::stray_notes;
 use crate::tables::Tables;
 use crate::transaction::Transaction;
+use crate::trials;
 
 /// Records an attestation. It replaces an older one of the same signer.
 pub(crate) fn record<T: Tables>(
@@ -35,19 +37,32 @@ pub(crate) fn record<T: Tables>(
     let Some(unit) = unit else {
         return stray_notes::record(txn, act, &attest.unit);
     };
+    if trials::is_trial(txn, &unit, &attest.header)? {
+        let leaf = trials::record(txn, act, &unit.id)?;
+        return trials::finish(txn, leaf);
+    }
 
     let leaf = txn.append_act(act)?;
-    for signer in &act.signers {
-        let row = AttestRow {
-            leaf: leaf.index,
-            slot: signer.slot,
-        };
-        txn.put(rows::ATTESTS, &(unit.id.clone(), signer.key.clone()), row);
+    count(txn, &unit, &rules, &act.signers, leaf.index)?;
+    txn.finish_act(act, leaf)
+}
+
+/// Makes the entry in `leaf` the newest one of its signers, and compares it with the head.
+pub(crate) fn count<T: Tables>(
+    txn: &mut Transaction<'_, T>,
+    unit: &Unit,
+    rules: &Rules,
+    signers: &[Signer],
+    leaf: LeafIndex,
+) -> Result<(), ApplyError> {
+    for signer in signers {
+        let slot = signer.slot;
+        let key = (unit.id.clone(), signer.key.clone());
+        txn.put(rows::ATTESTS, &key, AttestRow { leaf, slot });
     }
     txn.add_event(&unit.id, UnitEvent::Attested);
     let status = rows::status(txn, &unit.id)?;
-    assess::update_unit(txn, &unit, &rules, status, None)?;
-    txn.finish_act(act, leaf)
+    assess::update_unit(txn, unit, rules, status, None)
 }
 
 /// Limits a signer to as many entries as a chair may send rivals. Each one overtakes a waiting decision, and may be

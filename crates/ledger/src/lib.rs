@@ -88,6 +88,7 @@ mod submit;
 mod tables;
 mod totals;
 mod transaction;
+mod trials;
 mod value;
 mod view;
 

@@ -20,11 +20,11 @@ use crate::codec::RawBytes;
 use crate::embargo::reader_role_refusal;
 use crate::examined::KnownKeys;
 use crate::intake::AuthenticAct;
-use crate::keys;
 use crate::outcome::Outcome;
 use crate::rows::{self, Area, ManifestRow, VoucherRow};
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::transaction::Transaction;
+use crate::{keys, publish_gates, trials};
 
 /// Puts a manifest version in force. `sent_files` are the files that came with it.
 pub(crate) fn put_in_force<T: Tables>(
@@ -57,6 +57,10 @@ pub(crate) fn put_in_force<T: Tables>(
     // Intake cannot check version 1, which brings the rules.
     if let Some(refusal) = reader_role_refusal(txn, &act.leaf)? {
         return Err(refusal.into());
+    }
+    trials::follow_manifest(txn, previous.as_ref(), manifest)?;
+    if manifest.recovered.is_some() {
+        publish_gates::close_after_recovery(txn, leaf.index)?;
     }
     txn.set(rows::VERSION, manifest.version);
     let row = ManifestRow {

@@ -54,11 +54,14 @@ pub enum Effect {
     AlreadyRecorded,
     /// An act other than a submission took effect. Leaves derived from it follow its leaf directly.
     Applied,
+    /// A report or second entry was signed long before the night. It is recorded, and does not count. That is also the
+    /// answer if it is sent again.
+    Trial,
 }
 
 impl Effect {
     /// Every effect.
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::Recorded,
         Self::Corrected,
         Self::Rival,
@@ -66,6 +69,7 @@ impl Effect {
         Self::Stray,
         Self::AlreadyRecorded,
         Self::Applied,
+        Self::Trial,
     ];
 
     /// Its name, from a closed set, so that it can label a metric.
@@ -78,6 +82,7 @@ impl Effect {
             Self::Stray => "stray",
             Self::AlreadyRecorded => "already_recorded",
             Self::Applied => "applied",
+            Self::Trial => "trial",
         }
     }
 }

@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! outcome   byte kind (1 recorded, 2 corrected, 3 rival, 4 superseded, 5 already recorded,
-//!           6 applied, 7 refused, 8 stray), then leaf, head or option head, refusal as the kind has them
+//!           6 applied, 7 refused, 8 stray, 9 trial), then leaf, head or option head, refusal as the kind has them
 //! leaf      number index, hash
 //! head      number index, hash, number seq
 //! refusal   byte index of its code in `Refusal::ALL_CODES`, then its fields in order
@@ -35,6 +35,7 @@ fn wire_form(effect: Effect) -> (u8, HeadForm) {
         Effect::AlreadyRecorded => (5, HeadForm::Optional),
         Effect::Applied => (6, HeadForm::Optional),
         Effect::Stray => (8, HeadForm::None),
+        Effect::Trial => (9, HeadForm::None),
     }
 }
 

@@ -9,7 +9,12 @@ use merkle::LeafIndex;
 use receipt::leaf::Scope;
 
 use crate::rows::{self, GateRow, Release};
+use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Tables};
+use crate::transaction::Transaction;
+
+/// If the rule file names this level, a recovered log starts with nothing published.
+const RECOVERY_CLOSES: RuleLevel = RuleLevel::new(5);
 
 /// The act that decides about a unit. `None` before the first publish or hold that concerns it.
 pub(crate) fn unit_gate<T: Tables>(tables: &T, unit: &Unit) -> Result<Option<GateRow>, Fault> {
@@ -46,4 +51,43 @@ pub(crate) fn was_shown<T: Tables>(
     Ok(unit_gate(tables, unit)?.is_some_and(|row| {
         row.release == Release::Released || row.shown_until.is_some_and(|until| until > since)
     }))
+}
+
+/// Ends every publication at the leaf of a recovery, because a later hold may be lost. Holds stay. A county or unit that
+/// was published by name follows its wider scope again, so that one publication of everything shows it.
+pub(crate) fn close_after_recovery<T: Tables>(
+    txn: &mut Transaction<'_, T>,
+    recovery: LeafIndex,
+) -> Result<(), Fault> {
+    if !RECOVERY_CLOSES.is_in_rule_file(txn)? {
+        return Ok(());
+    }
+    let mut published = rows::GATES.all(txn)?;
+    published.retain(|(_, row)| row.release == Release::Released);
+    for (scope, _) in &published {
+        txn.delete(rows::GATES, scope);
+    }
+    // The gate that decides from now on remembers that figures were shown.
+    for (scope, _) in &published {
+        let wider = deciding_scope(txn, scope)?;
+        let hold = rows::GATES.get(txn, &wider)?;
+        let row = GateRow {
+            release: Release::Withheld,
+            leaf: hold.map_or(recovery, |hold| hold.leaf),
+            shown_until: Some(recovery),
+        };
+        txn.put(rows::GATES, &wider, row);
+    }
+    Ok(())
+}
+
+/// The scope that decides about a scope without an act of its own.
+fn deciding_scope<T: Tables>(tables: &T, scope: &Scope) -> Result<Scope, Fault> {
+    if let Scope::Unit(id) = scope
+        && let Some(Kind::Precinct { county, .. }) = rows::UNITS.get(tables, id)?.map(|it| it.kind)
+        && rows::GATES.has(tables, &Scope::County(county.clone()))?
+    {
+        return Ok(Scope::County(county));
+    }
+    Ok(Scope::All)
 }

@@ -17,7 +17,7 @@ use crate::changes::Changes;
 use crate::command::UnixMillis;
 use crate::examined::{Examined, KnownKeys};
 use crate::memory::Memory;
-use crate::outcome::{Effect, Outcome};
+use crate::outcome::Outcome;
 use crate::replay_cache::{CachedTables, ReplayCache};
 use crate::tables::{Fault, Table, Tables, Visit};
 use crate::value::Value;
@@ -174,11 +174,9 @@ fn changes_of(
     let time = UnixMillis::default();
     let (outcome, changes) = apply_examined(tables, time, leaf, &files.unwrap_or_default())?;
     match outcome {
-        Outcome::Recorded {
-            effect: Effect::AlreadyRecorded,
-            leaf,
-            ..
-        } => Err(refuse(format!("its text is leaf {} already", leaf.index))),
+        Outcome::Recorded { leaf, .. } if leaf.index.get() != index => {
+            Err(refuse(format!("its text is leaf {} already", leaf.index)))
+        }
         Outcome::Recorded { .. } => Ok(Some(changes)),
         Outcome::Refused { refusal, .. } => Err(refuse(refusal.to_string())),
     }

@@ -1,7 +1,8 @@
 //! What the signers of an act had seen, and whether a later leaf has overtaken the act.
 //!
-//! An act [names](receipt::Header::name) the newest leaf that its first signer was shown. Released programs and offline
-//! signers name none for some acts. They count as having seen the leaves that were signed and recorded before their time.
+//! An act [names](receipt::Header::name) the newest leaf that its first signer was shown. Offline signers name none.
+//! They count as having seen the leaves that were signed and recorded before their time. If the rule file names level 5,
+//! they have seen no hold, barrier or recovery, because their clock may be ahead.
 //!
 //! ```text
 //! a publish                        is overtaken by a hold in force, and by a recovery
@@ -30,6 +31,9 @@ use crate::{barriers, certification};
 
 /// How far the clock of the publishers who close the night may be behind, and still date the close.
 const SLOW_CLOCK_SECONDS: u64 = 300;
+
+/// If the rule file names this level, a time proves nothing about holds, barriers and recoveries.
+const STOPS_NEED_NAMES: RuleLevel = RuleLevel::new(5);
 
 /// How much of the log the signers of an act had seen.
 #[derive(Debug, Clone, Copy)]
@@ -60,6 +64,13 @@ impl SignerKnowledge {
             signed_at(tables, leaf)?.is_some_and(|time| time < self.time)
                 && recorded_at(tables, leaf)? <= Some(self.time),
         )
+    }
+
+    /// What counts for holds, barriers and recoveries.
+    fn about_stops<T: Tables>(self, tables: &T) -> Result<Self, Fault> {
+        let is_blind = self.named_leaf.is_none() && STOPS_NEED_NAMES.is_in_rule_file(tables)?;
+        let named_leaf = self.named_leaf.or(is_blind.then_some(LeafIndex::new(0)));
+        Ok(Self { named_leaf, ..self })
     }
 
     /// As [`Self::has_seen`]. Released programs name no leaf for some acts that have a barrier. So neither the same
@@ -103,7 +114,9 @@ fn overtaking_recovery<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafI
     if (matches!(act, Leaf::Publish(_))
         || certifies && RuleLevel::RECOVERY_ENDS_ACTS.holds(tables)?)
         && let Some(recovery) = newest_recovery(tables)?
-        && !SignerKnowledge::of_act(tables, act)?.has_seen_recovery(tables, recovery)?
+        && !SignerKnowledge::of_act(tables, act)?
+            .about_stops(tables)?
+            .has_seen_recovery(tables, recovery)?
     {
         return Ok(Some(recovery));
     }
@@ -138,29 +151,30 @@ pub(crate) fn overtaking_leaf<T: Tables>(
     act: &Leaf,
 ) -> Result<Option<LeafIndex>, Fault> {
     let knowledge = SignerKnowledge::of_act(tables, act)?;
-    let mut later_leaves = Vec::new();
+    let about_stops = knowledge.about_stops(tables)?;
     let mut newest = overtaking_recovery(tables, act)?;
     if RuleLevel::BARRIERS.holds_and_has_safeguards(tables)?
         && let Some(barrier) = barriers::newest(tables, act)?
-        && !knowledge.has_seen_barrier(tables, barrier)?
+        && !about_stops.has_seen_barrier(tables, barrier)?
     {
         newest = newest.max(Some(barrier));
     }
     if let Leaf::Publish(_) = act {
-        let gates = rows::GATES.all(tables)?.into_iter();
-        let holds = gates.filter(|(_, row)| row.release == Release::Withheld);
-        later_leaves.extend(holds.map(|(_, row)| row.leaf));
+        for (_, row) in rows::GATES.all(tables)? {
+            if row.release == Release::Withheld && !about_stops.has_seen(tables, row.leaf)? {
+                newest = newest.max(Some(row.leaf));
+            }
+        }
     }
     if let Some(unit) = decided_unit(act) {
         let mut newest_seen = knowledge.named_leaf;
         for hash in quoted_leaves(act) {
             newest_seen = newest_seen.max(rows::LEAF_HASHES.get(tables, &hash)?);
         }
-        later_leaves.extend(records_after(tables, unit, newest_seen)?);
-    }
-    for leaf in later_leaves {
-        if !knowledge.has_seen(tables, leaf)? {
-            newest = newest.max(Some(leaf));
+        for leaf in records_after(tables, unit, newest_seen)? {
+            if !knowledge.has_seen(tables, leaf)? {
+                newest = newest.max(Some(leaf));
+            }
         }
     }
     Ok(newest)

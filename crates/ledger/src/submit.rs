@@ -20,12 +20,13 @@ use crate::publish_gates;
 use crate::rows::history::UnitEvent;
 use crate::rows::{
     self, HeadOrigin, HeadRow, MAX_RIVALS, OtherRecordRow, RecordSet, Release, RivalStanding,
-    StatusRow, VoucherRow,
+    Signer, StatusRow, VoucherRow,
 };
 use crate::rule_level::RuleLevel;
 use crate::stray_notes;
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
+use crate::trials;
 
 /// How a report relates to the unit's head when it arrives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,14 +52,20 @@ pub(crate) fn record<T: Tables>(
     let has_votes = !worksheet.is_zero();
     let unit = stray_notes::unit_unless_stray(txn, &rules, &submission.unit, has_votes)?;
     let status = rows::status(txn, &submission.unit)?;
-    let has_report = has_proper_report(txn, &status)?;
     let position = match &unit {
-        Some(unit) => Some(classify(txn, act, submission, unit, &status, has_report)?),
+        Some(unit) => Some(classify(
+            txn,
+            &act.signers,
+            act.leaf_hash,
+            submission,
+            unit,
+            &status,
+        )?),
         None => None,
     };
 
     let voucher = check_voucher(txn, submission)?;
-    if submission.is_call_without_code() && has_report {
+    if submission.is_call_without_code() && has_proper_report(txn, &status)? {
         return Err(Refusal::Stale.into());
     }
     match position {
@@ -76,44 +83,44 @@ pub(crate) fn record<T: Tables>(
         return stray_notes::record(txn, act, &submission.unit);
     };
 
-    let leaf = txn.append_act(act)?;
+    let is_trial = trials::is_trial(txn, &unit, &submission.header)?;
+    let leaf = if is_trial {
+        trials::record(txn, act, &unit.id)?
+    } else {
+        txn.append_act(act)?
+    };
+    // A trial uses its code up too, because the log shows it.
     if let Some(voucher) = voucher {
         let key = (unit.id.clone(), voucher);
         txn.put(rows::VOUCHERS, &key, VoucherRow::Used(leaf.index));
     }
-    for signer in &act.signers {
-        keys::record_spare_use(txn, &unit.id, signer)?;
+    if is_trial {
+        return trials::finish(txn, leaf);
     }
     let report = Report {
         unit: &unit,
         rules: &rules,
         submission,
-        act,
+        signers: &act.signers,
         leaf,
     };
-    let outcome = match position {
-        ChainPosition::First | ChainPosition::Extends => {
-            report.become_head(txn, status, position)?
-        }
-        ChainPosition::Superseded => report.record_as_predecessor(txn)?,
-        ChainPosition::Rival => report.become_rival(txn)?,
-    };
+    let outcome = report.take_position(txn, status, position)?;
     txn.finish_leaf(leaf.index)?;
     Ok(outcome)
 }
 
 fn classify<T: Tables>(
     txn: &Transaction<'_, T>,
-    act: &AuthenticAct,
+    signers: &[Signer],
+    hash: LeafHash,
     submission: &Submission,
     unit: &Unit,
     status: &StatusRow,
-    has_report: bool,
 ) -> Result<ChainPosition, Fault> {
-    if rows::AWAITED_LEAVES.has(txn, &(submission.unit.clone(), act.leaf_hash))? {
+    if rows::AWAITED_LEAVES.has(txn, &(submission.unit.clone(), hash))? {
         return Ok(ChainPosition::Superseded);
     }
-    for signer in &act.signers {
+    for signer in signers {
         if keys::is_suspended(txn, &submission.unit, signer)? {
             return Ok(ChainPosition::Rival);
         }
@@ -121,6 +128,7 @@ fn classify<T: Tables>(
     if next_report_needs_review(txn, unit, status)? {
         return Ok(ChainPosition::Rival);
     }
+    let has_report = has_proper_report(txn, status)?;
     let Some(head) = status.head().filter(|_| has_report) else {
         return Ok(ChainPosition::First);
     };
@@ -208,15 +216,50 @@ fn check_rival_limit<T: Tables>(
 
 /// A report that is a leaf already, and whose effect on the unit is not applied yet.
 #[derive(Debug)]
-struct Report<'r> {
-    unit: &'r Unit,
-    rules: &'r Rules,
-    submission: &'r Submission,
-    act: &'r AuthenticAct,
-    leaf: LeafRef,
+pub(crate) struct Report<'r> {
+    pub(crate) unit: &'r Unit,
+    pub(crate) rules: &'r Rules,
+    pub(crate) submission: &'r Submission,
+    pub(crate) signers: &'r [Signer],
+    pub(crate) leaf: LeafRef,
 }
 
 impl Report<'_> {
+    /// Applies a report that was a trial until now.
+    pub(crate) fn count<T: Tables>(
+        &self,
+        txn: &mut Transaction<'_, T>,
+    ) -> Result<Outcome, ApplyError> {
+        let status = rows::status(txn, &self.unit.id)?;
+        let position = classify(
+            txn,
+            self.signers,
+            self.leaf.hash,
+            self.submission,
+            self.unit,
+            &status,
+        )?;
+        self.take_position(txn, status, position)
+    }
+
+    fn take_position<T: Tables>(
+        &self,
+        txn: &mut Transaction<'_, T>,
+        status: StatusRow,
+        position: ChainPosition,
+    ) -> Result<Outcome, ApplyError> {
+        for signer in self.signers {
+            keys::record_spare_use(txn, &self.unit.id, signer)?;
+        }
+        match position {
+            ChainPosition::First | ChainPosition::Extends => {
+                self.become_head(txn, status, position)
+            }
+            ChainPosition::Superseded => self.record_as_predecessor(txn),
+            ChainPosition::Rival => self.become_rival(txn),
+        }
+    }
+
     fn become_head<T: Tables>(
         &self,
         txn: &mut Transaction<'_, T>,
@@ -244,7 +287,7 @@ impl Report<'_> {
                 leaf: head,
                 figures_leaf: leaf.index,
                 origin: HeadOrigin::Submitted,
-                signers: self.act.signers.clone(),
+                signers: self.signers.to_vec(),
             }),
             figures: Some(&self.submission.figures.worksheet),
             leaf: leaf.index,
@@ -296,7 +339,7 @@ impl Report<'_> {
         let row = OtherRecordRow {
             hash: self.leaf.hash,
             standing,
-            signers: self.act.signers.clone(),
+            signers: self.signers.to_vec(),
         };
         txn.put(rows::OTHER_RECORDS, &(records, self.leaf.index), row);
     }

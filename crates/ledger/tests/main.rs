@@ -22,3 +22,7 @@ mod refusals;
 mod rows_digest;
 #[cfg(test)]
 mod search;
+#[cfg(test)]
+mod stops;
+#[cfg(test)]
+mod trials;

@@ -56,7 +56,9 @@ fn random_nights_have_one_outcome_in_every_output() {
         let calls = [Some(acts::Act::Call); 2]
             .into_iter()
             .filter(|_| number % 2 == 1);
-        let opening = calls.chain(acts::OPENING.map(Some));
+        let is_live = election.manifest.kind == receipt::ElectionKind::Live;
+        let trials = acts::TRIALS.map(Some).into_iter().filter(|_| is_live);
+        let opening = calls.chain(trials).chain(acts::OPENING.map(Some));
         for act in opening.chain([None; DRAWN_ACTS]) {
             let Some(kind) = night.play(act) else {
                 continue;

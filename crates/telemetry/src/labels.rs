@@ -42,6 +42,8 @@ label! {
         Superseded = "superseded",
         /// Recorded for a unit that was closed or merged.
         Stray = "stray",
+        /// Signed long before the night, and recorded as a trial.
+        Trial = "trial",
         /// The same text was recorded before.
         AlreadyRecorded = "already_recorded",
         /// An act other than a report took effect.

@@ -1,5 +1,5 @@
-//! Finds the reports of a live election that were recorded before it opened. They count like any other, so people must
-//! see them before they publish or certify.
+//! Finds the reports of a live election that were recorded before it opened, and are no trials. They count,
+//! so people must see them before they publish or certify.
 
 use ledger::{Fault, Head, Tables, View};
 use merkle::LeafIndex;
@@ -17,6 +17,10 @@ pub(super) fn find<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Vec<Ear
         return Ok(Vec::new());
     };
     let opens = active.manifest.opens;
+    // Publishers who opened the night have seen the reports before it.
+    if view.opening()?.is_some_and(|opening| opening < opens) {
+        return Ok(Vec::new());
+    }
     let checkpoints = &core.disk.checkpoints;
     let size_at_opening = checkpoints.first_size_since(opens).unwrap_or(size);
     let mut early = Vec::new();

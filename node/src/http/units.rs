@@ -130,8 +130,12 @@ pub(super) struct SheetJson {
     rehearsal: bool,
     /// When the election opens, in Unix seconds.
     opens: u64,
-    /// The seconds until then by this node's clock, in a live election. Otherwise 0.
+    /// The seconds until then by the nodes' clocks, in a live election. Otherwise 0.
     early_seconds: u64,
+    /// Reports and second entries that are signed before this time are trials, and do not count. In Unix seconds; absent
+    /// if the election has no trials.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    trials_end: Option<u64>,
     unit: String,
     name: String,
     /// `precinct` or `satellite`.
@@ -179,7 +183,9 @@ pub(super) async fn sheet(
         };
         let active = core.manifests.current(view)?;
         let delegates_or_voters = unit.size();
-        let opens = active.as_ref().map_or(0, |it| it.manifest.opens.get());
+        let opening = view.opening()?;
+        let opens = opening.or(active.as_ref().map(|it| it.manifest.opens));
+        let opens = opens.unwrap_or_default().get();
         let rehearsal = active.is_some_and(|active| active.is_rehearsal());
         let awards_delegates = rules.award().is_some();
         let (head, settled) = (view.head(&id)?, view.is_settled(unit)?);
@@ -193,8 +199,9 @@ pub(super) async fn sheet(
             early_seconds: if rehearsal {
                 0
             } else {
-                opens.saturating_sub(core.clock.seconds().get())
+                opens.saturating_sub(core.now_seconds())
             },
+            trials_end: opening.map(|it| receipt::Manifest::end_of_trials(it).get()),
             unit: unit.id.to_string(),
             name: unit.name.clone(),
             kind: unit.kind.as_str(),

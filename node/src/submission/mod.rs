@@ -38,7 +38,7 @@ pub(crate) use self::propose::{
     verify_in_background,
 };
 pub(crate) use self::receipt::{AwaitedReceipts, deliver_receipts};
-pub(crate) use self::recovery_gate::RecoveryGate;
+pub(crate) use self::recovery_gate::{LostNotes, RecoveryGate};
 use crate::Core;
 use crate::front::Caller;
 
@@ -129,7 +129,7 @@ pub(crate) fn record<'a>(
     Box::pin(async move {
         let permit = core.admission.wait_to_verify(caller).await;
         check_log_is_open(core)?;
-        if !core.recovery_gate.admits(command.note_bytes()) {
+        if !core.disk.recovery_gate.admits(command.note_bytes()) {
             let what = "the log is being recovered".to_owned();
             return Err(RecordError::Unavailable { what, leader: None });
         }
@@ -141,7 +141,10 @@ pub(crate) fn record<'a>(
         }
         let outcome = propose::screen_and_record(core, command, RuleLevel::FIRST).await?;
         drop(permit);
-        if let Some(authentic) = propose::was_authentic(&outcome) {
+        // A trial that anybody sends again has the same outcome as a new one.
+        if outcome.effect() != Some(Effect::Trial)
+            && let Some(authentic) = propose::was_authentic(&outcome)
+        {
             core.admission.record_authenticity(caller, authentic);
         }
         Ok(outcome)
@@ -157,6 +160,7 @@ fn metric_label(outcome: &Outcome) -> SubmissionOutcome {
         Some(Effect::Superseded) => SubmissionOutcome::Superseded,
         Some(Effect::Stray) => SubmissionOutcome::Stray,
         Some(Effect::AlreadyRecorded) => SubmissionOutcome::AlreadyRecorded,
+        Some(Effect::Trial) => SubmissionOutcome::Trial,
         Some(Effect::Applied) => SubmissionOutcome::Applied,
         None => SubmissionOutcome::Refused,
     }

@@ -110,6 +110,7 @@ impl From<Effect> for v1::Effect {
             Effect::Superseded => Self::Superseded,
             Effect::AlreadyRecorded => Self::AlreadyRecorded,
             Effect::Stray => Self::Stray,
+            Effect::Trial => Self::Trial,
         }
     }
 }

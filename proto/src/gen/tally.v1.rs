@@ -92,6 +92,8 @@ pub enum Effect {
     AlreadyRecorded = 5,
     /// Recorded for a unit that was closed or merged. It does not count.
     Stray = 6,
+    /// Signed more than twelve hours before a live election opens. It is recorded, and does not count.
+    Trial = 7,
 }
 impl Effect {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -107,6 +109,7 @@ impl Effect {
             Self::Superseded => "EFFECT_SUPERSEDED",
             Self::AlreadyRecorded => "EFFECT_ALREADY_RECORDED",
             Self::Stray => "EFFECT_STRAY",
+            Self::Trial => "EFFECT_TRIAL",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -119,6 +122,7 @@ impl Effect {
             "EFFECT_SUPERSEDED" => Some(Self::Superseded),
             "EFFECT_ALREADY_RECORDED" => Some(Self::AlreadyRecorded),
             "EFFECT_STRAY" => Some(Self::Stray),
+            "EFFECT_TRIAL" => Some(Self::Trial),
             _ => None,
         }
     }

@@ -1,17 +1,27 @@
-//! Warns before a report of a live election is sent before the election opens. Such a report counts.
+//! Warns before a report of a live election is sent before the election opens. Unless it is a trial, it counts.
 
 use admin::members::View;
 use client_core::connection::Connections;
 use note::UnixSeconds;
 use proto::v1;
-use receipt::ElectionKind;
+use receipt::{Election, ElectionKind, Manifest};
 
 use crate::cli::shared::{Outcome, SigningSession, warn};
 
-/// Goes on if the election is open by the nodes' clocks, if no node answers, or if the person insists.
+/// Whether a report with this time is a trial by the election's date. The nodes say what it was recorded as.
+pub(super) fn is_trial_time(election: &Election, time: UnixSeconds) -> bool {
+    let version = election.latest();
+    let has_trials = election.kind() == ElectionKind::Live && version.rules().level() >= 5;
+    has_trials && time < Manifest::end_of_trials(version.manifest().opens)
+}
+
+/// Goes on if the report is a trial, if the election is open by the nodes' clocks, if no node answers, or if the person insists.
 pub(super) async fn confirm_if_early(session: &SigningSession) -> Outcome<()> {
     let opens = session.election.latest().manifest().opens;
     let is_live = session.election.kind() == ElectionKind::Live;
+    if is_trial_time(&session.election, session.header().time) {
+        return Ok(());
+    }
     let Some(connections) = session.reachable_connections().filter(|_| is_live) else {
         return Ok(());
     };

@@ -11,7 +11,7 @@ use client_core::shell;
 use merkle::LeafHash;
 use note::{SignedNote, SignerKey, VerifierKey};
 use receipt::leaf::{Channel, Evidence, Figures, Submission};
-use receipt::{Election, Leaf, VoucherCode};
+use receipt::{Election, Leaf, Manifest, VoucherCode};
 use serde_json::{Value, json};
 
 use super::draft::Draft;
@@ -145,7 +145,8 @@ impl ReportSession {
     }
 
     /// Finds a note in the outbox with the same figures for this unit, so that running the same command twice does not
-    /// make a second report. Fails if the outbox has a report with other figures. Voided reports do not count.
+    /// make a second report. Fails if the outbox has a report with other figures. Voided reports and old
+    /// trials do not count.
     pub(crate) async fn find_same_report(
         &self,
         worksheet: &Worksheet,
@@ -160,6 +161,12 @@ impl ReportSession {
             let Some((note, submission)) = self.own_report(&entry.note) else {
                 continue;
             };
+            let (signed, now) = (submission.header.time, self.session.header().time);
+            if early_report::is_trial_time(&self.session.election, signed)
+                && signed < Manifest::end_of_trials(now)
+            {
+                continue;
+            }
             // If a report was refused and its key was replaced since, do not send it again with the
             // new key.
             let is_refused = matches!(entry.state, State::Refused(_));

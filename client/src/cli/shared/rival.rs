@@ -82,6 +82,7 @@ pub(crate) async fn fetch_status(
             | Effect::Corrected
             | Effect::Superseded
             | Effect::Stray
+            | Effect::Trial
             | Effect::Applied,
             _,
         ) => return None,

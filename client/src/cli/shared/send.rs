@@ -147,6 +147,7 @@ pub(crate) async fn deliver(
             let path = outbox.disk().path().join(format!("{name}.receipt"));
             let mut result = receipted_result(result, &path, &receipted, rival_status);
             if client.election().latest().rules().has_embargo()
+                && receipted.effect != Effect::Trial
                 && receipted.receipt.leaf().unit().is_some()
             {
                 let comparison =
@@ -196,7 +197,7 @@ fn receipted_result(
         receipted.effect
     };
     let is_same = matches!(rival_status, Some(RivalStatus::SameFigures { .. }));
-    let paper_hint = if matches!(proof.leaf(), Leaf::Submission(_)) {
+    let paper_hint = if matches!(proof.leaf(), Leaf::Submission(_)) && effect != Effect::Trial {
         "   write it on the paper sheet"
     } else {
         ""
@@ -241,6 +242,11 @@ fn verdict(effect: Effect, has_unit: bool) -> (Exit, String) {
             "Received late: a correction has already replaced it.",
         ),
         (Effect::Rival, _) => return (RivalStatus::Rival.exit(), RivalStatus::Rival.verdict()),
+        (Effect::Trial, _) => (
+            Exit::Conflict,
+            "Received as a trial: it does not count, because it was signed before the day of the election.\n\
+             On the night, send the real figures with the same command. If these are real, check this computer's date and call headquarters.",
+        ),
         (Effect::Stray, _) => (
             Exit::Conflict,
             "Received, but this unit was closed, meets with another or is the test line: it does not count. Call headquarters.",

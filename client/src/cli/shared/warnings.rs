@@ -113,6 +113,10 @@ const fn remedy(code: Code) -> Option<&'static str> {
             "the results page says \"certified\" only once `tally publish` shows them"
         }
         Code::EarlyReports => EARLY_REMEDY,
+        Code::Trials => {
+            "if they are real and the election's date is wrong, two publishers run `tally hold --all --reason 'the night is open'`"
+        }
+        Code::OpensNight => "sign only if the election takes place now",
         Code::LateReports => "`tally trace` shows their figures",
         Code::RivalsWaiting => "reviewers find them in their queue, or with `tally trace`",
         Code::DisputesOpen => "`tally answer` closes a dispute",

@@ -139,18 +139,25 @@ export class Night {
 
   apply(record: LogRecord): void {
     const { type, text } = record;
-    this.size = record.index + 1;
     const named = /^(?:unit|scope unit|add unit|merge \S+) (\S+)|^key [^/]+\/([^/]+)\/[abs] /m.exec(text);
     const unit = type === "vouchers" || type === "manifest" ? undefined : (named?.[1] ?? named?.[2]);
-    if (unit !== undefined) {
-      const history = this.histories.get(unit) ?? [];
-      history.push(record);
-      this.histories.set(unit, history);
-    }
+    if (unit !== undefined) this.addToHistory(unit, record);
     for (const edit of record.edits) this.amend(edit);
     if (type === "roster") this.changeRoster(record);
     if (type === "publish" || type === "hold") this.gates.set(field(record, "scope") ?? "", type === "publish");
     if (type === "close") this.certify(record);
+    // A recovery ends every publication. Holds stay.
+    if (record.manifest?.recovered && this.hasLevel(5)) {
+      for (const [scope, isPublished] of this.gates) if (isPublished) this.gates.delete(scope);
+    }
+  }
+
+  /** A trial that counts takes its place by its own leaf. */
+  addToHistory(unit: string, record: LogRecord): void {
+    const history = this.histories.get(unit) ?? [];
+    history.push(record);
+    history.sort((one, other) => one.index - other.index);
+    this.histories.set(unit, history);
   }
 
   private amend({ kind, id, text }: Edit): void {

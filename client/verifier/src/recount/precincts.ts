@@ -8,6 +8,7 @@ import { EXIT, Problem } from "./problem.js";
 import { field, type LogRecord, type Records } from "./records.js";
 import { findingsOf, hasVotes, statedIn } from "./sheets.js";
 import { columnsOf } from "./sums.js";
+import { Trials } from "./trials.js";
 
 /** The nodes compare a precinct with only so many others that have the same counts. */
 const MOST_DUPLICATES = 8;
@@ -26,9 +27,16 @@ export class Precincts {
 
   constructor(records: Records, size: number) {
     this.night = new Night(records);
+    const trials = new Trials(this.night);
     for (const record of records.all.slice(0, size)) {
-      this.night.apply(record);
-      this.follow(record);
+      this.night.size = record.index + 1;
+      if (trials.takes(record)) continue;
+      const released = trials.releasedBy(record, (trial) => this.isStolen(trial));
+      for (const one of [...released, record]) {
+        this.night.apply(one);
+        this.follow(one);
+      }
+      for (const unit of new Set(released.map((trial) => trial.unit ?? ""))) this.night.addToHistory(unit, record);
     }
   }
 

@@ -217,7 +217,10 @@ fn kind_of(change: &LeafChange, leaf: &Leaf, is_equal: Option<bool>) -> Option<&
     let is_adopted = unit.deeds.contains(&UnitEvent::Adopted);
     unit.deeds.iter().find_map(|event| {
         Some(match (event, is_equal) {
-            (UnitEvent::Reported, _) => "reported",
+            // The hold that opens the night lets trials count. Their own leaves tell who sent them.
+            _ if matches!(leaf, Leaf::Hold(_)) => return None,
+            (UnitEvent::Trial, _) if matches!(leaf, Leaf::Attest(_)) => "entered",
+            (UnitEvent::Reported | UnitEvent::Trial, _) => "reported",
             (UnitEvent::Rival, _) if unit.after.head.is_none() => "uncounted",
             (UnitEvent::Corrected | UnitEvent::Rival, Some(true)) => "repeated",
             (UnitEvent::Corrected, _) => "corrected",

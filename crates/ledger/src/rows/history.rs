@@ -90,6 +90,8 @@ unit_events! {
     Joined = 26, "joined";
     /// It was compared again, because the head of another unit with the same counts changed.
     Compared = 27, "compared";
+    /// A report or second entry was recorded as a trial. Its trail has that leaf only once it counts.
+    Trial = 28, "trial";
 }
 
 /// A unit's head and standing.

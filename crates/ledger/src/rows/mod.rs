@@ -139,6 +139,8 @@ pub(crate) const VERSION: NamedRow<u64> = NamedRow::new(Table::Meta, "version");
 pub(crate) const UNIT_COUNTS: NamedRow<Counts> = NamedRow::new(Table::Meta, "counts");
 /// The first closing leaf.
 pub(crate) const FIRST_CLOSE: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closed");
+/// When the night opens, in Unix seconds. Only elections with [trials](crate::trials) have this row.
+pub(crate) const OPENING: NamedRow<u64> = NamedRow::new(Table::Meta, "opening");
 /// The latest time that came with a command.
 pub(crate) const TIME: NamedRow<UnixMillis> = NamedRow::new(Table::Side, "time");
 /// The rule level that applies to the next entry.

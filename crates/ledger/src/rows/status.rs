@@ -115,7 +115,7 @@ impl_codec!(struct StatusRow {
 });
 
 /// The records of a unit beside its head. Superseded ones are separate, because their number is unlimited and they are
-/// never compared again. Key: the unit's id and 0x00, 0x01 or 0x02.
+/// never compared again. Key: the unit's id and 0x00 to 0x03.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum RecordSet {
     /// Reports that compete with the head. [`MAX_RIVALS`] limits their number.
@@ -124,6 +124,8 @@ pub(crate) enum RecordSet {
     Superseded(UnitId),
     /// Voided heads and strays.
     VoidedOrStray(UnitId),
+    /// [Trials](crate::trials) that do not count.
+    Trials(UnitId),
 }
 
 impl RecordSet {
@@ -143,6 +145,7 @@ impl RowKey for RecordSet {
             Self::Rivals(unit) => (unit, 0),
             Self::Superseded(unit) => (unit, 1),
             Self::VoidedOrStray(unit) => (unit, 2),
+            Self::Trials(unit) => (unit, 3),
         };
         unit.write_key(key);
         key.push(tag);
@@ -154,6 +157,7 @@ impl RowKey for RecordSet {
             0 => Ok(Self::Rivals(unit)),
             1 => Ok(Self::Superseded(unit)),
             2 => Ok(Self::VoidedOrStray(unit)),
+            3 => Ok(Self::Trials(unit)),
             _ => Err("an unknown group of records beside a head"),
         }
     }

@@ -140,10 +140,14 @@ impl<T: Tables> View<'_, T> {
 
     /// The newest totals in the log. They follow the newest publish, hold or close.
     pub fn newest_totals(&self) -> Result<Option<CertifiedTotals>, Fault> {
-        let gates = rows::GATES.all(self.tables)?;
+        let mut gates = rows::GATES.all(self.tables)?;
+        // A recovery can set this gate too, and derives no totals.
+        gates.retain(|(scope, _)| *scope != Scope::All);
         let mut newest = gates.into_iter().map(|(_, row)| row.leaf).max();
         for leaf in rows::trail(self.tables, &Scope::All)?.into_iter().rev() {
-            if matches!(*rows::parsed_leaf(self.tables, leaf)?, Leaf::Close(_)) {
+            if let Leaf::Close(_) | Leaf::Publish(_) | Leaf::Hold(_) =
+                *rows::parsed_leaf(self.tables, leaf)?
+            {
                 newest = newest.max(Some(leaf));
                 break;
             }

@@ -108,6 +108,8 @@ impl<T: Tables> View<'_, T> {
             leaves.push(index);
         }
         leaves.sort_unstable();
+        // The hold that opens the night is about everything, and changes units too.
+        leaves.dedup();
         let mut trail = Vec::with_capacity(leaves.len());
         for index in leaves {
             let mut change = self.leaf_change(index)?;

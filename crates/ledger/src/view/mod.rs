@@ -17,6 +17,7 @@ mod released_results;
 mod scenario;
 mod scope_exceptions;
 mod summary;
+mod trials;
 mod unit;
 
 use alloc::string::String;
@@ -398,6 +399,12 @@ impl<'a, T: Tables> View<'a, T> {
         let keys = rows::keys_named(self.tables, name)?.into_iter();
         let in_force = keys.filter(|(_, row)| row.is_in_force());
         Ok(in_force.map(|(key, _)| key).collect())
+    }
+
+    /// Whether this key was revoked.
+    pub fn is_revoked(&self, key: &KeyReference) -> Result<bool, Fault> {
+        let row = rows::KEYS.get_shared(self.tables, key)?;
+        Ok(row.is_some_and(|row| row.revoked.is_some()))
     }
 
     /// Whether a key of this name was revoked.

@@ -4,6 +4,7 @@ pub(crate) mod cast;
 pub(crate) mod election;
 pub(crate) mod recount;
 pub(crate) mod script;
+pub(crate) mod timed;
 
 use ledger::{
     Command, Effect, Memory, Origin, Outcome, RuleLevel, Table, apply, check, check_results,

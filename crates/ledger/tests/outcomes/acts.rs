@@ -24,8 +24,22 @@ pub(super) const OPENING: [Act; 5] = [
     Act::FirstReport,
 ];
 
+/// The acts before those, if the election's date is wrong.
+pub(super) const TRIALS: [Act; 7] = [
+    Act::OldTrial,
+    Act::FirstReport,
+    Act::Differ,
+    Act::FirstReport,
+    Act::Report,
+    Act::Differ,
+    Act::OpenNight,
+];
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Act {
+    /// A report that was signed the day before.
+    OldTrial,
+    OpenNight,
     Recover,
     /// Anybody can, because the notes of a lost log are public.
     SendLostNote,
@@ -113,11 +127,18 @@ impl Act {
         let units = ids.iter().filter_map(|id| night.view().unit(id).unwrap());
         let units: Vec<UnitView> = units.filter(|it| self.suits(it)).collect();
         let unit = night.choose(&units)?;
+        if self == Self::OldTrial {
+            let (mut leaf, signers) = Self::FirstReport.with_figures(night, &unit)?;
+            if let Leaf::Submission(report) = &mut leaf {
+                report.header.time = note::UnixSeconds::new(report.header.time.get() - 86_400);
+            }
+            return Some((leaf, signers));
+        }
         if let Some(made) = self.with_figures(night, &unit) {
             return Some(made);
         }
         let (kind, lines, signers) = self.text(night, &unit)?;
-        let reason = if lines.starts_with("reason") {
+        let reason = if lines.contains("reason ") {
             ""
         } else {
             "reason test\n"
@@ -277,6 +298,11 @@ impl Act {
                     "reviewer1",
                 )
             }
+            Self::OpenNight => (
+                "hold",
+                "scope all\nreason the night is open\n".into(),
+                PUBLISHERS,
+            ),
             Self::PublishAll => ("publish", "scope all\n".into(), PUBLISHERS),
             Self::Publish => ("publish", format!("scope unit {id}\n"), PUBLISHERS),
             Self::Hold if night.below(2) == 0 => ("hold", format!("scope unit {id}\n"), PUBLISHERS),

@@ -1,6 +1,8 @@
 //! An election for every kind of contest. They are small, so that one precinct often decides.
 
 use caucus::Rules;
+use note::UnixSeconds;
+use receipt::ElectionKind;
 
 use crate::common::election::Election;
 
@@ -145,7 +147,16 @@ pub(super) fn elections() -> Vec<Election> {
         ),
     ];
     let later_kinds = later_kinds.map(|rules| (rules, &*count));
+    // Their date is wrong, so their nights begin with trials.
+    let live = [0, 6, 7].map(|kind| {
+        let mut live = election((&"safeguards\nlevel 5\n", &kinds[kind]));
+        live.manifest.kind = ElectionKind::Live;
+        live.manifest.opens = UnixSeconds::new(live.manifest.opens.get() + 7 * 86_400);
+        live.manifest.closes = live.manifest.opens;
+        live
+    });
     all.chain(later_kinds.iter().map(|it| (&guards[0], it)))
         .map(election)
+        .chain(live)
         .collect()
 }

@@ -28,6 +28,16 @@ pub struct Gate {
     pub reason: StatedReason,
 }
 
+impl Gate {
+    /// The reason with which a hold of everything opens the night, if the election's date is wrong.
+    pub const OPENING_REASON: &'static str = "the night is open";
+
+    /// Whether it opens the night as a hold. No other act does, so publishers cannot do it by accident.
+    pub fn opens_night(&self) -> bool {
+        self.scope == Scope::All && self.reason.as_str() == Self::OPENING_REASON
+    }
+}
+
 /// The results that a publish or hold applies to. The latest leaf with the narrowest scope decides.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 pub enum Scope {

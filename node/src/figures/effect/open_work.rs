@@ -6,7 +6,7 @@ use caucus::{FindingCode, Ranking, Standing, UnitId, listed};
 use export::canvass::PaperStates;
 use export::{Announcement, Shown, Summary};
 use headquarters::{Headquarters, ItemKind, OpenItem};
-use ledger::{Fault, Tables};
+use ledger::{Fault, Tables, View};
 use proto::v1::Warning;
 use proto::warning::Code;
 use receipt::Leaf;
@@ -52,6 +52,31 @@ impl<T: Tables> WarningList<'_, T> {
         let names = early.map(|it| format!("{} ({})", it.name, it.unit));
         let text = "these reports came before the election opened, and they count";
         self.add_counted_list(Code::EarlyReports, names.collect(), text);
+        self.check_trials()
+    }
+
+    /// Offers publishers to open the night if trials arrive, and says what opening it does.
+    fn check_trials(&mut self) -> Result<(), Fault> {
+        let view = View::new(self.tables);
+        let names_at = |time| {
+            let units = view.units_with_recent_trials(time)?.into_iter();
+            Ok::<Vec<_>, Fault>(units.map(|unit| unit.name).collect())
+        };
+        if let Leaf::Publish(_) | Leaf::Close(_) = self.leaf {
+            let text = "the night is not open, so what these precincts sent in the last twelve hours does not count";
+            self.add_counted_list(Code::Trials, names_at(self.node.now)?, text);
+        } else if let Leaf::Hold(hold) = self.leaf
+            && view.is_opened_by(hold)?
+        {
+            let names = names_at(hold.header.time)?;
+            let text =
+                "this opens the night before its date, for good: every report counts from now on";
+            if names.is_empty() {
+                self.add(Code::OpensNight, text);
+            }
+            let text = format!("{text}, and so do the trials of");
+            self.add_counted_list(Code::OpensNight, names, &text);
+        }
         Ok(())
     }
 

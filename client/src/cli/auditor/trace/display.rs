@@ -277,6 +277,7 @@ fn effect_text(name: &str) -> &str {
     match UnitEvent::ALL.iter().find(|event| event.as_str() == name) {
         Some(UnitEvent::Rival) => "recorded beside the report that counts",
         Some(UnitEvent::Superseded) => "arrived after its own correction",
+        Some(UnitEvent::Trial) => "a trial until publishers opened the night",
         Some(UnitEvent::Stray) => "arrived after the precinct was closed or merged",
         Some(UnitEvent::Attested) => "compared with the report",
         Some(UnitEvent::Accepted) => "findings accepted",

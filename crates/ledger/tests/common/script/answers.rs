@@ -161,7 +161,7 @@ pub(super) fn told(outcome: &Outcome) -> String {
                 words.push(format!("seq={}", head.unwrap().seq));
             }
             Effect::Rival | Effect::Superseded => words.push(format!("head={index}")),
-            Effect::AlreadyRecorded | Effect::Applied | Effect::Stray => {}
+            Effect::AlreadyRecorded | Effect::Applied | Effect::Stray | Effect::Trial => {}
         },
         Outcome::Refused { refusal, .. } => {
             words.push(refusal.code().to_string());

@@ -196,6 +196,12 @@ pub enum NotEndorsed {
 }
 
 impl Manifest {
+    /// If an election has trials and opens at `opens`, reports that were signed before this time are trials. The twelve
+    /// hours between the two allow for a wrong time zone.
+    pub const fn end_of_trials(opens: UnixSeconds) -> UnixSeconds {
+        UnixSeconds::new(opens.get().saturating_sub(12 * 3600))
+    }
+
     /// The text that the authority signs.
     pub fn text(&self) -> String {
         Leaf::from(self.clone()).text()

@@ -1,0 +1,95 @@
+//! With rule level 5, neither a recovery nor a fast clock lifts a hold.
+
+use ledger::Release;
+use receipt::ElectionKind::Live;
+
+use crate::common::timed::{DAY, PUBLISHERS, TimedNight};
+
+const SCOPES: [&str; 3] = ["all", "county C1", "unit P-1"];
+
+fn is_published(night: &TimedNight, unit: &str) -> bool {
+    night.view().released(&unit.parse().unwrap()).unwrap() == Some(Release::Released)
+}
+
+#[test]
+fn recovery_ends_every_publication_and_keeps_every_hold() {
+    let acts = [None, Some("publish"), Some("hold")];
+    for number in 0..27 {
+        let acts = [acts[number % 3], acts[number / 3 % 3], acts[number / 9]];
+        let mut night = TimedNight::new(Live, 5);
+        night.report("P-1/a", &[50, 30, 20]);
+        for (kind, scope) in acts.iter().zip(SCOPES) {
+            kind.inspect(|kind| night.gate(kind, scope));
+        }
+        night.recover();
+        let roster = night.election.roster.clone();
+        assert!(
+            roster
+                .units()
+                .all(|it| !is_published(&night, it.id.as_str())),
+            "{acts:?}"
+        );
+        night.gate("publish", "all");
+        let is_held_by_name = acts[1..].contains(&Some("hold"));
+        assert_eq!(is_published(&night, "P-1"), !is_held_by_name, "{acts:?}");
+    }
+}
+
+#[test]
+fn recovery_keeps_the_certification_and_the_publication_of_older_elections() {
+    for level in [4, 5] {
+        let mut night = TimedNight::new(Live, level);
+        night.report("P-1/a", &[50, 30, 20]);
+        night.gate("publish", "all");
+        night.certify();
+        let state = |night: &TimedNight| {
+            let view = night.view();
+            (
+                view.certification().unwrap().unwrap(),
+                view.newest_totals().unwrap(),
+            )
+        };
+        let before = state(&night);
+        night.recover();
+        assert_eq!(state(&night), before);
+        assert_eq!(is_published(&night, "P-1"), level == 4);
+    }
+}
+
+#[test]
+fn act_without_a_leaf_has_seen_no_stop_whatever_its_time() {
+    type Stop = fn(&mut TimedNight);
+    let publish = ("publish", "scope all\nreason test", PUBLISHERS);
+    let close_unit = (
+        "roster",
+        "close unit P-2\nreason test",
+        ["registrar1", "registrar2"],
+    );
+    let lifted_hold: Stop = |night| {
+        night.gate("hold", "unit P-1");
+        night.gate("publish", "unit P-1");
+    };
+    let cases: [(Stop, _, bool); 5] = [
+        (|_| {}, publish, false),
+        (|night| night.gate("hold", "all"), publish, true),
+        (lifted_hold, publish, true),
+        (TimedNight::recover, publish, true),
+        (TimedNight::certify, close_unit, true),
+    ];
+    for (number, (stop, (kind, lines, signers), is_stopped)) in cases.into_iter().enumerate() {
+        for level in [4, 5] {
+            let mut night = TimedNight::new(Live, level);
+            night.time = DAY;
+            let act = night.offline_act(kind, lines);
+            let act = night.election.sign(&act, &signers);
+            night.time = 0;
+            stop(&mut night);
+            let expected = if is_stopped && level == 5 {
+                "stale"
+            } else {
+                "applied"
+            };
+            assert_eq!(night.send(&act), expected, "case {number}, level {level}");
+        }
+    }
+}
