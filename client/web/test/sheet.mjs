@@ -4,6 +4,8 @@ import { load } from "./load.mjs";
 import { hurry } from "./wait.mjs";
 
 export const { en, es, check } = await load('export { en } from "./shared/words/en.ts"; export { es } from "./shared/words/es.ts"; export { en as check } from "./check/en.ts";');
+// Nearly all tests run in rehearsals.
+for (const { report } of [en, es]) Object.assign(report.states, report.rehearsed);
 
 /** The link to the first question: "Yes", or in a precinct that has reported the one for typing it all again. */
 export const beginning = (page) => page.locator("a.begin");

@@ -201,7 +201,7 @@ async function storedStandingIsNotGreen(page) {
   await heading(page, "✓ Received");
   await page.unroute("**/head");
   await page.reload();
-  await heading(page, "✓ Received. Your report counts.");
+  await heading(page, "✓ Received in the rehearsal.");
 }
 
 /** The phone's page gets the answers of an archive's web server. */

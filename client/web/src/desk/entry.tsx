@@ -13,6 +13,7 @@ import { alsoSigned, type SigningKey } from "./keys.ts";
 import { agree, reportText } from "./notes.ts";
 import { Problem } from "./problem.tsx";
 import { endRecorded, pause, useRecorder } from "./recorder.ts";
+import { aboutTrials } from "./trials.tsx";
 import { useUndo } from "./undo.ts";
 import { say } from "./words.ts";
 
@@ -43,7 +44,7 @@ export interface Entry {
 
 /** `recorded` receives the leaf of a note that is on record, and whether other figures go on counting. */
 export function useEntry(
-  { item, own, does, drafts }: CurrentItem,
+  { item, own, does, drafts, told }: CurrentItem,
   unit: SheetOfUnit,
   recorded: (leaf: string, isRival: boolean) => void,
 ): Entry {
@@ -91,7 +92,9 @@ export function useEntry(
     if (result === null) return;
     setSent("leaf" in result);
     if ("why" in result) return tell(result.why);
-    if ((await endRecorded(does, item.id, result.leaf)) !== null) recorded(result.leaf, result.isRival);
+    if ((await endRecorded(does, item.id, result.leaf)) === null) return;
+    if (result.isTrial) told(aboutTrials.recorded);
+    else recorded(result.leaf, result.isRival);
   };
   const sheet = (): Sheet => sheetOf(rules, typed.current, unit);
 

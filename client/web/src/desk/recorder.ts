@@ -12,7 +12,7 @@ const PAUSE_MS = 3_000;
 export const pause = (): Promise<void> => new Promise((resolve) => { setTimeout(resolve, PAUSE_MS); });
 
 /** The hash of a recorded note's leaf and whether other figures go on counting, or why a majority refuses the note. */
-export type Recorded = { leaf: string; isRival: boolean } | { why: string };
+export type Recorded = { leaf: string; isRival: boolean; isTrial: boolean } | { why: string };
 
 export interface Recorder {
   /** Submits a note until it is recorded or refused. Null if another note has replaced it meanwhile. */
@@ -33,7 +33,7 @@ export function useRecorder(genesis: string, tell: (why: string) => void): Recor
       const delivery = await submit({ note, genesis, printed: null });
       if (sending.current !== own) return null;
       if (delivery.kind !== "not yet") sending.current = null;
-      if (delivery.kind === "received") return { leaf: hex(leafHash(utf8(note))), isRival: delivery.receipt.standing === "rival" };
+      if (delivery.kind === "received") return { leaf: hex(leafHash(utf8(note))), isRival: delivery.receipt.standing === "rival", isTrial: delivery.receipt.isTrial };
       if (delivery.kind === "refused") return { why: delivery.refusal.reason };
       own.isRefused = delivery.refusal !== null;
       tell(delivery.refusal === null ? say.notRecordedYet : `${say.refusedByFew} ${delivery.refusal.reason}`);

@@ -1,24 +1,28 @@
-/** Warnings for a live election that has not opened. A report that is sent then counts like any other. */
-import type { SheetOfUnit } from "../shared/api.ts";
+/** Warnings for a live election that has not opened. A report that is sent then is a trial, or counts like any other. */
 import { Says } from "../shared/frame.tsx";
 import { date, time, words } from "../shared/words/report/index.ts";
 import { say } from "./headquarters-words.ts";
+import type { OpenedCard } from "./opened-card.tsx";
+import { isTrialTime } from "./trials.tsx";
 
 interface Props {
-  unit: SheetOfUnit;
-  /** The warning, from the time at which the election opens. */
+  card: OpenedCard;
+  /** The warning that it counts, from the time at which the election opens. */
   sentence?: (opens: string) => string;
 }
 
-function opening({ opens = 0 }: SheetOfUnit): string {
-  const at = new Date(opens * 1000);
-  return `${date(at)}, ${time(at)}`;
+function NotOpen({ card, sentence = say.notOpen }: Props) {
+  const at = new Date((card.form.opens ?? 0) * 1000);
+  return <Says what="again">{(isTrialTime(card) ? say.isTrial : sentence)(`${date(at)}, ${time(at)}`)}</Says>;
 }
 
+export const isEarly = (card: OpenedCard): boolean =>
+  ((card.form.early_seconds ?? 0) > 0 && Date.now() < card.opensAt) || isTrialTime(card);
+
 /** Leads to the practice, before the first question. */
-export const PractiseFirst = ({ unit, practice, sentence = say.notOpen }: Props & { practice: string }) => (
+export const PractiseFirst = ({ practice, ...props }: Props & { practice: string }) => (
   <>
-    <Says what="again">{sentence(opening(unit))}</Says>
+    <NotOpen {...props} />
     <p>
       <a class="button" href={practice}>
         {words.report.practise}
@@ -27,14 +31,16 @@ export const PractiseFirst = ({ unit, practice, sentence = say.notOpen }: Props 
   </>
 );
 
-/** Stands before the button that sends. The form is not sent until the box is ticked. */
-export const SendEarly = ({ unit, sentence = say.notOpen }: Props) => (
+/** Stands before the button that sends. A report that would count is not sent until the box is ticked. */
+export const SendEarly = (props: Props) => (
   <>
-    <Says what="again">{sentence(opening(unit))}</Says>
-    <p>
-      <label class="tick">
-        <input type="checkbox" required /> {say.areReal}
-      </label>
-    </p>
+    <NotOpen {...props} />
+    {!isTrialTime(props.card) && (
+      <p>
+        <label class="tick">
+          <input type="checkbox" required /> {say.areReal}
+        </label>
+      </p>
+    )}
   </>
 );

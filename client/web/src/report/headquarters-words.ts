@@ -114,6 +114,10 @@ export const en = {
   notOpen: (opens: string) =>
     `The night begins on ${opens}. A report that you send now is not practice: it counts as your precinct's result.`,
   areReal: "These are the real results",
+  isTrial: (opens: string) => `The night begins on ${opens}. What you send now is a trial: it does not count.`,
+  trialReceived: "Received as a trial. It does not count.",
+  afterTrial: "On the night, send the real numbers. If these are real already, call headquarters ☎.",
+  wasTrial: (at: string) => `What this phone signed at ${at} was a trial, and does not count. Send tonight's numbers.`,
   lookAtPhotograph: (pages: number) =>
     pages === 1
       ? "Can you read every number? Nothing is sent yet."
@@ -249,6 +253,10 @@ export const es: typeof en = {
   notOpen: (opens) =>
     `La noche empieza el ${opens}. Un reporte que envíe ahora no es una práctica: cuenta como el resultado de su precinto.`,
   areReal: "Estos son los resultados reales",
+  isTrial: (opens) => `La noche empieza el ${opens}. Lo que envíe ahora es una prueba: no cuenta.`,
+  trialReceived: "Recibido como prueba. No cuenta.",
+  afterTrial: "Esa noche, envíe los números reales. Si estos ya son los reales, llame a la sede ☎.",
+  wasTrial: (at) => `Lo que se firmó en este teléfono (${at}) fue una prueba y no cuenta. Envíe los números de hoy.`,
   lookAtPhotograph: (pages) =>
     pages === 1
       ? "¿Se leen todos los números? Aún no se ha enviado nada."

@@ -43,6 +43,10 @@ function App() {
   const [isReady, setReady] = useState(false);
   const [isArchived, setArchived] = useState(false);
 
+  const learn = (form: SheetOfUnit): void => {
+    setLatest(form);
+    setOpensAt(Date.now() + 1000 * (form.early_seconds ?? 0));
+  };
   const take = async (card: Card): Promise<void> => {
     const taken = await hold(card);
     setHeld(taken);
@@ -94,11 +98,10 @@ function App() {
         isAnswered = true;
         const isOwn = election === found.election;
         setUnit(isOwn ? found : null);
-        setLatest(found);
+        learn(found);
         setProblem(isOwn ? null : say.otherElection(found.rehearsal));
         if (isOwn) keep(name, found);
         if (isUnprotected(found)) void keys.clear();
-        setOpensAt((found.early_seconds ?? 0) > 0 ? Date.now() + 1000 * (found.early_seconds ?? 0) : 0);
       },
       (error: unknown) => {
         void isArchiveHere().then((is) => is && setArchived(true));
@@ -135,7 +138,7 @@ function App() {
       {held === null && left !== null && night !== null && <night.StillSending election={left.election} />}
       {held !== null && (unit === null || night === null) && [null, words.noAnswer].includes(problem) && <OtherWays />}
       {held === null ? <TypeCard take={take} />
-        : unit !== null && night !== null ? <night.Night held={held} unit={unit} form={latest?.unit === unit.unit ? latest : unit} readForm={() => void formOf(unit.unit, "no-cache", unit).then(setLatest, () => undefined)} opensAt={opensAt} leave={leave} />
+        : unit !== null && night !== null ? <night.Night held={held} unit={unit} form={latest?.unit === unit.unit ? latest : unit} readForm={() => void formOf(unit.unit, "no-cache", unit).then(learn, () => undefined)} opensAt={opensAt} leave={leave} />
           : problem === null || (problem === words.noAnswer && unit !== null) ? <p role="status">{words.waitingForNode}</p>
             : <button class="second" type="button" onClick={leave}>{say.no}</button>}
     </Frame>

@@ -15,7 +15,7 @@ import { words } from "../shared/words/report/index.ts";
 import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
 import { addressOf, useAddress } from "./address.ts";
 import { Changes } from "./correction.tsx";
-import { SendEarly } from "./early.tsx";
+import { isEarly, SendEarly } from "./early.tsx";
 import { WithCard } from "./embargo.tsx";
 import { Entered } from "./entered.tsx";
 import { say as own } from "./headquarters-words.ts";
@@ -33,6 +33,7 @@ import { Secretary } from "./secretary.tsx";
 import { headBeside } from "./send.ts";
 import { type Room, sheetOf } from "./steps.tsx";
 import { whySettled } from "./story.tsx";
+import { isTrial, signingTime, Trial, useTrial } from "./trials.tsx";
 import { useElectionZone } from "./zone.ts";
 
 const say = words.report;
@@ -46,9 +47,11 @@ export function Night(card: OpenedCard) {
 }
 
 function Chair(card: OpenedCard) {
-  const { held, unit, form, readForm, opensAt } = card;
+  const { held, unit, form, readForm } = card;
   const { draft, isKept, change } = useSheet(`${unit.election}.${unit.unit}`);
-  const { reports, areKept, isPartnerWaiting, latest, add } = useReports(held, unit);
+  const { reports: all, areKept, isPartnerWaiting, latest, add } = useReports(held, unit);
+  const withoutTrials = (some: typeof all) => some.filter((report) => !isTrial(card, report));
+  const reports = withoutTrials(all);
   const rules = parseRules(unit.rules);
   const room: Room = { rules, size: unit.delegates ?? unit.voters ?? null, draft, change };
   const awarding = useAwarding(room);
@@ -66,13 +69,13 @@ function Chair(card: OpenedCard) {
   useEffect(readForm, [unit.unit, step === null, address === addressOf("check"), reports[0]?.sent.state]);
   useOnNews(readForm);
   const isSettled = form.settled;
-  const isEarly = Date.now() < opensAt;
+  const trial = useTrial(card, all, room, step !== null);
   const [newest] = reports;
   const head = headFor(reports, unit.head);
   const isVoided = newest !== undefined && stateOf(newest) === "none";
   const isReplacing = head !== null && !isVoided;
   const send = async (): Promise<void> => {
-    if (headFor(await latest(), unit.head)?.leaf_hash !== head?.leaf_hash) return setOvertaken(true);
+    if (headFor(withoutTrials(await latest()), unit.head)?.leaf_hash !== head?.leaf_hash) return setOvertaken(true);
     const content = {
       election: unit.election,
       genesis: unit.genesis,
@@ -83,13 +86,13 @@ function Chair(card: OpenedCard) {
     };
     const report =
       (newest === undefined ? sameReport(reported, content, held) : null) ??
-      (await sign(content, held, crypto.getRandomValues(new Uint8Array(16)), new Date()));
+      (await sign(content, held, crypto.getRandomValues(new Uint8Array(16)), signingTime(card)));
     add({ ...report, sent: { state: "waiting", isUntried: !navigator.onLine } });
     setCorrected(line.call?.entered?.leaf_hash);
     location.hash = "";
   };
   useRenewal(
-    () => step === null && !isSigning && isKept && areKept && reports.every(({ sent }) => sent.state !== "waiting"),
+    () => step === null && !isSigning && isKept && areKept && all.every(({ sent }) => sent.state !== "waiting"),
   );
 
   const place = { election: unit.election, genesis: unit.genesis, unit: unit.unit };
@@ -125,7 +128,7 @@ function Chair(card: OpenedCard) {
       form.certified && own.certified,
       form.closed && own.afterClose,
     ].filter(Boolean);
-    const warning = caution ? <Says what="again">{caution}</Says> : isEarly && <SendEarly unit={unit} />;
+    const warning = caution ? <Says what="again">{caution}</Says> : isEarly(card) && <SendEarly card={card} />;
     const header = (
       <>
         {placeLine}
@@ -175,6 +178,9 @@ function Chair(card: OpenedCard) {
   return (
     <Trace.Provider value={trace}>
       {notices}
+      {trial !== undefined && head === null && newest === undefined && (
+        <Trial card={card} trial={trial} telephone={rules.telephone} />
+      )}
       {isOwnNewest ? (
         <>
           {placeLine}

@@ -21,7 +21,7 @@ export interface OpenedCard {
   /** The newest form. A second entry, a close or a certification may come while the page is open. */
   form: SheetOfUnit;
   readForm: () => void;
-  /** When the election opens, by this phone's clock. */
+  /** When the election opens, by this phone's clock; if it is open, when a node said so. 0 without an answer. */
   opensAt: number;
   /** Forgets the card. What was typed and signed stays on this phone. */
   leave: () => void;

@@ -20,7 +20,9 @@ function position({ sent }: Report): number {
 
 /** Sorts reports, the newest first. */
 export const newestFirst = (reports: readonly Report[]): Report[] =>
-  [...reports].sort((one, other) => position(other) - position(one) || numberOf(other) - numberOf(one));
+  [...reports].sort(
+    (one, other) => position(other) - position(one) || numberOf(other) - numberOf(one) || other.at - one.at,
+  );
 
 const numberOf = ({ entry, note }: Report): number => entry?.number ?? seqOf(note);
 

@@ -88,7 +88,7 @@ interface Props {
   report: Report;
   isKept: boolean;
   held: Held;
-  place: { election: string; genesis: string };
+  place: { election: string; genesis: string; rehearsal: boolean };
   room: Room;
   correct: () => void;
   /** Replaces the next step of the state. */
@@ -100,7 +100,7 @@ interface Props {
 export function Outcome({ report, isKept, instead, held, place, room: { rules, size }, correct, children }: Props) {
   const { sent, unit, note } = report;
   const state = stateOf(report);
-  const [title, next = ""] = say.states[state];
+  const [title, next = ""] = { ...say.states, ...(place.rehearsal && say.rehearsed) }[state];
   const receipt = receiptOf(report);
   const review = useReview(state === "review" ? unit : null, { rules, size }, sheetIn(note, rules, size));
   const isHers = review.isOwn || state === "refused";

@@ -7,7 +7,7 @@ import { useReported } from "../shared/report/reported.ts";
 import type { Report } from "../shared/report/storage.ts";
 import { words } from "../shared/words/report/index.ts";
 import { addressOf, go } from "./address.ts";
-import { PractiseFirst } from "./early.tsx";
+import { isEarly, PractiseFirst } from "./early.tsx";
 import { Entered } from "./entered.tsx";
 import { say } from "./headquarters-words.ts";
 import { ExpectedCall } from "./help.tsx";
@@ -41,16 +41,15 @@ function OpenCall({ line }: { line: Line }): JSX.Element {
 
 /** The precinct has no report. */
 export function Start({ card, room, line, isSettled }: Props): JSX.Element {
-  const isEarly = Date.now() < card.opensAt;
   const practice = practiceOf(room);
   return (
     <>
       {isCallOpen(line) && <Says what="again">{say.callOrPage}</Says>}
       <ExpectedCall line={line} />
-      <IsThisYours card={card} room={room} early={isEarly && <PractiseFirst unit={card.unit} practice={practice} />} />
+      <IsThisYours card={card} room={room} early={isEarly(card) && <PractiseFirst card={card} practice={practice} />} />
       <p>{words.report.lede}</p>
       {isSettled && <Says what="again">{say.afterCertification}</Says>}
-      {!isEarly && (
+      {!isEarly(card) && (
         <p>
           <a href={practice}>{words.report.practise}</a>
         </p>

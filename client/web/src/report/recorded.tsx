@@ -128,7 +128,11 @@ export function Recorded({ reported, card, room, moved, instead, entered, childr
       {instead ??
         (call || (
           <>
-            <Panel look={look} title={changed?.title ?? say.recorded[state]} code={code}>
+            <Panel
+              look={look}
+              title={changed?.title ?? say.recorded[card.unit.rehearsal && state === "counts" ? "unknown" : state]}
+              code={code}
+            >
               {changed !== null && <Reason fate={changed} />}
               {entered}
             </Panel>

@@ -14,7 +14,7 @@ import type { Report } from "../shared/report/storage.ts";
 import { words } from "../shared/words/report/index.ts";
 import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
 import { addressOf, go, useAddress } from "./address.ts";
-import { PractiseFirst, SendEarly } from "./early.tsx";
+import { isEarly, PractiseFirst, SendEarly } from "./early.tsx";
 import { say as shared } from "./headquarters-words.ts";
 import { useNews } from "./news.ts";
 import {
@@ -33,12 +33,14 @@ import { useReports, useSheet } from "./phone.ts";
 import { Questions, stepAt, useAwarding } from "./questions.tsx";
 import { say } from "./secretary-words.ts";
 import { type Room, sheetOf } from "./steps.tsx";
+import { isTrial, signingTime, Trial, useTrial } from "./trials.tsx";
 
 export function Secretary(card: OpenedCard) {
-  const { held, unit, opensAt } = card;
+  const { held, unit } = card;
   // The chair may have typed her own sheet on this phone.
   const { draft, isKept, change } = useSheet(`${unit.election}.${unit.unit}/s`);
-  const { reports, areKept, isPartnerWaiting, latest, add } = useReports(held, unit);
+  const { reports: all, areKept, isPartnerWaiting, latest, add } = useReports(held, unit);
+  const reports = all.filter((entry) => !isTrial(card, entry));
   useNews(reports.some(({ sent }) => sent.state === "received") ? unit.unit : null, false);
   const { isOnline, isStored, isOther } = useReadiness(card);
   const rules = parseRules(unit.rules);
@@ -47,16 +49,22 @@ export function Secretary(card: OpenedCard) {
   const [isSigning, setSigning] = useState(false);
   const address = useAddress();
   const step = stepAt(room, address);
+  const trial = useTrial(card, all, room, step !== null);
   useEffect(() => {
     document.title = `${unit.name} – ${say.title}`;
   }, [unit.name]);
   useRenewal(
-    () => step === null && !isSigning && isKept && areKept && reports.every(({ sent }) => sent.state !== "waiting"),
+    () => step === null && !isSigning && isKept && areKept && all.every(({ sent }) => sent.state !== "waiting"),
   );
 
   const send = async (): Promise<void> => {
     setSigning(true);
-    const entry = await signEntry({ ...unit, rules, sheet: sheetOf(room) }, held, nextEntry(await latest()));
+    const entry = await signEntry(
+      { ...unit, rules, sheet: sheetOf(room) },
+      held,
+      nextEntry(await latest()),
+      signingTime(card),
+    );
     add({ ...entry, sent: { state: "waiting", isUntried: !navigator.onLine } });
     location.hash = "";
   };
@@ -67,7 +75,7 @@ export function Secretary(card: OpenedCard) {
   const warning = (
     <>
       <p>{reports.some(({ sent }) => sent.state !== "refused") ? say.replaces : say.effect}</p>
-      {Date.now() < opensAt && <SendEarly unit={unit} sentence={say.notOpen} />}
+      {isEarly(card) && <SendEarly card={card} sentence={say.notOpen} />}
     </>
   );
   return (
@@ -86,6 +94,9 @@ export function Secretary(card: OpenedCard) {
           warning={warning}
           send={() => void send().finally(() => setSigning(false))}
         />
+      )}
+      {step === null && newest === undefined && trial !== undefined && (
+        <Trial card={card} trial={trial} telephone={rules.telephone} />
       )}
       {step === null && newest === undefined && <Start card={card} room={room} isReadyOffline={isStored && isKept} />}
       {step === null && newest !== undefined && (
@@ -106,17 +117,16 @@ export function Secretary(card: OpenedCard) {
 }
 
 function Start({ card, room, isReadyOffline }: { card: OpenedCard; room: Room; isReadyOffline: boolean }) {
-  const isEarly = Date.now() < card.opensAt;
   return (
     <>
       <IsThisYours
         card={card}
         room={room}
-        early={isEarly && <PractiseFirst unit={card.unit} practice={practiceOf(room)} sentence={say.notOpen} />}
+        early={isEarly(card) && <PractiseFirst card={card} practice={practiceOf(room)} sentence={say.notOpen} />}
       />
       <p>{say.lede}</p>
       <p>{words.report.lede}</p>
-      {!isEarly && (
+      {!isEarly(card) && (
         <p>
           <a href={practiceOf(room)}>{words.report.practise}</a>
         </p>

@@ -57,6 +57,10 @@ export const en = {
       `Included, but not published: ${count}. The results page says “Certified” only once it shows them all.`,
     early_reports: ({ count, names }: Values) =>
       `Reports that came before the night began: ${count}. They count. Ask their chairs; two registrars can void a trial report. ${names}`,
+    trials: ({ count, names }: Values) =>
+      `The night is not open. Precincts that have sent trials in the last twelve hours: ${count} (${names}). Trials do not count.`,
+    opens_night: ({ count, names }: Values) =>
+      `This opens the night before its date, for good: every report counts from now on.${names === "" ? "" : ` Precincts whose trials then count: ${count} (${names}).`}`,
     late_reports: ({ count, names }: Values) =>
       `Precincts whose figures came or were chosen after the first close: ${count} (${names}). These count, and may have changed the outcome.`,
     outcomes_open: ({ names }: Values) =>

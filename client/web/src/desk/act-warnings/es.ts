@@ -49,6 +49,10 @@ export const es: typeof en = {
       `Incluidos, pero sin publicar: ${count}. La página de resultados dice «certificados» solo cuando los muestra todos.`,
     early_reports: ({ count, names }) =>
       `Reportes que llegaron antes de empezar la noche: ${count}. Cuentan. Pregunte a sus presidentes; dos registradores pueden anular un reporte de prueba. ${names}`,
+    trials: ({ count, names }) =>
+      `La noche no ha empezado. Precintos que enviaron pruebas en las últimas doce horas: ${count} (${names}). Las pruebas no cuentan.`,
+    opens_night: ({ count, names }) =>
+      `Esto abre la noche antes de su fecha, para siempre: desde ahora cuenta todo reporte.${names === "" ? "" : ` Precintos cuyas pruebas pasan a contar: ${count} (${names}).`}`,
     late_reports: ({ count, names }) =>
       `Precintos cuyas cifras llegaron o se eligieron tras el primer cierre: ${count} (${names}). Cuentan, y pueden haber cambiado el desenlace.`,
     outcomes_open: ({ names }) =>

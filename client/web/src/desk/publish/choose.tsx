@@ -10,6 +10,7 @@ import { Problem } from "../problem.tsx";
 import { useReasonCheck } from "../public-reason.tsx";
 import { SignButton } from "../sign-button.tsx";
 import { TextField } from "../text-field.tsx";
+import { aboutTrials, OPENING_REASON } from "../trials.tsx";
 import { actText, hasScope, type Scope, scopeIn, written } from "./act.ts";
 import { namesOf } from "./effect.tsx";
 import { OUTDATED, useFigures, useTotalsReason } from "./figures.ts";
@@ -22,16 +23,18 @@ import { say } from "./words.ts";
 
 export function Choose({ start, publisher }: { start: NewAct; publisher: Publisher }) {
   const { desk, own, does, counties, now, open, leave } = publisher;
-  const { kind } = start;
+  const { kind, opensNight = false } = start;
   const isAllOnly = kind === "publish" && now.all_or_nothing === true;
   const [scope, setScope] = useState<Scope | null>(start.scope ?? (kind === "hold" ? null : { of: "all" }));
-  const [reason, setReason] = useState("");
+  const [reason, setReason] = useState(opensNight ? OPENING_REASON : "");
   const [problem, setProblem] = useState<string | null>(null);
   const name = useName(scope ?? { of: "all" }, counties);
   const [liftsHolds, setLiftsHolds] = useState(false);
   const [isSigning, setSigning] = useState(false);
   const totals = useTotalsReason(kind === "certify");
-  const why = kind === "certify" ? totals : "preview";
+  // The nodes must see the reason that opens the night, to say what it does.
+  const previewed = plain(reason) === OPENING_REASON ? OPENING_REASON : "preview";
+  const why = kind === "certify" ? totals : previewed;
   // A new text after each refused signature shows the effect and the figures anew.
   const [readings, setReadings] = useState(0);
   const text = useMemo(
@@ -80,7 +83,7 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
   };
   const title = scope === null ? say.kinds[kind] : sentenceOf(kind, name, effect);
   return (
-    <SigningPage title={title} leave={leave} isUnsigned={!isSigning}>
+    <SigningPage title={opensNight ? aboutTrials.title : title} leave={leave} isUnsigned={!isSigning}>
       {isAllOnly && <p class="soft">{say.embargo.allOnly}</p>}
       {hasScope(kind) && !isAllOnly && start.scope === undefined && (
         <ScopeFields scope={scope} name={name} counties={counties} choose={setScope} />
@@ -104,7 +107,7 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
       )}
       {why !== OUTDATED && scope !== null && <Preview kind={kind} effect={effect} now={now} figures={figures} />}
       {points}
-      {figures !== null && kind !== "certify" && (
+      {figures !== null && kind !== "certify" && !opensNight && (
         <TextField id="why" label={say.reason} required maxLength={200} value={reason} change={setReason} />
       )}
       {reasonCheck.notice}

@@ -19,12 +19,14 @@ export interface NightProgress {
   /** Precincts that are under review, published or not. A requested review is not among them. */
   underReview: number;
   next: Kind | null;
+  /** The precincts that have sent trials lately. */
+  trials: Warning | undefined;
   /** The nodes' word that no desk certifies in this election, or closes it now. */
   forKeyHolders: Warning | undefined;
 }
 
 /** These say nothing about work, or the overview has their figures from the totals. */
-const NO_WORK = ["totals_guessable", "unreported"];
+const NO_WORK = ["totals_guessable", "unreported", "trials"];
 const FOR_KEY_HOLDERS = ["key_holders_certify", "key_files_only"];
 
 /** Null until a node has answered. */
@@ -47,6 +49,7 @@ export function useNight({ election, genesis }: Desk, now: Totals): NightProgres
     isCertified,
     openWork: effect.warnings.filter(({ code }) => ![...NO_WORK, ...FOR_KEY_HOLDERS].includes(code)),
     forKeyHolders: effect.warnings.find(({ code }) => FOR_KEY_HOLDERS.includes(code)),
+    trials: effect.warnings.find(({ code }) => code === "trials"),
     underReview: effect.before?.under_review ?? 0,
     next: isPublished ? afterRelease : "publish",
   };

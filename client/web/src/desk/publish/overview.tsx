@@ -7,6 +7,7 @@ import { count } from "../../shared/results/numbers.ts";
 import { embargoStatus } from "../../shared/words/embargo.ts";
 import { time, words } from "../../shared/words/index.ts";
 import { stopIn, textIn, useEffectOf } from "../act-effect.ts";
+import { Trials } from "../trials.tsx";
 import { actIn } from "./act.ts";
 import { Doubts, headlineOf, partsOf } from "./contests.tsx";
 import { Holds } from "./holds.tsx";
@@ -45,6 +46,9 @@ export function Overview({ publisher, children }: { publisher: Publisher; childr
       {[...others, ...own].map((one) => (
         <Request key={one.first.id} proposed={one} isNext={one === others[0]} publisher={publisher} />
       ))}
+      {night?.trials && proposals.length === 0 && (
+        <Trials warning={night.trials} open={() => open({ kind: "hold", scope: { of: "all" }, opensNight: true })} />
+      )}
       {children}
       {now.official === "corrected" && (
         <Says what="again">

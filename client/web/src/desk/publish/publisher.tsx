@@ -21,6 +21,8 @@ export interface Proposed {
 export interface NewAct {
   kind: Kind;
   scope?: Scope;
+  /** For a hold of everything: it opens the night, because the election's date is wrong. */
+  opensNight?: boolean;
 }
 
 export type Page = NewAct | Proposed | "scans";

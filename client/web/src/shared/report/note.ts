@@ -43,8 +43,8 @@ export const figureLines = (rules: Rules, sheet: Sheet): string[] => [
 type EntryContent = Omit<Content, "head" | "taken">;
 
 /** The text of a second entry: a secretary's in the room, or an operator's from a photograph or the paper. */
-export const entryText = (content: EntryContent, channel: "room" | "photo" | "paper", evidence: readonly string[] = []): string =>
-  ["precinct-tally/attest/v1", ...headerLines(content), `unit ${content.unit}`, `channel ${channel}`, ...figureLines(content.rules, content.sheet), ...evidence, ""].join("\n");
+export const entryText = (content: EntryContent, channel: "room" | "photo" | "paper", evidence: readonly string[] = [], seconds?: number): string =>
+  ["precinct-tally/attest/v1", ...headerLines(content, undefined, seconds), `unit ${content.unit}`, `channel ${channel}`, ...figureLines(content.rules, content.sheet), ...evidence, ""].join("\n");
 
 /** The text of a report, without signatures. */
 export function text({ election, genesis, unit, rules, sheet, head, taken }: Content, id: Uint8Array, seconds: number): string {
@@ -70,8 +70,8 @@ export const sign = (content: Content, held: Held, id: Uint8Array, now: Date): P
   toSend(text(content, id, Math.floor(now.getTime() / 1000)), content, held, now);
 
 /** Signs a secretary's entry. */
-export async function signEntry(content: EntryContent, held: Held, number: number): Promise<Report> {
-  return { ...(await toSend(entryText(content, "room"), content, held, new Date())), entry: { keyId: hex(held.id), number } };
+export async function signEntry(content: EntryContent, held: Held, number: number, now = new Date()): Promise<Report> {
+  return { ...(await toSend(entryText(content, "room", [], Math.floor(now.getTime() / 1000)), content, held, now)), entry: { keyId: hex(held.id), number } };
 }
 
 async function toSend(text: string, { unit, genesis }: EntryContent, held: Held, now: Date): Promise<Report> {

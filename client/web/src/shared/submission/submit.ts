@@ -9,7 +9,7 @@ import type { Standing } from "./standing.ts";
  * A verified receipt, with the node's original text. `standing` is `rival` if that node reports it. This one answer is
  * used because the majority may be unreachable, and headquarters will call the chair in any case.
  */
-export interface Receipt extends Proven { receipt: string; standing: Standing | null }
+export interface Receipt extends Proven { receipt: string; standing: Standing | null; isTrial: boolean }
 
 /** Busy nodes, each with the time by `performance.now()` until which it must not be called. */
 const resting = new Map<string, number>();
@@ -34,8 +34,9 @@ async function hand(address: string, signed: Signed, signal: AbortSignal): Promi
   const said = await answer.text();
   if (answer.status === 200) {
     const { prove } = await import("../report/prove.ts");
-    const standing = answer.headers.get("tally-effect") === "rival" ? "rival" : null;
-    return { kind: "receipt", receipt: { receipt: said, ...(await prove(address, said, signed)), standing } };
+    const effect = answer.headers.get("tally-effect");
+    const standing = effect === "rival" ? "rival" : null;
+    return { kind: "receipt", receipt: { receipt: said, ...(await prove(address, said, signed)), standing, isTrial: effect === "trial" } };
   }
   const seconds = Number(answer.headers.get("retry-after"));
   if (seconds > 0) resting.set(address, performance.now() + Math.min(1_000 * seconds, LONGEST_REST_MS));

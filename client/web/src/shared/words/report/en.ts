@@ -124,6 +124,12 @@ export const en = {
       none: ["Received, but it does not count.", "Headquarters has taken this report out of the results. Call headquarters ☎."],
       lost: ["Headquarters has lost your numbers", "Your receipt proves that it had them. Keep the receipt, and call headquarters ☎."],
     },
+    /** In a rehearsal, these replace the texts that say that a report counts. */
+    rehearsed: {
+      counts: ["Received in the rehearsal.", "Headquarters has your numbers. They are not a real result."],
+      verified: ["Confirmed", "This is a rehearsal, so your numbers are not a real result. You are done. Thank you."],
+      same: ["Received in the rehearsal.", "Another report has the same numbers, or reviewers have accepted yours."],
+    },
     otherWays: "If your card has a second square code, scan it and type your numbers there. Or call headquarters ☎.",
     closing: "Nothing is sent while this page is closed. If you close it, open it again.",
     losing: "This browser keeps nothing: if you close this page, your report is lost.",

@@ -122,6 +122,11 @@ export const es: Words = {
       none: ["Recibido, pero no cuenta.", "La sede quitó este reporte de los resultados. Llame a la sede ☎."],
       lost: ["La sede perdió sus números", "Su recibo prueba que los tenía. Guarde el recibo y llame a la sede ☎."],
     },
+    rehearsed: {
+      counts: ["Recibido en el ensayo.", "La sede tiene sus números. No son un resultado real."],
+      verified: ["Confirmado", "Esto es un ensayo, así que sus números no son un resultado real. Ya terminó. Gracias."],
+      same: ["Recibido en el ensayo.", "Otro reporte tiene los mismos números, o los revisores aceptaron los suyos."],
+    },
     otherWays: "Si su tarjeta tiene un segundo código cuadrado, escanéelo y escriba allí sus números. O llame a la sede ☎.",
     closing: "Con la página cerrada no se envía nada. Si la cierra, ábrala otra vez.",
     losing: "Este navegador no guarda nada: si cierra esta página, se pierde su reporte.",
