@@ -88,7 +88,11 @@ async fn is_mailbox_unread(desks: &Desks) -> bool {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     let stage = Stage::open(4).await.unwrap();
-    let people = [("Mailbox", Role::Mailbox), ("Ana", Role::Operator)];
+    let people = [
+        ("Mailbox", Role::Mailbox),
+        ("Ana", Role::Operator),
+        ("Ben", Role::Operator),
+    ];
     let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let folder = stage.folder();
     let lists = written(folder, "cards.lists", &place.lists.join("\n"));
@@ -114,7 +118,23 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     let desks = Headquarters::elsewhere(nodes, &stage.cluster).unwrap();
     assert!(!is_mailbox_unread(&desks).await, "without a card for it");
 
-    headquarters(&stage, nodes, &["restore", "--lists", &lists]).await;
+    let unasked = stage
+        .cluster
+        .tally()
+        .words(["headquarters", "restore", "--lists", &lists]);
+    let unasked = unasked.run_async().await.exits(2);
+    assert!(unasked.stderr.contains("Ben"), "{unasked:?}");
+    let (ben, lost) = (&place.cards[2].code, place.cards[2].number.0.to_string());
+    for _ in 0..2 {
+        headquarters(
+            &stage,
+            nodes,
+            &["restore", "--lists", &lists, "--lost", &lost],
+        )
+        .await;
+    }
+    let ben = Session::begin(&desks, &recovered.election, ben, "1234", "desk 2").await;
+    assert!(matches!(ben, Err(desk_client::NotDone::Refused { .. })));
     until(async || is_mailbox_unread(&desks).await).await;
     headquarters(&stage, nodes, &bring).await;
     until(async || !is_mailbox_unread(&desks).await).await;

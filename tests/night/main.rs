@@ -10,6 +10,8 @@ mod evening;
 #[cfg(test)]
 mod headquarters;
 #[cfg(test)]
+mod interrupted_start;
+#[cfg(test)]
 mod keys;
 #[cfg(test)]
 mod laptop;

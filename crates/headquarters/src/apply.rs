@@ -58,6 +58,10 @@ fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer
             let staff = rows.verify_registrars(&note, 1)?;
             rows.apply_staff_list(staff)
         }
+        Command::RestoreStaff { note, lost } => {
+            let staff = rows.verify_registrars(&note, 1)?;
+            rows.restore_staff_list(staff, &lost)
+        }
         Command::SignIn {
             card,
             pin,

@@ -22,6 +22,13 @@ pub enum Command {
         /// The note.
         note: String,
     },
+    /// A saved [`Staff`](crate::Staff) is sent again after a recovery.
+    RestoreStaff {
+        /// The note.
+        note: String,
+        /// The numbers of its cards that stay out of use.
+        lost: Vec<PersonNumber>,
+    },
     /// A person signs in with a card. The first sign-in sets the card's PIN.
     SignIn {
         /// The card.

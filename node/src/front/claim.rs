@@ -44,6 +44,7 @@ pub(crate) fn desk_claim<T: Tables>(
         DeskRequest::ProvenSignIn { card, .. } if hq.knows_card(&card)? => Ok(Claim::DeskSecret),
         DeskRequest::ProvenSignIn { note, .. } => card_claim(&hq, &note),
         DeskRequest::Staff { note }
+        | DeskRequest::RestoreStaff { note, .. }
         | DeskRequest::Forget { note }
         | DeskRequest::Scan { note }
         | DeskRequest::Chairs { note }

@@ -33,10 +33,11 @@ use self::refill::RefillSummary;
 use super::admin_key::AdminKeyFlag;
 use crate::cli::auditor::log::{self, root_of};
 use crate::cli::block_on;
+use crate::cli::headquarters::restore;
 use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, effect, files, trust, warn,
+    Advise, Exit, Failure, OrFail, OutboxFolder, Outcome, Output, effect, files, trust, warn,
 };
 pub(crate) use list::{CopySummary, EvidenceFlags};
 
@@ -58,8 +59,12 @@ The bundle must have the recovering version, signed by the authority. Every new 
 the command is interrupted, run it again; it continues where it stopped. Amendments that the bundle
 has and the copy lacks come into force again before any report.
 
-With --receipts or --log it then does what `tally recover refill` does, and has its exit codes. The
-nodes take no other report until it has ended, so a lost revocation or hold is in force again first.
+It then does what `tally recover refill` does, with this computer's outbox and with --receipts and
+--log. The nodes take no other report until it has ended, so a lost revocation or hold is in force
+again first. It ends with 4 if a note was not recorded again or a result may differ; with --receipts
+or --log also if an act must be signed again.
+
+Nothing is published afterwards, if the rule file names level 5. Publishers sign again.
 
 Example:
   tally recover start --from copy --bundle bundle --fingerprint CODE \\
@@ -71,13 +76,15 @@ pub(crate) struct StartRecovery {
     from: Option<PathBuf>,
     #[command(flatten)]
     sources: lost_notes::NoteSources,
-    /// The folder for the new receipts.
-    #[arg(long, value_name = "DIR", requires = "sources")]
+    /// The folder for the new receipts [default: `recovered` in the outbox].
+    #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
     #[command(flatten)]
     admin_key: AdminKeyFlag,
     #[command(flatten)]
     remote: NetworkAndBundleFlags,
+    #[command(flatten)]
+    outbox: OutboxFolder,
 }
 
 /// Tell old nodes that their log continues on other nodes, so that they stop signing and accept nothing.
@@ -104,7 +111,9 @@ impl RecoverCommand {
 }
 
 impl StartRecovery {
-    async fn run(self, output: Output) -> Outcome {
+    async fn run(mut self, output: Output) -> Outcome {
+        let has_only_outbox = self.sources.is_empty();
+        self.sources.add_outbox(&self.outbox.folder()?);
         let (opened, leaves) = open_copy(&self.remote.trust, self.from.as_deref())?;
         let manifest = recovering_version(&opened)?;
         check_copy(manifest, &leaves)?;
@@ -128,16 +137,15 @@ impl StartRecovery {
                 )),
             }
         }
-        let night_state = effect::fetch_night_state(&connections).await;
-        if let Some(published) = night_state
-            .map(|it| it.published)
-            .filter(|count| *count > 0)
-        {
-            warn(&format!(
-                "precincts that are published, as in the copy: {published}; if publishers have withheld results since, \
-                 they must run `tally hold` again now"
-            ));
-        }
+        let publication = match effect::fetch_night_state(&connections).await {
+            Some(night) if night.published == 0 && !night.shows_reports => {
+                "nothing is published; publishers check the results, then run `tally publish`"
+            }
+            Some(_) => {
+                "results are published as in the copy; if publishers have withheld any since, they must run `tally hold` again now"
+            }
+            None => "no node says what is published; look at the results page now",
+        };
         // The photographs that are named by reports in the log.
         let photographs = images_of(&leaves).len();
         let (origin, leaves, nodes) = (&manifest.origin, leaves.len(), manifest.nodes.len());
@@ -154,34 +162,33 @@ impl StartRecovery {
             let amendments_line = (amendments > 0)
                 .then(|| format!("lost amendments that are in force again: {amendments}\n"));
             let amendments_line = amendments_line.unwrap_or_default();
-            let next = "send lost reports again with `tally recover refill`";
-            let next = refill_summary.as_ref().map_or_else(|| next.to_owned(), RefillSummary::text);
-            format!("{origin} continues from {leaves} leaves on {nodes} nodes; {next}\n{amendments_line}{headquarters}")
+            let refill = refill_summary.text();
+            format!("{origin} continues from {leaves} leaves on {nodes} nodes; {refill}\n{amendments_line}{publication}\n{headquarters}")
         })?;
-        Ok(refill_summary
-            .as_ref()
-            .map_or(Exit::Done, RefillSummary::exit))
+        Ok(if has_only_outbox {
+            refill_summary.exit_without_new_signatures()
+        } else {
+            refill_summary.exit()
+        })
     }
 
-    /// Gives the nodes the copy, and then the lost notes if there is a folder for their receipts.
+    /// Gives the nodes the copy, and then the lost notes.
     async fn recover(
         &self,
         start: cluster::Start<'_>,
         opened: &VerifiedElection,
         leaves: &[Vec<u8>],
         output: Output,
-    ) -> Outcome<Option<RefillSummary>> {
+    ) -> Outcome<RefillSummary> {
         let (manifest, clock) = (recovering_version(opened)?, SystemClock::start());
         let check = |step: Result<(), cluster::Error>| {
             step.or_fail(Exit::Unhealthy, "the log was not recovered")
                 .advise("fix the problem and run this command again; it continues where it stopped")
         };
-        let Some(out) = &self.out else {
-            check(start.recover(manifest, leaves, &clock).await)?;
-            return Ok(None);
-        };
-        files::make_folder(out)?;
         let notes = self.sources.notes(opened, (leaves, leaves.len()), output)?;
+        let outbox = self.outbox.folder()?;
+        let out = &self.out.clone().unwrap_or_else(|| outbox.join("recovered"));
+        files::make_folder(out)?;
         let hashes: Vec<_> = notes.iter().map(|it| it.note.leaf_hash()).collect();
         check(start.accept_only(manifest, &hashes, &clock).await)?;
         check(start.recover(manifest, leaves, &clock).await)?;
@@ -191,9 +198,12 @@ impl StartRecovery {
         let client = Client::new(start.connections.clone(), Arc::new(election));
         let log = refill::longest_log(start.connections).await;
         let refill_summary = refill::send(&client, &notes, log.as_deref(), out).await?;
+        if let Some(log) = &log {
+            restore::save_reported_photographs(&outbox, &opened.election, &images_of(log))?;
+        }
         // An empty list lifts the restriction.
         check(start.accept_only(manifest, &[], &clock).await)?;
-        Ok(Some(refill_summary))
+        Ok(refill_summary)
     }
 }
 
@@ -201,7 +211,7 @@ impl StartRecovery {
 /// has it.
 const HEADQUARTERS_ADVICE: &str = "\
 headquarters has no data yet; restore it in this order:
-  cards: `tally headquarters restore --lists cards.lists`, with the file that was written with the cards; without it, print \
+  cards: `tally headquarters restore --lists cards.lists`, with the file that was written with the cards; it asks which are lost; without it, print \
 new cards with the same numbers with `tally headquarters cards`
   mailed photographs: start the mailbox program; it brings every message again whose sheet is not in the log
   photographs from chairs' pages: `tally headquarters restore --images DIR --card-file mailbox.card`, with a copy of the folder \

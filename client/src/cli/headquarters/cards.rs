@@ -90,21 +90,22 @@ impl StaffCards {
         let people = read_people(&self.list, warn)?;
         let registrars = self.passphrases.signers(output, &self.keys)?;
         let election = trust::open_bundle(&self.remote.trust)?.election;
-        let (assignees, nodes_check_proofs, signing) = block_on(async {
+        let (assignees, signing) = block_on(async {
             let desks = self.remote.network.desk_client()?;
             let no_key = || Failure::usage("no registrar's key was given");
             let registrar = registrars.first().ok_or_else(no_key)?;
             let holders = card_holders(&desks, &election, registrar).await?;
+            let time = fetch_time_for_card_proofs(&desks).await.ok_or_else(|| {
+                Failure::new(Exit::NoAnswer, "no card was made")
+                    .why("no node says that it checks the proofs of cards")
+                    .advise("check the nodes and their rule level with `tally cluster status`")
+            })?;
             let assignees = card_numbers::assign(people, self.first, &holders)?;
             warn_of_key_holders(&election, &assignees);
             self.confirm(output, &assignees)?;
             self.confirm_roles(output, &assignees)?;
             let cards = self.write_cards(&election, &assignees)?;
-            let time = fetch_time_for_card_proofs(&desks).await;
-            let staff_lists = match time {
-                Some(time) => notes_with_keys(&election, &cards, time, registrar),
-                None => notes_of(&election, &cards, registrar),
-            };
+            let staff_lists = notes_with_keys(&election, &cards, time, registrar);
             let staff_lists = staff_lists.or_fail(Exit::Usage, "the list cannot be signed")?;
             for list in &staff_lists {
                 let answer = desks.ask(None, list).await;
@@ -116,26 +117,22 @@ impl StaffCards {
                 })?;
             }
             restore::save_lists(&staff_lists, &self.lists_file())?;
-            let signing = if time.is_some() && registrars.len() > 1 {
+            let signing = if registrars.len() > 1 {
                 self.admit_keys(output, &cards, registrars).await?
             } else {
                 SigningStart::Later
             };
-            Ok((assignees, time.is_some(), signing))
+            Ok((assignees, signing))
         })?;
-        self.report(output, &assignees, nodes_check_proofs, signing)
+        self.report(output, &assignees, signing)
     }
 
     fn report(
         &self,
         output: Output,
         assignees: &[NumberedPerson],
-        nodes_check_proofs: bool,
         signing: SigningStart,
     ) -> Outcome {
-        if !nodes_check_proofs {
-            warn(UNPROVEN_WARNING);
-        }
         let numbers: Vec<u32> = assignees.iter().map(|card| card.number).collect();
         let ended_cards: Vec<String> = assignees
             .iter()
@@ -147,7 +144,7 @@ impl StaffCards {
             .with_nonempty("ended", ended_cards)
             .with("file", &self.out)
             .with("lists", self.lists_file())
-            .with("proven", nodes_check_proofs)
+            .with("proven", true)
             .with("signing", signing == SigningStart::Now);
         let suffix = match signing {
             SigningStart::Now => ", and their holders' signatures count",
@@ -288,10 +285,10 @@ async fn card_holders(
             .map_err(|error| desk_failure("no card was made", &error))?
             .cards;
     }
-    Ok(holders.unwrap_or_else(|| {
-        warn("the node runs an earlier release and does not say which numbers are in use; a number that is used again ends the earlier card");
-        CardHolders::default()
-    }))
+    holders.ok_or_else(|| {
+        Failure::new(Exit::NoAnswer, "no card was made")
+            .why("the node does not say which numbers are in use")
+    })
 }
 
 /// When the card holders' signatures count.
@@ -304,10 +301,6 @@ enum SigningStart {
 
 /// The message if the signatures do not count yet.
 const ADMIT_ADVICE: &str = "The holders' signatures do not count yet. Run `tally headquarters admit` with two registrars' keys.";
-
-/// The warning if a node did not check proofs when the cards were made.
-const UNPROVEN_WARNING: &str = "these cards are unproven: a single node could act for their holders. Make new ones when every node \
-                        runs this release (`tally cluster status`)";
 
 /// The nodes' time, if they check the proofs of card holders. One node that reports it is enough. If it is wrong, the
 /// others refuse the list, so a single node cannot cause weaker cards.

@@ -16,7 +16,7 @@ mod mailbox;
 mod photographs;
 pub(crate) mod publish;
 pub(crate) mod recount;
-mod restore;
+pub(crate) mod restore;
 pub(crate) mod review;
 pub(crate) mod revoke;
 pub(crate) mod roster;

@@ -1,21 +1,26 @@
 //! `tally headquarters restore`: restores cards and photographs, which a recovered log does not have.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write as _;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
 use desk_client::{Desks, NotDone};
-use headquarters::{DeskRequest, ImageInfo, Mail};
+use dialoguer::Input;
+use headquarters::{DeskRequest, ImageInfo, Mail, PersonNumber, Staff, parse_signed_text};
+use lists::people::role_name;
 use merkle::{Hash, sha256};
 use note::b64;
+use receipt::{Election, Fingerprint};
 use serde::Serialize;
 
 use super::desk_failure;
 use super::uploader::Uploader;
 use crate::cli::block_on;
 use crate::cli::shared::{
-    Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, ReadKeyFlag, files, warn,
+    Exit, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output, ReadKeyFlag,
+    files, table, warn,
 };
 
 /// Restore cards and photographs after `tally recover start`.
@@ -23,21 +28,25 @@ use crate::cli::shared::{
 #[command(group(ArgGroup::new("what").required(true).multiple(true).args(["lists", "images"])))]
 #[command(after_help = "\
 A recovered log has the reports, but not headquarters' own data. --lists makes the printed cards
-work again; `tally headquarters cards` wrote this file. People must choose a new PIN. Cards that
-were revoked work again too.
+work again; `tally headquarters cards` wrote this file. People must choose a new PIN. The command
+lists the cards and asks which are lost or were taken out of use. Those stay out of use, and so do
+cards whose keys the log has revoked.
 
 --images restores photographs from a copy of the folder `images` in the data directory of any old
 node. Photographs that headquarters already has, or whose sheets are in the log, are skipped. Let
 the mailbox program read the mailbox first, because it also knows the senders of mailed
-photographs.
+photographs. Under an embargo, use the outbox that `tally recover start` had, or give --read-key.
 
 Example:
-  tally headquarters restore --lists cards.lists
+  tally headquarters restore --lists cards.lists --lost 3,12
   tally headquarters restore --images copy/images --card-file mailbox.card")]
 pub(crate) struct RestoreData {
     /// The saved lists of cards, the oldest first.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     lists: Vec<PathBuf>,
+    /// The numbers of the cards that must stay out of use, or `none`. Without it, the command asks.
+    #[arg(long, value_name = "NUMBERS", requires = "lists")]
+    lost: Option<String>,
     /// A copy of an old node's folder `images`.
     #[arg(long, value_name = "DIR", requires = "card_file")]
     images: Option<PathBuf>,
@@ -48,6 +57,8 @@ pub(crate) struct RestoreData {
     remote: NetworkAndBundleFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
+    #[command(flatten)]
+    outbox: OutboxFolder,
 }
 
 #[derive(Debug, Default, Serialize)]
@@ -65,29 +76,92 @@ impl RestoreData {
         let counts = block_on(async {
             let mut counts = RestoreCounts::default();
             if !self.lists.is_empty() {
-                counts.lists =
-                    resend_lists(&self.remote.network.desk_client()?, &self.lists).await?;
+                let lists = read_lists(&self.lists)?;
+                let lost = self.lost_cards(output, &lists)?;
+                let desks = self.remote.network.desk_client()?;
+                counts.lists = resend_lists(&desks, lists, &lost).await?;
             }
             if let (Some(images), Some(card)) = (&self.images, &self.card_file) {
                 let connections = self.reader.connect(output, &self.remote.network)?;
                 let uploader = Uploader::open(card, &self.remote, connections).await?;
-                restore_photographs(&uploader, images, &mut counts).await?;
+                let list = reported_photographs_file(&self.outbox.folder()?, &uploader.election);
+                let reported = list
+                    .is_file()
+                    .then(|| files::read_text(&list))
+                    .transpose()?;
+                restore_photographs(
+                    &uploader,
+                    images,
+                    &reported.unwrap_or_default(),
+                    &mut counts,
+                )
+                .await?;
             }
             Ok(counts)
         })?;
         output.result("tally.headquarters-restored/v1", &counts, || {
             let (lists, known) = (counts.lists, counts.known);
             let queued = counts.photographs;
-            let reminder = if lists > 0 {
-                "\nCards that a supervisor had disabled are in these lists too: disable them again."
-            } else {
-                ""
-            };
             format!(
-                "{lists} lists of cards work again; {queued} photographs are in headquarters' queue, {known} were already there{reminder}"
+                "{lists} lists of cards work again; {queued} photographs are in headquarters' queue, {known} were already there"
             )
         })
     }
+
+    /// The cards that must stay out of use. Only people know them: the lost nodes had the supervisors' decisions.
+    fn lost_cards(&self, output: Output, lists: &[SavedList]) -> Outcome<Vec<PersonNumber>> {
+        let people = lists.iter().flat_map(|list| &list.staff.people);
+        let people: BTreeMap<u32, _> = people.map(|it| (it.number.0, it)).collect();
+        let parse = |text: &str| {
+            let words = text.split([',', ' ']).filter(|it| !it.is_empty());
+            let card = |word: &str| Some(people.get(&word.parse().ok()?)?.number);
+            let lost = words.map(card).collect::<Option<Vec<_>>>();
+            let lost = lost.filter(|it| !it.is_empty());
+            let lost = lost.or((text.trim() == "none").then(Vec::new));
+            lost.ok_or("give numbers of cards in these lists, or `none`")
+        };
+        if let Some(text) = &self.lost {
+            let failure =
+                |advice| Failure::usage(format!("`--lost {text}` is not valid")).advise(advice);
+            return parse(text).map_err(failure);
+        }
+        let rows = people.iter();
+        let rows =
+            rows.map(|(number, it)| [number.to_string(), it.name.clone(), role_name(it.role)]);
+        output
+            .with_quiet(false)
+            .say(&table(["card", "name", "role"], rows));
+        if !output.can_ask() {
+            return Err(Failure::usage("no card was restored, because some may be lost")
+                .advise("ask a supervisor which cards were out of use; give --lost NUMBERS, or --lost none"));
+        }
+        let answer = Input::<String>::new()
+            .with_prompt(
+                "Which cards are lost or were taken out of use? Type their numbers, or `none`",
+            )
+            .validate_with(|text: &String| parse(text).map(drop))
+            .interact_text();
+        parse(&answer.or_fail(Exit::Interrupted, "no card was restored")?).map_err(Failure::usage)
+    }
+}
+
+/// Saves the hashes of the photographs that a recovered log names. Under an embargo the mailbox's card cannot read them.
+pub(crate) fn save_reported_photographs(
+    outbox: &Path,
+    election: &Election,
+    hashes: &BTreeSet<String>,
+) -> Outcome<()> {
+    files::make_folder(outbox)?;
+    let file = reported_photographs_file(outbox, election);
+    let lines: Vec<&str> = hashes.iter().map(String::as_str).collect();
+    std::fs::write(&file, lines.join("\n")).or_unwritable(&file)
+}
+
+fn reported_photographs_file(outbox: &Path, election: &Election) -> PathBuf {
+    outbox.join(format!(
+        "{}.photographs",
+        Fingerprint::of(*election.genesis())
+    ))
 }
 
 /// Saves the signed lists of new cards. They contain names and roles, and nothing that can be used to sign in.
@@ -107,35 +181,59 @@ pub(super) fn save_lists(lists: &[DeskRequest], file: &Path) -> Outcome<()> {
     written.or_unwritable(file)
 }
 
-/// Sends saved lists again. Returns how many the nodes accepted.
-async fn resend_lists(desks: &Desks, list_files: &[PathBuf]) -> Outcome<usize> {
-    let mut count = 0_usize;
+/// A line of a `.lists` file.
+struct SavedList {
+    note: String,
+    staff: Staff,
+}
+
+fn read_lists(list_files: &[PathBuf]) -> Outcome<Vec<SavedList>> {
+    let parse = |line: &str| {
+        let DeskRequest::Staff { note } = serde_json::from_str(line).ok()? else {
+            return None;
+        };
+        let staff = parse_signed_text(note.rsplit_once("\n\n")?.0)?;
+        Some(SavedList { note, staff })
+    };
+    let mut lists = Vec::new();
     for file in list_files {
         for line in files::read_text(file)?.lines() {
-            let list: Option<DeskRequest> = serde_json::from_str(line).ok();
-            let list = list.filter(|request| matches!(request, DeskRequest::Staff { .. }));
-            let list = list.ok_or_else(|| {
-                let what = format!("`{}` is not a list of cards", file.display());
-                Failure::usage(what)
+            lists.push(parse(line).ok_or_else(|| {
+                Failure::usage(format!("`{}` is not a list of cards", file.display()))
                     .advise("give the `.lists` file that `tally headquarters cards` wrote")
-            })?;
-            match desks.ask(None, &list).await {
-                Ok(_) => count = count.saturating_add(1),
-                // The nodes have a newer list, for example because the command ran before.
-                Err(error @ NotDone::Refused { .. }) => {
-                    warn(&format!("a list was skipped: {error}"));
-                }
-                Err(error) => return Err(desk_failure("the cards do not work yet", &error)),
-            }
+            })?);
+        }
+    }
+    Ok(lists)
+}
+
+/// Sends saved lists again. Returns how many the nodes accepted.
+async fn resend_lists(
+    desks: &Desks,
+    lists: Vec<SavedList>,
+    lost: &[PersonNumber],
+) -> Outcome<usize> {
+    let mut count = 0_usize;
+    for SavedList { note, .. } in lists {
+        let lost = lost.to_vec();
+        match desks
+            .ask(None, &DeskRequest::RestoreStaff { note, lost })
+            .await
+        {
+            Ok(_) => count = count.saturating_add(1),
+            // The nodes have a newer list, for example because the command ran before.
+            Err(error @ NotDone::Refused { .. }) => warn(&format!("a list was skipped: {error}")),
+            Err(error) => return Err(desk_failure("the cards do not work yet", &error)),
         }
     }
     Ok(count)
 }
 
-/// Puts every new photograph of a folder into the queue.
+/// Puts every new photograph of a folder into the queue. Each line of `reported` names one whose sheet is in the log.
 async fn restore_photographs(
     uploader: &Uploader,
     folder: &Path,
+    reported: &str,
     counts: &mut RestoreCounts,
 ) -> Outcome<()> {
     let mut names: Vec<String> = std::fs::read_dir(folder)
@@ -149,7 +247,9 @@ async fn restore_photographs(
         };
         let failure =
             |error: NotDone| desk_failure("headquarters did not accept a photograph", &error);
-        let is_known = uploader.has_report_with_image(&b64::encode_hash(&hash))
+        let image = b64::encode_hash(&hash);
+        let is_known = uploader.has_report_with_image(&image)
+            || reported.lines().any(|line| line == image)
             || uploader.desks.has_image(&hash).await.map_err(failure)?;
         if is_known {
             counts.known = counts.known.saturating_add(1);

@@ -2,19 +2,23 @@
 
 use std::collections::BTreeSet;
 
-use ledger::{Fault, RuleChange, Tables};
+use ledger::{Fault, RuleChange, RuleLevel, Tables};
 use note::VerifierKey;
+use receipt::leaf::KeyReference;
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
 use crate::people::proof::DeskKey;
 use crate::signed_requests::{ListedCard, Staff};
-use crate::state::person::{Decision, Person, Role, Session};
+use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
 use crate::state::rows::{CARD_KEYS, CARDS, Rows};
 use crate::state::secret::SecretHash;
 
 /// The longest name of a person, a desk or anything else that is displayed on one line, in bytes.
 const MAX_NAME_BYTES: usize = 200;
+
+/// The level from which a saved list can come back without its lost cards.
+const RESTORES_LOST_CARDS: RuleLevel = RuleLevel::new(5);
 
 /// The person who acts, with the session.
 #[derive(Debug)]
@@ -105,6 +109,49 @@ impl<T: Tables> Rows<'_, T> {
             self.put_person(&person);
         }
         Ok(Answer::DONE)
+    }
+
+    /// Applies a saved list. Cards that are `lost`, or whose keys the log has revoked, come back out of use. No signature
+    /// covers `lost`, so it cannot end a card that works already.
+    pub(crate) fn restore_staff_list(
+        &mut self,
+        staff: Staff,
+        lost: &[PersonNumber],
+    ) -> Result<Answer, Failure> {
+        self.require_rule_level(RESTORES_LOST_CARDS)?;
+        let mut old_people = Vec::new();
+        for entry in &staff.people {
+            old_people.push((entry.number, self.person(entry.number)?));
+        }
+        let answer = self.apply_staff_list(staff)?;
+        for (number, old_person) in old_people {
+            let mut person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
+            let is_known = old_person.as_ref() == Some(&person);
+            if is_known && lost.contains(&number) && !person.dismissed {
+                let what = format!(
+                    "card {} works already; a supervisor takes it out of use",
+                    number.0
+                );
+                return Err(Refusal::malformed(what).into());
+            }
+            if !is_known && (lost.contains(&number) || self.has_revoked_key(&person)?) {
+                person.dismissed = true;
+                self.put_person(&person);
+            }
+        }
+        Ok(answer)
+    }
+
+    fn has_revoked_key(&self, person: &Person) -> Result<bool, Failure> {
+        for vkey in &person.keys {
+            if self
+                .ledger()
+                .is_revoked(&KeyReference::from(&parse_key(vkey)?))?
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Refuses a registrar's list that is dated in the future.

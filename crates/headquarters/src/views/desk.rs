@@ -257,6 +257,13 @@ pub enum DeskRequest {
         /// The signed note.
         note: String,
     },
+    /// A registrar's saved list, after a recovery. Cards whose keys the log has revoked stay out of use too.
+    RestoreStaff {
+        /// The signed note.
+        note: String,
+        /// The numbers of its cards that stay out of use.
+        lost: Vec<PersonNumber>,
+    },
     /// Two registrars have all personal data deleted.
     Forget {
         /// The signed note.

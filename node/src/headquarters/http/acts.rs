@@ -145,6 +145,7 @@ const fn is_signed(request: &DeskRequest) -> bool {
     matches!(
         request,
         DeskRequest::Staff { .. }
+            | DeskRequest::RestoreStaff { .. }
             | DeskRequest::Forget { .. }
             | DeskRequest::Scan { .. }
             | DeskRequest::Chairs { .. }
@@ -237,6 +238,7 @@ async fn to_command(
         DeskRequest::Act(act) => session_command(session, act)?,
         DeskRequest::ProvenAct { note } => (Command::ProvenAct { note }, session),
         DeskRequest::Staff { note } => (Command::Staff { note }, None),
+        DeskRequest::RestoreStaff { note, lost } => (Command::RestoreStaff { note, lost }, None),
         DeskRequest::Forget { note } => (Command::Forget { note }, None),
         DeskRequest::Scan { note } => (Command::Scan { note }, session),
         DeskRequest::Chairs { note } => (Command::Chairs { note }, None),

@@ -20,7 +20,7 @@ use crate::cli::shared::{Failure, Outcome, Output};
 
 // A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Args)]
-#[group(id = "sources", multiple = true, requires = "out")]
+#[group(id = "sources", multiple = true)]
 pub(super) struct NoteSources {
     /// Receipts, or folders to search for receipts (`*.receipt`, `*.tlog-proof`) and waiting reports (`*.note`).
     #[arg(long, value_name = "PATH", num_args = 1..)]
@@ -52,6 +52,16 @@ struct OtherLog<'p> {
 }
 
 impl NoteSources {
+    pub(super) const fn is_empty(&self) -> bool {
+        self.receipts.is_empty() && self.logs.is_empty()
+    }
+
+    /// Adds a folder to search, if it exists.
+    pub(super) fn add_outbox(&mut self, folder: &Path) {
+        self.receipts
+            .extend(folder.is_dir().then(|| folder.to_owned()));
+    }
+
     /// The notes in order, each once. `current` are the leaves of the log, of which `recovered_len` come from the
     /// old one.
     pub(super) fn notes(
@@ -121,6 +131,9 @@ impl NoteSources {
         let waiting = waiting.filter_map(|(file, note)| {
             ParsedNote::new(format!("`{}`", file.display()), note.bytes(), None)
         });
+        // One outbox may serve several elections.
+        let genesis = Some(*election.genesis());
+        let waiting = waiting.filter(|it| it.leaf.header().is_some_and(|it| it.genesis == genesis));
         let mut seen = HashSet::new();
         let all = ranked.into_iter().map(|(_, note)| note).chain(waiting);
         Ok(all.filter(|it| seen.insert(it.note.leaf_hash())).collect())

@@ -246,7 +246,10 @@ impl RefillSummary {
         newer: Option<&[ParsedNote]>,
         election: &Election,
     ) {
-        let (name, is_new) = (name_of(lost), effect != Effect::AlreadyRecorded);
+        let (name, is_new) = (
+            name_of(lost),
+            !matches!(effect, Effect::AlreadyRecorded | Effect::Trial),
+        );
         let is_counted = is_new || lost.follows_recovered || lost.index.is_none();
         self.sent = self.sent.saturating_add(is_counted.into());
         if is_new {
@@ -309,6 +312,12 @@ impl RefillSummary {
     pub(super) fn exit(&self) -> Exit {
         let is_complete = self.sections().iter().all(|(_, list)| list.is_empty());
         Exit::Refused.or_done_if(is_complete && !self.changes_certified)
+    }
+
+    /// As [`Self::exit`], but acts that their signers must sign again are expected: every recovery leaves some.
+    pub(super) fn exit_without_new_signatures(self) -> Exit {
+        let sign_again = Vec::new();
+        Self { sign_again, ..self }.exit()
     }
 
     pub(super) fn text(&self) -> String {

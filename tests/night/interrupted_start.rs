@@ -1,0 +1,219 @@
+//! `tally cluster init` and `tally recover start` are interrupted after each of their steps, and run again.
+
+use std::time::Duration;
+
+use admin::cluster::{Start, statuses};
+use client_core::clock::SystemClock;
+use client_core::connection::{self, Connections, NodeAddress};
+use ledger::RuleLevel;
+use proto::v1;
+use receipt::Election;
+use testkit::{Night, NightKind, Scale};
+use tests::cluster::beside_this_program;
+use tests::process::NodeProcess;
+use tests::stage::Stage;
+
+use crate::laptop::{keys, sheet};
+use crate::recovery::{Folders, laptop, new_nodes};
+use crate::safeguards::sign;
+
+fn night() -> Night {
+    let mut night = Night::generate_of_kind(NightKind::Count, 7, &Scale::units(6));
+    night.rules = night.rules.with_newest_safeguards();
+    night
+}
+
+/// The nodes' states, once all answer and `is_ready` accepts each.
+async fn wait_for(
+    stage: &Stage,
+    nodes: &Connections,
+    is_ready: impl Fn(&v1::NodeStatus) -> bool,
+) -> Vec<v1::NodeStatus> {
+    let all_ready = async || {
+        let all = statuses(nodes).await.into_iter();
+        all.map(|(_, it)| it.ok().filter(&is_ready)).collect()
+    };
+    let patience = Duration::from_secs(40);
+    stage
+        .cluster
+        .wait("the nodes", patience, all_ready)
+        .await
+        .unwrap()
+}
+
+async fn request(stage: &Stage, start: Start<'_>) -> v1::InitRequest {
+    let all = wait_for(stage, start.connections, |_| true)
+        .await
+        .into_iter();
+    let members = all.map(|it| v1::Member {
+        ordinal: it.ordinal,
+        name: it.node,
+        peer_address: it.peer_address,
+        api_address: it.api_address,
+        incarnation: it.incarnation,
+    });
+    start
+        .request(members.collect(), &SystemClock::start())
+        .unwrap()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
+    let stage = Stage::prepare_night_of(night(), 3).unwrap();
+    let stage = stage.run().await.unwrap();
+    let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
+    let submit = |n, flags: &[&str], exit| {
+        let (path, key) = sheet(&stage, n, stage.folder());
+        let words = [
+            "submit",
+            path.to_str().unwrap(),
+            "--key",
+            key.to_str().unwrap(),
+            "--yes",
+        ];
+        laptop.json(&[&words[..], flags].concat(), exit)
+    };
+    submit(0, &[], 0);
+    sign(
+        &laptop,
+        "publisher",
+        &["publish", "--all", "--reason", "time"],
+        0,
+    );
+    stage.cluster.settled(4).await.unwrap();
+    laptop.json(&["log", "archive", &folders.copy], 0);
+    let leaves = auditor::log::fetch::fetch_log(&stage.cluster.connections, 0)
+        .await
+        .unwrap();
+    submit(1, &[], 0);
+    for ordinal in stage.cluster.ordinals() {
+        stage.cluster.kill(ordinal).await.unwrap();
+    }
+
+    let (nodes, running) = new_nodes(&laptop, &folders);
+    let addresses: Vec<_> = nodes
+        .split(',')
+        .map(|it| NodeAddress::parse(it).unwrap())
+        .collect();
+    let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
+    let connections = &Connections::open(&addresses, &authority).unwrap();
+    let bundle = &client_core::bundle::read_folder(folders.bundle.as_ref()).unwrap();
+    let election = &Election::open(bundle, stage.cluster.made.fingerprint).unwrap();
+    let key = stage.cluster.administrator().unwrap();
+    let start = Start {
+        connections,
+        bundle,
+        election,
+        key,
+    };
+    let (manifest, clock) = (
+        election.versions().last().unwrap().manifest(),
+        SystemClock::start(),
+    );
+    wait_for(&stage, connections, |_| true).await;
+    let lost = [merkle::leaf_hash(b"a lost note")];
+    start.accept_only(manifest, &lost, &clock).await.unwrap();
+
+    // The stream of leaves ends after each of them. The first run only founds the cluster.
+    for count in 0..leaves.len() {
+        let entries = leaves[..count].iter().map(|it| it.clone().into()).collect();
+        let parts = [
+            v1::recover_request::Part::Start(request(&stage, start).await),
+            v1::recover_request::Part::Leaves(v1::Leaves { entries }),
+        ];
+        let parts = parts.map(|part| v1::RecoverRequest { part: Some(part) });
+        let answer = connections.one(count % 3, Duration::from_secs(40), |channel| {
+            let parts = futures::stream::iter(parts.clone());
+            async move { connection::election_client(channel).recover(parts).await }
+        });
+        let error = answer.await.unwrap_err().to_string();
+        assert!(error.contains("fewer leaves"), "{error}");
+        let size = u64::try_from(count).unwrap();
+        let all = wait_for(&stage, connections, |it| {
+            it.tree_size >= size && it.role != "uninitialized"
+        })
+        .await;
+        assert!(all.iter().all(|it| it.rule_level == 0), "{all:?}");
+    }
+
+    // The log begins, and all nodes restart before the lost notes are back.
+    start.recover(manifest, &leaves, &clock).await.unwrap();
+    for node in running {
+        node.kill().await.unwrap();
+    }
+    let binary = beside_this_program("tally-node").unwrap();
+    let node_folders = std::fs::read_dir(stage.folder().join("recovery/nodes")).unwrap();
+    let restart = |folder: std::path::PathBuf| {
+        NodeProcess::start(
+            &[],
+            &binary,
+            &folder.join("node.toml"),
+            &folder.join("again.log"),
+        )
+        .unwrap()
+    };
+    let _running: Vec<_> = node_folders.map(|it| restart(it.unwrap().path())).collect();
+    let all = wait_for(&stage, connections, |it| it.leader > 0).await;
+    assert!(
+        all.iter()
+            .all(|it| it.rule_level == RuleLevel::NEWEST.get()),
+        "{all:?}"
+    );
+    let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
+    submit(2, &[&there[..], &["--wait", "3"]].concat(), 3);
+
+    let admin = &keys(&stage, "admin")[0];
+    let again = ["recover", "start", "--from", &folders.copy, "--key", admin];
+    for recorded in [2, 0] {
+        let started = laptop.json(&[&again[..], &there].concat(), 0);
+        assert_eq!(started["refill"]["recorded"], recorded, "{started}");
+    }
+    submit(3, &there, 0);
+    let public = laptop.json(&["results", "--nodes", &nodes], 0);
+    assert_eq!(public["units_released"], 0, "{public}");
+    laptop.json(&[&["log", "verify"][..], &there].concat(), 0);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn init_starts_at_the_newest_level_if_the_cluster_was_founded_before() {
+    let stage = Stage::prepare_night_of(night(), 3).unwrap();
+    let cluster = &stage.cluster;
+    for ordinal in cluster.ordinals() {
+        cluster.start_node(ordinal).unwrap();
+    }
+    let (connections, key) = (&cluster.connections, cluster.administrator().unwrap());
+    let start = Start {
+        connections,
+        bundle: &cluster.made.bundle,
+        election: &cluster.election,
+        key,
+    };
+    let request = request(&stage, start).await;
+    let patience = Duration::from_secs(40);
+    let admitted = connections.all(patience, |channel| {
+        let request = request.clone();
+        async move { connection::election_client(channel).admit(request).await }
+    });
+    assert!(admitted.await.iter().all(|(_, answer)| answer.is_ok()));
+    let founded = connections.one(0, patience, |channel| {
+        let request = request.clone();
+        async move { connection::election_client(channel).init(request).await }
+    });
+    // The call is dropped while the new cluster elects its first leader.
+    let is_founded = async {
+        while statuses(connections).await[0].1.as_ref().unwrap().role == "uninitialized" {}
+    };
+    tokio::select! {
+        answer = founded => drop(answer.unwrap()),
+        () = is_founded => {}
+    }
+    wait_for(&stage, connections, |it| it.leader > 0).await;
+
+    start.initialize(&SystemClock::start()).await.unwrap();
+    let all = wait_for(&stage, connections, |it| it.tree_size == 1).await;
+    assert!(
+        all.iter()
+            .all(|it| it.rule_level == RuleLevel::NEWEST.get()),
+        "{all:?}"
+    );
+}
