@@ -90,7 +90,7 @@ codes! {
     MayUndo = "may_undo", Confirm;
     /// The act names no leaf, and its `time` lies ahead. Until then no hold or record would overtake it.
     SignedAhead = "signed_ahead", Confirm;
-    /// The act ends the embargo. `names` are withheld from the pages, and become readable too.
+    /// The act ends the embargo. `names` are left out of the totals, and become readable too.
     EndsEmbargo = "ends_embargo", Confirm;
     /// The release is planned for the later `time`.
     BeforePlannedTime = "before_planned_time", Confirm;
@@ -154,13 +154,13 @@ codes! {
     OtherKeyStays = "other_key_stays", Confirm;
     /// The places in `names` were published by name, and stay public.
     StaysPublic = "stays_public", Note;
-    /// The places in `names` were withheld by name, and stay withheld.
+    /// The places in `names` were left out by name, and stay left out.
     StaysWithheld = "stays_withheld", Note;
     /// Afterwards the act's precinct is under review for the findings whose codes are in `names`.
     UnderReviewFor = "under_review_for", Note;
     /// For desks: after this close, key holders certify.
     KeyHoldersCertify = "key_holders_certify", Note;
-    /// Without an embargo a hold keeps nothing secret.
+    /// The log stays open, so the hold keeps nothing secret.
     HoldNotSecret = "hold_not_secret", Note;
     /// A review takes a record with the figures that count already. That settles no finding.
     TakesSameFigures = "takes_same_figures", Confirm;

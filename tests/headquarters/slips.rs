@@ -215,7 +215,7 @@ async fn holds_cover_published_names(night: &LiveNight) {
         .done(&format!("publish --all --reason go {PUBLISHERS} --yes"))
         .await;
     for words in [
-        "still withheld, by name: ",
+        "still left out, by name: ",
         "Alder (county alder, 1 reported)",
         "Lakeside (unit 3, 1 reported)",
     ] {

@@ -253,8 +253,10 @@ impl Core {
         }
         if policy.disclosure != Disclosure::NoFigures {
             let access = Access::from_request(self, source, &parts)?;
-            if policy.disclosure == Disclosure::Figures {
-                access.check_all_figures()?;
+            match policy.disclosure {
+                Disclosure::Figures => access.check_all_figures()?,
+                Disclosure::Files => access.check_files(self)?,
+                Disclosure::NoFigures | Disclosure::Released | Disclosure::OneUnit => {}
             }
             parts.extensions.insert(access);
         }

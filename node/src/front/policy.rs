@@ -32,8 +32,10 @@ pub(crate) struct Policy {
 pub(crate) enum Disclosure {
     /// None, except those that the caller has sent, and the work of a desk that has signed in.
     NoFigures,
-    /// Published figures, of which there are none under an embargo. The handler checks requests for more.
+    /// Published figures. The handler checks requests for more.
     Released,
+    /// Published figures in a file. While an embargo lets nothing be read, a file would look like a night without votes.
+    Files,
     /// Those of one unit or leaf. The handler checks whether the caller may read it.
     OneUnit,
     /// Any. Every policy starts with this, so that a new call is closed until its row says otherwise.
@@ -262,8 +264,8 @@ pub(crate) const METHODS: [(&str, Policy); 27] = [
         RESULTS_STREAM.published_only(),
     ),
     ("/tally.v1.Results/GetOutlook", CONFIRMED_BY_SERVICE),
-    ("/tally.v1.Exports/GetExport", CONFIRMED_BY_SERVICE),
-    ("/tally.v1.Exports/GetFeed", RESULTS),
+    ("/tally.v1.Exports/GetExport", CONFIRMED_BY_SERVICE.files()),
+    ("/tally.v1.Exports/GetFeed", RESULTS.files()),
     ("/tally.v1.Canvass/GetCanvass", CONFIRMED_BY_SERVICE),
     ("/tally.v1.Effects/GetEffect", RESULTS.published_only()),
     ("/tally.v1.Trace/GetUnit", CONFIRMED_BY_SERVICE.one_unit()),
@@ -326,6 +328,11 @@ impl Policy {
     /// The same rules for a call that shows [`Disclosure::Released`].
     pub(crate) const fn published_only(self) -> Self {
         self.disclosing(Disclosure::Released)
+    }
+
+    /// The same rules for a call that shows [`Disclosure::Files`].
+    pub(crate) const fn files(self) -> Self {
+        self.disclosing(Disclosure::Files)
     }
 
     /// The same rules for a call that shows [`Disclosure::OneUnit`].

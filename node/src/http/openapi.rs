@@ -141,8 +141,9 @@ fn operation(route: &Route) -> Value {
         "parameters": in_path.chain(in_query).chain(accept).collect::<Value>(),
         "x-under-embargo": match route.policy.disclosure {
             Disclosure::NoFigures => "open",
-            Disclosure::Released => "open, without figures",
-            Disclosure::OneUnit => "for headquarters, readers and the unit's own keys",
+            Disclosure::Released => "open, with published figures only",
+            Disclosure::Files => "open once something is published",
+            Disclosure::OneUnit => "for headquarters, readers and the unit's own keys; open once the unit is published",
             Disclosure::Figures => "for headquarters and readers",
         },
         "responses": { "default": {

@@ -129,7 +129,7 @@ fn results() -> Vec<Route> {
             )
             .contest_query()
             .json("Timeline"),
-        Route::get("/v1/feed", PUBLIC_RESULTS, feed::page)
+        Route::get("/v1/feed", PUBLIC_RESULTS.files(), feed::page)
             .summary("The changes since a leaf: `precinct-tally/feed/v1`")
             .contest_query()
             .query(
@@ -143,7 +143,7 @@ fn results() -> Vec<Route> {
                 "The most leaves on the page; 0, the default, is the largest page",
             )
             .json("FeedPage"),
-        Route::get("/v1/exports/{format}", PUBLIC_RESULTS, feed::file)
+        Route::get("/v1/exports/{format}", PUBLIC_RESULTS.files(), feed::file)
             .summary("The results as a file; `nist` has all contests, the others have one")
             .contest_query()
             .returns(&[200], JSON, Object)
@@ -227,7 +227,7 @@ fn units() -> Vec<Route> {
                 "Only the figures of this contest; by default all, with ids such as `governor.ash`",
             )
             .json("Unit"),
-        Route::get("/v1/scans/{image}", PUBLIC_RESULTS, scans::scan)
+        Route::get("/v1/scans/{image}", PUBLIC_RESULTS.files(), scans::scan)
             .summary("A released copy of a paper sheet, on which names are covered")
             .bytes(&COPY_MEDIA_TYPES),
         Route::get(

@@ -30,6 +30,9 @@ pub(crate) struct Publish {
     /// Also publish the counties and units that were left out by name.
     #[arg(long)]
     lift_holds: bool,
+    /// With --yes: publish although the planned time of the first results has not come.
+    #[arg(long)]
+    early: bool,
 }
 
 /// Withhold all results, or leave a part out of the totals; two publishers sign.
@@ -85,6 +88,10 @@ impl Act for Publish {
         } else {
             NarrowerScopes::Ask
         }
+    }
+
+    fn may_be_early(&self) -> bool {
+        self.early
     }
 
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {

@@ -45,6 +45,9 @@ pub(crate) struct SignNote {
     /// Sign with this key's card, which the prompt asks for.
     #[arg(long = "card", value_name = "NAME")]
     cards: Vec<String>,
+    /// With --yes: sign a publication although the planned time of the first results has not come.
+    #[arg(long)]
+    early: bool,
     #[command(flatten)]
     options: SendOptions,
 }
@@ -57,7 +60,7 @@ impl SignNote {
                     .advise("sign each note with a separate command"),
             );
         }
-        let notes = self.notes.iter().map(|file| read_acts(file));
+        let notes = self.notes.iter().map(|file| read_acts(file, self.early));
         let notes = notes.collect::<Outcome<Vec<_>>>()?;
         let signers = SignerFlags {
             keys: self.keys,
@@ -82,7 +85,7 @@ impl SignNote {
 }
 
 /// Reads a file with one note, or with a publish or hold and the same act for scopes within it.
-fn read_acts(file: &Path) -> Outcome<Acts> {
+fn read_acts(file: &Path, may_be_early: bool) -> Outcome<Acts> {
     let not_a_note = || {
         Failure::usage(format!("`{}` is not a signed note", file.display()))
             .advise("copy the file again that --sign-only wrote, without changes")
@@ -117,7 +120,11 @@ fn read_acts(file: &Path) -> Outcome<Acts> {
     if !narrower.iter().all(is_like_first) {
         return Err(not_a_note().why("it has several notes of different acts"));
     }
-    Ok(Acts { first, narrower })
+    Ok(Acts {
+        first,
+        narrower,
+        may_be_early,
+    })
 }
 
 /// Splits a file into notes. A note ends with its signature lines.

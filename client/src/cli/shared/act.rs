@@ -23,6 +23,11 @@ pub(crate) trait Act: Args {
         NarrowerScopes::Keep
     }
 
+    /// Whether `--early` was given.
+    fn may_be_early(&self) -> bool {
+        false
+    }
+
     /// Makes the leaf to sign. If a person needs more facts to decide, print them here.
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf>;
 }
@@ -65,6 +70,7 @@ impl<A: Act> ActCommand<A> {
                 session.unlock_read_key().await?;
             }
             let scopes = self.act.narrower_scopes();
+            let may_be_early = self.act.may_be_early();
             let leaf = self.act.leaf(&session).await?;
             session.check_signers(&leaf, &[])?;
             let request = |overrides_narrower| GetEffectRequest {
@@ -80,7 +86,8 @@ impl<A: Act> ActCommand<A> {
                 overrides_narrower = true;
                 answer = session.preview_effect(&leaf, request(true)).await?;
             }
-            let acts = pending_acts(&session, leaf, answer.as_ref(), overrides_narrower);
+            let mut acts = pending_acts(&session, leaf, answer.as_ref(), overrides_narrower);
+            acts.may_be_early = may_be_early;
             session
                 .confirm_and_send(A::QUESTION, &acts, answer.as_ref())
                 .await
@@ -88,7 +95,7 @@ impl<A: Act> ActCommand<A> {
     }
 }
 
-/// Asks whether to publish what was withheld by name too.
+/// Asks whether to publish what was left out by name too.
 fn ask_to_override(session: &SigningSession, answer: Option<&ActEffect>) -> Outcome<bool> {
     let answer = answer.filter(|it| it.refusal.is_empty() && warnings::blocking(it).is_none());
     let exceptions = answer.iter().flat_map(|it| &it.exceptions);
@@ -96,7 +103,7 @@ fn ask_to_override(session: &SigningSession, answer: Option<&ActEffect>) -> Outc
     if session.options.yes || session.options.dry_run || names.is_empty() {
         return Ok(false);
     }
-    let question = format!("Withheld by name: {}. Publish these too?", names.join(", "));
+    let question = format!("Left out by name: {}. Publish these too?", names.join(", "));
     session.output.ask(&question)
 }
 
@@ -131,6 +138,7 @@ fn pending_acts(
     Acts {
         narrower: narrower.map(pending).collect(),
         first: pending(leaf),
+        may_be_early: false,
     }
 }
 

@@ -31,6 +31,8 @@ pub(crate) struct Acts {
     pub(crate) first: PendingAct,
     /// The same publish or hold for counties and units that an earlier act has named.
     pub(crate) narrower: Vec<PendingAct>,
+    /// Whether `--yes` also confirms a publication before the planned time.
+    pub(crate) may_be_early: bool,
 }
 
 impl From<Leaf> for PendingAct {
@@ -110,6 +112,7 @@ impl SigningSession {
             Some(answer) => self.check_warnings(answer, &signers, &wording)?,
             None => self.warn_without_answer(leaf),
         }
+        self.check_early(acts, answer)?;
         let mut warnings = answer.iter().flat_map(|it| &it.warnings);
         let question = warnings.find_map(warning_question).unwrap_or(question);
         self.confirm_act(question, leaf).await?;
@@ -210,6 +213,17 @@ impl SigningSession {
         Ok(())
     }
 
+    /// Enter declines to publish before the planned time, so `--yes` alone does too.
+    fn check_early(&self, acts: &Acts, answer: Option<&ActEffect>) -> Outcome<()> {
+        let mut warnings = answer.iter().flat_map(|it| &it.warnings);
+        let is_early = warnings.any(|it| it.is(Code::BeforePlannedTime));
+        if is_early && self.options.yes && !self.options.dry_run && !acts.may_be_early {
+            let what = "the planned time has not come, so nothing was signed";
+            return Err(Failure::usage(what).advise("to publish now, add --early"));
+        }
+        Ok(())
+    }
+
     fn warn_without_answer(&self, leaf: &Leaf) {
         let has_embargo = self.rules().has_embargo();
         if has_embargo && matches!(leaf, Leaf::Publish(_)) {
@@ -220,7 +234,7 @@ impl SigningSession {
         if effect::as_publish_or_hold(leaf).is_some_and(|act| !matches!(act.scope, Scope::Unit(_)))
         {
             warn(
-                "no node shows the effect or its warnings; counties and precincts that were published or withheld by name stay as they are",
+                "no node shows the effect or its warnings; counties and precincts that were published or left out by name stay as they are",
             );
         } else if has_embargo && matches!(leaf, Leaf::Attest(_)) {
             self.output
@@ -296,7 +310,7 @@ fn warning_question(warning: &Warning) -> Option<&'static str> {
     if warning.is(Code::ClosesNight) {
         Some("Close the night and certify these results?")
     } else {
-        let question = "End the embargo before the planned time?";
+        let question = "Publish before the planned time?";
         warning.is(Code::BeforePlannedTime).then_some(question)
     }
 }

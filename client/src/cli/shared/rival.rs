@@ -53,7 +53,7 @@ pub(crate) async fn compare_second_entry(client: &Client, leaf: &Leaf) -> Option
     let changes = current_report::changes(rules, &current.worksheet, &worksheet).join("\n  ");
     let is_irreplaceable = rules.has_safeguards() && rules.has_embargo();
     let note = if is_irreplaceable && current.state == "held" {
-        "\nIn this election a secretary's new entry does not replace one that differed: reviewers decide."
+        "\nA secretary's new entry does not replace one from the time of the embargo that differed: reviewers decide."
     } else {
         ""
     };

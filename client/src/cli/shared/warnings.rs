@@ -89,7 +89,7 @@ const fn remedy(code: Code) -> Option<&'static str> {
         Code::Refused => "correct the command, or change the state first",
         Code::MayUndo => "it would undo that, so talk to the first signer",
         Code::SignedAhead => "let the first signer make it again while the nodes answer",
-        Code::EndsEmbargo => "That includes those that stay withheld from the pages.",
+        Code::EndsEmbargo => "That includes those that stay left out of the totals.",
         Code::BeforePlannedTime => "sign only if you mean to release earlier",
         Code::ClosesNight => "later reports are marked as late",
         Code::TotalsGuessable => "if that matters, wait until the release",
@@ -123,13 +123,13 @@ const fn remedy(code: Code) -> Option<&'static str> {
         Code::CallsOpen | Code::PhotographsOpen => "ask the supervisor at headquarters",
         Code::FewKeys | Code::NoReader => "`tally enrol` adds a key",
         Code::OtherKeyStays => "`tally revoke --key-id ID` ends a key",
-        Code::StaysPublic => "run `tally hold` again to withhold them",
+        Code::StaysPublic => "run `tally hold` again to include them",
         Code::StaysWithheld => "`tally publish --lift-holds` shows them",
         Code::UnderReviewFor => "`tally review` can accept that afterwards",
         Code::TakesSameFigures => {
             "it also ends the chair's receipt, so use `tally review --accept`"
         }
-        Code::HoldNotSecret => "only an embargo closes the log",
+        Code::HoldNotSecret => "`tally hold --help` says when a hold closes the log",
         _ => return None,
     })
 }

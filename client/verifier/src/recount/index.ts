@@ -186,7 +186,7 @@ function remarks(precincts: Precincts, contests: ContestRecount[]): string[] {
     items.length === 0 ? [] : [[`${heading}:`, ...items].join("\n      ")];
   const newer = `The archive has ${counted(later.length, "newer leaf", "newer leaves")} than these results.`;
   return [
-    ...listed("Withheld, and in no sum", withheld.map(label)),
+    ...listed("Not published, and in no sum", withheld.map(label)),
     ...listed(
       "Reports that do not count, and that their chair has not corrected; `tally trace PRECINCT` says why",
       others,

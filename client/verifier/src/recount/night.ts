@@ -32,6 +32,8 @@ export class Night {
   /** The rows of withdrawn candidates, as reports name them. */
   readonly withdrawn = new Set<string>();
   certification: Certification | null = null;
+  /** The first leaf that has published everything. */
+  firstOpening: number | null = null;
   /** For each scope, whether its newest act publishes. */
   private readonly gates = new Map<string, boolean>();
   private readonly histories = new Map<string, LogRecord[]>();
@@ -145,6 +147,7 @@ export class Night {
     for (const edit of record.edits) this.amend(edit);
     if (type === "roster") this.changeRoster(record);
     if (type === "publish" || type === "hold") this.gates.set(field(record, "scope") ?? "", type === "publish");
+    if (type === "publish" && field(record, "scope") === "all") this.firstOpening ??= record.index;
     if (type === "close") this.certify(record);
     // A recovery ends every publication. Holds stay.
     if (record.manifest?.recovered && this.hasLevel(5)) {

@@ -123,7 +123,8 @@ export class Precincts {
 
   /**
    * A signer's newest entry replaces her others. But under an embargo with safeguards a secretary could have copied the
-   * report, so hers stay, unless she replaced them while there was nothing else to read.
+   * report, so hers stay, unless she replaced them while there was nothing else to read. From level 5 an entry is
+   * replaced if it came after the log had opened, because it was never blind.
    */
   private compared(unit: Unit, entries: LogRecord[]): LogRecord[] {
     const { night } = this;
@@ -131,7 +132,9 @@ export class Precincts {
     if (!isSecretary || !night.has("safeguards") || !night.has("embargo")) return entries.slice(-1);
     const history = night.history(unit);
     const other = entries.findIndex((entry, at) => history[at] !== entry);
-    return entries.slice(other < 0 ? -1 : Math.max(0, other - 1));
+    const kept = entries.slice(other < 0 ? -1 : Math.max(0, other - 1));
+    const opening = night.hasLevel(5) ? night.firstOpening : null;
+    return kept.filter((entry) => opening === null || entry.index < opening || entry === entries.at(-1));
   }
 
   private errorsOf(unit: Unit, { record, source }: Head): [string, number][] {

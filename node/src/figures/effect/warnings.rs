@@ -222,19 +222,20 @@ impl<T: Tables> WarningList<'_, T> {
     fn check_embargo(&mut self) -> Result<(), Fault> {
         let view = View::new(self.tables);
         if self.ends_embargo() {
-            let text =
-                "This ends the embargo. Every report becomes public and cannot be hidden again.";
+            let text = "This ends the embargo. Every report becomes public, and copies cannot be taken back.";
             self.add_names(Code::EndsEmbargo, self.remaining_exceptions(), text);
-            if let Some(planned) = view.planned_release()?
-                && let Some(time) = Moment::of_local(&planned).map(Moment::unix)
-                && self.node.now.get() < time
-            {
-                let text = format!("the release is planned for {planned}");
-                self.warnings.push(Warning {
-                    time,
-                    ..warning(Code::BeforePlannedTime, text)
-                });
-            }
+        }
+        if matches!(self.leaf, Leaf::Publish(_))
+            && !self.effect.recorded
+            && let Some(planned) = view.planned_release()?
+            && let Some(time) = Moment::of_local(&planned).map(Moment::unix)
+            && self.node.now.get() < time
+        {
+            let text = format!("the release is planned for {planned}");
+            self.warnings.push(Warning {
+                time,
+                ..warning(Code::BeforePlannedTime, text)
+            });
         }
         let derives_totals = matches!(self.leaf, Leaf::Hold(_) | Leaf::Close(_));
         if self.after.embargoed && derives_totals && !view.has_safeguards()? {
@@ -374,7 +375,7 @@ impl<T: Tables> WarningList<'_, T> {
         };
         let (code, label) = match release {
             Release::Withheld => (Code::StaysPublic, "still public"),
-            Release::Released => (Code::StaysWithheld, "still withheld"),
+            Release::Released => (Code::StaysWithheld, "still left out"),
         };
         let names = self.remaining_exceptions();
         if !names.is_empty() {
@@ -382,7 +383,7 @@ impl<T: Tables> WarningList<'_, T> {
             self.add_names(code, names, text);
         }
         if release == Release::Withheld && !self.after.embargoed && !self.effect.recorded {
-            let text = "a hold affects only the results page and the feeds; anybody can still read the figures in the log";
+            let text = "this only leaves the figures out of the results page and the feeds; anybody can still read them in the log";
             self.add(Code::HoldNotSecret, text);
         }
     }

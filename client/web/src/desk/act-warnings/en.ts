@@ -32,7 +32,7 @@ export const en = {
       `${names === "" ? "The opposite was decided" : `${names} got a new record`} at ${time}, after this was first signed. Signing undoes that.`,
     signed_ahead: (_: Values) => "The first signer's clock is ahead, so a hold might not cancel this.",
     ends_embargo: ({ names }: Values) =>
-      `This ends the embargo. Every report becomes public and cannot be hidden again, so make sure that no room is still voting.${names === "" ? "" : " Anybody can then also read the figures that are left out of the totals."}`,
+      `This ends the embargo. Every report becomes public, and copies cannot be taken back, so make sure that no room is still voting.${names === "" ? "" : " Anybody can then also read the figures that are left out of the totals."}`,
     before_planned_time: ({ time }: Values) => `It is too early: the release is planned for ${time}.`,
     closes_night: (_: Values) =>
       "The night is still open. Certifying closes it for good: later reports are marked as late.",

@@ -24,7 +24,7 @@ export const es: typeof en = {
       `${names === "" ? "Se decidió lo contrario" : `${names} recibió un registro nuevo`} a las ${time}, después de la primera firma. Firmar lo deshace.`,
     signed_ahead: () => "El reloj de la primera firma va adelantado, así que una retención quizá no anule esto.",
     ends_embargo: ({ names }) =>
-      `Esto termina el embargo. Todos los reportes se hacen públicos y no se pueden volver a ocultar; asegúrese de que ninguna sala siga votando.${names === "" ? "" : " Cualquiera podrá leer también las cifras que queden fuera de los totales."}`,
+      `Esto termina el embargo. Todos los reportes se hacen públicos y las copias no se pueden retirar; asegúrese de que ninguna sala siga votando.${names === "" ? "" : " Cualquiera podrá leer también las cifras que queden fuera de los totales."}`,
     before_planned_time: ({ time }) => `Es demasiado pronto: la publicación está prevista a las ${time}.`,
     closes_night: () =>
       "La noche sigue abierta. Certificar la cierra definitivamente: los reportes posteriores se marcan como tardíos.",
