@@ -67,7 +67,7 @@ use crate::process::fatal_error::FatalError;
 use crate::process::node_error::error_chain;
 use crate::process::throttle::Throttle;
 use crate::process::{blocking, lock};
-use crate::submission::{AwaitedReceipts, NextBatch, RecoveryGate};
+use crate::submission::{AwaitedReceipts, NextBatch};
 
 pub use process::node_error::NodeError;
 pub use start::{Addresses, Environment, Node, RunningNode, check};
@@ -120,8 +120,6 @@ pub(crate) struct Core {
     pub(crate) peers: PeerCalls,
     /// What the other nodes have signed and stored, to detect an old copy of a data directory.
     pub(crate) peer_records: PeerRecords,
-    /// Keeps new notes out of a recovered log until the lost ones are back.
-    pub(crate) recovery_gate: RecoveryGate,
     /// When this process started, in Unix milliseconds: tells its runs apart.
     pub(crate) run_id: u64,
     pub(crate) request_ids: RequestIds,
@@ -224,7 +222,6 @@ impl Core {
             manifests: ActiveManifests::default(),
             peers,
             peer_records: PeerRecords::default(),
-            recovery_gate: RecoveryGate::default(),
             rollback_window: Duration::from_secs(config.upgrade.way_back_seconds),
             latency_factor: (config.raft.heartbeat_ms / config::Raft::default().heartbeat_ms)
                 .max(1),

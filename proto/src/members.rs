@@ -1,7 +1,6 @@
 //! The members of a cluster as its leader reports them: how far each has caught up, and which of them should vote next.
 //!
-//! The leader uses [`next_voters`] to move the voters towards the manifest in force. If the leader runs a release that
-//! cannot do this, `tally` uses the same function.
+//! The leader uses [`next_voters`] to move the voters towards the manifest in force.
 
 use std::collections::BTreeSet;
 

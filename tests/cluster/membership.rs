@@ -74,8 +74,8 @@ async fn every_receipt_verifies(stage: &Stage, connections: &Connections) {
 }
 
 async fn voters(connections: &Connections) -> BTreeSet<u64> {
-    let view = View::of(connections).await;
-    view::voters(view.leader().unwrap().says)
+    let view = View::fetch(connections).await;
+    view::voters(view.leader().unwrap().status)
 }
 
 /// Prepares spares 4 and 5 for a cluster of three, and puts a second manifest version into force that names them.

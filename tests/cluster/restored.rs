@@ -55,7 +55,9 @@ async fn old_copy_is_refused_after_a_change_of_leader() {
     cluster.snapshot(&[old]).unwrap();
     let is_tested = async || {
         let view = View::fetch_with_recent_self_test(&cluster.connections, 0).await;
-        let passed = view.seen().filter(|it| it.says.path_works == Some(true));
+        let passed = view
+            .responding()
+            .filter(|it| it.status.path_works == Some(true));
         (passed.count() == 3).then_some(())
     };
     cluster
@@ -118,8 +120,8 @@ async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
     }
     let has_handed_over = async || {
         let view = View::fetch_with_self_test(&cluster.connections).await;
-        faults::find(view.node(&id).ok()?.says, &[Cause::FilesDeleted])?;
-        (view.leader().ok()?.says.node != id).then_some(view)
+        faults::find(view.node(&id).ok()?.status, &[Cause::FilesDeleted])?;
+        (view.leader().ok()?.status.node != id).then_some(view)
     };
     let view = cluster
         .wait("its check", PATIENCE, has_handed_over)
@@ -127,7 +129,7 @@ async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
         .unwrap();
     assert_eq!(checkup::restartable(&view), [""; 0]);
     assert_eq!(
-        view.node(&id).unwrap().says.cosigning_stop_kind,
+        view.node(&id).unwrap().status.cosigning_stop_kind,
         "files-deleted"
     );
     stage.report(0).await.unwrap();

@@ -53,9 +53,9 @@ async fn programs_of_other_authors_accept_our_receipts_and_nothing_else() {
     }
     keep(&folder, "v3", third.files.first().unwrap(), &later);
     let addresses: Vec<_> = connections.addresses().collect();
-    let view = View::of(&connections).await;
+    let view = View::fetch(&connections).await;
     let urls: Vec<String> = view
-        .seen()
+        .responding()
         .map(|node| format!("https://{}", addresses[node.index]))
         .collect();
     assert_eq!(urls.len(), 3, "two that were left and the spare");

@@ -148,7 +148,7 @@ pub async fn until_up(
     id: &str,
 ) -> anyhow::Result<()> {
     let answers = async || {
-        let view = View::of(connections).await;
+        let view = View::fetch(connections).await;
         view.node(id).is_ok().then_some(())
     };
     cluster.wait(id, Duration::from_secs(20), answers).await

@@ -8,7 +8,7 @@
 //! ```
 //! This module deletes the rows. The nodes then make sure that none of their files still contains them.
 
-use ledger::{Fault, RuleChange, Tables};
+use ledger::{Fault, RuleLevel, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
@@ -39,7 +39,7 @@ impl Signable for Forget {
 impl<T: Tables> Rows<'_, T> {
     /// Deletes all personal data, unless the election or a dispute is open.
     pub(crate) fn delete_personal_data(&mut self, note: &str) -> Result<Answer, Failure> {
-        if !self.has_rule_level(RuleChange::Forgetting)? {
+        if !self.has_rule_level(RuleLevel::FORGETTING)? {
             let why =
                 "a node of an earlier release cannot delete it: upgrade all nodes first".to_owned();
             return Err(Refusal::StillOpen { why }.into());

@@ -2,7 +2,7 @@
 //! second publisher checks what the act changes, adds a signature and submits the note to the ledger. Only the ledger
 //! decides whether it is valid.
 
-use ledger::{Fault, RuleChange, Tables};
+use ledger::{Fault, RuleLevel, Tables};
 use merkle::{Hash, sha256};
 use note::{SignedNote, VerifierKey};
 use receipt::Leaf;
@@ -22,7 +22,7 @@ pub(crate) const PROPOSALS: RowKind<Proposal> = RowKind::new("work/proposal/");
 /// Most notes that may wait at the same time. Withholding everything takes one for each scope that was published by name.
 const MAX_PROPOSALS: usize = 2_000;
 
-/// The limit before [`RuleChange::ManyProposals`].
+/// The limit before [`RuleLevel::MANY_PROPOSALS`].
 const OLD_MAX_PROPOSALS: usize = 50;
 
 /// A note that one publisher has signed.
@@ -53,7 +53,7 @@ pub struct ProposalView {
 impl<T: Tables> Actor<'_, '_, T> {
     /// Stores a note for a second publisher.
     pub(crate) fn propose(&mut self, note: String) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleChange::Publishers)?;
+        self.rows.require_rule_level(RuleLevel::PUBLISHERS)?;
         self.require_role(Role::Publisher)?;
         let parsed_note = SignedNote::parse(note.as_bytes());
         let parsed_note = parsed_note.map_err(|error| Refusal::malformed(error.to_string()))?;
@@ -74,7 +74,7 @@ impl<T: Tables> Actor<'_, '_, T> {
                 waiting_count = waiting_count.saturating_add(1);
             }
         }
-        let max = if self.rows.has_rule_level(RuleChange::ManyProposals)? {
+        let max = if self.rows.has_rule_level(RuleLevel::MANY_PROPOSALS)? {
             MAX_PROPOSALS
         } else {
             OLD_MAX_PROPOSALS
@@ -94,7 +94,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Drops a waiting note. Any publisher may do this, because no publisher must sign it.
     pub(crate) fn drop_proposal(&mut self, id: &str) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleChange::Publishers)?;
+        self.rows.require_rule_level(RuleLevel::PUBLISHERS)?;
         self.require_role(Role::Publisher)?;
         if self.rows.get(PROPOSALS, id)?.is_none() {
             return Err(Refusal::NoItem.into());

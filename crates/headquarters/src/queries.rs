@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use hotline::CallId;
-use ledger::{Fault, RuleChange, Tables};
+use ledger::{Fault, RuleLevel, Tables};
 use note::{KeyId, KeyName, SignedNote, VerifierKey};
 use serde::{Deserialize, Serialize};
 
@@ -172,7 +172,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let ledger = self.rows.ledger();
         let now = ledger.last_time()?.get();
         let is_expired =
-            ledger.follows(RuleChange::GuardedDesks)? && has_expired(&person, &session, now);
+            ledger.follows(RuleLevel::GUARDED_DESKS)? && has_expired(&person, &session, now);
         Ok((!is_expired).then_some((person, session)))
     }
 

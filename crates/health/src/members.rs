@@ -73,7 +73,7 @@ impl Members {
     /// list, unless there are too few: then it is a name for several nodes.
     fn update_voters(&mut self, view: &View) -> Vec<NodeAddress> {
         for node in view.responding() {
-            let name = node.status().node.clone();
+            let name = node.status.node.clone();
             self.names.insert(node.address.to_string(), name);
         }
         let started = view.statuses().filter(|it| it.tree_size > 0);

@@ -148,7 +148,7 @@ impl Observation {
         let nodes = self.view.responding();
         nodes.filter_map(|node| {
             let activity = self.nodes.get(node.index)?.activity.as_ref()?;
-            Some((node.status(), activity))
+            Some((node.status, activity))
         })
     }
 

@@ -13,15 +13,12 @@ use crate::RuleLevel;
 use crate::rows::{self, GateRow, NamedRow, Release};
 use crate::tables::{Fault, Table, Tables};
 
-/// If the rule file names it: parts can be published during the embargo, and a hold of everything brings it back.
-const FOLLOWS_PUBLICATION: RuleLevel = RuleLevel::new(5);
-
 /// The first publish of everything. Only an embargo that can return has this row.
 pub(crate) const FIRST_OPENING: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "opened");
 
 /// Whether the rules have an embargo that follows each publish and hold.
 pub(crate) fn can_return<T: Tables>(tables: &T) -> Result<bool, Fault> {
-    Ok(is_in_rules(tables)? && FOLLOWS_PUBLICATION.is_in_rule_file(tables)?)
+    Ok(is_in_rules(tables)? && RuleLevel::EMBARGO_RETURNS.is_in_rule_file(tables)?)
 }
 
 /// Whether the log is closed to the public now.

@@ -105,13 +105,13 @@ pub use memory::Memory;
 pub use outcome::{Effect, Head, LeafRef, Outcome};
 pub use overlay::Overlay;
 pub use person_keys::card_number;
-pub use preview::{Preview, as_if_decided, as_if_each_decided, as_if_signed};
+pub use preview::{Preview, as_if_decided, as_if_signed};
 pub use replay::{Absorb, Replay, ReplayError, replay};
 pub use rows::history::{UnitEvent, UnitState};
 pub use rows::{
     CountKind, Counts, HeadOrigin, MAX_RIVALS, Release, RivalStanding, Signer, UnitChange,
 };
-pub use rule_level::{RuleChange, RuleLevel, premature};
+pub use rule_level::{RuleLevel, premature};
 pub use side_state::{KEPT_A_KEY, raise_rule_level};
 pub use tables::{Fault, Origin, Table, Tables, Visit, read_rules};
 pub use totals::HeldUnits;

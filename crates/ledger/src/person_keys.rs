@@ -20,7 +20,7 @@ use receipt::leaf::{Enrol, KeyReference, Leaf, Role};
 
 use crate::apply_error::ApplyError;
 use crate::rows;
-use crate::rule_level::RuleChange;
+use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Tables};
 
 /// A person at headquarters, as named in a key's name.
@@ -88,7 +88,7 @@ pub(crate) fn count_people<'k, T: Tables>(
 ) -> Result<usize, Fault> {
     let count = keys.len();
     let has_safeguards = count > 1 && rows::has_safeguards(tables)?;
-    if !has_safeguards && !RuleChange::OnePersonOneSigner.holds(tables)? {
+    if !has_safeguards && !RuleLevel::ONE_PERSON_ONE_SIGNER.holds(tables)? {
         return Ok(count);
     }
     let browser_keys: Vec<_> = keys.filter_map(|key| parse_person(&key.name)).collect();
@@ -109,7 +109,8 @@ pub(crate) fn check_enrolment<T: Tables>(tables: &T, enrol: &Enrol) -> Result<()
     };
     let key = KeyReference::from(&enrol.key);
     let mut same_name = rows::keys_named(tables, name.as_str())?.into_iter();
-    if RuleChange::OnePersonOneSigner.holds(tables)? && same_name.any(|(old_key, _)| old_key != key)
+    if RuleLevel::ONE_PERSON_ONE_SIGNER.holds(tables)?
+        && same_name.any(|(old_key, _)| old_key != key)
     {
         let what = alloc::format!(
             "this person has a key already; another must be named `{}/person/{}`",

@@ -39,17 +39,8 @@ pub fn as_if_signed<'a, T: Tables>(tables: &'a T, leaf: &Leaf) -> Result<Preview
     }
 }
 
-/// The state as if publishers released or withheld a scope now, so that pages can preview the change.
-pub fn as_if_decided<'a, T: Tables>(
-    tables: &'a T,
-    scope: &Scope,
-    release: Release,
-) -> Result<Overlay<'a, T>, Fault> {
-    as_if_each_decided(tables, [scope], release)
-}
-
-/// As [`as_if_decided`], for several scopes.
-pub fn as_if_each_decided<'a, 's, T: Tables>(
+/// The state as if publishers released or withheld these scopes now, so that pages can preview the change.
+pub fn as_if_decided<'a, 's, T: Tables>(
     tables: &'a T,
     scopes: impl IntoIterator<Item = &'s Scope>,
     release: Release,

@@ -23,6 +23,42 @@ impl RuleLevel {
     /// The rules of the first release.
     pub const FIRST: Self = Self(0);
 
+    /// Acts of people at headquarters carry a proof that every node checks.
+    pub const PROVEN_ACTS: Self = Self(1);
+    /// One person counts as one signer, however many keys sign.
+    pub const ONE_PERSON_ONE_SIGNER: Self = Self(1);
+    /// Headquarters: idle sessions end, wrong PINs lock a card for a time, and people must have entered their PIN
+    /// recently to decide about people and keys.
+    pub const GUARDED_DESKS: Self = Self(1);
+    /// Headquarters calls an item recorded only if the log has the leaf.
+    pub const RECORDED_LEAF_EXISTS: Self = Self(1);
+    /// Headquarters limits photographs for each precinct and sender, and shows those of known senders first.
+    pub const PHOTOGRAPH_LIMITS: Self = Self(1);
+    /// Headquarters deletes personal data if two registrars request it.
+    pub const FORGETTING: Self = Self(1);
+    /// Headquarters: two people enter a call's figures one after the other, and the entries are kept until a report is
+    /// recorded.
+    pub const SEPARATE_ENTRIES: Self = Self(1);
+    /// The public can see copies of sheets that two people at headquarters have released.
+    pub const RELEASED_SCANS: Self = Self(1);
+    /// Registrars list publishers, who get cards like other people at headquarters.
+    pub const PUBLISHERS: Self = Self(1);
+    /// Headquarters: a picture may show several sheets, the chair is asked about illegible figures, readers settle
+    /// their differences, and every unit under review is given to reviewers.
+    pub const SETTLED_READINGS: Self = Self(1);
+    /// Headquarters: supervisors open items and assign them, moving several people does not empty a queue, and people
+    /// can comment on precincts.
+    pub const SUPERVISION: Self = Self(1);
+    /// Headquarters keeps the chairs' phone list, and exchanges messages with them.
+    pub const CHAIRS: Self = Self(1);
+    /// Headquarters keeps enough proposals of publishers to withhold every county and precinct by name.
+    pub const MANY_PROPOSALS: Self = Self(2);
+    /// Headquarters gives an operator a call that lacks only her signature before all others.
+    pub const SIGNATURES_FIRST: Self = Self(2);
+    /// The authority corrects names and adds groups with leaves of the kind `amend`.
+    pub const AMENDMENTS: Self = Self(2);
+    /// Registrars give an added unit telephone codes with a leaf of the kind `vouchers`.
+    pub const ADDED_VOUCHERS: Self = Self(2);
     /// With safeguards, a certification or a hold ends the acts that were signed before it.
     pub const BARRIERS: Self = Self(3);
 
@@ -47,6 +83,12 @@ impl RuleLevel {
 
     /// If the rule file names it: two reviewers can record a call without a code.
     pub(crate) const CALLS_WITHOUT_CODE: Self = Self(4);
+
+    /// If the rule file names it: parts can be published during an embargo, and a hold of everything brings it back.
+    pub(crate) const EMBARGO_RETURNS: Self = Self(5);
+
+    /// If the rule file names it: a report from long before a live election opens is a trial, and does not count.
+    pub const TRIALS: Self = Self(5);
 
     /// The highest level that this build supports. New clusters start with it.
     pub const NEWEST: Self = Self(5);
@@ -77,91 +119,13 @@ impl RuleLevel {
     }
 }
 
-impl From<RuleChange> for RuleLevel {
-    fn from(change: RuleChange) -> Self {
-        change.level()
-    }
-}
-
-/// A change of the rules for entries, up to level 2.
-///
-/// Released programs match every variant, so a later change is a named constant of [`RuleLevel`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum RuleChange {
-    /// Acts of people at headquarters carry a proof that every node checks.
-    ProvenActs,
-    /// One person counts as one signer, however many keys sign.
-    OnePersonOneSigner,
-    /// Headquarters: idle sessions end, wrong PINs lock a card for a time, and people must have entered their PIN
-    /// recently to decide about people and keys.
-    GuardedDesks,
-    /// Headquarters calls an item recorded only if the log has the leaf.
-    RecordedLeafExists,
-    /// Headquarters limits photographs for each precinct and sender, and shows those of known senders first.
-    PhotographLimits,
-    /// Headquarters deletes personal data if two registrars request it.
-    Forgetting,
-    /// Headquarters: two people enter a call's figures one after the other, and the entries are kept until a report is
-    /// recorded.
-    SeparateEntries,
-    /// The public can see copies of sheets that two people at headquarters have released.
-    ReleasedScans,
-    /// Registrars list publishers, who get cards like other people at headquarters.
-    Publishers,
-    /// Headquarters: a picture may show several sheets, the chair is asked about illegible figures, readers settle
-    /// their differences, and every unit under review is given to reviewers.
-    SettledReadings,
-    /// Headquarters: supervisors open items and assign them, moving several people does not empty a queue, and people
-    /// can comment on precincts.
-    Supervision,
-    /// Headquarters keeps the chairs' phone list, and exchanges messages with them.
-    Chairs,
-    /// Headquarters keeps enough proposals of publishers to withhold every county and precinct by name.
-    ManyProposals,
-    /// Headquarters gives an operator a call that lacks only her signature before all others.
-    SignaturesFirst,
-    /// The authority corrects names and adds groups with leaves of the kind `amend`.
-    Amendments,
-    /// Registrars give an added unit telephone codes with a leaf of the kind `vouchers`.
-    AddedVouchers,
-}
-
-impl RuleChange {
-    /// The level that introduced it.
-    pub const fn level(self) -> RuleLevel {
-        match self {
-            Self::ProvenActs
-            | Self::OnePersonOneSigner
-            | Self::GuardedDesks
-            | Self::RecordedLeafExists
-            | Self::PhotographLimits
-            | Self::Forgetting
-            | Self::SeparateEntries
-            | Self::ReleasedScans
-            | Self::Publishers
-            | Self::SettledReadings
-            | Self::Supervision
-            | Self::Chairs => RuleLevel(1),
-            Self::ManyProposals
-            | Self::SignaturesFirst
-            | Self::Amendments
-            | Self::AddedVouchers => RuleLevel(2),
-        }
-    }
-
-    /// Whether it applies to the next entry.
-    pub fn holds<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
-        self.level().holds(tables)
-    }
-}
-
 /// The refusal of a note whose kind starts at a higher level. Earlier releases also refuse it as malformed.
 ///
 /// At [`RuleLevel::FIRST`], [`apply()`](crate::apply()) accepts every kind, because auditors and recoveries replay
 /// leaves at that level. So a node must ask this before it proposes a new note.
 pub fn premature<T: Tables>(tables: &T, note: &[u8]) -> Result<Option<Refusal>, Fault> {
-    let is_early = Amend::begins(note) && !RuleChange::Amendments.holds(tables)?
-        || Vouchers::begins(note) && !RuleChange::AddedVouchers.holds(tables)?;
+    let is_early = Amend::begins(note) && !RuleLevel::AMENDMENTS.holds(tables)?
+        || Vouchers::begins(note) && !RuleLevel::ADDED_VOUCHERS.holds(tables)?;
     Ok(is_early.then(|| Refusal::Malformed {
         line: 1,
         what: "this act needs rule level 2; finish the upgrade of all nodes first".into(),
@@ -184,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn level_without_a_rule_change_holds_once_it_is_reached() {
+    fn level_holds_once_it_is_reached() {
         let (mut state, later) = (Memory::new(), RuleLevel::new(7));
         for (level, holds) in [(6, false), (7, true), (8, true)] {
             state.absorb(raise_rule_level(&state, RuleLevel::new(level)).unwrap());
@@ -195,7 +159,7 @@ mod tests {
     #[test]
     fn a_change_holds_from_its_level_on_and_a_level_never_goes_down() {
         let mut state = Memory::new();
-        let holds = |state: &Memory| RuleChange::OnePersonOneSigner.holds(state).unwrap();
+        let holds = |state: &Memory| RuleLevel::ONE_PERSON_ONE_SIGNER.holds(state).unwrap();
         assert!(!holds(&state));
         state.absorb(raise_rule_level(&state, RuleLevel::NEWEST).unwrap());
         assert!(holds(&state));
@@ -208,17 +172,5 @@ mod tests {
                 .is_empty()
         );
         assert_eq!(View::new(&state).rule_level().unwrap(), RuleLevel::NEWEST);
-    }
-
-    #[test]
-    fn the_newest_level_has_every_change() {
-        for change in [
-            RuleChange::ProvenActs,
-            RuleChange::OnePersonOneSigner,
-            RuleChange::RecordedLeafExists,
-            RuleChange::ManyProposals,
-        ] {
-            assert!(change.level() <= RuleLevel::NEWEST, "{change:?}");
-        }
     }
 }

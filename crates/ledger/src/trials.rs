@@ -24,9 +24,6 @@ use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{attest, second_entry, staleness, submit};
 
-/// Only elections whose rule file names this level have trials.
-const LEVEL: RuleLevel = RuleLevel::new(5);
-
 /// Takes the opening from a version of the manifest, unless the `previous` one had the same.
 pub(crate) fn follow_manifest<T: Tables>(
     txn: &mut Transaction<'_, T>,
@@ -34,7 +31,7 @@ pub(crate) fn follow_manifest<T: Tables>(
     manifest: &Manifest,
 ) -> Result<(), Fault> {
     let is_new = previous.is_none_or(|it| it.opens != manifest.opens);
-    if is_new && manifest.kind == ElectionKind::Live && LEVEL.is_in_rule_file(txn)? {
+    if is_new && manifest.kind == ElectionKind::Live && RuleLevel::TRIALS.is_in_rule_file(txn)? {
         txn.set(rows::OPENING, manifest.opens.get());
     }
     Ok(())

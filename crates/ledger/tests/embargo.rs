@@ -118,7 +118,7 @@ fn older_embargo_ends_only_with_a_publish_of_all_and_never_returns() {
             outcome
         );
         assert_eq!(stage.view().is_embargoed(), Ok(lasts), "{kind} {scope}");
-        let preview = as_if_decided(&stage.night.state, &Scope::All, Release::Withheld).unwrap();
+        let preview = as_if_decided(&stage.night.state, [&Scope::All], Release::Withheld).unwrap();
         assert_eq!(View::new(&preview).is_embargoed(), Ok(lasts));
     }
 }

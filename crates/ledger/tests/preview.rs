@@ -27,7 +27,7 @@ mod tests {
 
         let released = View::new(&night.state);
         let [adair, polk] = ["C1", "C2"].map(|id| Scope::County(CountyId::parse(id).unwrap()));
-        let tried = as_if_decided(&night.state, &adair, Release::Withheld).unwrap();
+        let tried = as_if_decided(&night.state, [&adair], Release::Withheld).unwrap();
         let view = View::new(&tried);
 
         assert_eq!(view.gate(&adair).unwrap().release, Release::Withheld);

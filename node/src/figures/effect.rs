@@ -218,7 +218,7 @@ fn preview<T: Tables>(
     match ledger::as_if_signed(tables, leaf)? {
         Preview::Recorded(tables_after) => {
             let release = release_decision(leaf).map_or(Release::Withheld, |(_, release)| release);
-            let overlay = ledger::as_if_each_decided(&tables_after, extra_scopes, release)?;
+            let overlay = ledger::as_if_decided(&tables_after, extra_scopes, release)?;
             let (after, index) = (View::new(&overlay), LeafIndex::new(effect.tree_size));
             effect.after = Some(night_state(&after)?);
             list_units(effect, leaf, Some(index), &view, &after)?;

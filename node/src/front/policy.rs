@@ -24,7 +24,7 @@ pub(crate) struct Policy {
     /// Which figures its response can contain. Only an embargo makes a difference of it.
     pub(crate) disclosure: Disclosure,
     /// Whether a node that may be behind lets the call in although it can show figures.
-    is_admitted_if_behind: bool,
+    pub(super) is_admitted_if_behind: bool,
 }
 
 /// The figures that a response can contain. `tests/cluster/embargo/decisions.txt` lists this for every call.

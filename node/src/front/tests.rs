@@ -14,7 +14,7 @@ const NOTE: Policy = Policy {
     needs_election: true,
     writes: true,
     any_origin: false,
-    disclosure: policy::Disclosure::NoFigures,
+    ..policy::OPERATIONS
 };
 
 const READ: Policy = Policy {

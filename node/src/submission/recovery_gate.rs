@@ -8,10 +8,6 @@ use store::DurableFile;
 
 use crate::process::{blocking, lock};
 
-/// Holds nothing; the data directory has the [`LostNotes`].
-#[derive(Debug, Default)]
-pub(crate) struct RecoveryGate;
-
 /// The leaf hashes of the only notes that this node takes; empty if it takes all. Its file has one on each line.
 #[derive(Debug)]
 pub(crate) struct LostNotes {

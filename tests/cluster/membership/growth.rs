@@ -42,8 +42,8 @@ async fn a_cluster_grows_from_one_to_five_and_loses_its_leader() {
             report += 1;
         }
     }
-    let view = View::of(&connections).await;
-    let leader = view.leader().unwrap().says.node.clone();
+    let view = View::fetch(&connections).await;
+    let leader = view.leader().unwrap().status.node.clone();
     all.retain(|line| line.id.as_str() != leader);
     let next = next_version(&stage.cluster, &manifest, &all, &[]).unwrap();
     succeed(&connections, &next, &stage.desk.clock)

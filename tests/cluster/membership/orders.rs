@@ -32,7 +32,7 @@ async fn of_two_administrators_one_is_told_to_look_again() {
         peer_address: format!("127.0.0.1:{ordinal}"),
         api_address: format!("127.0.0.1:1{ordinal}"),
     };
-    let seen = leader.says.membership_index;
+    let seen = leader.status.membership_index;
     let (first, second) = tokio::join!(
         one.order(leader, seen, add(4)),
         two.order(leader, seen, add(5))
@@ -43,7 +43,7 @@ async fn of_two_administrators_one_is_told_to_look_again() {
     };
     assert_eq!(code(&refused), "overtaken");
     let said = refused.to_string();
-    let joined = view::voters(View::of(&connections).await.leader().unwrap().says);
+    let joined = view::voters(View::fetch(&connections).await.leader().unwrap().status);
     assert_eq!(joined, [1, 2, 3].into());
     assert!(said.contains("follow without a vote"), "{said}");
     assert!(done.membership_index > seen);
@@ -76,8 +76,8 @@ async fn an_order_needs_an_administrator_and_holds_once() {
                 time: UnixSeconds::new(now),
             },
             until: UnixSeconds::new(until),
-            expects: leader.says.run,
-            verb: OrderVerb::Resume(leader.says.ordinal),
+            expects: leader.status.run,
+            verb: OrderVerb::Resume(leader.status.ordinal),
         };
         let text = order.text();
         let note = SignedNote::assemble(&text, vec![key.sign(&text)]).unwrap();
@@ -110,9 +110,9 @@ async fn an_order_against_the_manifest_or_too_late_is_refused() {
     assert_eq!(code(&counted), "still_counts");
     let view = desk.led().await.unwrap();
     let leader = view.leader().unwrap();
-    let verb = OrderVerb::Drain(leader.says.ordinal);
+    let verb = OrderVerb::Drain(leader.status.ordinal);
     let stale = desk
-        .order(leader, leader.says.run + 1, verb)
+        .order(leader, leader.status.run + 1, verb)
         .await
         .unwrap_err();
     assert_eq!(code(&stale), "overtaken");

@@ -88,8 +88,8 @@ async fn the_next_leader_finishes_a_replacement() {
     // While the spare is unreachable, the voters do not change.
     spares.kill(4).await.unwrap();
     let missed = async || {
-        let view = View::of(&connections).await;
-        let says = view.leader().ok()?.says;
+        let view = View::fetch(&connections).await;
+        let says = view.leader().ok()?.status;
         (!view::answers(says, view::member(says, 4)?)).then_some(())
     };
     let patience = Duration::from_secs(30);
@@ -112,8 +112,8 @@ async fn the_next_leader_finishes_a_replacement() {
 
     let named: BTreeSet<u64> = lines.iter().map(|line| line.ordinal).collect();
     let moved = async || {
-        let view = View::of(&connections).await;
-        let says = view.leader().ok()?.says;
+        let view = View::fetch(&connections).await;
+        let says = view.leader().ok()?.status;
         (!says.joint && view::voters(says) == named).then_some(())
     };
     let waited = stage.cluster.wait("the spare to vote", patience, moved);
@@ -149,9 +149,9 @@ async fn replace(
 /// Watches the voters. Returns only if there are fewer than three.
 async fn watched_voters(connections: &Connections) -> BTreeSet<u64> {
     loop {
-        let view = View::of(connections).await;
+        let view = View::fetch(connections).await;
         if let Ok(leader) = view.leader() {
-            let voters = view::voters(leader.says);
+            let voters = view::voters(leader.status);
             if voters.len() < 3 {
                 return voters;
             }

@@ -23,7 +23,7 @@ async fn a_hand_over_is_hardly_seen() {
         let (mut gaps, mut tries) = (Times::default(), 0);
         while gaps.count() < rounds {
             let view = desk.led().await.unwrap();
-            let leader = view.leader().unwrap().says;
+            let leader = view.leader().unwrap().status;
             let transfer_target = leader.ordinal % 3 + 1;
             tokio::time::sleep(Duration::from_millis(400)).await;
             let begun = stage.desk.clock.monotonic();
@@ -99,13 +99,14 @@ async fn a_rolling_restart_fails_no_report() {
         binary = binary.display(),
     );
     let plan = Restart {
+        other_nodes: restart::OtherNodes::Healthy,
         command,
         only: Vec::new(),
         patience: Duration::from_mins(2),
     };
     let desk = controls(&stage, &connections, 0);
     let view = desk.led().await.unwrap();
-    let leader = view.leader().unwrap().says.node.clone();
+    let leader = view.leader().unwrap().status.node.clone();
     let ((order, took, longest), seen) = under_load(&stage, 4, async |tally| {
         let begun = (Instant::now(), stage.desk.clock.monotonic());
         let mut order = Vec::new();
@@ -142,6 +143,7 @@ async fn a_restart_that_fails_stops_at_once() {
     let connections = stage.cluster.connections.clone();
     let desk = controls(&stage, &connections, 0);
     let plan = Restart {
+        other_nodes: restart::OtherNodes::Healthy,
         command: "exit 7".to_owned(),
         only: Vec::new(),
         patience: Duration::from_secs(30),
@@ -153,7 +155,7 @@ async fn a_restart_that_fails_stops_at_once() {
         .unwrap_err();
     assert!(matches!(error, Error::Command { .. }), "{error}");
     assert_eq!(steps.len(), 1, "{steps:?}");
-    let view = View::of(&connections).await;
-    assert!(view.seen().all(|node| !node.says.draining));
+    let view = View::fetch(&connections).await;
+    assert!(view.responding().all(|node| !node.status.draining));
     stage.report(0).await.unwrap();
 }

@@ -40,8 +40,8 @@ async fn a_wiped_node_is_refused_by_itself_and_by_the_leader() {
         assert_eq!(code(&refused), "impossible", "{refused}");
         let said = refused.to_string();
         assert!(said.contains("an ordinal is never used again"), "{said}");
-        let view = View::of(&connections).await;
-        let node = view.node(&id).unwrap().says;
+        let view = View::fetch(&connections).await;
+        let node = view.node(&id).unwrap().status;
         assert_eq!(
             (node.role.as_str(), node.admitted),
             ("uninitialized", false)

@@ -158,7 +158,10 @@ async fn keep_looking(lab: &Lab) -> anyhow::Result<()> {
 async fn test_before_a_failure_proves_nothing_after_it() {
     let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
         let places = lab.healthy().await?;
-        let passes = |view: &View| view.seen().any(|it| it.says.path_works == Some(true));
+        let passes = |view: &View| {
+            view.responding()
+                .any(|it| it.status.path_works == Some(true))
+        };
         ensure!(passes(&View::fetch_with_self_test(&lab.connections).await));
         lab.machines[&places[0]].kill().await?;
         lab.machines[&places[1]].kill().await?;

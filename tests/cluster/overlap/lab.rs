@@ -199,8 +199,8 @@ impl Lab {
     pub(super) async fn healthy(&self) -> anyhow::Result<Vec<u64>> {
         let (begun, mut leaves) = (Instant::now(), None);
         loop {
-            let view = View::of(&self.connections).await;
-            let largest = view.seen().map(|seen| seen.says.tree_size).max();
+            let view = View::fetch(&self.connections).await;
+            let largest = view.responding().map(|seen| seen.status.tree_size).max();
             leaves = leaves.or(largest);
             match self.places(&view, leaves.unwrap_or_default()) {
                 Ok(places) => {
@@ -218,7 +218,7 @@ impl Lab {
 
     fn places(&self, view: &View, leaves: u64) -> anyhow::Result<Vec<u64>> {
         let mut members = self.members();
-        let leader = view.leader()?.says;
+        let leader = view.leader()?.status;
         let voters = view::voters(leader);
         ensure!(voters.iter().eq(&members), "{voters:?} vote");
         for member in &members {
@@ -228,7 +228,7 @@ impl Lab {
                 warnings,
                 tree_size,
                 ..
-            } = view.node(&format!("n{member}"))?.says;
+            } = view.node(&format!("n{member}"))?.status;
             let is_healthy = *ready && problems.is_empty() && warnings.is_empty();
             ensure!(is_healthy, "n{member} says {problems:?} and {warnings:?}");
             ensure!(*tree_size >= leaves, "n{member} has {tree_size} leaves");

@@ -129,9 +129,9 @@ impl Checkup {
     ) -> Self {
         let now = SystemClock::start().unix();
         let mut checks = if view.responding().next().is_some() {
-            checkup::run_with_closing_time(view, now, bundle::closes(connections).await)
+            checkup::run(view, now, bundle::closes(connections).await)
         } else {
-            checkup::run(view, now)
+            checkup::run(view, now, None)
         };
         let night_state = match view.leader() {
             Ok(_) => effect::fetch_for_text(connections, "").await,
@@ -171,7 +171,7 @@ impl Checkup {
 
     pub(crate) fn json(&self) -> Value {
         let check = |it: &Check| {
-            let (check, verdict, message) = (it.check, it.verdict, it.message());
+            let (check, verdict, message) = (it.check, it.verdict, &it.message);
             without_nulls(
                 json!({ "check": check, "verdict": verdict, "says": message, "mend": remedy(it) }),
             )
@@ -193,7 +193,7 @@ impl Checkup {
                 Verdict::Failed => '✗',
             };
             let remedy = remedy(check).map(|remedy| format!("      {remedy}"));
-            let line = format!("{number:>2} {mark} {}", check.message());
+            let line = format!("{number:>2} {mark} {}", &check.message);
             [Some(line), remedy].into_iter().flatten()
         });
         let restart = restartable_line(&self.restartable);
@@ -222,8 +222,8 @@ async fn check_results_site(site: &Site, ca_pem: &[u8]) -> Check {
     Check {
         check: "readers",
         verdict,
-        says: message,
-        mend: remedy,
+        message,
+        remedy,
     }
 }
 
@@ -242,18 +242,18 @@ fn check_early_reports(early_reports: &[EarlyReport], wording: &Wording) -> Opti
     (!early_reports.is_empty()).then(|| Check {
         check: "early_reports",
         verdict: Verdict::Warning,
-        says: format!(
+        message: format!(
             "these reports came before the election opened, and they count: {}",
             names.join(wording.screen_or_json("; ", ", "))
         ),
-        mend: Some(warnings::EARLY_REMEDY),
+        remedy: Some(warnings::EARLY_REMEDY),
     })
 }
 
 /// How to fix a problem, with the paths of this machine.
 fn remedy(check: &Check) -> Option<String> {
     let program = std::env::current_exe().unwrap_or_default();
-    check.remedy().map(|text| with_doc_paths(text, &program))
+    check.remedy.map(|text| with_doc_paths(text, &program))
 }
 
 /// Parses `https://report.example`, `report.example` or an address with its port.

@@ -257,6 +257,16 @@ mod tests {
         );
     }
 
+    fn checks(cause: &str, severity: &str, sentence: &str) -> Vec<proto::v1::node_status::Check> {
+        vec![proto::v1::node_status::Check {
+            name: sentence.split(':').next().unwrap().to_owned(),
+            cause: cause.to_owned(),
+            severity: severity.to_owned(),
+            node: String::new(),
+            sentence: sentence.to_owned(),
+        }]
+    }
+
     #[test]
     fn a_node_that_is_behind_is_no_contradiction() {
         let behind = NodeStatus {
@@ -281,11 +291,19 @@ mod tests {
     #[test]
     fn a_node_that_is_not_well_by_its_own_word_is_named() {
         let slow = NodeStatus {
-            warnings: vec!["clock: 3600 s behind the other nodes' clocks".to_owned()],
+            checks: checks(
+                "clock_differs",
+                "warning",
+                "clock: 3600 s behind the other nodes' clocks",
+            ),
             ..status(3, 1)
         };
         let drained = NodeStatus {
-            problems: vec!["taking_submissions: drained by an administrator".to_owned()],
+            checks: checks(
+                "drained",
+                "failed",
+                "taking_submissions: drained by an administrator",
+            ),
             ..status(2, 1)
         };
         let cluster = cluster([Ok(status(1, 1)), Ok(drained), Ok(slow)]);
@@ -300,7 +318,11 @@ mod tests {
         let last = NodeStatus {
             has_leader: Some(false),
             ready: false,
-            problems: vec!["leader: no majority: nothing can be recorded".to_owned()],
+            checks: checks(
+                "no_majority",
+                "failed",
+                "leader: no majority: nothing can be recorded",
+            ),
             ..status(1, 1)
         };
         let cluster = cluster([Ok(last), Err(Trouble::TimedOut), Err(Trouble::TimedOut)]);

@@ -175,15 +175,7 @@ fn first_line(
     outcome: Option<&v1::Outcome>,
     is_decided: bool,
 ) -> String {
-    let v1::ContestOutlook {
-        name, leader, tied, ..
-    } = area;
-    let headline = match (area.headline.as_str(), leader.as_str()) {
-        // Nodes of earlier releases send only ids.
-        ("", "") => format!("{} are tied.", caucus::listed(tied, "and")),
-        ("", leader) => format!("{leader} leads."),
-        (headline, _) => headline.to_owned(),
-    };
+    let v1::ContestOutlook { name, headline, .. } = area;
     let is_any_open = area.units_open > 0 || !area.questions.is_empty();
     let verdict = match (is_decided, is_any_open) {
         (_, false) => "No question is open.".to_owned(),

@@ -134,18 +134,10 @@ pub(crate) async fn ask(
         .await
 }
 
-/// The precincts in each state. Nodes of earlier releases send only counts that include the test line.
+/// The precincts in each state.
 pub(crate) fn progress(results: &v1::ResultsSnapshot) -> v1::Progress {
-    let node_progress = results.summary.as_ref().and_then(|it| it.progress);
-    let confirmed_or_held = results.units_verified.saturating_add(results.units_held);
-    node_progress.unwrap_or_else(|| v1::Progress {
-        precincts: results.units_total,
-        not_reported: results.units_total.saturating_sub(results.units_reported),
-        reported_once: results.units_reported.saturating_sub(confirmed_or_held),
-        confirmed: results.units_verified,
-        under_review: results.units_held,
-        not_published: 0,
-    })
+    let progress = results.summary.as_ref().and_then(|it| it.progress);
+    progress.unwrap_or_default()
 }
 
 impl From<v1::ResultsSnapshot> for Snapshot {

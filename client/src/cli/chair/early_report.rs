@@ -11,7 +11,8 @@ use crate::cli::shared::{Outcome, SigningSession, warn};
 /// Whether a report with this time is a trial by the election's date. The nodes say what it was recorded as.
 pub(super) fn is_trial_time(election: &Election, time: UnixSeconds) -> bool {
     let version = election.latest();
-    let has_trials = election.kind() == ElectionKind::Live && version.rules().level() >= 5;
+    let has_trials = election.kind() == ElectionKind::Live
+        && version.rules().level() >= ledger::RuleLevel::TRIALS.get();
     has_trials && time < Manifest::end_of_trials(version.manifest().opens)
 }
 
@@ -53,9 +54,9 @@ async fn is_before_opening(connections: &Connections, opens: UnixSeconds) -> boo
     if !first_time.is_some_and(is_early) {
         return false;
     }
-    let view = View::of(connections).await;
-    let responding_nodes = view.seen();
-    let node_times = responding_nodes.filter_map(|node| node.says.time);
+    let view = View::fetch(connections).await;
+    let responding_nodes = view.responding();
+    let node_times = responding_nodes.filter_map(|node| node.status.time);
     let (early, on_time): (Vec<u64>, Vec<u64>) = node_times.partition(|time| is_early(*time));
     early.len() > on_time.len()
 }

@@ -16,7 +16,7 @@ use super::desk_failure;
 use crate::cli::block_on;
 use crate::cli::shared::zone_flag::parse_zone;
 use crate::cli::shared::{
-    Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Passphrases, Progress,
+    Exit, Facts, NetworkAndBundleFlags, OrFail, Outcome, Output, Passphrases, Progress,
     guessed_columns, trust, warn,
 };
 
@@ -88,14 +88,6 @@ impl SendChairList {
             let desk_state = desks.desk(None).await;
             let desk_state =
                 desk_state.map_err(|error| desk_failure("the list was not loaded", &error))?;
-            if !desk_state.proofs {
-                let why = "a node has an earlier release, which cannot store the list";
-                return Err(Failure::new(Exit::Refused, "the list was not loaded")
-                    .why(why)
-                    .advise(
-                        "upgrade all nodes first; `tally cluster status` shows their releases",
-                    ));
-            }
             let progress =
                 Progress::start(output, "loading the chairs of", chairs.len(), "precincts");
             let time = desk_state.time.unwrap_or_default();

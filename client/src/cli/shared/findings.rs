@@ -7,7 +7,7 @@ use super::Wording;
 
 /// What was found, about whom, with which numbers, and the code that `tally review` takes.
 pub(crate) fn describe(finding: &v1::Finding, wording: &Wording) -> String {
-    let raw_details = details(finding);
+    let raw_details = &finding.details;
     let Some(code) = FindingCode::parse(&finding.code) else {
         return finding.for_headquarters.clone();
     };
@@ -88,21 +88,10 @@ pub(crate) fn cell_name(cell: &v1::CellPair, wording: &Wording) -> String {
     }
 }
 
-/// Nodes of earlier releases send the details only in their text, after the code and the ids.
-fn details(finding: &v1::Finding) -> &str {
-    match finding.details.as_str() {
-        "" => finding
-            .for_headquarters
-            .split_once(": ")
-            .map_or("", |(_, details)| details),
-        details => details,
-    }
-}
-
-/// Each cell with its two numbers. Nodes of earlier releases send them only as text, which is shown as it is.
+/// Each cell with its two numbers.
 fn differences(finding: &v1::Finding, other_label: &str, wording: &Wording) -> String {
     if finding.differences.is_empty() {
-        return wording.replace_ids(details(finding));
+        return wording.replace_ids(&finding.details);
     }
     let line = |it: &v1::CellPair| {
         let cell = cell_name(it, wording);

@@ -21,9 +21,9 @@ const keys = rows<SigningKey>(database("tally-desk", { signing: "name" }), "sign
 export async function ownKey(desk: Desk): Promise<SigningKey | null> {
   const { election, me } = desk;
   if (me === null || me.role === "mailbox") return null;
-  // All keys with the same name count as one person. Nodes of an earlier release only know the older name.
+  // All keys with the same name count as one person. Stored keys may have the older name.
   const older = `${election}/desk/${me.number}`;
-  const name = desk.proofs ? `${election}/person/${me.number}` : older;
+  const name = `${election}/person/${me.number}`;
   const card = me.proven ? await cardNumbered(me.number) : null;
   const ofCard = (await card?.signing(name)) ?? null;
   const made = (await keys.all()).filter((key) => [name, older].includes(key.name));

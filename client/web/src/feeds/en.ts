@@ -2,7 +2,6 @@
 export const en = {
   title: "Results as data",
   lede: "Everybody gets the same figures, without a key or a permission.",
-  newest: (size: number) => `Each file's name ends with a number, its “log_size”. If that is below ${size}, the file is older than the results page.`,
   certified: (leaf: number) => `The latest certification is log entry ${leaf}. A file with a higher number that says “certified” has its totals.`,
   outage: (time: string, day: string) => `No update has come since ${time}, ${day}. Files can be downloaded again when the results are current.`,
   contest: "Contest",

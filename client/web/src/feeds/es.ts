@@ -4,7 +4,6 @@ import type { Words } from "./en.ts";
 export const es: Words = {
   title: "Resultados como datos",
   lede: "Todos reciben las mismas cifras, sin clave ni permiso.",
-  newest: (size) => `El nombre de cada archivo termina en un número, su «log_size». Si es menor que ${size}, el archivo es más antiguo que la página de resultados.`,
   certified: (leaf) => `La última certificación es la entrada ${leaf} del registro. Un archivo con un número mayor que diga «certified» tiene sus totales.`,
   outage: (time, day) => `No llegan actualizaciones desde el ${day}, ${time}. Los archivos se podrán descargar de nuevo cuando los resultados estén al día.`,
   contest: "Contienda",

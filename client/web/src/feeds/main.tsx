@@ -74,9 +74,7 @@ function Feeds() {
           <b>{embargoStatus(totals.first_results, serverTime())}</b> {embargoWords.feeds}
         </p>
       ) : (
-        <p>
-          {say.lede} {totals !== null && say.newest(totals.tree_size)}
-        </p>
+        <p>{say.lede}</p>
       )}
       {totals?.certified?.corrected === false && <p>{say.certified(totals.certified.leaf)}</p>}
       {totals !== null && areOld(live) && <Says what="again">{say.outage(time(live.at), day(live.at))}</Says>}

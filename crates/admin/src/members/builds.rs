@@ -84,7 +84,7 @@ impl Controls<'_> {
             refused: Vec::new(),
         };
         for (node, answer) in view.responding().zip(answers) {
-            let name = node.status().node.clone();
+            let name = node.status.node.clone();
             match answer {
                 Ok(_) => result.nodes.push(name),
                 Err(Error::Refused(why)) => result.refused.push((name, why)),

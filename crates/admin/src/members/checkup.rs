@@ -26,26 +26,12 @@ pub struct Check {
     /// The result.
     pub verdict: Verdict,
     /// The result as a sentence.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub message: String,
     /// What to do if the check did not pass.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub mend: Option<&'static str>,
+    #[serde(rename = "mend", skip_serializing_if = "Option::is_none")]
+    pub remedy: Option<&'static str>,
 }
-
-impl Check {
-    /// The result as a sentence.
-    pub fn message(&self) -> &str {
-        &self.says
-    }
-
-    /// What to do if the check did not pass.
-    pub const fn remedy(&self) -> Option<&'static str> {
-        self.mend
-    }
-}
-
-// The earlier names.
-pub use self::{run as of, run_with_closing_time as until};
 
 /// The result of a check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -60,17 +46,8 @@ pub enum Verdict {
 }
 
 /// Runs every check, in the order in which problems should be fixed. If no node answers, only the first
-/// check is returned.
-pub fn run(view: &View, now: UnixSeconds) -> Vec<Check> {
-    run_with_closing_time(view, now, None)
-}
-
-/// The same as [`run`], for an election that closes at this time: certificates must be valid until then.
-pub fn run_with_closing_time(
-    view: &View,
-    now: UnixSeconds,
-    closes: Option<UnixSeconds>,
-) -> Vec<Check> {
+/// check is returned. Certificates must be valid until the election `closes`.
+pub fn run(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<Check> {
     if view.responding().next().is_none() {
         return vec![check_nodes(view)];
     }
@@ -156,8 +133,8 @@ pub fn restartable(view: &View) -> Vec<String> {
         let silent = health::silent_leader(view).filter(|_| health::others_can_elect(view));
         return silent.into_iter().map(str::to_owned).collect();
     };
-    let voters = || leader.status().members.iter().filter(|member| member.voter);
-    let is_caught_up = |member: &&_| view::is_near(leader.status(), member);
+    let voters = || leader.status.members.iter().filter(|member| member.voter);
+    let is_caught_up = |member: &&_| view::is_near(leader.status, member);
     let (total, synced) = (voters().count(), voters().filter(is_caught_up).count());
     let keeps_majority =
         |member: &&_| synced.saturating_sub(usize::from(is_caught_up(member))) > total / 2;
@@ -166,10 +143,10 @@ pub fn restartable(view: &View) -> Vec<String> {
         stoppable.retain(|member| !working.is_endangered_by(Loss::Stop, &member.name));
     }
     let must_run = |it: RespondingNode<'_>| {
-        faults::find(it.status(), &[Cause::FilesDeleted, Cause::Refilling]).is_some()
+        faults::find(it.status, &[Cause::FilesDeleted, Cause::Refilling]).is_some()
     };
     stoppable.retain(|member| !view.node(&member.name).is_ok_and(must_run));
-    stoppable.sort_by_key(|member| member.ordinal == leader.status().ordinal);
+    stoppable.sort_by_key(|member| member.ordinal == leader.status.ordinal);
     stoppable.iter().map(|it| it.name.clone()).collect()
 }
 
@@ -193,15 +170,15 @@ pub(super) fn check(
         return Check {
             check,
             verdict: Verdict::Passed,
-            says: passed_text.into(),
-            mend: None,
+            message: passed_text.into(),
+            remedy: None,
         };
     }
     Check {
         check,
         verdict,
-        says: problems.join("; "),
-        mend: Some(remedy),
+        message: problems.join("; "),
+        remedy: Some(remedy),
     }
 }
 
@@ -222,7 +199,7 @@ fn check_links(view: &View) -> Option<Check> {
 }
 
 fn check_leader(view: &View) -> Check {
-    let leader_id = view.leader().map(|leader| leader.status().node.as_str());
+    let leader_id = view.leader().map(|leader| leader.status.node.as_str());
     let leader_id = leader_id.unwrap_or("a node that was not asked");
     let fault = health::blackout(view).or_else(|| health::leads_silently(view));
     if let Some(problems) = fault {
@@ -251,8 +228,8 @@ fn check_margin(view: &View) -> Check {
         let remedy = "fix the problems above first, and give the addresses of all nodes";
         return check("margin", "", (Verdict::Failed, problems), remedy);
     };
-    let voters = || leader.status().members.iter().filter(|member| member.voter);
-    let responding_ids = voters().filter(|it| view::answers(leader.status(), it) && !it.unreached);
+    let voters = || leader.status.members.iter().filter(|member| member.voter);
+    let responding_ids = voters().filter(|it| view::answers(leader.status, it) && !it.unreached);
     let responding_ids: Vec<&str> = responding_ids.map(|member| member.name.as_str()).collect();
     let responding = responding_ids.len();
     let linked = links::largest_linked(view, &responding_ids).len();
@@ -385,7 +362,7 @@ fn check_versions(view: &View) -> Check {
 /// Whether an installed build waits for a restart, or for the end of a freeze.
 fn check_upgrades(view: &View) -> Check {
     let problems = view.responding().filter_map(|node| {
-        let status = node.status();
+        let status = node.status;
         let (id, running, installed) = (&status.node, &status.version, &status.installed_build);
         if installed.is_empty() {
             return None;
@@ -454,7 +431,7 @@ mod tests {
     }
 
     fn problems(view: &View) -> Vec<(&'static str, Verdict)> {
-        let checks = run(view, NOW).into_iter();
+        let checks = run(view, NOW, None).into_iter();
         let problems = checks.filter(|check| check.verdict != Verdict::Passed);
         problems.map(|check| (check.check, check.verdict)).collect()
     }
@@ -480,7 +457,7 @@ mod tests {
         };
         assert!(restartable(&empty_view).is_empty());
         assert_eq!(problems(&empty_view), [("nodes", Verdict::Failed)]);
-        assert_eq!(run(&empty_view, NOW).len(), 1);
+        assert_eq!(run(&empty_view, NOW, None).len(), 1);
     }
 
     #[test]
@@ -517,9 +494,9 @@ mod tests {
         let view = view(three(&[]));
         let closes = |days| Some(UnixSeconds::new(NOW.get() + days * DAY_SECONDS));
         let found = |closes| {
-            let checks = run_with_closing_time(&view, NOW, closes).into_iter();
+            let checks = run(&view, NOW, closes).into_iter();
             let mut problems = checks.filter(|check| check.verdict != Verdict::Passed);
-            problems.next().map(|check| check.says)
+            problems.next().map(|check| check.message)
         };
         assert_eq!(found(closes(89)), None);
         let late = found(closes(91)).unwrap();
@@ -533,14 +510,14 @@ mod tests {
         let mut nodes = three(&[]);
         nodes[0].installed_build = "1.0.1".to_owned();
         nodes[0].allowed_builds = vec!["1.0.0".to_owned()];
-        let message = check_upgrades(&view(nodes)).says;
+        let message = check_upgrades(&view(nodes)).message;
         assert_eq!(
             message,
             "n1 runs the frozen build 1.0.0; 1.0.1 is installed"
         );
     }
 
-    /// Nodes of an earlier version do not report on their machines.
+    /// A node may fail to read these facts.
     #[test]
     fn checkup_accepts_nodes_that_do_not_report_on_their_machines() {
         let mut nodes = three(&[]);

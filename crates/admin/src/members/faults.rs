@@ -5,8 +5,6 @@ use std::cmp::Reverse;
 use proto::health::{Cause, Severity};
 use proto::v1::NodeStatus;
 
-use super::legacy_messages;
-
 /// One check that has not passed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
@@ -32,20 +30,8 @@ impl<'a> Fault<'a> {
     }
 }
 
-/// The faults of a node of any release. Failed checks come before warnings.
+/// The faults of a node. Failed checks come before warnings.
 pub fn list(status: &NodeStatus) -> Vec<Fault<'_>> {
-    if status.checks.is_empty() {
-        let problems = status.problems.iter().map(|it| (it, Severity::Failed));
-        let warnings = status.warnings.iter().map(|it| (it, Severity::Warning));
-        let faults = problems.chain(warnings).map(|(sentence, severity)| Fault {
-            name: legacy_messages::check_name(sentence),
-            cause: legacy_messages::parse_cause(sentence),
-            severity,
-            node: &status.node,
-            sentence,
-        });
-        return faults.collect();
-    }
     let faults = status.checks.iter().map(|check| Fault {
         name: &check.name,
         cause: Cause::parse(&check.cause).unwrap_or(Cause::Unknown),
@@ -63,4 +49,22 @@ pub fn find<'a>(status: &'a NodeStatus, causes: &[Cause]) -> Option<Fault<'a>> {
     list(status)
         .into_iter()
         .find(|it| causes.contains(&it.cause))
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use proto::v1::node_status::Check;
+
+    use super::*;
+
+    /// A failed check, which is named by the start of its sentence.
+    pub(in crate::members) fn failed(cause: Cause, sentence: &str) -> Check {
+        Check {
+            name: sentence.split(':').next().unwrap().to_owned(),
+            cause: cause.to_string(),
+            severity: Severity::Failed.to_string(),
+            node: String::new(),
+            sentence: sentence.to_owned(),
+        }
+    }
 }

@@ -24,16 +24,7 @@ const NO_LEADER_CAUSES: [Cause; 5] = [
     Cause::TestUnrecorded,
 ];
 
-/// The faults of the whole cluster, which precede those of its nodes. The verdict of an outage comes first.
-pub fn cluster_problems(view: &View) -> Vec<String> {
-    let outage = Outage::detect(view);
-    let is_explained = outage.as_ref().and_then(Outage::node_to_stop).is_some();
-    let symptom = leaderless(view).or_else(|| blackout(view));
-    let verdict = outage.map(|outage| outage.to_string()).into_iter();
-    verdict.chain(symptom.filter(|_| !is_explained)).collect()
-}
-
-/// The ids of the voters that did not test the path of a report when they were asked to, as earlier releases do not.
+/// The ids of the voters that did not test the path of a report when they were asked to.
 pub fn untested_nodes(view: &View) -> Vec<&str> {
     let statuses = view.statuses();
     let is_voter = |it: &NodeStatus| view::voters(it).contains(&it.ordinal);
@@ -48,12 +39,9 @@ pub fn voters(view: &View) -> BTreeSet<u64> {
     newest.map(view::voters).unwrap_or_default()
 }
 
-/// Whether a leader with a majority has answered this node recently. An earlier version reports only
-/// which node it believes to lead.
+/// Whether a leader with a majority has answered this node recently.
 pub fn has_leader(status: &NodeStatus) -> bool {
-    status
-        .has_leader
-        .unwrap_or(status.leader != 0 || status.role == "leader")
+    status.has_leader == Some(true)
 }
 
 /// Why nothing can be recorded. `None` if it can, and also if no node answers.
@@ -84,7 +72,7 @@ pub fn blackout(view: &View) -> Option<String> {
 
 /// The id of a leader that the other nodes follow, and that does not answer at its public address.
 pub fn silent_leader(view: &View) -> Option<&str> {
-    if view.leader().is_ok_and(|it| has_leader(it.status())) {
+    if view.leader().is_ok_and(|it| has_leader(it.status)) {
         return None;
     }
     let knows_leader =
@@ -176,12 +164,6 @@ pub fn local_faults(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item
     faults.filter(|fault| ![Cause::Drained, Cause::LinkBroken].contains(&fault.cause))
 }
 
-/// The sentences of a node's [`root_faults`].
-pub fn of_node(status: &NodeStatus, leaderless: bool) -> Vec<&str> {
-    let faults = root_faults(status, leaderless).into_iter();
-    faults.map(|fault| fault.sentence).collect()
-}
-
 /// The contradictions between nodes, one sentence each.
 pub fn disagreements(view: &View) -> Vec<String> {
     let mut sentences = Vec::new();
@@ -224,6 +206,7 @@ pub fn faults_of(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::members::faults::tests::failed;
 
     fn view(nodes: Vec<NodeStatus>) -> View {
         let address = NodeAddress::parse("h:1").unwrap();
@@ -235,30 +218,37 @@ mod tests {
         }
     }
 
-    fn node(has_leader: Option<bool>, problems: &[&str]) -> NodeStatus {
+    fn node(has_leader: bool, faults: &[(Cause, &str)]) -> NodeStatus {
+        let checks = faults.iter().map(|(cause, text)| failed(*cause, text));
         NodeStatus {
             role: "leader".to_owned(),
             leader: 1,
-            has_leader,
-            problems: problems.iter().map(|one| (*one).to_owned()).collect(),
+            has_leader: Some(has_leader),
+            checks: checks.collect(),
             ..NodeStatus::default()
         }
     }
+
+    fn root_causes(status: &NodeStatus, leaderless: bool) -> Vec<Cause> {
+        let faults = root_faults(status, leaderless).into_iter();
+        faults.map(|fault| fault.cause).collect()
+    }
+
+    const UNCONFIRMED: (Cause, &str) = (Cause::Unconfirmed, "linearizable_read: not now");
 
     #[test]
     fn a_leader_without_a_majority_is_none() {
         let alone = "no majority: nothing can be recorded; 1 of 3 nodes respond";
         let sentence = format!("leader: {alone}");
-        let problems = [sentence.as_str(), "linearizable_read: not now"];
-        let last = node(Some(false), &problems);
-        assert!(of_node(&last, true).is_empty());
+        let last = node(false, &[(Cause::NoMajority, &sentence), UNCONFIRMED]);
+        assert_eq!(root_causes(&last, true), []);
         assert_eq!(
             leaderless(&view(vec![last.clone()])).as_deref(),
             Some(alone)
         );
-        assert_eq!(leaderless(&view(vec![last, node(Some(true), &[])])), None);
+        assert_eq!(leaderless(&view(vec![last, node(true, &[])])), None);
         assert_eq!(leaderless(&view(Vec::new())), None);
-        let electing = node(Some(false), &["leader: no leader is known"]);
+        let electing = node(false, &[(Cause::NoLeader, "leader: no leader is known")]);
         let said = leaderless(&view(vec![electing]));
         assert_eq!(
             said.as_deref(),
@@ -268,44 +258,20 @@ mod tests {
 
     #[test]
     fn blackout_needs_a_leader_and_a_fault_on_every_node() {
-        let stuck = || node(Some(true), &["commits: 2 entries wait"]);
+        let stuck = || node(true, &[(Cause::Uncommitted, "commits: 2 entries wait")]);
         assert!(blackout(&view(vec![stuck(), stuck()])).is_some());
-        for other in [&[][..], &["taking_submissions: drained"]] {
-            assert_eq!(
-                blackout(&view(vec![stuck(), node(Some(true), other)])),
-                None
-            );
+        for other in [&[][..], &[(Cause::Drained, "taking_submissions: drained")]] {
+            assert_eq!(blackout(&view(vec![stuck(), node(true, other)])), None);
         }
-        assert_eq!(
-            blackout(&view(vec![node(Some(false), &["leader: none"])])),
-            None
-        );
-    }
-
-    /// A node of an earlier version does not report whether its leader has a majority.
-    #[test]
-    fn an_earlier_version_is_taken_by_its_word() {
-        assert_eq!(leaderless(&view(vec![node(None, &[])])), None);
-        let nobody = NodeStatus {
-            leader: 0,
-            role: "follower".to_owned(),
-            ..node(None, &[])
-        };
-        assert!(leaderless(&view(vec![nobody])).is_some());
+        let leaderless = node(false, &[(Cause::NoLeader, "leader: none")]);
+        assert_eq!(blackout(&view(vec![leaderless])), None);
     }
 
     #[test]
     fn health_omits_a_fault_that_follows_from_another() {
-        let behind = node(
-            Some(true),
-            &[
-                "caught_up: 3 entries behind the leader",
-                "linearizable_read: no",
-            ],
-        );
-        let said = of_node(&behind, false);
-        assert_eq!(said, ["caught_up: 3 entries behind the leader"]);
-        let unread = node(Some(true), &["linearizable_read: no"]);
-        assert_eq!(of_node(&unread, false), ["linearizable_read: no"]);
+        let behind = node(true, &[(Cause::Behind, "caught_up: no"), UNCONFIRMED]);
+        assert_eq!(root_causes(&behind, false), [Cause::Behind]);
+        let unread = node(true, &[UNCONFIRMED]);
+        assert_eq!(root_causes(&unread, false), [Cause::Unconfirmed]);
     }
 }

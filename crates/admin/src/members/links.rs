@@ -38,7 +38,7 @@ pub fn connection_faults(view: &View) -> Vec<String> {
     for status in view.statuses() {
         for member in status.members.iter().filter(|member| !member.unreached) {
             let (from, to, why) = (&status.node, &member.name, &member.connection_error);
-            let is_unexplained = view.node(to).is_ok_and(|it| is_valid(it.status()));
+            let is_unexplained = view.node(to).is_ok_and(|it| is_valid(it.status));
             if !why.is_empty() && is_unexplained && is_valid(status) {
                 faults.push(format!("{from} can open no new connection to {to}: {why}"));
             }
@@ -79,7 +79,7 @@ fn cut_off_ids(view: &View) -> BTreeSet<&str> {
 fn is_broken(view: &View, one: &str, other: &str) -> bool {
     let fails = |from, to: &str| {
         let node = view.node(from).into_iter();
-        let mut members = node.flat_map(|it| &it.status().members);
+        let mut members = node.flat_map(|it| &it.status.members);
         members.any(|it| it.name == to && (it.unreached || !it.connection_error.is_empty()))
     };
     fails(one, other) || fails(other, one)
@@ -104,6 +104,7 @@ mod tests {
     use client_core::answer::Trouble;
 
     use super::*;
+    use crate::members::faults::tests::failed;
     use crate::members::{checkup, health};
 
     /// Node `own` of three, of which n2 leads. It does not reach `unreached`.
@@ -125,7 +126,9 @@ mod tests {
             leader: 2,
             role: if own == 2 { "leader" } else { "follower" }.to_owned(),
             members: (1..=3).map(member).collect(),
-            problems: vec![problem.to_owned()],
+            checks: Vec::from_iter(
+                (!problem.is_empty()).then(|| failed(Cause::LinkBroken, problem)),
+            ),
             ..NodeStatus::default()
         }
     }
@@ -170,7 +173,6 @@ mod tests {
         let follower = |own| NodeStatus {
             has_leader: Some(true),
             ready: true,
-            problems: Vec::new(),
             ..node(own, &[], 0, "")
         };
         let both = view([Some(follower(1)), None, Some(follower(3))]);

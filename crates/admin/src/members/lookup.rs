@@ -17,10 +17,10 @@ impl Controls<'_> {
     ) -> Result<RespondingNode<'v>, Error> {
         let ordinal = self.ordinal(id).await?;
         let node = view.node(id)?;
-        if node.status().ordinal == ordinal {
+        if node.status.ordinal == ordinal {
             return Ok(node);
         }
-        let (address, claimed) = (node.address, node.status().ordinal);
+        let (address, claimed) = (node.address, node.status.ordinal);
         Err(Error::FalseNode(format!(
             "the node at {address} says that it is `{id}` with ordinal {claimed}; the manifest gives `{id}` ordinal {ordinal}"
         )))

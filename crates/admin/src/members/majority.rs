@@ -5,7 +5,7 @@ use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 
 use super::receipt_wait::ReceiptWait;
-use super::view::{self, RespondingNode, View};
+use super::view::{self, View};
 use super::{faults, links};
 
 const NOT_RESPONDING: &str = "is not responding";
@@ -43,7 +43,7 @@ impl Voters {
         {
             return without_leader;
         }
-        let leader = view.leader().ok()?.status();
+        let leader = view.leader().ok()?.status;
         Some(Self::classify(view, leader, |it| problem(view, leader, it)))
     }
 
@@ -55,7 +55,7 @@ impl Voters {
             };
             let is_leader = wait.leader == Some(member.name.as_str());
             let cut_off = member.cut_off.then_some(CUT_OFF);
-            let problem = cut_off.or_else(|| own_problem(node.status()));
+            let problem = cut_off.or_else(|| own_problem(node.status));
             problem.or_else(|| is_leader.then_some("leads without a receipt"))
         })
     }
@@ -137,7 +137,7 @@ impl Voters {
 }
 
 fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static str> {
-    let status = view.node(&member.name).ok().map(RespondingNode::status);
+    let status = view.node(&member.name).ok().map(|node| node.status);
     // The leader notices a dead node only after a second.
     let is_silent = status.is_none() && view.nodes.iter().any(|(_, answer)| answer.is_err());
     let has = |problem: fn(&NodeStatus) -> bool| status.is_some_and(problem);

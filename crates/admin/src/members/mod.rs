@@ -4,7 +4,6 @@
 //! view             the status of every node, and which of them leads
 //! lookup           finds a node by its id in the manifest
 //! faults           the checks that a node has not passed, as data
-//! legacy_messages  the same for nodes of earlier releases, which send only sentences
 //! health           which of these faults are causes, and what they mean for the cluster
 //! receipt_wait     whether a majority waits for receipts
 //! outage           the verdict while no receipts come, with the node to stop
@@ -26,7 +25,6 @@ pub mod builds;
 pub mod checkup;
 pub mod faults;
 pub mod health;
-mod legacy_messages;
 pub mod links;
 mod lookup;
 pub mod majority;
@@ -49,9 +47,6 @@ use note::NoteError;
 
 pub use orders::Controls;
 pub use view::View;
-
-// The earlier name.
-pub use self::poll_until as look_until;
 
 /// The remedy for a member whose data directory is empty. `NODE` stands for its id.
 pub const EMPTY_MEMBER_ADVICE: &str =

@@ -102,9 +102,9 @@ impl Controls<'_> {
                 return Ok(Ok(None));
             };
             let expected_state = if matches!(verb, OrderVerb::Transfer(_)) {
-                leader.status().term
+                leader.status.term
             } else {
-                leader.status().membership_index
+                leader.status.membership_index
             };
             match self.order(leader, expected_state, verb).await {
                 Err(error) if error.is_overtaken() => Err(error),
@@ -120,9 +120,9 @@ impl Controls<'_> {
     pub async fn add(&self, id: &str) -> Result<Option<Vec<u8>>, Error> {
         let view = View::fetch(self.connections).await;
         let node = self.node(&view, id).await?;
-        let status = node.status();
+        let status = node.status;
         let answer = self.order_leader(|view| {
-            let is_member = view::member(view.leader()?.status(), status.ordinal).is_some();
+            let is_member = view::member(view.leader()?.status, status.ordinal).is_some();
             let has_joined = status.admitted && !status.members.is_empty() && status.term > 0;
             let add = || OrderVerb::Add {
                 ordinal: status.ordinal,
@@ -171,7 +171,7 @@ impl Controls<'_> {
     /// Waits until a member answers the leader and has nearly all of its log.
     pub async fn caught_up(&self, id: &str, patience: Duration) -> Result<(), Error> {
         self.wait_for_view(&format!("`{id}` to catch up"), patience, |view| {
-            let leader = view.leader().ok()?.status();
+            let leader = view.leader().ok()?.status;
             let member = view::member_named(leader, id)?;
             view::is_near(leader, member).then_some(())
         })
@@ -185,7 +185,7 @@ impl Controls<'_> {
             ordinals.push(self.ordinal(id).await?);
         }
         let answer = self.order_leader(|view| {
-            let leader = view.leader()?.status();
+            let leader = view.leader()?.status;
             let mut voters = view::voters(leader);
             let old_voters = ordinals.iter().filter(|ordinal| !voters.insert(**ordinal));
             let is_due = old_voters.count() < ordinals.len() || leader.joint;
@@ -198,7 +198,7 @@ impl Controls<'_> {
     pub async fn remove(&self, id: &str) -> Result<(), Error> {
         let ordinal = self.ordinal(id).await?;
         let answer = self.order_leader(|view| {
-            let leader = view.leader()?.status();
+            let leader = view.leader()?.status;
             let mut voters = view::voters(leader);
             Ok(if voters.remove(&ordinal) {
                 Some(OrderVerb::Voters(voters))
@@ -209,7 +209,7 @@ impl Controls<'_> {
         answer.await?;
         // A leader that was removed continues until its successor is elected.
         self.wait_for_view("another node to lead", LEADER_CHANGE_TIMEOUT, |view| {
-            (view.leader().ok()?.status().ordinal != ordinal).then_some(())
+            (view.leader().ok()?.status.ordinal != ordinal).then_some(())
         })
         .await
     }
@@ -217,7 +217,7 @@ impl Controls<'_> {
     /// Transfers leadership to a node, and waits until it leads.
     pub async fn transfer(&self, id: &str) -> Result<(), Error> {
         let ordinal = self.ordinal(id).await?;
-        let leads = |view: &View| Ok::<_, Error>(view.leader()?.status().ordinal == ordinal);
+        let leads = |view: &View| Ok::<_, Error>(view.leader()?.status.ordinal == ordinal);
         self.order_leader(|view| Ok((!leads(view)?).then_some(OrderVerb::Transfer(ordinal))))
             .await?;
         self.wait_for_view(&format!("`{id}` to lead"), LEADER_CHANGE_TIMEOUT, |view| {
@@ -248,7 +248,7 @@ impl Controls<'_> {
     async fn order_node(&self, id: &str, verb: fn(u64) -> OrderVerb) -> Result<v1::Obeyed, Error> {
         let view = View::fetch(self.connections).await;
         let node = self.node(&view, id).await?;
-        self.order(node, node.status().run, verb(node.status().ordinal))
+        self.order(node, node.status.run, verb(node.status.ordinal))
             .await
     }
 

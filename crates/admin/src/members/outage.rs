@@ -109,16 +109,14 @@ mod tests {
 
     #[test]
     fn outage_names_the_leader_whether_it_answers_or_not() {
-        let earlier = |nodes: &mut _| {
-            let warning = "receipts: 25 recorded reports have waited 32 s for a majority";
-            (at(nodes, 1).waited_ms, at(nodes, 1).warnings) = (None, vec![warning.to_owned()]);
-        };
-        for view in [view(|_| {}), view(|it| it[1] = None), view(earlier)] {
+        for view in [view(|_| {}), view(|it| it[1] = None)] {
             assert_eq!(verdict(&view).as_deref(), Some(STOP));
-            assert_eq!(health::cluster_problems(&view), [STOP]);
             assert_eq!(health::leads_silently(&view), None);
             assert_eq!(checkup::restartable(&view), ["n2"]);
-            assert_eq!(checkup::run(&view, UnixSeconds::new(0))[0].says, STOP);
+            assert_eq!(
+                checkup::run(&view, UnixSeconds::new(0), None)[0].message,
+                STOP
+            );
         }
     }
 

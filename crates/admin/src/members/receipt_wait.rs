@@ -2,7 +2,6 @@
 
 use proto::v1::NodeStatus;
 
-use super::legacy_messages;
 use super::view::{self, View};
 
 /// The nodes replace a leader after four seconds, so a longer wait needs a person.
@@ -51,8 +50,5 @@ pub fn named_leader(view: &View) -> Option<&str> {
 }
 
 fn waited_seconds(status: &NodeStatus) -> u64 {
-    let reported = status.waited_ms.map(|milliseconds| milliseconds / 1_000);
-    reported
-        .or_else(|| legacy_messages::waited_seconds(status))
-        .unwrap_or(0)
+    status.waited_ms.unwrap_or(0) / 1_000
 }

@@ -9,7 +9,6 @@
 //! ```
 //! After an interruption, run it again: each step checks whether it is done.
 
-use std::collections::BTreeSet;
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
@@ -23,11 +22,10 @@ use client_core::disk::files_ending;
 use client_core::random::SystemRandom;
 use client_core::retry::Delivery;
 use note::{SignedNote, SignerKey};
-use proto::members::next_voters;
 use proto::v1;
 use proto::v1::cluster_client::ClusterClient;
 use receipt::leaf::{Activate, StatedReason};
-use receipt::{Leaf, Manifest, NodeLine, OrderVerb};
+use receipt::{Leaf, Manifest, NodeLine};
 
 use super::orders::Controls;
 use super::{Error, poll_until, view};
@@ -134,10 +132,10 @@ impl Controls<'_> {
         on_step(ReplaceStep::CaughtUp);
         let manifest = self.put_in_force(replacement, signers).await?;
         on_step(ReplaceStep::InForce(manifest.version));
-        self.wait_for_vote(&manifest, replacement).await?;
+        self.wait_for_vote(replacement).await?;
         on_step(ReplaceStep::Voting);
         self.wait_for_view(&format!("`{spare}` to be ready"), READY_TIMEOUT, |view| {
-            view.node(spare).ok()?.status().ready.then_some(())
+            view.node(spare).ok()?.status.ready.then_some(())
         })
         .await?;
         self.wait_until_provable(manifest.version).await?;
@@ -145,28 +143,15 @@ impl Controls<'_> {
         Ok(())
     }
 
-    /// Waits until the spare votes and the old node does not. The leader arranges this. If the leader's
-    /// release cannot, this function sends the orders.
-    async fn wait_for_vote(
-        &self,
-        manifest: &Manifest,
-        replacement: &Replacement,
-    ) -> Result<(), Error> {
+    /// Waits until the spare votes and the old node does not. The leader arranges this.
+    async fn wait_for_vote(&self, replacement: &Replacement) -> Result<(), Error> {
         let (old_node, spare) = (&replacement.out, &replacement.by);
-        let nodes: BTreeSet<u64> = manifest.nodes.iter().map(|line| line.ordinal).collect();
         let poll = async || {
             let view = self.led().await?;
             let leader = view.leader()?;
-            let is_voter = |id| view::member_named(leader.status(), id).is_some_and(|it| it.voter);
-            if is_voter(spare) && !is_voter(old_node) && !leader.status().joint {
+            let is_voter = |id| view::member_named(leader.status, id).is_some_and(|it| it.voter);
+            if is_voter(spare) && !is_voter(old_node) && !leader.status.joint {
                 return Ok(());
-            }
-            let next =
-                next_voters(leader.status(), &nodes).filter(|_| !leader.status().moves_voters);
-            if let Some(next) = next {
-                let (membership_index, next) =
-                    (leader.status().membership_index, OrderVerb::Voters(next));
-                self.order(leader, membership_index, next).await?;
             }
             Err(Error::NotInTime {
                 what: format!("`{spare}` to vote instead of `{old_node}`"),

@@ -26,6 +26,7 @@ pub struct Restart {
     pub only: Vec<String>,
     /// How long a node may take until it is healthy again.
     pub patience: Duration,
+    pub other_nodes: OtherNodes,
 }
 
 impl Restart {
@@ -68,21 +69,10 @@ impl Controls<'_> {
     pub async fn restart(
         &self,
         restart: &Restart,
-        on_step: impl FnMut(&RestartStep),
-    ) -> Result<(), Error> {
-        self.restart_with(restart, OtherNodes::Healthy, on_step)
-            .await
-    }
-
-    /// Like [`Self::restart`], with a choice of what the other nodes must be.
-    pub async fn restart_with(
-        &self,
-        restart: &Restart,
-        other_nodes: OtherNodes,
         mut on_step: impl FnMut(&RestartStep),
     ) -> Result<(), Error> {
         let what = "every node to be healthy before the first is restarted";
-        if other_nodes == OtherNodes::Healthy {
+        if restart.other_nodes == OtherNodes::Healthy {
             let poll = async || {
                 let view = &View::fetch_with_self_test(self.connections).await;
                 (restart.is_sole_option(view) || all_healthy(view)).then_some(())
@@ -90,7 +80,7 @@ impl Controls<'_> {
             self.wait_for(what, restart.patience, poll).await?;
         }
         let view = self.led().await?;
-        let members = view.leader()?.status().members.iter();
+        let members = view.leader()?.status.members.iter();
         let mut remaining: BTreeSet<String> = if restart.only.is_empty() {
             let voters = members.filter(|member| member.voter && view.node(&member.name).is_ok());
             voters.map(|member| member.name.clone()).collect()
@@ -103,11 +93,11 @@ impl Controls<'_> {
         }
         while !remaining.is_empty() {
             let view = self.led().await?;
-            let leader = view.leader()?.status().node.clone();
+            let leader = view.leader()?.status.node.clone();
             let follower = remaining.iter().find(|id| **id != leader);
             let next = follower.or_else(|| remaining.first());
             let Some(next) = next.cloned() else { break };
-            self.restart_one(&view, &next, restart, other_nodes, &mut on_step)
+            self.restart_one(&view, &next, restart, &mut on_step)
                 .await?;
             remaining.remove(&next);
         }
@@ -119,11 +109,10 @@ impl Controls<'_> {
         view: &View,
         id: &str,
         restart: &Restart,
-        other_nodes: OtherNodes,
         on_step: &mut impl FnMut(&RestartStep),
     ) -> Result<(), Error> {
         let node = self.unique_node(view, id).await?;
-        let old_run = node.status().run;
+        let old_run = node.status.run;
         let command = command_for(&restart.command, node);
         let started_at = self.clock.monotonic();
         self.drain(id).await?;
@@ -141,10 +130,10 @@ impl Controls<'_> {
                 let view = View::fetch(self.connections).await;
                 view.node(id)
                     .ok()
-                    .filter(|it| it.status().run != old_run && it.status().ready)?;
+                    .filter(|it| it.status.run != old_run && it.status.ready)?;
                 let view = &View::fetch_with_self_test(self.connections).await;
-                let node = view.node(id).ok()?.status();
-                let is_healthy = match other_nodes {
+                let node = view.node(id).ok()?.status;
+                let is_healthy = match restart.other_nodes {
                     OtherNodes::Healthy => all_healthy(view),
                     OtherNodes::Ignored => node.ready,
                 };
@@ -154,7 +143,7 @@ impl Controls<'_> {
         if version.is_err() {
             // The command may have succeeded without restarting the node.
             let view = View::fetch(self.connections).await;
-            if view.node(id).is_ok_and(|node| node.status().draining) {
+            if view.node(id).is_ok_and(|node| node.status.draining) {
                 let _ = self.resume(id).await;
             }
         }
@@ -171,7 +160,7 @@ impl Controls<'_> {
     async fn unique_node<'v>(&self, view: &'v View, id: &str) -> Result<RespondingNode<'v>, Error> {
         let node = self.node(view, id).await?;
         let mut others = view.responding().filter(|it| it.index != node.index);
-        let Some(other) = others.find(|it| it.status().node == id) else {
+        let Some(other) = others.find(|it| it.status.node == id) else {
             return Ok(node);
         };
         let (address, duplicate) = (node.address, other.address);
@@ -186,8 +175,8 @@ fn command_for(command: &str, node: RespondingNode<'_>) -> String {
     let (host, _) = node.address.as_str().rsplit_once(':').unwrap_or_default();
     command
         .replace("{host}", &shell::word(host.trim_matches(['[', ']'])))
-        .replace("{id}", &shell::word(&node.status().node))
-        .replace("{ordinal}", &node.status().ordinal.to_string())
+        .replace("{id}", &shell::word(&node.status.node))
+        .replace("{ordinal}", &node.status.ordinal.to_string())
         .replace("{address}", &shell::word(node.address.as_str()))
 }
 
@@ -197,17 +186,17 @@ fn all_healthy(view: &View) -> bool {
     let Ok(leader) = view.leader() else {
         return false;
     };
-    let leader = leader.status();
+    let leader = leader.status;
     let mut voters = leader.members.iter().filter(|member| member.voter);
     !leader.joint
         && voters.all(|member| {
             let ready = view.node(&member.name).is_ok_and(|node| {
-                let mut peers = node.status().members.iter().filter(|peer| peer.voter);
-                node.status().ready
-                    && node.status().path_works != Some(false)
+                let mut peers = node.status.members.iter().filter(|peer| peer.voter);
+                node.status.ready
+                    && node.status.path_works != Some(false)
                     && peers.all(|peer| peer.connection_error.is_empty())
-                    && node.status().leader == leader.ordinal
-                    && view::voters(node.status()) == view::voters(leader)
+                    && node.status.leader == leader.ordinal
+                    && view::voters(node.status) == view::voters(leader)
             });
             ready && view::is_near(leader, member)
         })

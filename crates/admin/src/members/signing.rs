@@ -42,7 +42,7 @@ const NETWORK_ADVICE: &str = "start all nodes, and check the network between the
 pub struct NotSigning<'a> {
     /// The node's own words.
     pub reason: &'a str,
-    /// What to do. Empty if a node of an earlier release has stopped.
+    /// What to do.
     pub advice: &'a str,
     /// Whether it has stopped for good. Otherwise it signs again when the cause is gone.
     pub has_stopped: bool,
@@ -81,56 +81,50 @@ pub fn refuses(status: &NodeStatus) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::members::faults::tests::failed;
 
-    fn node(problems: &[&str], warnings: &[&str]) -> NodeStatus {
-        let owned = |sentences: &[&str]| sentences.iter().map(ToString::to_string).collect();
+    fn node(cause: Cause, severity: Severity, sentence: &str) -> NodeStatus {
+        let mut check = failed(cause, sentence);
+        check.severity = severity.to_string();
         NodeStatus {
-            problems: owned(problems),
-            warnings: owned(warnings),
+            checks: vec![check],
             ..NodeStatus::default()
         }
     }
 
     #[test]
     fn not_signing_names_every_reason_of_the_node() {
-        for sentence in [
-            "cosigning: signs nothing while its clock leads the others'",
-            "cosigning: another node has another tree or state, and no majority agrees with this node",
-            "cosigning: has signed nothing for 6 s: its root differs from the one that it should sign",
-            "cosigning: a reason of a later release",
-            "log: this log was replaced by a recovery and continues under another origin",
-            "initialized: waits for `tally cluster init`",
-            "store: the disk failed",
-            "store: the disk has finished no write for 4 s",
-            "address: the other nodes answer this one and do not reach it at n2:7101",
-            "leader: no majority: nothing can be recorded; 1 of 3 nodes respond",
-            "caught_up: 1001 entries behind the leader",
-        ] {
-            for status in [node(&[sentence], &[]), node(&[], &[sentence])] {
-                let found = not_signing(&status).expect(sentence);
-                assert!(sentence.ends_with(found.reason) && !found.has_stopped);
+        for (cause, advice) in REASONS {
+            for severity in Severity::ALL {
+                let status = node(cause, severity, "cosigning: why");
+                let found = not_signing(&status).unwrap();
+                assert_eq!((found.reason, found.advice), ("why", advice));
+                assert!(!found.has_stopped);
             }
         }
     }
 
     #[test]
     fn not_signing_ignores_faults_of_a_node_that_signs() {
-        let status = node(
-            &["taking_submissions: drained by an administrator; it may be stopped"],
-            &[
-                "clock: 3600 s behind the other nodes' clocks",
-                "store: the disk is nearly full; reports are refused",
-                "log_time: headquarters' time is 3600 s ahead of the nodes' clocks",
-                "receipts: 2 recorded reports have waited 11 s for a majority of cosignatures",
-            ],
-        );
-        assert_eq!(not_signing(&status), None);
+        for cause in [
+            Cause::Drained,
+            Cause::ClockDiffers,
+            Cause::DiskFull,
+            Cause::LogTimeAhead,
+            Cause::ReceiptsPending,
+        ] {
+            assert_eq!(not_signing(&node(cause, Severity::Failed, "a: b")), None);
+        }
     }
 
     #[test]
     fn refuses_ignores_a_slow_node() {
         let sentence = "cosigning: has signed nothing for 6 s";
-        assert!(refuses(&node(&[sentence], &[])));
-        assert!(!refuses(&node(&[], &[sentence])));
+        assert!(refuses(&node(Cause::SignsLate, Severity::Failed, sentence)));
+        assert!(!refuses(&node(
+            Cause::SignsLate,
+            Severity::Warning,
+            sentence
+        )));
     }
 }

@@ -21,7 +21,7 @@ const LATE_ANSWER_CAUSES: [Cause; 8] = [
 
 /// The id of the leader, if a majority of the voters fails only checks that need it, and they reach each other.
 pub fn detect(view: &View) -> Option<&str> {
-    let leader = view.leader().ok()?.status();
+    let leader = view.leader().ok()?.status;
     let voters = view::voters(leader);
     let is_held_up = |it: &&NodeStatus| {
         let is_follower = it.leader == leader.ordinal && it.ordinal != leader.ordinal;

@@ -38,15 +38,8 @@ pub struct RespondingNode<'v> {
     pub index: usize,
     /// Its address.
     pub address: &'v NodeAddress,
-    /// The status that it reported. Prefer [`Self::status`].
-    pub says: &'v NodeStatus,
-}
-
-impl<'v> RespondingNode<'v> {
     /// The status that it reported.
-    pub const fn status(self) -> &'v NodeStatus {
-        self.says
-    }
+    pub status: &'v NodeStatus,
 }
 
 impl View {
@@ -101,43 +94,33 @@ impl View {
             answer.as_ref().ok().map(|status| RespondingNode {
                 index,
                 address,
-                says: status,
+                status,
             })
         })
     }
 
     /// The status of each node that answered.
     pub fn statuses(&self) -> impl Iterator<Item = &NodeStatus> {
-        self.responding().map(RespondingNode::status)
-    }
-
-    /// The earlier name of [`Self::fetch`].
-    pub async fn of(connections: &Connections) -> View {
-        Self::fetch(connections).await
-    }
-
-    /// The earlier name of [`Self::responding`].
-    pub fn seen(&self) -> impl Iterator<Item = RespondingNode<'_>> {
-        self.responding()
+        self.responding().map(|node| node.status)
     }
 
     /// The node with this id.
     pub fn node(&self, id: &str) -> Result<RespondingNode<'_>, Error> {
         let mut nodes = self.responding();
         nodes
-            .find(|node| node.status().node == id)
+            .find(|node| node.status.node == id)
             .ok_or_else(|| Error::NoSuchNode(id.to_owned()))
     }
 
     /// The node that claims to lead. If two do, it is the one that more nodes name as the leader, and
     /// then the one with the later term, because the other has not heard of it yet.
     pub fn leader(&self) -> Result<RespondingNode<'_>, Error> {
-        let leaders = self.responding().filter(|it| it.status().role == "leader");
+        let leaders = self.responding().filter(|it| it.status.role == "leader");
         let follower_count = |leader: &RespondingNode<'_>| {
             let ordinals = self.statuses().map(|status| status.leader);
-            ordinals.filter(|it| *it == leader.status().ordinal).count()
+            ordinals.filter(|it| *it == leader.status.ordinal).count()
         };
-        let leader = leaders.max_by_key(|node| (follower_count(node), node.status().term));
+        let leader = leaders.max_by_key(|node| (follower_count(node), node.status.term));
         leader.ok_or_else(|| {
             let silent = self.nodes.iter().filter_map(|(address, answer)| {
                 let trouble = answer.as_ref().err()?;
@@ -228,7 +211,7 @@ mod tests {
                 node(3, "follower", 4),
             ],
         };
-        assert_eq!(view.leader().unwrap().status().ordinal, 2);
+        assert_eq!(view.leader().unwrap().status.ordinal, 2);
         assert_eq!(view.node("n3").unwrap().index, 2);
         assert!(view.node("n4").is_err());
         let nobody = View {

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use ledger::{Fault, RuleChange, RuleLevel, Tables};
+use ledger::{Fault, RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
@@ -27,7 +27,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let mut item = self.own_item(id)?;
         let unit = item.unit.clone();
         let unit = unit.ok_or_else(|| Refusal::malformed("set the precinct first"))?;
-        let item_waits = item_waits && self.rows.has_rule_level(RuleChange::SettledReadings)?;
+        let item_waits = item_waits && self.rows.has_rule_level(RuleLevel::SETTLED_READINGS)?;
         let empty_cells = cells.iter().map(|cell| (cell.clone(), String::new()));
         check_cells(&empty_cells.collect())?;
         let open_call = self.rows.open_call_of(&unit)?.filter(|call| call.id != id);
@@ -68,7 +68,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         figures: BTreeMap<String, String>,
         answer_text: &str,
     ) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleChange::SettledReadings)?;
+        self.rows.require_rule_level(RuleLevel::SETTLED_READINGS)?;
         let mut call = self.own_item(id)?;
         check_cells(&figures)?;
         let is_about_item = |it: &Remark| {

@@ -1,7 +1,7 @@
 //! What an operator does during a phone call: takes the call, checks the caller's code, and records her name and
 //! number.
 
-use ledger::{Fault, RuleChange, Tables};
+use ledger::{Fault, RuleLevel, Tables};
 use receipt::VoucherCode;
 
 use crate::answer::{Answer, Refusal};
@@ -90,7 +90,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Refuses the act until all nodes support it.
     fn require_upgraded_nodes(&self) -> Result<(), Failure> {
-        if self.rows.has_rule_level(RuleChange::SeparateEntries)? {
+        if self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)? {
             return Ok(());
         }
         let what = "this works once every node has been upgraded; put the call into the queue";

@@ -1,6 +1,6 @@
 //! New items from chairs, by telephone and by mail.
 
-use ledger::{RuleChange, Tables};
+use ledger::{RuleLevel, Tables};
 use merkle::sha256;
 use note::b64;
 use receipt::VoucherCode;
@@ -109,7 +109,7 @@ impl<T: Tables> Rows<'_, T> {
             Wish::Call { phone, caller } => self.put_chair_call(unit, phone, caller)?.id,
             Wish::NoCall => {
                 // A call stays open if somebody has already taken down its figures.
-                let keeps_readings = self.has_rule_level(RuleChange::SeparateEntries)?;
+                let keeps_readings = self.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
                 let idle_call = self.open_call_of(&unit)?.filter(|item| {
                     item.holder.is_none() && (!keeps_readings || item.readings.is_empty())
                 });
@@ -164,7 +164,7 @@ impl<T: Tables> Rows<'_, T> {
             let what = format!("more than {MAX_IMAGES} images");
             return Err(Refusal::malformed(what).into());
         }
-        let quota_owner = if self.has_rule_level(RuleChange::PhotographLimits)? {
+        let quota_owner = if self.has_rule_level(RuleLevel::PHOTOGRAPH_LIMITS)? {
             let owner = limits::quota_owner(mail.as_ref(), unit.as_deref());
             self.check_quotas(&owner, &images)?;
             Some(owner)

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use hotline::CallId;
-use ledger::{Fault, RuleChange, Tables};
+use ledger::{Fault, RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
@@ -29,8 +29,8 @@ impl<T: Tables> Actor<'_, '_, T> {
         let items = self.rows.close_answered_and_list_open()?;
         let queue = queue.unwrap_or_else(|| actor.assigned_queue());
         let (now, present) = (self.rows.now, self.rows.present_people()?);
-        let has_separate_entries = self.rows.has_rule_level(RuleChange::SeparateEntries)?;
-        let has_settled_readings = self.rows.has_rule_level(RuleChange::SettledReadings)?;
+        let has_separate_entries = self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
+        let has_settled_readings = self.rows.has_rule_level(RuleLevel::SETTLED_READINGS)?;
         let may_take_from = |owner| owner == actor.number || !present.contains(&owner);
         let can_take = |item: &Item| item.can_be_taken_by(actor.number, &present);
         let is_eligible = |item: &&Item| {
@@ -57,7 +57,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             Queue::Calls => {
                 let is_listen_item =
                     |item: &&Item| matches!(item.content, ItemContent::Listen { .. });
-                let prefers_signing = self.rows.has_rule_level(RuleChange::SignaturesFirst)?;
+                let prefers_signing = self.rows.has_rule_level(RuleLevel::SIGNATURES_FIRST)?;
                 let needs_signature =
                     |item: &&Item| prefers_signing && item.reading_of(actor.number).is_some();
                 let eligible = || items.iter().filter(is_eligible);
@@ -126,7 +126,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Reopens an item for the person who has just ended it or left it for others.
     pub(crate) fn reopen(&mut self, id: ItemId) -> Result<Answer, Failure> {
         let me = self.person.number;
-        if self.rows.has_rule_level(RuleChange::SeparateEntries)?
+        if self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?
             && let Some(item) = self.rows.find_open_item(id)?
         {
             return self.take_back(item);
@@ -183,7 +183,7 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         items: impl Iterator<Item = &'i Item>,
     ) -> Result<Option<ItemId>, Fault> {
-        let prefers_known = self.has_rule_level(RuleChange::PhotographLimits)?;
+        let prefers_known = self.has_rule_level(RuleLevel::PHOTOGRAPH_LIMITS)?;
         let mut oldest = None;
         for item in items {
             let ItemContent::Photo { mail, .. } = &item.content else {
@@ -228,7 +228,7 @@ impl<T: Tables> Rows<'_, T> {
     /// Puts an item back into its queue, where it has kept its place. The next person who takes a call continues with
     /// what was typed. If somebody listens to the call, that person's item ends.
     pub(crate) fn requeue(&mut self, mut item: Item) -> Result<(), Failure> {
-        let keeps_readings = self.has_rule_level(RuleChange::SeparateEntries)?;
+        let keeps_readings = self.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
         let holder = item.holder.take();
         if keeps_readings {
             item.left_by = holder.map(|holder| holder.person);

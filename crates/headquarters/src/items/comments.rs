@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use ledger::{Fault, RuleChange, Tables};
+use ledger::{Fault, RuleLevel, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
@@ -45,7 +45,7 @@ pub struct CommentView {
 
 impl<T: Tables> Actor<'_, '_, T> {
     pub(crate) fn comment(&mut self, unit: &str, text: String) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleChange::Supervision)?;
+        self.rows.require_rule_level(RuleLevel::SUPERVISION)?;
         if self.person.role == Role::Mailbox {
             return Err(Refusal::NotYours.into());
         }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::UnitId;
-use ledger::{Fault, RuleChange, Tables};
+use ledger::{Fault, RuleLevel, Tables};
 use merkle::{Hash, LeafHash};
 use receipt::Leaf;
 
@@ -103,7 +103,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         item.not_before = self.rows.now.saturating_add(wait_ms);
         // An item that a supervisor has looked at and put back is available to everybody again.
         if self.person.role == Role::Supervisor
-            && self.rows.has_rule_level(RuleChange::Supervision)?
+            && self.rows.has_rule_level(RuleLevel::SUPERVISION)?
         {
             item.for_supervisor = false;
         }
@@ -137,7 +137,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         if let ItemContent::Photo { mail, .. } = &item.content
             && let Some(mail) = mail
             && is_recorded
-            && self.rows.has_rule_level(RuleChange::PhotographLimits)?
+            && self.rows.has_rule_level(RuleLevel::PHOTOGRAPH_LIMITS)?
         {
             self.rows
                 .put(KNOWN_SENDERS, &limits::address(&mail.sender), &true);
@@ -146,7 +146,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let mut credited_people = BTreeSet::from([me]);
         for ended_item in [Some(item), partner_item].into_iter().flatten() {
             // Every reader is credited, not only the one who submitted the report.
-            if is_recorded && self.rows.has_rule_level(RuleChange::SeparateEntries)? {
+            if is_recorded && self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)? {
                 credited_people.extend(ended_item.readings.iter().map(|reading| reading.by));
             }
             self.rows.end_and_count(ended_item, me, ending.clone())?;
@@ -169,7 +169,7 @@ impl<T: Tables> Rows<'_, T> {
     /// Refuses an end whose leaf is missing from the log or belongs to another unit.
     fn check_recorded(&self, item: &Item, leaf: &str) -> Result<(), Failure> {
         let ledger = self.ledger();
-        if !ledger.follows(RuleChange::RecordedLeafExists)? {
+        if !ledger.follows(RuleLevel::RECORDED_LEAF_EXISTS)? {
             return Ok(());
         }
         let hash = Hash::from_hex(leaf).map(LeafHash::from_hash);

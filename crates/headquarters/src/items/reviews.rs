@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{FindingCode, Standing, UnitId};
-use ledger::{Fault, OpenUnit, RuleChange, RuleLevel, Tables};
+use ledger::{Fault, OpenUnit, RuleLevel, Tables};
 use merkle::LeafIndex;
 use note::b64;
 use receipt::Leaf;
@@ -53,7 +53,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Rejects another reviewer's decision and puts the item back into the queue. Any reviewer can then decide it,
     /// including these two.
     pub(crate) fn disagree(&mut self, id: ItemId, why: &str) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleChange::SettledReadings)?;
+        self.rows.require_rule_level(RuleLevel::SETTLED_READINGS)?;
         let mut item = self.own_item(id)?;
         let decision = match &mut item.content {
             ItemContent::Review { note, .. } => note.take(),
@@ -101,7 +101,7 @@ impl<T: Tables> Rows<'_, T> {
 
     /// How many units wait for reviewers and have no item yet.
     pub(crate) fn unassigned_reviews(&self, items: &[Item]) -> Result<u64, Fault> {
-        if !self.has_rule_level(RuleChange::SettledReadings)? {
+        if !self.has_rule_level(RuleLevel::SETTLED_READINGS)? {
             return Ok(0);
         }
         let ledger = self.ledger();

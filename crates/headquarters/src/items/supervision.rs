@@ -1,6 +1,6 @@
 //! What supervisors do with the queues: open items, assign them to people, and move people to a queue.
 
-use ledger::{RuleChange, Tables};
+use ledger::{RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
@@ -52,7 +52,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         queue: Queue,
     ) -> Result<Answer, Failure> {
         self.require_role(Role::Supervisor)?;
-        let has_supervision = self.rows.has_rule_level(RuleChange::Supervision)?;
+        let has_supervision = self.rows.has_rule_level(RuleLevel::SUPERVISION)?;
         // A supervisor who moves one person sees whom, so the check is only for several people.
         if has_supervision && people.len() > 1 {
             self.check_queues_staffed(people, queue)?;
@@ -92,7 +92,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// An item that a supervisor may take or assign. An item that another person works on is refused while that person
     /// is present.
     fn waiting_item(&self, id: ItemId) -> Result<Item, Failure> {
-        self.rows.require_rule_level(RuleChange::Supervision)?;
+        self.rows.require_rule_level(RuleLevel::SUPERVISION)?;
         self.require_role(Role::Supervisor)?;
         let item = self.rows.find_open_item(id)?.ok_or(Refusal::NoItem)?;
         let holder = item.present_holder(&self.rows.present_people()?);

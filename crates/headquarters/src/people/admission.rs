@@ -1,6 +1,6 @@
 //! People without a card: a desk asks for admission, and a supervisor admits or dismisses people.
 
-use ledger::{RuleChange, Tables};
+use ledger::{RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
@@ -27,10 +27,10 @@ impl<T: Tables> Actor<'_, '_, T> {
     ) -> Result<Answer, Failure> {
         self.require_role(Role::Supervisor)?;
         if role == Role::Publisher {
-            self.rows.require_rule_level(RuleChange::Publishers)?;
+            self.rows.require_rule_level(RuleLevel::PUBLISHERS)?;
         }
         let mut request = self.rows.get(ADMISSION_REQUESTS, code)?;
-        let is_guarded = self.rows.has_rule_level(RuleChange::GuardedDesks)?;
+        let is_guarded = self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)?;
         if is_guarded {
             self.require_fresh_sign_in()?;
             if !matches!(role, Role::Operator | Role::Reviewer) {
@@ -62,7 +62,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Gives a card to a person who was admitted without one. Only the person's browser has its code.
     pub(crate) fn issue_card(&mut self, key: String, pin: SecretHash) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleChange::GuardedDesks)?;
+        self.rows.require_rule_level(RuleLevel::GUARDED_DESKS)?;
         let mut person = self.person.clone();
         parse_key(&key)?;
         if person.has_card() || self.rows.get(CARD_KEYS, &key)?.is_some() {
@@ -77,7 +77,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Unlocks a card that was locked after wrong PINs.
     pub(crate) fn unlock(&mut self, number: PersonNumber) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleChange::GuardedDesks)?;
+        self.rows.require_rule_level(RuleLevel::GUARDED_DESKS)?;
         self.require_role(Role::Supervisor)?;
         self.require_fresh_sign_in()?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
@@ -90,7 +90,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<Answer, Failure> {
         self.require_role(Role::Supervisor)?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
-        if self.rows.has_rule_level(RuleChange::GuardedDesks)? {
+        if self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)? {
             self.require_fresh_sign_in()?;
             person.dismissal = Some(self.decision_now());
         }
@@ -109,13 +109,13 @@ impl<T: Tables> Rows<'_, T> {
         mut request: AdmissionRequest,
     ) -> Result<Answer, Failure> {
         request.key = match request.key {
-            Some(key) if self.has_rule_level(RuleChange::ProvenActs)? => {
+            Some(key) if self.has_rule_level(RuleLevel::PROVEN_ACTS)? => {
                 parse_key(&key)?;
                 Some(key)
             }
             Some(_) | None => None,
         };
-        let is_guarded = self.has_rule_level(RuleChange::GuardedDesks)?;
+        let is_guarded = self.has_rule_level(RuleLevel::GUARDED_DESKS)?;
         request.source = request.source.filter(|_| is_guarded);
         let (mut waiting_count, mut same_source, mut code_owner) = (0_usize, 0_usize, None);
         for other in self.all(ADMISSION_REQUESTS)? {

@@ -1,6 +1,6 @@
 //! Keys that people add: signing keys of their browsers, and security keys for signing in.
 
-use ledger::{RuleChange, Tables};
+use ledger::{RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
@@ -23,7 +23,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         vkey: String,
         endorsement: Option<String>,
     ) -> Result<Answer, Failure> {
-        if self.rows.has_rule_level(RuleChange::GuardedDesks)? {
+        if self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)? {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
@@ -35,7 +35,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     }
 
     pub(crate) fn add_security_key(&mut self, credential: String) -> Result<Answer, Failure> {
-        if self.rows.has_rule_level(RuleChange::GuardedDesks)? {
+        if self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)? {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
@@ -49,7 +49,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Removes one security key. The others still work.
     pub(crate) fn remove_security_key(&mut self, id: &str) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleChange::GuardedDesks)?;
+        self.rows.require_rule_level(RuleLevel::GUARDED_DESKS)?;
         self.require_fresh_sign_in()?;
         let mut person = self.person.clone();
         let key_count = person.security_keys.len();
@@ -80,7 +80,7 @@ impl<T: Tables> Rows<'_, T> {
         let (kind, number) = (parts.next(), parts.next());
         // Under a name of another form, the key would count as another person's.
         let has_known_form = matches!(kind, Some("person" | "desk")) && parts.next().is_none()
-            || !self.has_rule_level(RuleChange::OnePersonOneSigner)?;
+            || !self.has_rule_level(RuleLevel::ONE_PERSON_ONE_SIGNER)?;
         let has_owner_name = number == Some(&person.number.0.to_string()) && has_known_form;
         if manifests.is_empty() || !has_owner_name {
             let what = "the key is not named after the person who offers it";

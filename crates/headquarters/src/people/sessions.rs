@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ledger::{Fault, RuleChange, RuleLevel, Tables};
+use ledger::{Fault, RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
@@ -12,7 +12,7 @@ use crate::state::person::{Person, PersonNumber, Role, Session};
 use crate::state::rows::{CARDS, Rows, SESSIONS};
 use crate::state::secret::SecretHash;
 
-/// Wrong PINs in a row that locked a card permanently, before [`RuleChange::GuardedDesks`].
+/// Wrong PINs in a row that locked a card permanently, before [`RuleLevel::GUARDED_DESKS`].
 const MAX_WRONG_PINS: u8 = 5;
 
 impl<T: Tables> Actor<'_, '_, T> {
@@ -72,7 +72,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     ) -> Result<Result<(), Refusal>, Fault> {
         Ok(if person.dismissed {
             Err(Refusal::Dismissed)
-        } else if self.has_rule_level(RuleChange::GuardedDesks)? {
+        } else if self.has_rule_level(RuleLevel::GUARDED_DESKS)? {
             pin::try_pin(person, pin, self.now)
         } else {
             try_pin_legacy(person, pin)
@@ -112,7 +112,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         {
             return Err(Refusal::malformed("this session has begun already").into());
         }
-        if self.has_rule_level(RuleChange::GuardedDesks)? {
+        if self.has_rule_level(RuleLevel::GUARDED_DESKS)? {
             self.remove_sessions(|rows, session| {
                 let person = rows.person(session.person)?;
                 Ok(person.is_none_or(|person| has_expired(&person, session, rows.now)))
@@ -131,8 +131,8 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 
     /// Refuses a command that needs a rule change, in the same way as earlier releases, until the change is in force.
-    pub(crate) fn require_rule_level(&self, change: impl Into<RuleLevel>) -> Result<(), Failure> {
-        if self.has_rule_level(change)? {
+    pub(crate) fn require_rule_level(&self, level: RuleLevel) -> Result<(), Failure> {
+        if self.has_rule_level(level)? {
             Ok(())
         } else {
             Err(Refusal::malformed("headquarters knows no such command").into())
@@ -143,7 +143,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     pub(crate) fn actor(&mut self, session_hash: &SecretHash) -> Result<Actor<'_, 'a, T>, Failure> {
         let mut session = self.session(session_hash)?.ok_or(Refusal::SignedOut)?;
         let person = self.person(session.person)?.ok_or(Refusal::SignedOut)?;
-        if self.has_rule_level(RuleChange::GuardedDesks)?
+        if self.has_rule_level(RuleLevel::GUARDED_DESKS)?
             && has_expired(&person, &session, self.now)
         {
             return Err(Refusal::SignedOut.into());

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ledger::{Fault, RuleChange, RuleLevel, Tables};
+use ledger::{Fault, RuleLevel, Tables};
 use note::VerifierKey;
 use receipt::leaf::KeyReference;
 
@@ -56,7 +56,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// Applies a registrar's list. A list that has a time never replaces a later one.
     pub(crate) fn apply_staff_list(&mut self, staff: Staff) -> Result<Answer, Failure> {
-        let has_proofs = self.has_rule_level(RuleChange::ProvenActs)?;
+        let has_proofs = self.has_rule_level(RuleLevel::PROVEN_ACTS)?;
         let time = staff.time.filter(|_| has_proofs);
         self.check_list_time(time.unwrap_or_default())?;
         for entry in staff.people {
@@ -65,7 +65,7 @@ impl<T: Tables> Rows<'_, T> {
                 return Err(Refusal::malformed(what).into());
             }
             if entry.role == Role::Publisher {
-                self.require_rule_level(RuleChange::Publishers)?;
+                self.require_rule_level(RuleLevel::PUBLISHERS)?;
             }
             let old_person = self.person(entry.number)?;
             let (card, card_key) = card_identity(entry.card, has_proofs)?;

@@ -1,6 +1,6 @@
 //! The pictures of items: their display settings, and the sheets in one picture.
 
-use ledger::{Fault, RuleChange, Tables};
+use ledger::{Fault, RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
@@ -40,7 +40,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         if !matches!(item.content, ItemContent::Photo { .. }) {
             return Err(Refusal::malformed("this is not a photograph").into());
         }
-        self.rows.require_rule_level(RuleChange::SettledReadings)?;
+        self.rows.require_rule_level(RuleLevel::SETTLED_READINGS)?;
         let mut sheet_items = item.sheets;
         if sheet_items.is_empty() {
             sheet_items.push(id);

@@ -110,8 +110,8 @@ impl<'a, T: Tables> Rows<'a, T> {
         View::new(&self.overlay)
     }
 
-    pub(crate) fn has_rule_level(&self, change: impl Into<RuleLevel>) -> Result<bool, Fault> {
-        change.into().holds(&self.overlay)
+    pub(crate) fn has_rule_level(&self, level: RuleLevel) -> Result<bool, Fault> {
+        level.holds(&self.overlay)
     }
 
     pub(crate) fn into_changes(self) -> Changes {

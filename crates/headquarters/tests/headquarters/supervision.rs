@@ -1,4 +1,4 @@
-//! Rules from [`RuleChange::Supervision`] on: what supervisors do with the queues, who is credited, and comments.
+//! Rules from [`RuleLevel::SUPERVISION`] on: what supervisors do with the queues, who is credited, and comments.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

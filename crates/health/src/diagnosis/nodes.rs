@@ -264,13 +264,9 @@ fn unreachable_panel(
         let time = time(it.unix_seconds, &history.zone(), "%-I:%M %p");
         format!("Last heard at {time}{role}")
     });
-    let leader = observation
-        .view
-        .leader()
-        .ok()
-        .filter(|it| it.status().ready);
+    let leader = observation.view.leader().ok().filter(|it| it.status.ready);
     let successor = leader.filter(|_| last_answer.is_some_and(|it| it.was_leader));
-    let successor = successor.map(|it| format!("{} leads now", it.status().node));
+    let successor = successor.map(|it| format!("{} leads now", it.status.node));
     let last_heard = last_heard.unwrap_or_else(|| "Not heard since the checks began".to_owned());
     NodePanel {
         name,
@@ -282,7 +278,7 @@ fn unreachable_panel(
 /// The nodes' one list of checks.
 fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
     let is_shared = |cause| {
-        let reports = |it: &view::RespondingNode<'_>| faults::find(it.status(), &[cause]).is_some();
+        let reports = |it: &view::RespondingNode<'_>| faults::find(it.status, &[cause]).is_some();
         SHARED_CAUSES.contains(&cause) && view.responding().filter(reports).count() > 1
     };
     let is_leaderless = health::leaderless(view).is_some();
@@ -340,7 +336,7 @@ fn add_early_warnings(observation: &Observation, diagnosis: &mut Diagnosis) {
         view.statuses()
             .any(|it| faults::find(it, &[cause]).is_some())
     };
-    for check in checkup::run(view, UnixSeconds::new(observation.now)) {
+    for check in checkup::run(view, UnixSeconds::new(observation.now), None) {
         let runbook = match (check.check, check.verdict) {
             (_, Verdict::Passed) => continue,
             ("clocks", _) if !is_listed(Cause::ClockDiffers) => "TallyNodeUnwell",
@@ -351,7 +347,7 @@ fn add_early_warnings(observation: &Observation, diagnosis: &mut Diagnosis) {
             ("embargo", Verdict::Warning) => "TallyEmbargoOverdue",
             _ => continue,
         };
-        diagnosis.add(runbook, check.message());
+        diagnosis.add(runbook, &check.message);
     }
 }
 

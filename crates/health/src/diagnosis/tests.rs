@@ -2,6 +2,7 @@
 
 use admin::members::View;
 use client_core::answer::Trouble;
+use proto::health::Cause;
 use proto::v1::node_activity::{Desks, LastMinute, Queue, Refusals};
 use proto::v1::node_status::Member;
 use proto::v1::{NodeActivity, NodeStatus};
@@ -103,10 +104,17 @@ impl Observation {
         }
     }
 
-    fn fail(&mut self, places: &[usize], problem: &str) {
+    fn fail(&mut self, places: &[usize], cause: Cause, problem: &str) {
         for place in places {
             let status = self.view.nodes[*place].1.as_mut().unwrap();
-            (status.ready, status.problems) = (false, vec![problem.to_owned()]);
+            status.ready = false;
+            status.checks = vec![proto::v1::node_status::Check {
+                name: problem.split(':').next().unwrap().to_owned(),
+                cause: cause.to_string(),
+                severity: "failed".to_owned(),
+                node: status.node.clone(),
+                sentence: problem.to_owned(),
+            }];
             status.has_leader = Some(!problem.starts_with("leader: "));
         }
     }
@@ -188,10 +196,15 @@ fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
     let alone = |it: &mut Observation| {
         it.kill(1);
         it.kill(2);
-        it.fail(&[0], "leader: no majority: nothing can be recorded");
+        it.fail(
+            &[0],
+            Cause::NoMajority,
+            "leader: no majority: nothing can be recorded",
+        );
     };
     check(alone, [NO_RECEIPTS, "TallyNodeDown", "n2"]);
-    let unsigned = |it: &mut Observation| it.fail(&[1, 2], "cosigning: its root differs");
+    let unsigned =
+        |it: &mut Observation| it.fail(&[1, 2], Cause::OtherRoot, "cosigning: its root differs");
     check(
         unsigned,
         [
@@ -200,7 +213,8 @@ fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
             "n2 fails its check \"cosigning\"",
         ],
     );
-    let stuck = |it: &mut Observation| it.fail(&[0, 1, 2], "commits: 2 entries wait");
+    let stuck =
+        |it: &mut Observation| it.fail(&[0, 1, 2], Cause::Uncommitted, "commits: 2 entries wait");
     let health = check(stuck, [NO_RECEIPTS, "TallyNodeUnwell", "commits"]);
     assert_eq!(health.verdict.problems.len(), 2, "{health}");
 }
@@ -208,7 +222,7 @@ fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
 #[test]
 fn health_says_which_leader_to_stop_and_counts_the_open_wait() {
     let wait = |it: &mut Observation| {
-        it.fail(&[1, 2], "cosigning: its root differs");
+        it.fail(&[1, 2], Cause::OtherRoot, "cosigning: its root differs");
         it.statuses().for_each(|it| it.waited_ms = Some(41_000));
     };
     let verdict = "No receipt for 41 s. n1 leads and gets no work done. Stop n1.";
@@ -235,14 +249,14 @@ fn health_blames_a_slow_leader_only_if_its_followers_are_sound_and_linked() {
         "TallyLeaderSlow",
         "n1 leads and is slow. Move the lead",
     ];
-    let health = check(|it| it.fail(&[1, 2], LATE), slow);
+    let health = check(|it| it.fail(&[1, 2], Cause::Unconfirmed, LATE), slow);
     assert_eq!(health.verdict.faults().len(), 1, "{health}");
     check(
-        |it| it.fail(&[2], LATE),
+        |it| it.fail(&[2], Cause::Unconfirmed, LATE),
         [NO_MARGIN, "TallyLinkBroken", "n3"],
     );
     let unlinked = |it: &mut Observation| {
-        it.fail(&[1, 2], LATE);
+        it.fail(&[1, 2], Cause::Unconfirmed, LATE);
         it.view.nodes[1].1.as_mut().unwrap().members[2].unreached = true;
     };
     check(unlinked, [NO_MARGIN, "TallyLinkBroken", "n2"]);
@@ -275,7 +289,7 @@ fn health_follows_the_waits_of_chairs_and_not_the_calls_of_one_node() {
 #[test]
 fn health_claims_no_outage_for_nodes_that_it_did_not_ask() {
     let mut observation = healthy();
-    observation.fail(&[2], "commits: 2 entries wait");
+    observation.fail(&[2], Cause::Uncommitted, "commits: 2 entries wait");
     observation.view.nodes.drain(..2);
     assert_eq!(
         Verdict::of_nodes(&observation.view).headline,
@@ -302,8 +316,13 @@ fn health_names_only_runbooks_that_exist() {
 
 #[test]
 fn health_does_not_repeat_a_cut_off_node_that_nothing_is_recorded() {
-    let cut_off =
-        |it: &mut Observation| it.fail(&[2], "leader: no majority: nothing can be recorded");
+    let cut_off = |it: &mut Observation| {
+        it.fail(
+            &[2],
+            Cause::NoMajority,
+            "leader: no majority: nothing can be recorded",
+        )
+    };
     check(
         cut_off,
         [NO_MARGIN, "TallyLinkBroken", "n3 has lost contact"],

@@ -61,7 +61,7 @@ use crate::command::UnixMillis;
 use crate::keys;
 use crate::outcome::{Head, LeafRef};
 use crate::rows::{self, Counts, VoucherRow};
-use crate::rule_level::{RuleChange, RuleLevel};
+use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::totals::{self, HeldUnits};
 
@@ -491,7 +491,7 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// Whether this change of the rules applies to the next entry.
-    pub fn follows(&self, change: RuleChange) -> Result<bool, Fault> {
+    pub fn follows(&self, change: RuleLevel) -> Result<bool, Fault> {
         change.holds(self.tables)
     }
 

@@ -132,14 +132,6 @@ impl<T: Tables> View<'_, T> {
         Ok(Results::of_parts(basis, contests))
     }
 
-    /// How many released units the sums on one basis include. On the verified basis only verified units count.
-    pub fn released_units(&self, basis: Basis) -> Result<u64, Fault> {
-        let Some(inputs) = self.result_inputs()? else {
-            return Ok(0);
-        };
-        Ok(self.released_totals(basis, &inputs)?.units())
-    }
-
     /// The coverage of each area. It counts units, whatever their figures are worth.
     fn coverage(&self, roster: &Roster, released: &Totals) -> Result<AreaCoverage, Fault> {
         let reported = self.totals(Basis::Reported)?;

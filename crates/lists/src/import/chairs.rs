@@ -210,7 +210,7 @@ fn is_ambiguous(text: &str, time: Time) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::import::{Night, list, roster, table_of};
+    use crate::import::{Night, roster, table_of};
 
     const ROSTER: &str = "\
 precinct-tally/roster/v1

@@ -58,17 +58,6 @@ impl Verification {
         }
     }
 
-    /// The receipt, if it is valid and its report is known.
-    pub fn into_receipt(self) -> Option<Receipt> {
-        match self.verdict {
-            Verdict::Recorded(receipt) => Some(*receipt),
-            Verdict::RecordedUnread(_)
-            | Verdict::NotYetWitnessed { .. }
-            | Verdict::NeedsNewerBundle { .. }
-            | Verdict::Invalid(_) => None,
-        }
-    }
-
     /// Whether the log has the entry, but its kind is from a later release. No check has failed then.
     pub fn needs_newer_program(&self) -> bool {
         let has_failed = |check: &Check| matches!(check.result, CheckResult::Failed(_));

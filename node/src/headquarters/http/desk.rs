@@ -11,7 +11,7 @@ use headquarters::{
     DecisionView, Desk, Headquarters, ItemId, KeyStatus, Me, Offer, OfferedKey, Person, Queue,
     Role, SecretHash, SecurityKeyView, Session,
 };
-use ledger::{Fault, RuleChange, Tables, View};
+use ledger::{Fault, RuleLevel, Tables, View};
 use note::b64;
 use receipt::leaf::Role as KeyRole;
 
@@ -75,7 +75,7 @@ pub(super) async fn desk_response(
             rehearsal: active.is_some_and(|active| active.is_rehearsal()),
             embargoed: view.is_embargoed()?,
             time: Some(hq.time()?),
-            proofs: view.follows(RuleChange::ProvenActs)?,
+            proofs: view.follows(RuleLevel::PROVEN_ACTS)?,
             queues: waiting_work.queues.clone(),
             mailbox_silent_seconds: waiting_work.mailbox_idle_seconds,
             made: new_item,

@@ -9,7 +9,7 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use caucus::{CountyId, UnitId};
 use export::Shown;
-use ledger::{Fault, Overlay, Release, Tables, View, as_if_each_decided};
+use ledger::{Fault, Overlay, Release, Tables, View, as_if_decided};
 use note::b64;
 use proto::v1::GetEffectRequest;
 use receipt::leaf::Scope;
@@ -104,7 +104,7 @@ impl ProposedRelease {
             let exceptions = View::new(tables).exceptions(&self.scope, self.release)?;
             scopes.extend(exceptions.into_iter().map(|exception| exception.scope));
         }
-        as_if_each_decided(tables, &scopes, self.release)
+        as_if_decided(tables, &scopes, self.release)
     }
 }
 

@@ -79,13 +79,7 @@ pub(crate) async fn unfreeze(options: OrderOptions, output: Output) -> Outcome {
 
 fn print_result(output: Output, result: &FreezeResult) -> Outcome {
     for (node, why) in &result.refused {
-        // The first release does not support freezes.
-        let what = if why.code == "malformed" {
-            "its version does not support freezes"
-        } else {
-            why.message.as_str()
-        };
-        warn(&format!("{node} did not save this: {what}"));
+        warn(&format!("{node} did not save this: {}", why.message));
     }
     let builds: Vec<&str> = result.builds.names().collect();
     let json = json!({ "builds": builds, "nodes": result.nodes });

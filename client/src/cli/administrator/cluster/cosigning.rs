@@ -44,7 +44,7 @@ struct SigningNode {
     cosigns: Option<bool>,
     #[serde(skip)]
     has_stopped: bool,
-    /// Empty if the node has not stopped for good, or runs an earlier version, which does not report it.
+    /// Empty if the node has not stopped for good.
     #[serde(skip_serializing_if = "String::is_empty")]
     kind: String,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -136,7 +136,12 @@ mod tests {
         };
         let fast = v1::NodeStatus {
             node: "n4".to_owned(),
-            problems: vec!["cosigning: signs nothing while its clock leads the others'".to_owned()],
+            checks: vec![v1::node_status::Check {
+                name: "cosigning".to_owned(),
+                cause: "clock_ahead".to_owned(),
+                sentence: "cosigning: signs nothing while its clock leads the others'".to_owned(),
+                ..v1::node_status::Check::default()
+            }],
             ..v1::NodeStatus::default()
         };
         let address = NodeAddress::parse("127.0.0.1:1").unwrap();

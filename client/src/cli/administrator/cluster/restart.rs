@@ -66,6 +66,7 @@ impl RestartNodes {
             command: self.command,
             only: self.only,
             patience: Duration::from_secs(self.timeout_seconds),
+            other_nodes,
         };
         if other_nodes == OtherNodes::Healthy && !problems.is_empty() && !plan.is_sole_option(&view)
         {
@@ -75,7 +76,7 @@ impl RestartNodes {
         let clock = SystemClock::start();
         let mut nodes = Vec::new();
         let controls = session.controls()?;
-        let restarting = controls.restart_with(&plan, other_nodes, |step| {
+        let restarting = controls.restart(&plan, |step| {
             output.say(&describe_step(step));
             if let RestartStep::Well {
                 node,

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ::health::Verdict;
-use admin::members::view::{self, RespondingNode};
+use admin::members::view;
 use admin::members::{View, health, links};
 use clap::Args;
 use proto::v1::{self, NodeStatus};
@@ -155,12 +155,11 @@ impl ClusterSummary {
     fn new(view: &View, verdict: Verdict) -> ClusterSummary {
         // If the leader does not answer, a follower knows the members too.
         let silent_leader = health::silent_leader(view);
-        let follower =
-            silent_leader.and_then(|_| view.responding().find(|node| node.status().ready));
-        let leader = view.leader().ok().or(follower).map(RespondingNode::status);
+        let follower = silent_leader.and_then(|_| view.responding().find(|node| node.status.ready));
+        let leader = view.leader().ok().or(follower).map(|node| node.status);
         let nodes = view.responding();
         let mut members: Vec<MemberRow> = nodes
-            .map(|node| MemberRow::new(node.address.as_str(), node.status().clone(), leader))
+            .map(|node| MemberRow::new(node.address.as_str(), node.status.clone(), leader))
             .collect();
         members.sort_by_key(|member| member.status.ordinal);
         let ordinals: BTreeSet<u64> = members.iter().map(|member| member.status.ordinal).collect();
@@ -291,12 +290,12 @@ fn membership_problems(view: &View, members: &[MemberRow]) -> Vec<String> {
         }
     }
     let in_manifest = |member: &&MemberRow| member.manifest_role == "node";
-    if leader.status().joint || members.iter().any(|it| it.is_voter != in_manifest(&it)) {
+    if leader.status.joint || members.iter().any(|it| it.is_voter != in_manifest(&it)) {
         let nodes = members.iter().filter(in_manifest);
         let nodes: Vec<&str> = nodes.map(|member| member.status.node.as_str()).collect();
         problems.push(format!(
             "manifest version {} gives votes to {}: the leader changes the voters when these nodes have caught up",
-            leader.status().manifest_version,
+            leader.status.manifest_version,
             nodes.join(", ")
         ));
     }

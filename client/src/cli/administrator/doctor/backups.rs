@@ -39,7 +39,7 @@ pub(super) async fn check_folder(
     let missing = |message| Check::missing(Topic::Backup, message, SAVE_ADVICE);
     let unknown = |message, remedy| Check::not_checked(Topic::Backup, message, remedy);
     let now = SystemClock::start().unix().get();
-    let (file, inventory) = match newest_backup(folder, node.status(), now) {
+    let (file, inventory) = match newest_backup(folder, node.status, now) {
         Ok(Some(newest)) => newest,
         Ok(None) => {
             return missing(format!(

@@ -20,10 +20,10 @@ pub(super) fn check_nodes(checkup: &Checkup, view: &View) -> Check {
     let failed: Vec<_> = checkup.checks.iter().filter(has_failed).collect();
     let (headline, mut faults) = (checkup.verdict.headline, checkup.verdict.faults());
     if faults.is_empty() {
-        faults.extend(failed.iter().map(|it| format!("{}.", it.message())));
+        faults.extend(failed.iter().map(|it| format!("{}.", it.message.as_str())));
     }
     if !faults.is_empty() {
-        let remedy = failed.first().and_then(|it| it.remedy());
+        let remedy = failed.first().and_then(|it| it.remedy);
         let remedy = remedy.unwrap_or("run `tally status`, which names the runbook");
         return Check::missing(
             Topic::Nodes,
@@ -32,7 +32,7 @@ pub(super) fn check_nodes(checkup: &Checkup, view: &View) -> Check {
         );
     }
     let leader = view.leader().into_iter();
-    let members = leader.flat_map(|leader| &leader.status().members);
+    let members = leader.flat_map(|leader| &leader.status.members);
     let voters = members.filter(|it| it.voter);
     let voters: Vec<&str> = voters.map(|it| it.name.as_str()).collect();
     let mut without_address = voters.clone();
@@ -55,8 +55,8 @@ pub(super) fn check_nodes(checkup: &Checkup, view: &View) -> Check {
 pub(super) fn check_phones(checks: &[checkup::Check], page_hosts: &[NodeAddress]) -> Option<Check> {
     let mut checks = checks.iter().filter(|it| is_page_check(it));
     if let Some(check) = checks.find(|it| it.verdict != Verdict::Passed) {
-        let remedy = check.remedy().unwrap_or_default();
-        return Some(Check::missing(Topic::Phones, check.message(), remedy));
+        let remedy = check.remedy.unwrap_or_default();
+        return Some(Check::missing(Topic::Phones, &check.message, remedy));
     }
     let names: Vec<&str> = page_hosts.iter().map(NodeAddress::as_str).collect();
     let message = format!(
@@ -83,8 +83,8 @@ mod tests {
             let check = checkup::Check {
                 check: PHONES_CHECK,
                 verdict,
-                says: String::new(),
-                mend: None,
+                message: String::new(),
+                remedy: None,
             };
             check_phones(&[check], page_hosts).map(|check| check.state)
         };

@@ -3,7 +3,6 @@
 use std::path::PathBuf;
 
 use admin::members::View;
-use admin::members::view::RespondingNode;
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::NodeAddress;
@@ -56,29 +55,27 @@ impl ReadinessFlags {
         let mut own_checks = vec![health::check_nodes(checkup, view)];
         own_checks.extend(health::check_phones(&checkup.checks, page_hosts));
 
-        let node_with_log = view.responding().find(|node| node.status().tree_size > 0);
+        let node_with_log = view.responding().find(|node| node.status.tree_size > 0);
         let Some(node) = view.leader().ok().or(node_with_log) else {
             return Ok(unchecked_checklist().with(own_checks));
         };
         let prometheus = self.alerts.prometheus()?;
         own_checks.extend(match (&self.backups, &prometheus) {
             (Some(folder), _) => Some(backups::check_folder(folder, node, &connections).await),
-            (None, Some(prometheus)) => {
-                Some(backups::check_metrics(prometheus, node.status()).await)
-            }
+            (None, Some(prometheus)) => Some(backups::check_metrics(prometheus, node.status).await),
             (None, None) => None,
         });
         if let Some(prometheus) = &prometheus {
-            own_checks.push(self.alerts.check(prometheus, node.status()).await);
+            own_checks.push(self.alerts.check(prometheus, node.status).await);
         }
         // The first answer counts, and the leader has the newest state.
         let mut responding = network.clone();
-        let other_nodes = view.responding().filter(|it| it.status().tree_size > 0);
+        let other_nodes = view.responding().filter(|it| it.status.tree_size > 0);
         let nodes = [node].into_iter().chain(other_nodes);
         responding.nodes = nodes.map(|it| it.address.clone()).collect();
         let desks = responding.desk_client()?;
         match key {
-            Some(key) => share_findings(output, &desks, node.status(), own_checks, &key).await,
+            Some(key) => share_findings(output, &desks, node.status, own_checks, &key).await,
             None => Ok(fetch_checklist(&desks).await.with(own_checks)),
         }
     }
@@ -180,8 +177,8 @@ pub(super) fn with_installed_paths(mut list: Readiness) -> Readiness {
 }
 
 pub(super) fn show(output: Output, list: &Readiness, view: &View) -> Outcome {
-    let node = view.responding().max_by_key(|node| node.status().tree_size);
-    let checklist = checklist::Checklist::new(node.map(RespondingNode::status), list);
+    let node = view.responding().max_by_key(|node| node.status.tree_size);
+    let checklist = checklist::Checklist::new(node.map(|node| node.status), list);
     let now = SystemClock::start().unix().get();
     output.result("tally.readiness/v1", &checklist, || checklist.text(now))?;
     Ok(match list.verdict {

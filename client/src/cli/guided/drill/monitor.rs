@@ -72,10 +72,9 @@ impl DrillMonitor<'_> {
         if time.contains(&off_time) {
             let view = &View::fetch_with_self_test(self.chairs.client.connections()).await;
             return Some(match (view.leader(), restartable(view)) {
-                (Ok(leader), stoppable) if stoppable.contains(&leader.status().node) => format!(
+                (Ok(leader), stoppable) if stoppable.contains(&leader.status.node) => format!(
                     "Switch off the leading node now: {} at {}",
-                    leader.status().node,
-                    leader.address
+                    leader.status.node, leader.address
                 ),
                 _ => {
                     "Switch off no node: the cluster cannot spare one now. `tally doctor` says why"

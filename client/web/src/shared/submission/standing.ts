@@ -45,7 +45,6 @@ export function standingIn(current: Current | null, { leaf, index }: Recorded): 
  */
 export function entryStandingIn(current: Current | null, { index }: Recorded): Standing | null {
   if (current === null) return "none";
-  // Nodes of earlier releases list no entries.
   const { secretary_entries: entries = [], standing } = current;
   const own = entries.find(({ leaf_index: other }) => other === index);
   if (own === undefined) return entries.some(({ leaf_index: other }) => other > index) ? "replaced" : null;

@@ -25,7 +25,6 @@ export const en = {
   updated: (time: string, day: string) => `Updated ${time}, ${day}`,
   archived: (time: string, day: string) => `Archive. Figures of ${time}, ${day}`,
   ago: (seconds: number) => `${one(seconds, "second", "seconds")} ago`,
-  oldFiles: "Files for download may be older, and differ from this page.",
   partMissing: "A part of this page cannot be loaded now. The page keeps trying.",
   unavailable: "Not available right now",
   unreachable: "The results cannot be loaded now. This page keeps trying, so leave it open.",

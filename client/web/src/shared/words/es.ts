@@ -25,7 +25,6 @@ export const es: Words = {
   updated: (time, day) => `Actualizado: ${time}, ${day}`,
   archived: (time, day) => `Archivo. Cifras de: ${time}, ${day}`,
   ago: (seconds) => `hace ${one(seconds, "segundo", "segundos")}`,
-  oldFiles: "Los archivos para descargar pueden ser más antiguos y diferir de esta página.",
   partMissing: "Una parte de esta página no se puede cargar ahora. La página sigue intentándolo.",
   unavailable: "No disponible en este momento",
   unreachable: "Los resultados no se pueden cargar ahora. Esta página sigue intentándolo; déjela abierta.",

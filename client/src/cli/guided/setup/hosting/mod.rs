@@ -378,17 +378,17 @@ impl<'r> Installer<'r> {
     fn sync_members(&mut self) -> Outcome<()> {
         // A node that was just added gets its vote within seconds.
         let is_changing = |leader: RespondingNode<'_>| {
-            let mut members = leader.status().members.iter();
-            leader.status().joint || members.any(|it| it.line == "node" && !it.voter)
+            let mut members = leader.status.members.iter();
+            leader.status.joint || members.any(|it| it.line == "node" && !it.voter)
         };
         let view = self
             .cluster
             .wait_for_view(|view| !view.leader().is_ok_and(is_changing))?;
         let folder = &self.setup.folder;
-        let Some(leader) = view.leader().ok().filter(|it| !it.status().joint) else {
+        let Some(leader) = view.leader().ok().filter(|it| !it.status.joint) else {
             return Ok(());
         };
-        let members = leader.status().members.iter();
+        let members = leader.status.members.iter();
         let mut voters: Vec<_> = members.filter(|it| it.voter).collect();
         voters.sort_by_key(|it| it.ordinal);
         let voters: Vec<String> = voters.iter().map(|it| it.name.clone()).collect();

@@ -53,7 +53,7 @@ impl Installer<'_> {
         if let (Ok(leader), true) = (view.leader(), self.has_majority(&view)) {
             let what = format!(
                 "the cluster still has a leader, {}; nothing was changed",
-                leader.status().node
+                leader.status.node
             );
             return Err(Failure::usage(what).advise(
                 "replace single nodes instead; if the log itself is lost, stop all nodes first",

@@ -61,7 +61,7 @@ impl Installer<'_> {
             .collect();
         let view = self.cluster.wait_for_view(|_| true)?;
         let leader = view.leader().ok();
-        let is_frozen = leader.map(|it| !it.status().allowed_builds.is_empty());
+        let is_frozen = leader.map(|it| !it.status.allowed_builds.is_empty());
         let mut readiness = self.checklist(&watchers, self.doctor_step())?;
         if is_frozen.is_some() && inspection.faults(|it| it.is_required).is_empty() {
             readiness = self.wait_for_services(&watchers, readiness)?;
