@@ -184,8 +184,9 @@ impl Night {
             view.tree_size().unwrap().get(),
             b64::encode_hash(&self.genesis),
         );
+        let time = view.opening().unwrap().unwrap().get() + size;
         let text = format!(
-            "precinct-tally/{kind}/v1\nelection poll\ngenesis {genesis}\nid {size:032x}\ntime {size}\n{lines}"
+            "precinct-tally/{kind}/v1\nelection poll\ngenesis {genesis}\nid {size:032x}\ntime {time}\n{lines}"
         );
         let leaf = Leaf::parse_text(&text).unwrap_or_else(|error| panic!("{error}: {text}"));
         let seen = view.leaf_to_name(&leaf, &[]).unwrap();

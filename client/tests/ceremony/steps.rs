@@ -429,7 +429,7 @@ fn cards_on_both_sides_keep_people_apart() {
     let kinds = [
         "Cover",
         "Chair's key card",
-        "Telephone codes",
+        "READ ONE OF THESE",
         "Sealed spare",
         "Secretary's key card",
     ];

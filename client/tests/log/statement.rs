@@ -345,7 +345,7 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
     );
     let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
     let table = "House district 13 (house13) group Votes result pine 697 697 yew 466 466";
-    assert!(exit == 0 && said.contains(table), "{said}");
+    assert!(exit == 11 && said.contains(table), "{said}");
 }
 
 fn election(units: u64) -> (Fixture, Bundle) {

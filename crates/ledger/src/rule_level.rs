@@ -90,6 +90,9 @@ impl RuleLevel {
     /// If the rule file names it: a report from long before a live election opens is a trial, and does not count.
     pub const TRIALS: Self = Self(5);
 
+    /// If the rule file names it: an act's time proves nothing about holds, barriers and recoveries.
+    pub const STOPS_NEED_NAMES: Self = Self(5);
+
     /// The highest level that this build supports. New clusters start with it.
     pub const NEWEST: Self = Self(5);
 
@@ -109,7 +112,7 @@ impl RuleLevel {
     }
 
     /// Whether the election's rule file names this level, or a higher one.
-    pub(crate) fn is_in_rule_file<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
+    pub fn is_in_rule_file<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
         Ok(rows::rules(tables)?.is_some_and(|rules| rules.level() >= self.0))
     }
 

@@ -32,9 +32,6 @@ use crate::{barriers, certification};
 /// How far the clock of the publishers who close the night may be behind, and still date the close.
 const SLOW_CLOCK_SECONDS: u64 = 300;
 
-/// If the rule file names this level, a time proves nothing about holds, barriers and recoveries.
-const STOPS_NEED_NAMES: RuleLevel = RuleLevel::new(5);
-
 /// How much of the log the signers of an act had seen.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct SignerKnowledge {
@@ -68,7 +65,8 @@ impl SignerKnowledge {
 
     /// What counts for holds, barriers and recoveries.
     fn about_stops<T: Tables>(self, tables: &T) -> Result<Self, Fault> {
-        let is_blind = self.named_leaf.is_none() && STOPS_NEED_NAMES.is_in_rule_file(tables)?;
+        let is_blind =
+            self.named_leaf.is_none() && RuleLevel::STOPS_NEED_NAMES.is_in_rule_file(tables)?;
         let named_leaf = self.named_leaf.or(is_blind.then_some(LeafIndex::new(0)));
         Ok(Self { named_leaf, ..self })
     }

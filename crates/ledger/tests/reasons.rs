@@ -94,7 +94,8 @@ fn act_from_before_the_level_stays_a_leaf() {
     let hold = act(&election, LeafKind::Hold, "call 515-555-0142").unwrap();
     let note = election.sign(&hold, &PUBLISHERS);
     assert!(night.apply(&command(&note)).leaf().is_some());
+    let size = View::new(&night.state).tree_size().unwrap();
     night.judge_by(RuleLevel::NEWEST);
     assert!(night.apply(&command(&note)).leaf().is_some());
-    assert_eq!(View::new(&night.state).tree_size().unwrap().get(), 2);
+    assert_eq!(View::new(&night.state).tree_size().unwrap(), size);
 }

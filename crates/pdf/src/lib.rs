@@ -143,10 +143,10 @@ impl PageContent for Card {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
     /// The text of a code is too long for the largest code.
-    #[error("the code of card {card} would be too large to scan")]
+    #[error("the code on page {page} would be too large to scan")]
     QrTooLarge {
-        /// The card's number, from 1.
-        card: usize,
+        /// From 1.
+        page: usize,
     },
     /// A text has letters that cannot be printed.
     #[error(
@@ -267,7 +267,7 @@ fn draw_pages(
     }
     let drawn = (1..).zip(pages).map(|(number, page)| {
         let drawn = page.draw(paper, fonts);
-        drawn.map_err(|QrTooLarge| Error::QrTooLarge { card: number })
+        drawn.map_err(|QrTooLarge| Error::QrTooLarge { page: number })
     });
     drawn.collect()
 }
@@ -347,7 +347,7 @@ mod tests {
             assert_eq!(text.matches(&number).count(), 2, "{number}");
         }
         assert_eq!(text.matches("(REHEARSAL) Tj").count(), 2);
-        assert_eq!(text.matches("/MediaBox [0 0 612 792]").count(), 2);
+        assert_eq!(text.matches("/MediaBox [0 0 612 792]").count(), 3);
     }
 
     /// Where each line of text begins and how wide it is at most, by the page's own numbers.
@@ -461,7 +461,7 @@ mod tests {
         let long = "x".repeat(3000);
         assert_eq!(
             cards(Paper::A4, &[card("x"), card(&long)]),
-            Err(Error::QrTooLarge { card: 2 })
+            Err(Error::QrTooLarge { page: 3 })
         );
     }
 }

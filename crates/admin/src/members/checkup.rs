@@ -409,6 +409,7 @@ mod tests {
             ordinal,
             role: if ordinal == 1 { "leader" } else { "follower" }.to_owned(),
             leader: 1,
+            has_leader: Some(true),
             last_log_index: 100,
             members: (1..=3).map(member).collect(),
             version: "1.0.0".to_owned(),

@@ -3,7 +3,7 @@
 
 use caucus::{Basis, FindingCode, Refusal, listed};
 use export::{Moment, Official};
-use ledger::{Fault, Release, Tables, View};
+use ledger::{Fault, Release, RuleLevel, Tables, View};
 use merkle::LeafIndex;
 use proto::v1::{ActEffect, NightState, Warning};
 use proto::warning::Code;
@@ -183,7 +183,7 @@ impl<T: Tables> WarningList<'_, T> {
             _ => "results were withheld".to_owned(),
         };
         let time = (self.node.recorded_at)(index).or(early_reports::claimed_time(&view, index)?);
-        let goes_by_leaf = view.shared_rules()?.is_some_and(|rules| rules.level() >= 5);
+        let goes_by_leaf = RuleLevel::STOPS_NEED_NAMES.is_in_rule_file(self.tables)?;
         let text = if goes_by_leaf && names.is_empty() && view.named_by(self.leaf)?.is_none() {
             format!("{event}, and this act was made without the nodes, so it may be older")
         } else {
@@ -204,7 +204,7 @@ impl<T: Tables> WarningList<'_, T> {
         }
         let time = self.leaf.header().map_or(0, |it| it.time.get());
         let is_ahead = time > self.node.now.get().saturating_add(MAX_CLOCK_LEAD_SECONDS);
-        let goes_by_time = view.shared_rules()?.is_none_or(|rules| rules.level() < 5);
+        let goes_by_time = !RuleLevel::STOPS_NEED_NAMES.is_in_rule_file(self.tables)?;
         if is_ahead
             && goes_by_time
             && matches!(self.leaf, Leaf::Publish(_))
