@@ -78,9 +78,10 @@ impl Desk {
         self.folder.path().join(name)
     }
 
-    /// Replaces the manual's addresses with those of this machine.
+    /// Replaces the manual's addresses with those of this machine, and opens the night.
     fn here(&self, text: &str) -> String {
-        let mut text = text.to_owned();
+        // Reports from before the opening would be trials.
+        let mut text = text.replace("2028-01-31T19:00", "2026-01-31T19:00");
         for (number, ports) in (1..).zip(&self.machines) {
             for (port, address) in (7100..).zip(ports) {
                 text = text.replace(&format!("n{number}.example:{port}"), &address.to_string());

@@ -391,7 +391,7 @@ async fn cards_scans_and_orders_refuse_slips() {
 }
 
 async fn keys_replaced_twice_are_named(night: &LiveNight) {
-    let replace = "key replace --unit 3 --reason lost --yes";
+    let replace = "key replace --unit 3 --reason lost --yes --plain";
     night
         .done(&format!("{replace} --out a.key {REGISTRAR_1}"))
         .await;

@@ -318,7 +318,8 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let admin = &keys(&stage, "admin")[0];
     let start = ["recover", "start", "--from", &folders.copy, "--key", admin];
-    let started = recovered(&laptop, &[&start[..], &there].concat()).await;
+    let without_receipts = ["--outbox", &folders.again];
+    let started = recovered(&laptop, &[&start[..], &there, &without_receipts].concat()).await;
     assert_eq!(started["amendments"], 1, "{started}");
     let outbox = laptop.outbox.to_str().unwrap();
     let refill = [

@@ -180,8 +180,10 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
     let (nodes, _running) = new_nodes(&laptop, &folders);
     let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let with = |words: &[&str]| laptop.program(words).words(there);
+    // This computer has none of the receipts.
     let start = with(&["recover", "start", "--from", &folders.copy]);
     start
+        .variable("TALLY_OUTBOX", &folders.again)
         .word("--key")
         .word(&keys(&stage, "admin")[0])
         .run()

@@ -230,7 +230,7 @@ async fn reset_empties_the_log_and_keeps_cards_and_amendments() {
     let first = laptop.rehearse("--no-embargo");
     run("keys=$(echo --yes --key=keys/registrar/registrar-{1,2}.key)
         tally roster add mill --name Mill --county Alder --print-cards mill.pdf --reason split $keys
-        tally key replace --unit mill --out mill.key --reason lost $keys
+        tally key replace --unit mill --out mill.key --plain --reason lost $keys
         tally election amend --add-candidate 'Bo Best' --reason late --yes --key=keys/authority/A{1,2}.key");
     run(report);
     let counts = |command: &str| {
@@ -319,7 +319,7 @@ fn rehearse_with_drill_leaves_the_end_of_an_embargo_to_the_publishers() {
             .contains("Not checked: the totals")
     );
     tally(0, "compare counts.csv --template");
-    assert!(tally(4, "compare counts.csv").contains("under embargo"));
+    assert!(tally(4, "compare counts.csv").contains("embargo"));
     assert!(
         tally(0, "log archive log --read-key keys/reader/reader-1.key")
             .contains("keep it off web servers")
@@ -361,7 +361,11 @@ fn commands_under_an_embargo_compare_second_entries_and_warn_of_an_early_release
         &format!("{tally} receipt current attest-9/*.receipt"),
         "NOT A REPORT",
     );
-    check(0, &format!("{tally} export --format csv"), "no figures");
+    check(
+        0,
+        &format!("{tally} export --format csv"),
+        "No votes are published",
+    );
     for guide in ["chairs", "volunteers"] {
         check(
             0,
@@ -371,7 +375,9 @@ fn commands_under_an_embargo_compare_second_entries_and_warn_of_an_early_release
     }
 
     let publish = "tally publish --all --reason end --yes --key keys/publisher/publisher-1.key --key keys/publisher/publisher-2.key";
-    let said = check(0, publish, "EARLY: the release is planned for Saturday");
+    check(2, publish, "add --early");
+    let early = format!("{publish} --early");
+    let said = check(0, &early, "EARLY: the release is planned for Saturday");
     assert!(
         said.contains("11 of 12 precincts have not reported"),
         "{said}"

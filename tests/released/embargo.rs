@@ -52,7 +52,13 @@ pub(super) async fn check_and_end(cluster: &StoredCluster, unit: &str) -> anyhow
 pub(super) fn publish_all(tally: Command) -> anyhow::Result<()> {
     as_publishers(
         tally,
-        &["publish", "--all", "--reason", "polls have closed"],
+        &[
+            "publish",
+            "--all",
+            "--early",
+            "--reason",
+            "polls have closed",
+        ],
     )
 }
 

@@ -34,7 +34,7 @@ pub(crate) enum Disclosure {
     NoFigures,
     /// Published figures. The handler checks requests for more.
     Released,
-    /// Published figures in a file. While an embargo lets nothing be read, a file would look like a night without votes.
+    /// Published figures in a file. An embargo without `level 5` keeps them closed.
     Files,
     /// Those of one unit or leaf. The handler checks whether the caller may read it.
     OneUnit,

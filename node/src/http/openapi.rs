@@ -142,7 +142,7 @@ fn operation(route: &Route) -> Value {
         "x-under-embargo": match route.policy.disclosure {
             Disclosure::NoFigures => "open",
             Disclosure::Released => "open, with published figures only",
-            Disclosure::Files => "open once something is published",
+            Disclosure::Files => "open, with published figures only; without `level 5`, for headquarters and readers",
             Disclosure::OneUnit => "for headquarters, readers and the unit's own keys; open once the unit is published",
             Disclosure::Figures => "for headquarters and readers",
         },

@@ -21,7 +21,11 @@ pub(super) fn prepare() -> Stage {
 }
 
 pub(super) fn night_with_satellites() -> Night {
-    let mut night = Night::generate(7, &Scale::units(6));
+    let scale = Scale {
+        counties: 2,
+        ..Scale::units(6)
+    };
+    let mut night = Night::generate(7, &scale);
     let satellites = ["S-1", "S-2"]
         .map(|id| caucus::Unit::parse_line(&format!("unit {id} satellite CD1 Site {id}")).unwrap());
     let units = night.roster.units().cloned().chain(satellites);
