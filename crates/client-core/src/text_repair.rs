@@ -9,14 +9,10 @@ use std::borrow::Cow;
 
 /// The bytes of a text file as it was first written.
 pub fn as_written(bytes: &[u8]) -> Cow<'_, [u8]> {
-    let text = match bytes {
-        [0xff, 0xfe, units @ ..] => utf16(units, u16::from_le_bytes),
-        [0xfe, 0xff, units @ ..] => utf16(units, u16::from_be_bytes),
-        _ => std::str::from_utf8(bytes).ok().map(Cow::Borrowed),
-    };
-    let Some(text) = text else {
+    let (text, _, is_malformed) = encoding_rs::UTF_8.decode(bytes);
+    if is_malformed {
         return Cow::Borrowed(bytes);
-    };
+    }
     let trimmed = text
         .trim_start_matches('\u{feff}')
         .trim_matches(['\n', '\r', '\t']);
@@ -26,14 +22,6 @@ pub fn as_written(bytes: &[u8]) -> Cow<'_, [u8]> {
         return Cow::Borrowed(bytes);
     }
     Cow::Owned(repaired.into_bytes())
-}
-
-fn utf16(bytes: &[u8], decode_unit: fn([u8; 2]) -> u16) -> Option<Cow<'_, str>> {
-    let (pairs, []) = bytes.as_chunks::<2>() else {
-        return None;
-    };
-    let units: Vec<u16> = pairs.iter().copied().map(decode_unit).collect();
-    String::from_utf16(&units).ok().map(Cow::Owned)
 }
 
 #[cfg(test)]

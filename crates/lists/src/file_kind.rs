@@ -127,9 +127,7 @@ impl FoundFileKind {
         let text = match text::decode(&disk::read_input(path).ok()??) {
             Ok(text) => text,
             Err(NotText::Workbook) => return Some(Self::Workbook),
-            Err(NotText::Encoding { .. } | NotText::Zero { .. } | NotText::HalfCharacter) => {
-                return None;
-            }
+            Err(NotText::Encoding { .. } | NotText::Zero { .. }) => return None,
         };
         let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
         let first_line = lines.next()?;

@@ -201,9 +201,6 @@ pub enum FieldError {
     /// The row has more fields than the header.
     #[error("the row has more fields than the header")]
     RowTooLong,
-    /// Bytes that are not UTF-8.
-    #[error("is not text in UTF-8")]
-    NotText,
     /// A count that is below zero.
     #[error("`{0}` is negative")]
     Negative(String),
@@ -286,9 +283,6 @@ pub enum FieldError {
     /// A stamp that is not a time in February 2020.
     #[error("`{0}` is not a time in February 2020")]
     NotAStamp(String),
-    /// Any other error of the CSV reader.
-    #[error("{0}")]
-    NotCsv(String),
 }
 
 impl FieldError {
@@ -300,9 +294,6 @@ impl FieldError {
             Self::RowTooShort => "write every column of the header, zeros included",
             Self::RowTooLong => {
                 "put fields that contain a comma into double quotes, and give every column a name"
-            }
-            Self::NotText | Self::NotCsv(_) => {
-                "save the file as CSV in UTF-8; a spreadsheet calls it `CSV UTF-8`"
             }
             Self::Negative(_) | Self::NotACount(_) => {
                 "write the count from the sheet in plain digits"

@@ -26,7 +26,7 @@ use std::path::{Path, PathBuf};
 use caucus::{Delegates, MAX_WRITTEN};
 use text::{DecimalMark, NotText, whole_number_digits};
 
-use crate::error::{FieldError, Limit, Location, SkippedLines, TableError, has_exponent};
+use crate::error::{FieldError, Location, SkippedLines, TableError, has_exponent};
 use body::Body;
 pub use header::Likeness;
 use header::{HeaderMatcher, normalize};
@@ -52,14 +52,6 @@ pub struct Table {
     short_lines: Vec<u64>,
     /// Lines above the header.
     pub skipped: Option<SkippedLines>,
-}
-
-/// How to recognise a header.
-#[derive(Clone, Copy)]
-struct HeaderSpec<'a> {
-    /// Names that it must contain exactly once.
-    columns: &'a [&'a str],
-    matcher: HeaderMatcher<'a>,
 }
 
 /// One row of a table.
@@ -97,7 +89,6 @@ impl Table {
         sheet: Option<&str>,
         matcher: HeaderMatcher<'_>,
     ) -> Result<Self, TableError> {
-        let spec = HeaderSpec { columns, matcher };
         let file = path.display().to_string();
         let mut bytes = Vec::new();
         File::open(path)
@@ -106,37 +97,26 @@ impl Table {
                 path: file.clone(),
                 source,
             })?;
-        limits::check_bytes(bytes.len()).map_err(|limit| too_large(&file, limit))?;
+        let too_large = |source| TableError::TooLarge {
+            path: file.clone(),
+            source,
+        };
+        limits::check_bytes(bytes.len()).map_err(too_large)?;
         match text::decode(&bytes) {
             Ok(text) => {
                 drop(bytes);
-                Self::parse(&file, &text, spec)
+                let (source, body) = Source::from_csv(&text, matcher).map_err(too_large)?;
+                Self::new(&file, source, body, columns)
             }
             Err(NotText::Workbook) => match Source::from_workbook(&bytes, sheet, matcher) {
-                Ok((source, body)) => Self::new(&file, source, body, spec),
+                Ok((source, body)) => Self::new(&file, source, body, columns),
                 Err(source) => Err(TableError::Workbook { path: file, source }),
             },
-            Err(NotText::Encoding { line, .. }) => Err(not_utf8(&file, &bytes, line, spec)),
             Err(source) => Err(TableError::NotText { path: file, source }),
         }
     }
 
-    fn parse(file: &str, text: &str, spec: HeaderSpec<'_>) -> Result<Self, TableError> {
-        let separator =
-            Source::detect_separator(text, spec.matcher).map_err(|limit| too_large(file, limit))?;
-        let (source, body) = Source::from_csv(text, separator, spec.matcher).map_err(|error| {
-            let line = error.position().map_or(1, csv::Position::line);
-            field_error(file, line, "", FieldError::NotCsv(error.to_string()))
-        })?;
-        Self::new(file, source, body, spec)
-    }
-
-    fn new(
-        file: &str,
-        source: Source,
-        body: Body,
-        spec: HeaderSpec<'_>,
-    ) -> Result<Self, TableError> {
+    fn new(file: &str, source: Source, body: Body, required: &[&str]) -> Result<Self, TableError> {
         let (header, rows) = (body.header, body.rows);
         let widths = rows.iter().map(Record::filled_width);
         let width = widths.fold(header.filled_width(), usize::max);
@@ -156,7 +136,7 @@ impl Table {
                 last,
             }),
         };
-        for name in spec.columns {
+        for name in required {
             match table.columns.iter().filter(|column| column == name).count() {
                 1 => {}
                 0 => return Err(table.field_error(header.line, name, FieldError::NoColumn)),
@@ -164,7 +144,7 @@ impl Table {
             }
         }
         let is_short =
-            |row: &&mut Record| spec.columns.is_empty() && row.cells.len() < header.filled_width();
+            |row: &&mut Record| required.is_empty() && row.cells.len() < header.filled_width();
         for row in table.rows.iter_mut().filter(is_short) {
             row.cells.resize(header.filled_width(), String::new());
             table.short_lines.push(row.line);
@@ -278,8 +258,13 @@ impl Table {
         })
     }
 
-    fn field_error(&self, line: u64, field: &str, what: FieldError) -> TableError {
-        field_error(&self.file, line, field, what)
+    fn field_error(&self, line: u64, field: &str, wrong: FieldError) -> TableError {
+        let place = Location {
+            file: self.file.clone(),
+            line,
+            field: field.to_owned(),
+        };
+        TableError::Field { place, wrong }
     }
 }
 
@@ -300,34 +285,6 @@ pub fn table_path(folder: &Path, name: &str) -> PathBuf {
 fn one_line(cell: &str) -> String {
     let lines = cell.lines().map(str::trim).filter(|line| !line.is_empty());
     lines.collect::<Vec<_>>().join(" ")
-}
-
-fn too_large(file: &str, source: Limit) -> TableError {
-    let path = file.to_owned();
-    TableError::TooLarge { path, source }
-}
-
-fn field_error(file: &str, line: u64, field: &str, wrong: FieldError) -> TableError {
-    let (file, field) = (file.to_owned(), field.to_owned());
-    let place = Location { file, line, field };
-    TableError::Field { place, wrong }
-}
-
-/// Names the field that contains the invalid UTF-8, if the rest of the file can be read.
-fn not_utf8(file: &str, bytes: &[u8], line: u64, spec: HeaderSpec<'_>) -> TableError {
-    let lossy_text = text::decode(String::from_utf8_lossy(bytes).as_bytes()).ok();
-    let table = lossy_text.and_then(|text| Table::parse(file, &text, spec).ok());
-    let is_damaged = |cell: &String| cell.contains(char::REPLACEMENT_CHARACTER);
-    let field = table.as_ref().and_then(|table| {
-        let Record { cells, .. } = table.rows.iter().find(|row| row.line == line)?;
-        table.columns.get(cells.iter().position(is_damaged)?)
-    });
-    field_error(
-        file,
-        line,
-        field.map_or("", String::as_str),
-        FieldError::NotText,
-    )
 }
 
 impl<'a> Row<'a> {

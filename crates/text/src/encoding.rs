@@ -1,8 +1,6 @@
 //! Converts the bytes of a file to text, and text to the few letters of standard PDF fonts.
 
-use std::borrow::Cow;
-
-use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use encoding_rs::{UTF_8, WINDOWS_1252};
 
 /// The first bytes of a workbook: a ZIP archive, or the format of Excel before 2007.
 const WORKBOOK_MAGICS: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
@@ -25,85 +23,43 @@ pub enum NotText {
         /// The text before the letter on its line, at most twenty characters.
         before: String,
     },
-    /// A zero byte, which text never contains. It occurs in files that were cut off, joined or padded.
-    #[error("line {line}: a zero byte; the file is damaged or not text, so save it again")]
+    /// A zero byte, which text never contains. It occurs in files that were cut off, joined or padded, and in UTF-16
+    /// without a byte order mark.
+    #[error(
+        "line {line}: a zero byte; the file is damaged or not text in UTF-8, so save it again as UTF-8"
+    )]
     Zero {
         /// The line number, from 1.
         line: u64,
     },
-    /// UTF-16 that ends within a character or contains half of one.
-    #[error("the file is damaged: its UTF-16 has half a character; save it again as UTF-8")]
-    HalfCharacter,
-}
-
-impl NotText {
-    /// The line with the error, from 1. None if the error concerns the whole file.
-    pub const fn line(&self) -> Option<u64> {
-        match self {
-            Self::Encoding { line, .. } | Self::Zero { line } => Some(*line),
-            Self::Workbook | Self::HalfCharacter => None,
-        }
-    }
 }
 
 /// Decodes a file to text without a byte order mark and with LF at the end of every line, so that line
 /// numbers are those of an editor.
 ///
-/// UTF-8 is accepted, and UTF-16 as PowerShell and Notepad write it. Files do not name any other encoding,
-/// so it is not guessed but refused.
+/// UTF-8 is accepted, and UTF-16 with a byte order mark, as PowerShell and Notepad write it. Files do not
+/// name any other encoding, so it is not guessed but refused.
 pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     if WORKBOOK_MAGICS.iter().any(|start| bytes.starts_with(start)) {
         return Err(NotText::Workbook);
     }
-    let (encoding, bytes) = match Encoding::for_bom(bytes) {
-        Some((encoding, bom_length)) => {
-            (Some(encoding), bytes.get(bom_length..).unwrap_or_default())
-        }
-        None => (utf16_without_mark(bytes), bytes),
-    };
-    let text = match encoding {
-        Some(encoding) if encoding == UTF_16LE || encoding == UTF_16BE => encoding
-            .decode_without_bom_handling_and_without_replacement(bytes)
-            .ok_or(NotText::HalfCharacter)?,
-        Some(_) | None => Cow::Borrowed(str::from_utf8(bytes).map_err(|error| {
-            let valid = bytes.get(..error.valid_up_to()).unwrap_or_default();
-            not_utf8(&String::from_utf8_lossy(valid))
-        })?),
-    };
-    let text = with_line_feeds(&text);
-    match text.split_once('\0') {
-        Some((before, _)) => Err(NotText::Zero {
-            line: line_at_end(before),
-        }),
-        None => Ok(text),
+    let (text, _, is_malformed) = UTF_8.decode(bytes);
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    if let Some((before, _)) = text.split_once('\0') {
+        let line = line_at_end(before);
+        return Err(NotText::Zero { line });
     }
-}
-
-/// The text with LF for CR LF and for the CR of old Macs.
-fn with_line_feeds(text: &str) -> String {
-    if text.contains('\r') {
-        text.replace("\r\n", "\n").replace('\r', "\n")
-    } else {
-        text.to_owned()
+    if is_malformed && let Some((valid, _)) = text.split_once(char::REPLACEMENT_CHARACTER) {
+        return Err(not_utf8(valid));
     }
-}
-
-/// Detects UTF-16 without a byte order mark. Every accepted file begins with an ASCII character, which has a
-/// zero byte in UTF-16. UTF-8 text contains no zero bytes.
-fn utf16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
-    match bytes {
-        [first, 0, second, 0, ..] if *first != 0 && *second != 0 => Some(UTF_16LE),
-        [0, first, 0, second, ..] if *first != 0 && *second != 0 => Some(UTF_16BE),
-        _ => None,
-    }
+    Ok(text)
 }
 
 fn not_utf8(valid: &str) -> NotText {
-    let valid = with_line_feeds(valid);
     let last = valid.rsplit('\n').next().unwrap_or_default();
     let skipped = last.chars().count().saturating_sub(20);
     NotText::Encoding {
-        line: line_at_end(&valid),
+        line: line_at_end(valid),
         before: last.chars().skip(skipped).collect(),
     }
 }
@@ -115,16 +71,8 @@ fn line_at_end(text: &str) -> u64 {
 
 /// Encodes a text in Windows-1252, for fonts that have no other letters. None if it contains another letter.
 pub fn windows_1252(text: &str) -> Option<Vec<u8>> {
-    text.chars().map(in_windows_1252).collect()
-}
-
-fn in_windows_1252(character: char) -> Option<u8> {
-    let mut buffer = [0; 4];
-    let (bytes, _, unmappable) = WINDOWS_1252.encode(character.encode_utf8(&mut buffer));
-    match *bytes {
-        [byte] if !unmappable => Some(byte),
-        _ => None,
-    }
+    let (bytes, _, has_other_letter) = WINDOWS_1252.encode(text);
+    (!has_other_letter).then(|| bytes.into_owned())
 }
 
 #[cfg(test)]
@@ -149,8 +97,6 @@ mod tests {
             format!("\u{feff}{windows}").into_bytes(),
             utf16(&windows, true, u16::to_le_bytes),
             utf16(&windows, true, u16::to_be_bytes),
-            utf16(&windows, false, u16::to_le_bytes),
-            utf16(&windows, false, u16::to_be_bytes),
         ] {
             assert_eq!(decode(&bytes).as_deref(), Ok(TEXT), "{bytes:?}");
         }
@@ -174,7 +120,10 @@ mod tests {
         assert_eq!(decode(b"one\ntwo\0\n"), Err(NotText::Zero { line: 2 }));
         let mut cut = utf16(TEXT, true, u16::to_le_bytes);
         cut.pop();
-        assert_eq!(decode(&cut), Err(NotText::HalfCharacter));
+        let before = "# Julián".to_owned();
+        assert_eq!(decode(&cut), Err(NotText::Encoding { line: 2, before }));
+        let unmarked = utf16(TEXT, false, u16::to_le_bytes);
+        assert_eq!(decode(&unmarked), Err(NotText::Zero { line: 1 }));
     }
 
     #[test]

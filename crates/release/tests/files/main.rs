@@ -314,16 +314,16 @@ fn a_count_above_attendance_is_refused() {
 }
 
 #[test]
-fn bytes_that_are_no_text_are_refused_at_their_field() {
+fn read_names_the_line_and_the_text_before_an_invalid_letter() {
     let dir = folder("counties.csv", "Adair", "Adair");
     let file = dir.path().join("snapshots/01_first.csv");
     let mut bytes = FIRST.as_bytes().to_vec();
     bytes.extend(b"8,Adair,2SE,Bid\xffn,0,0,0\n");
     fs::write(&file, bytes).unwrap();
     let error = read(dir.path()).unwrap_err();
-    let said = error.to_string();
-    assert!(said.contains("line 4, field `candidate`"), "{said}");
-    assert_eq!(wrong(error), FieldError::NotText);
+    let cause = std::error::Error::source(&error).unwrap().to_string();
+    let place = "line 4: the letter after `8,Adair,2SE,Bid` is not UTF-8";
+    assert!(cause.starts_with(place), "{cause}");
 }
 
 #[test]

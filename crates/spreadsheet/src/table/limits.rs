@@ -88,32 +88,12 @@ pub(super) fn check_archive(archive: &mut Archive<'_>) -> Result<(), WorkbookErr
 }
 
 /// Counts the rows and cells of a CSV text whose lines end in LF. Empty ones count too, because they take time.
+/// Separators and line ends between quotation marks count as well, so the counts can be too high, but never too low.
 pub(super) fn check_text(text: &str, separator: u8) -> Result<(), Limit> {
-    let (mut rows, mut cells, mut columns) = (0, 0, 1);
-    // A quotation mark opens only at the start of a cell, or as the second half of `""`.
-    let (mut is_quoted, mut can_open_quote) = (false, true);
-    for &byte in text.as_bytes() {
-        if byte == b'"' && (is_quoted || can_open_quote) {
-            (is_quoted, can_open_quote) = (!is_quoted, true);
-        } else if is_quoted || (byte != separator && byte != b'\n') {
-            can_open_quote = false;
-        } else if byte == separator {
-            (columns, can_open_quote) = (columns + 1, true);
-            check_limit(columns, MAX_COLUMNS, Limit::Columns)?;
-        } else {
-            (rows, cells, columns, can_open_quote) = (rows + 1, cells + columns, 1, true);
-            check_rows_of_text(rows, cells)?;
-        }
-    }
-    if text.ends_with('\n') {
-        return Ok(());
-    }
-    check_rows_of_text(rows + 1, cells + columns)
-}
-
-fn check_rows_of_text(rows: usize, cells: usize) -> Result<(), Limit> {
+    let rows = text.lines().count();
     check_limit(rows, MAX_ROWS, Limit::Rows)?;
-    check_limit(cells, MAX_CSV_CELLS, Limit::Cells)
+    let separators = text.bytes().filter(|byte| *byte == separator).count();
+    check_limit(rows.saturating_add(separators), MAX_CSV_CELLS, Limit::Cells)
 }
 
 #[cfg(test)]
@@ -126,18 +106,8 @@ mod tests {
         let rows = "a\n".repeat(MAX_ROWS);
         assert_eq!(check(rows.clone()), Ok(()));
         assert_eq!(check(rows + "a"), Err(Limit::Rows(MAX_ROWS)));
-        let columns = ",".repeat(MAX_COLUMNS - 1);
-        assert_eq!(check(columns.clone()), Ok(()));
-        assert_eq!(check(columns + ","), Err(Limit::Columns(MAX_COLUMNS)));
         let cells = (",".repeat(9_999) + "\n").repeat(1_000);
         assert_eq!(check(cells.clone()), Ok(()));
         assert_eq!(check(cells + "a"), Err(Limit::Cells(MAX_CSV_CELLS)));
-    }
-
-    #[test]
-    fn check_text_counts_no_quoted_separator() {
-        let commas = ",".repeat(MAX_COLUMNS);
-        assert_eq!(check_text(&format!("a,\"b\"\"{commas}\""), b','), Ok(()));
-        assert!(check_text(&format!("a,b\"{commas}\""), b',').is_err());
     }
 }

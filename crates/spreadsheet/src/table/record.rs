@@ -1,5 +1,8 @@
 //! The rows of a file before its header is known.
 
+use super::limits::{MAX_COLUMNS, check_limit};
+use crate::error::Limit;
+
 /// One row.
 #[derive(Debug, Clone)]
 pub(super) struct Record {
@@ -67,14 +70,15 @@ impl Record {
 pub(super) fn csv_records(
     text: &str,
     separator: u8,
-) -> impl Iterator<Item = Result<Record, csv::Error>> {
+) -> impl Iterator<Item = Result<Record, Limit>> {
     let reader = csv::ReaderBuilder::new()
         .has_headers(false)
         .flexible(true)
         .delimiter(separator)
         .from_reader(text.as_bytes());
-    reader.into_records().map(move |record| {
-        let record = record?;
+    // The reader cannot fail: the text is in memory and is UTF-8, and rows may have any length.
+    reader.into_records().flatten().map(move |record| {
+        check_limit(record.len(), MAX_COLUMNS, Limit::Columns)?;
         let (line, byte) = record
             .position()
             .map_or((1, 0), |it| (it.line(), it.byte()));

@@ -7,7 +7,7 @@ use text::DecimalMark;
 use super::body::Body;
 use super::header::{Header, HeaderMatcher, MAX_HEADER_ROWS};
 use super::join_sheets::join;
-use super::limits::{self, MAX_COLUMNS, check_limit};
+use super::limits;
 use super::record::{Record, csv_records};
 use super::workbook::{Workbook, WorkbookSheet, sheet_list, sheet_warnings};
 use crate::error::{Limit, WorkbookError};
@@ -39,36 +39,12 @@ pub(super) enum Source {
 }
 
 impl Source {
-    /// The separator that gives the best header, or else the most values. Fails if the text is too large.
-    pub(super) fn detect_separator(text: &str, matcher: HeaderMatcher<'_>) -> Result<u8, Limit> {
-        let start = text.get(..text.floor_char_boundary(HEAD_BYTES));
-        let mut ranks = Vec::new();
-        for separator in SEPARATORS {
-            let first_rows = non_blank_records(start.unwrap_or(text), separator);
-            let first_rows: Vec<Record> = first_rows.take(MAX_HEADER_ROWS).flatten().collect();
-            let width = first_rows.iter().map(|row| row.cells.len()).max();
-            check_limit(width.unwrap_or(0), MAX_COLUMNS, Limit::Columns)?;
-            // With the wrong separator a whole line is one cell, and may contain a known word.
-            let header = Header::find(&first_rows, matcher)
-                .map(Header::rank)
-                .filter(|rank| *rank != (0, 1));
-            let values = first_rows.iter().flat_map(Record::values).count();
-            ranks.push((separator, Reverse((header, values))));
-        }
-        let best_rank = ranks.into_iter().min_by_key(|(_, rank)| *rank);
-        let separator = best_rank.map_or(b',', |(separator, _)| separator);
+    /// Splits a text whose lines end in LF. Fails if it is too large.
+    pub(super) fn from_csv(text: &str, matcher: HeaderMatcher<'_>) -> Result<(Self, Body), Limit> {
+        let separator = detect_separator(text, matcher)?;
         limits::check_text(text, separator)?;
-        Ok(separator)
-    }
-
-    /// Splits a text at the separator that [`Self::detect_separator`] gave.
-    pub(super) fn from_csv(
-        text: &str,
-        separator: u8,
-        matcher: HeaderMatcher<'_>,
-    ) -> Result<(Self, Body), csv::Error> {
-        let records: Result<Vec<Record>, csv::Error> = non_blank_records(text, separator).collect();
-        Ok((Self::Csv { separator }, Body::new(records?, matcher)))
+        let records = non_blank_records(text, separator).collect::<Result<_, _>>()?;
+        Ok((Self::Csv { separator }, Body::new(records, matcher)))
     }
 
     /// Takes the chosen sheet, all sheets, or the one with the best header.
@@ -125,10 +101,26 @@ impl Source {
     }
 }
 
-fn non_blank_records(
-    text: &str,
-    separator: u8,
-) -> impl Iterator<Item = Result<Record, csv::Error>> {
+/// The separator that gives the best header, or else the most values.
+fn detect_separator(text: &str, matcher: HeaderMatcher<'_>) -> Result<u8, Limit> {
+    let start = text.get(..text.floor_char_boundary(HEAD_BYTES));
+    let mut ranks = Vec::new();
+    for separator in SEPARATORS {
+        let first_rows = non_blank_records(start.unwrap_or(text), separator)
+            .take(MAX_HEADER_ROWS)
+            .collect::<Result<Vec<_>, _>>()?;
+        // With the wrong separator a whole line is one cell, and may contain a known word.
+        let header = Header::find(&first_rows, matcher)
+            .map(Header::rank)
+            .filter(|rank| *rank != (0, 1));
+        let values = first_rows.iter().flat_map(Record::values).count();
+        ranks.push((separator, Reverse((header, values))));
+    }
+    let best_rank = ranks.into_iter().min_by_key(|(_, rank)| *rank);
+    Ok(best_rank.map_or(b',', |(separator, _)| separator))
+}
+
+fn non_blank_records(text: &str, separator: u8) -> impl Iterator<Item = Result<Record, Limit>> {
     csv_records(text, separator).filter(|it| !it.as_ref().is_ok_and(Record::is_blank))
 }
 

@@ -21,6 +21,7 @@ fn read_any_refuses_a_text_with_too_many_rows_or_columns() {
         (format!("Precinct\n{}", "a\n".repeat(1 << 20)), ROWS),
         (format!("Precinct{}", ";x".repeat(20_000)), COLUMNS),
         ("a,b\n".repeat(40) + &",".repeat(20_000), COLUMNS),
+        ("a,b\n".repeat(40) + &"\"\n\",".repeat(20_000), COLUMNS),
     ] {
         let error = read(text.as_bytes(), None, &["Precinct"]).unwrap_err();
         assert!(
