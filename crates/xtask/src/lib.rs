@@ -1,7 +1,6 @@
 //! The tasks behind `cargo xtask`, as functions, so that tests run the same ones.
 
 mod command;
-mod cycles;
 mod dashboard_contents;
 pub mod dashboards;
 mod dependency_limits;

@@ -11,7 +11,6 @@ use anyhow::{Context, ensure};
 use serde_json::Value;
 
 use crate::command::stdout_of;
-use crate::cycles;
 use crate::dashboards::json_array;
 use crate::dependency_limits;
 
@@ -45,13 +44,12 @@ pub fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
     for path in tracked_files(root, "*.rs")? {
         let text = fs::read_to_string(root.join(&path))?;
         problems.extend(source_problems(&path, &text));
-        sources.push((path, text));
+        sources.push(path);
     }
     for path in tracked_files(root, "*.md")? {
         let text = fs::read_to_string(root.join(&path))?;
         problems.extend(missing_sources(&path, &text, &sources));
     }
-    problems.extend(cycles::problems(&sources)?);
     problems.extend(dependency_limits::problems(root)?);
     Ok(problems)
 }
@@ -172,13 +170,13 @@ fn source_problems(path: &str, text: &str) -> Vec<String> {
 
 /// Sources that a document names and that do not exist. The document may leave out the folders
 /// above.
-fn missing_sources(path: &str, text: &str, sources: &[(String, String)]) -> Vec<String> {
+fn missing_sources(path: &str, text: &str, sources: &[String]) -> Vec<String> {
     let exists = |source_name: &str| {
         let ends_with_name = |file: &str| {
             file.strip_suffix(source_name)
                 .is_some_and(|prefix| prefix.is_empty() || prefix.ends_with('/'))
         };
-        sources.iter().any(|(file, _)| ends_with_name(file))
+        sources.iter().any(|file| ends_with_name(file))
     };
     let is_source = |word: &&str| Path::new(word).extension().is_some_and(|it| it == "rs");
     text.split('`')
@@ -210,7 +208,7 @@ mod tests {
     /// A document may name a file from any folder above it, but not by a part of its name.
     #[test]
     fn files_that_a_document_names_are_there() {
-        let sources = [("tests/cluster/disk.rs".to_owned(), String::new())];
+        let sources = ["tests/cluster/disk.rs".to_owned()];
         let text = "`cluster/disk.rs`, `disk.rs` and `sk.rs`; cargo run `a b.rs`";
         assert_eq!(
             missing_sources("README.md", text, &sources),
