@@ -41,7 +41,6 @@ mod network;
 mod peer_node;
 mod propose;
 mod read_index;
-mod recent_cache;
 mod recent_digests;
 mod seeded_rng;
 mod snapshot;

@@ -4,22 +4,25 @@
 //!
 //! Only exactly the same key, text and line match. Invalid lines are not remembered.
 
+use std::num::NonZeroUsize;
+use std::sync::Mutex;
+
+use lru::LruCache;
 use merkle::Hash;
 use note::{Checkpoint, SignatureLine, VerifierKey};
 
-use crate::recent_cache::RecentCache;
+use crate::mutex::lock;
 
-/// Lines in each of the two generations. A note is applied within seconds of its arrival; 2 × 4,096
-/// lines are more than a burst of them, and take a megabyte.
-const GENERATION_SIZE: usize = 4096;
+/// A note is applied within seconds of its arrival. So many lines are more than a burst of them, and take a megabyte.
+const CAPACITY: NonZeroUsize = NonZeroUsize::new(8_192).unwrap();
 
 /// The digests of valid lines, by their signatures.
 #[derive(Debug)]
-pub struct VerifiedLines(RecentCache<Vec<u8>, Hash>);
+pub struct VerifiedLines(Mutex<LruCache<Vec<u8>, Hash>>);
 
 impl Default for VerifiedLines {
     fn default() -> Self {
-        Self(RecentCache::new(GENERATION_SIZE))
+        Self(Mutex::new(LruCache::sparse(CAPACITY)))
     }
 }
 
@@ -74,12 +77,13 @@ impl VerifiedLines {
     }
 
     fn is_cached(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
-        let cached = self.0.get(&line.body);
+        let cached = lock(&self.0).peek(&line.body).copied();
         key.claims(line) && cached.is_some_and(|cached| cached == digest(key, text, line))
     }
 
     fn remember(&self, key: &VerifierKey, text: &str, line: &SignatureLine) {
-        self.0.put(line.body.clone(), digest(key, text, line));
+        let digest = digest(key, text, line);
+        lock(&self.0).put(line.body.clone(), digest);
     }
 }
 

@@ -7,6 +7,7 @@
 use std::cell::OnceCell;
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
+use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -16,6 +17,7 @@ use bytes::Bytes;
 use caucus::Roster;
 use headquarters::Headquarters;
 use ledger::{Changes, Fault, Overlay, Shared, Table, Tables, Value, Visit};
+use lru::LruCache;
 use merkle::Hash;
 use note::{SignatureLine, VerifierKey};
 use store::{CopiedFile, DataDir, StateDb, StateSnapshot, StateStore};
@@ -25,7 +27,6 @@ use super::roster::RosterCache;
 use super::write_buffer::{PendingCommits, WriteBuffer};
 use crate::interfaces::{Image, ImageFile, IncomingImage, State};
 use crate::mutex::lock;
-use crate::recent_cache::RecentCache;
 use crate::state_machine::read_position;
 use crate::verified_lines::VerifiedLines;
 use crate::wire;
@@ -33,9 +34,9 @@ use crate::wire;
 const REPLICA_TABLE: &str = "replica";
 const APPLIED_KEY: &[u8] = b"applied";
 
-/// How many decoded files and leaves each of two generations keeps: the current reports of a night
-/// of 1,765 units, and those that replace them. Each is a few kilobytes. A larger election keeps as many as it has units.
-const DECODED_CAPACITY: usize = 2_048;
+/// How many decoded files and leaves are kept: the current reports of a night of 1,765 units, and those that replace
+/// them. Each is a few kilobytes. A larger election keeps two for each unit.
+const DECODED_CAPACITY: NonZeroUsize = NonZeroUsize::new(4_096).unwrap();
 
 /// With this many unwritten rows, a commit writes them itself. These are some hundred reports.
 const MAX_BUFFERED_ROWS: usize = 8_192;
@@ -52,7 +53,7 @@ pub struct RocksState {
     verified_lines: VerifiedLines,
     roster: RosterCache,
     /// Decoded files and leaves, by their hashes.
-    decoded: RecentCache<Hash, Shared>,
+    decoded: Mutex<LruCache<Hash, Shared>>,
     /// The folder for images.
     images_dir: PathBuf,
     next_image: AtomicU64,
@@ -83,7 +84,7 @@ impl RocksState {
             cache,
             verified_lines: VerifiedLines::default(),
             roster: RosterCache::default(),
-            decoded: RecentCache::new(DECODED_CAPACITY),
+            decoded: Mutex::new(LruCache::sparse(DECODED_CAPACITY)),
             images_dir,
             next_image: AtomicU64::new(0),
             latest_image: Mutex::new(None),
@@ -190,11 +191,11 @@ impl Tables for RocksState {
     }
 
     fn recall(&self, hash: &Hash) -> Option<Shared> {
-        self.decoded.get(hash)
+        lock(&self.decoded).get(hash).cloned()
     }
 
     fn remember(&self, hash: &Hash, decoded: &Shared) {
-        self.decoded.put(*hash, Arc::clone(decoded));
+        lock(&self.decoded).put(*hash, Arc::clone(decoded));
     }
 }
 
@@ -288,8 +289,9 @@ impl Tables for TablesSnapshot<'_> {
 
     fn keep_roster(&self, new_roster: &Arc<Roster>) {
         let RocksState { cache, roster, .. } = self.state;
-        let capacity = DECODED_CAPACITY.max(new_roster.unit_count());
-        self.state.decoded.set_capacity(capacity);
+        if let Some(capacity) = NonZeroUsize::new(new_roster.unit_count().saturating_mul(2)) {
+            lock(&self.state.decoded).resize(capacity.max(DECODED_CAPACITY));
+        }
         if let Ok(last_change) = cache.last_change(self.commits, ROSTER_TABLES) {
             roster.put(last_change, Arc::clone(new_roster));
         }
