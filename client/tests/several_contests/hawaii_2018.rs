@@ -4,7 +4,7 @@ use caucus::Decision;
 use export::{Shown, Summary};
 use testkit::{Night, shared_data};
 
-use super::iowa_2018::{prospect_of, published_totals};
+use super::iowa_2018::{outlook_of, published_totals};
 use super::{Ledger, files};
 
 fn ledger_without(unit: &str) -> Ledger {
@@ -53,7 +53,7 @@ fn every_export_has_all_28_totals_and_no_sheet_has_a_finding() {
 #[test]
 #[ignore = "needs the shared data"]
 fn seventh_seat_is_decided_without_a_small_precinct_only() {
-    let decision = |ledger| prospect_of(ledger, "kauai-council").decision();
+    let decision = |ledger| outlook_of(ledger, "kauai-council").outcome_decision();
     let [small, large] = ["kauai-16-06", "kauai-14-01"].map(ledger_without);
     assert_eq!(decision(&small), Decision::Decided);
     assert_eq!(decision(&large), Decision::NotDecidableYet);

@@ -2,9 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{
-    Cell, ColumnId, Decision, Dispute, Outlook, Prospect, Refusal, Sde, UnitState, prospects,
-};
+use caucus::{Cell, ColumnId, Decision, Dispute, Outlook, Refusal, Sde, UnitState};
 use export::page::{Colours, Totals};
 use ledger::Outcome;
 use serde_json::json;
@@ -49,11 +47,7 @@ pub(super) fn published_totals(data: &str) -> files::Totals {
     totals.collect()
 }
 
-fn outlook_of(ledger: &Ledger, contest: &str) -> Outlook {
-    prospect_of(ledger, contest).outlook
-}
-
-pub(super) fn prospect_of(ledger: &Ledger, contest: &str) -> Prospect {
+pub(super) fn outlook_of(ledger: &Ledger, contest: &str) -> Outlook {
     let view = ledger.contest(contest);
     let (rules, roster) = (
         view.rules().unwrap().unwrap(),
@@ -69,7 +63,9 @@ pub(super) fn prospect_of(ledger: &Ledger, contest: &str) -> Prospect {
         standing: it.standing,
         dispute: Dispute::Settled,
     });
-    prospects(&rules, &roster, states).unwrap().remove(0)
+    caucus::outlook(&rules, &roster, states, &BTreeMap::new())
+        .unwrap()
+        .remove(0)
 }
 
 /// The two numbers of "27 of 27 precincts" on the results page.

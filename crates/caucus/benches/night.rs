@@ -170,7 +170,15 @@ fn can_still_change(criterion: &mut Criterion) {
                     });
                     states.collect::<Vec<_>>()
                 },
-                |states| outlook(&night.rules, &night.roster, states).unwrap(),
+                |states| {
+                    outlook(
+                        &night.rules,
+                        &night.roster,
+                        states,
+                        &std::collections::BTreeMap::new(),
+                    )
+                    .unwrap()
+                },
                 BatchSize::LargeInput,
             );
         });

@@ -14,7 +14,6 @@ use crate::ranking::{Line, Measure, Ranking, Seat, Winners};
 
 /// Why a precinct's figures may still change. A precinct with several reasons has the first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum OpenReason {
     /// It has not reported.
     Missing,

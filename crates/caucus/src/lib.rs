@@ -104,10 +104,9 @@ pub use line_kind::LineKind;
 pub use line_reader::{LineError, parse_name};
 pub use local_time::LocalTime;
 pub use national_delegates::{Allocation, NationalDelegates, OpenSeats, national};
-pub use outlook::{Claims, lead_and_delegates_can_change, prospects_with_claims};
 pub use outlook::{
-    Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Prospect, Rival,
-    UnitState, can_change, delegates_can_change, outlook, prospects,
+    Claims, Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Rival,
+    UnitState, lead_and_delegates_can_change, outlook,
 };
 pub use phrases::{
     counted, counted_as, listed, name_with_withdrawal, with_commas, with_full_stops,

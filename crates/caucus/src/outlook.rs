@@ -43,7 +43,7 @@ use crate::totals::Totals;
 use crate::worksheet::Worksheet;
 pub use open_questions::Claims;
 use open_questions::{ClaimsByUnit, OpenPool, OpenUnit, max_pool_worth};
-pub use prospect::{Prospect, can_change, delegates_can_change, lead_and_delegates_can_change};
+pub use prospect::lead_and_delegates_can_change;
 
 /// A unit of the roster and its current state.
 #[derive(Debug, Clone, Copy)]
@@ -164,9 +164,20 @@ pub struct Outlook {
     /// How many of them have no bound, because it is not known how many people may vote there. While there are any,
     /// nothing is decided. Their effect is given as 0.
     pub unbounded: u64,
+    /// Whether the seats, the threshold and the delegates are decided. `None` if first place is the whole outcome, as in
+    /// a district. Otherwise the questions are sized against the last seat or the threshold.
+    pub outcome: Option<Decision>,
+    /// Whether an answer to the open questions can change the outcome. A tie that none can break is undecided, but
+    /// cannot change.
+    pub can_change: bool,
 }
 
 impl Outlook {
+    /// The decision that people read.
+    pub fn outcome_decision(&self) -> Decision {
+        self.outcome.unwrap_or(self.decision)
+    }
+
     /// The groups that share the largest total; empty if one group leads.
     pub fn tied(&self) -> Vec<&GroupId> {
         let tied_rivals = self.rivals.iter().filter(|it| it.margin == Sde::zero());
@@ -179,32 +190,13 @@ impl Outlook {
 }
 
 /// The outlook of the reported results: the whole contest first, then its districts. `units` are all units of the
-/// roster, each once. Rules with several contests have no outlook; ask for each part.
+/// roster, each once, and `claims` those of open records. Rules with several contests have no outlook; ask for each part.
 pub fn outlook<'a>(
     rules: &Rules,
     roster: &Roster,
     units: impl IntoIterator<Item = UnitState<'a>>,
-) -> Result<Vec<Outlook>, TotalsError> {
-    let prospects = prospects(rules, roster, units)?.into_iter();
-    Ok(prospects.map(|it| it.outlook).collect())
-}
-
-/// As [`outlook`], and whether the seats and the threshold are decided.
-pub fn prospects<'a>(
-    rules: &Rules,
-    roster: &Roster,
-    units: impl IntoIterator<Item = UnitState<'a>>,
-) -> Result<Vec<Prospect>, TotalsError> {
-    prospects_with_claims(rules, roster, units, &ClaimsByUnit::new())
-}
-
-/// As [`prospects`], with the claims of open records.
-pub fn prospects_with_claims<'a>(
-    rules: &Rules,
-    roster: &Roster,
-    units: impl IntoIterator<Item = UnitState<'a>>,
     claims: &ClaimsByUnit,
-) -> Result<Vec<Prospect>, TotalsError> {
+) -> Result<Vec<Outlook>, TotalsError> {
     let units: Vec<UnitState<'a>> = units.into_iter().collect();
     let sheets = units.iter().filter_map(|state| {
         let worksheet = state.worksheet?;
@@ -218,8 +210,10 @@ pub fn prospects_with_claims<'a>(
     let districts = input.districts();
     let mut areas = alloc::vec![OutlookArea::Statewide];
     areas.extend(districts.into_iter().cloned().map(OutlookArea::District));
-    let outlooks = areas.into_iter().filter_map(|area| input.outlook(area));
-    Ok(outlooks.map(|outlook| input.prospect(outlook)).collect())
+    let outlooks = areas.into_iter().filter_map(|area| input.first_place(area));
+    Ok(outlooks
+        .map(|outlook| input.with_outcome(outlook))
+        .collect())
 }
 
 impl OpenSizes {
@@ -307,7 +301,8 @@ impl<'a> OutlookInput<'a> {
             .collect()
     }
 
-    fn outlook(&self, area: OutlookArea) -> Option<Outlook> {
+    /// The outlook of first place alone. [`Self::with_outcome`] completes it.
+    fn first_place(&self, area: OutlookArea) -> Option<Outlook> {
         let rows = match &area {
             OutlookArea::Statewide => Some(&self.results.statewide),
             OutlookArea::District(id) => self.results.districts.get(id),
@@ -343,6 +338,8 @@ impl<'a> OutlookInput<'a> {
             questions: questions.unwrap_or_default(),
             unbounded,
             contest: area,
+            outcome: None,
+            can_change: false,
         })
     }
 

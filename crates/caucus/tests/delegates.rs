@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
     Basis, Cell, ColumnId, DelegateRounding, DelegateRule, Dispute, DistrictId, GroupId, Ranking,
-    Results, Roster, Rules, Standing, Totals, UnitState, Worksheet, delegates_can_change, national,
-    unit_sdes, with_full_stops,
+    Results, Roster, Rules, Standing, Totals, UnitState, Worksheet, lead_and_delegates_can_change,
+    national, unit_sdes, with_full_stops,
 };
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
@@ -420,6 +420,17 @@ fn delegates_can_change_is_never_too_sure() {
         "{} of 600 are decided",
         decided.get()
     );
+}
+
+fn delegates_can_change(
+    contest: (&Rules, &Roster),
+    results: &Results,
+    units: &[UnitState<'_>],
+) -> bool {
+    let ranking = Ranking::of(contest.0, &results.statewide, &[]).unwrap();
+    let answer =
+        lead_and_delegates_can_change(contest, (&ranking, results), units, &BTreeMap::new());
+    answer.unwrap().1
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Seats, marks, thresholds and split contests. The pages and the second verifier are tested with the same `methods.json`.
 
 use caucus::{
-    Basis, ContestId, Decision, Dispute, Prospect, Ranking, Results, Roster, Rules, Seat, Standing,
-    Unit, UnitState, Worksheet, findings, prospects,
+    Basis, ContestId, Decision, Dispute, Outlook, Ranking, Results, Roster, Rules, Seat, Standing,
+    Unit, UnitState, Worksheet, findings, outlook,
 };
 use serde_json::Value;
 
@@ -141,7 +141,7 @@ impl Poll {
     }
 
     /// The second precinct is under review, or missing if it has no numbers.
-    fn prospect(&self, numbers: &[[u64; 4]]) -> Prospect {
+    fn outlook(&self, numbers: &[[u64; 4]]) -> Outlook {
         let sheets = self.sheets(numbers);
         let units = self.roster.units().enumerate().map(|(at, unit)| UnitState {
             unit,
@@ -149,9 +149,14 @@ impl Poll {
             standing: [Standing::Received, Standing::Held][at],
             dispute: Dispute::Settled,
         });
-        prospects(&self.rules, &self.roster, units)
-            .unwrap()
-            .remove(0)
+        outlook(
+            &self.rules,
+            &self.roster,
+            units,
+            &std::collections::BTreeMap::new(),
+        )
+        .unwrap()
+        .remove(0)
     }
 }
 
@@ -185,16 +190,16 @@ fn a_tied_seat_is_undecided_although_first_place_is_decided() {
         .map(|it| it.seat)
         .collect();
     assert_eq!(seats, [Seat::In, Seat::Tied, Seat::Tied]);
-    let prospect = poll.prospect(&sheet);
-    assert_eq!(prospect.outlook.decision, Decision::Decided);
-    assert_eq!(prospect.outcome, Some(Decision::NotDecidableYet));
+    let outlook = poll.outlook(&sheet);
+    assert_eq!(outlook.decision, Decision::Decided);
+    assert_eq!(outlook.outcome, Some(Decision::NotDecidableYet));
 }
 
 #[test]
 fn threshold_is_decided_until_the_missing_voters_can_change_it() {
     for (voters, is_decided) in [("50", true), ("51", false), ("-", false)] {
         let poll = Poll::new("needs at-least 2/3 of votes\n", ANSWERS, voters);
-        let decision = poll.prospect(&[[1_000, 700, 300, 0]]).decision();
+        let decision = poll.outlook(&[[1_000, 700, 300, 0]]).outcome_decision();
         assert_eq!(decision == Decision::Decided, is_decided, "{voters}");
     }
 }

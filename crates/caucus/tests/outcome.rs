@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use caucus::{
     Basis, Decision, Dispute, GroupId, Ranking, Results, Roster, Rules, Standing, UnitState,
-    Winners, Worksheet, prospects, with_full_stops,
+    Winners, Worksheet, outlook, with_full_stops,
 };
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
@@ -140,16 +140,16 @@ proptest! {
             standing,
             dispute: Dispute::Settled,
         });
-        let prospect = prospects(&rules, &roster, units).unwrap().remove(0);
+        let outlook = outlook(&rules, &roster, units, &std::collections::BTreeMap::new()).unwrap().remove(0);
         let outcomes = completions(&rules, fixed.clone(), voters[0] + voters[1]).into_iter();
         let now = ranking(&rules, &plus(&fixed, &open), &[]).winners();
         let can_change = voters[0] == 0 || outcomes.into_iter().any(|it| ranking(&rules, &it, &[]).winners() != now);
-        prop_assert!(prospect.can_change || !can_change, "{fixed:?} {open:?}");
-        prop_assert!(prospect.decision() != Decision::Decided || !can_change);
-        prop_assert!(!prospect.outlook.questions.is_empty() || !can_change);
+        prop_assert!(outlook.can_change || !can_change, "{fixed:?} {open:?}");
+        prop_assert!(outlook.outcome_decision() != Decision::Decided || !can_change);
+        prop_assert!(!outlook.questions.is_empty() || !can_change);
         // With one seat and no threshold it is not too careful either, unless write-ins are ahead.
         if rules.method().is_plain() && !now.write_ins_could_win {
-            prop_assert_eq!(prospect.can_change, can_change);
+            prop_assert_eq!(outlook.can_change, can_change);
         }
     }
 

@@ -215,7 +215,7 @@ proptest! {
     #[test]
     fn no_answer_overturns_what_is_decided(told in night(), seed in any::<u64>()) {
         let rules = Rules::iowa_2020();
-        let outlooks = outlook(&rules, &roster(&told), states(&told)).unwrap();
+        let outlooks = outlook(&rules, &roster(&told), states(&told), &std::collections::BTreeMap::new()).unwrap();
         let mut state = seed;
         for _ in 0..8 {
             let answers = answered(&rules, &told, |limit| {
@@ -241,7 +241,7 @@ proptest! {
     #[test]
     fn a_question_is_counted_once(told in night()) {
         let rules = Rules::iowa_2020();
-        for one in outlook(&rules, &roster(&told), states(&told)).unwrap() {
+        for one in outlook(&rules, &roster(&told), states(&told), &std::collections::BTreeMap::new()).unwrap() {
             let mut pools = std::collections::BTreeSet::new();
             let counted = one.questions.iter().filter(|question| {
                 question.pool.as_ref().is_none_or(|pool| pools.insert(pool.clone()))
@@ -265,9 +265,14 @@ fn told(line: &str, given: Option<[u64; 3]>, standing: Standing) -> Told {
 
 fn statewide(told: &[Told]) -> Outlook {
     let rules = Rules::iowa_2020();
-    outlook(&rules, &roster(told), states(told))
-        .unwrap()
-        .remove(0)
+    outlook(
+        &rules,
+        &roster(told),
+        states(told),
+        &std::collections::BTreeMap::new(),
+    )
+    .unwrap()
+    .remove(0)
 }
 
 /// The leader is seven delegates of county C ahead. A precinct of three under review cannot change that; one of four

@@ -6,7 +6,7 @@ use std::collections::btree_map::Entry;
 use std::sync::Arc;
 
 use caucus::{
-    Cell, Claims, Dispute, OpenReason, Prospect, Ranking, Roster, Rules, Standing, TotalsError,
+    Cell, Claims, Dispute, OpenReason, Outlook, Ranking, Roster, Rules, Standing, TotalsError,
     Unit, UnitId, UnitState, Worksheet,
 };
 use ledger::{Fault, Table, Tables, View};
@@ -126,11 +126,11 @@ impl OpenPrecincts {
 
     /// The outlook of each area. `other_units` are the contest's precincts; open ones among them are replaced. Where such
     /// a state is open too, every figure may change.
-    pub fn prospects<'a>(
+    pub fn outlooks<'a>(
         &'a self,
         summary: &Summary,
         other_units: impl Iterator<Item = UnitState<'a>>,
-    ) -> Result<Vec<Prospect>, Fault> {
+    ) -> Result<Vec<Outlook>, Fault> {
         let (mut units, mut claims): (Vec<_>, _) = (self.states().collect(), self.claims.clone());
         for state in other_units {
             if let Some(claims) = claims.get_mut(&state.unit.id) {
@@ -138,8 +138,7 @@ impl OpenPrecincts {
             }
             units.extend(self.reason(&state.unit.id).is_none().then_some(state));
         }
-        caucus::prospects_with_claims(summary.rules(), &self.roster, units, &claims)
-            .map_err(overflow_fault)
+        caucus::outlook(summary.rules(), &self.roster, units, &claims).map_err(overflow_fault)
     }
 
     pub(crate) fn counts(&self) -> BTreeMap<OpenReason, u64> {

@@ -54,11 +54,10 @@ pub(crate) fn read<T: Tables>(
         standing: unit.standing,
         dispute: Dispute::Settled,
     });
-    let prospects = open_units.prospects(&summary, units)?;
-    let areas = prospects.iter().map(|it| v1::ContestOutlook {
-        outcome_decided: it.outcome.map(|outcome| outcome == Decision::Decided),
-        ..encode_area(&it.outlook, &summary, &roster, (filter, limit), &open_units)
-    });
+    let outlooks = open_units.outlooks(&summary, units)?;
+    let areas = outlooks
+        .iter()
+        .map(|it| encode_area(it, &summary, &roster, (filter, limit), &open_units));
     answer.contests = areas.collect();
     answer.outcomes.extend(summary::outcome(view, &summary)?);
     answer.contrary_records = contrary_records(view, &open_units, limit)?;
@@ -176,7 +175,7 @@ fn encode_area(
     v1::ContestOutlook {
         headline: ranking.map(|it| it.headline_text()).unwrap_or_default(),
         questions: count_open_units(outlook, rules, roster, open_units),
-        outcome_decided: None,
+        outcome_decided: outlook.outcome.map(|it| it == Decision::Decided),
         id,
         name,
         leader: leader.unwrap_or_default(),

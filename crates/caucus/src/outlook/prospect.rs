@@ -17,55 +17,19 @@ use crate::scale::Scale;
 use crate::sde::Sde;
 use crate::totals::Totals;
 
-/// The outlook of an area, and of its outcome.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Prospect {
-    /// The outlook of first place. If that is not the whole outcome, its questions are sized against the last seat or
-    /// the threshold.
-    pub outlook: Outlook,
-    /// Whether the seats, the threshold and the delegates are decided. `None` if first place is the whole outcome, as in a district.
-    pub outcome: Option<Decision>,
-    /// Whether an answer to the open questions can change the outcome. A tie that none can break is undecided, but
-    /// cannot change.
-    pub can_change: bool,
-}
-
-impl Prospect {
-    /// The decision that people read.
-    pub fn decision(&self) -> Decision {
-        self.outcome.unwrap_or(self.outlook.decision)
-    }
-}
-
-/// Whether these units can change the seats or the leader of a whole contest with these results. Unlike
-/// [`prospects`](super::prospects) it adds up no sheets, so a count needs only its open units.
-pub fn can_change(
-    contest: (&Rules, &Roster),
-    results: (&Ranking, &Results),
-    units: &[UnitState<'_>],
-) -> Result<bool, TotalsError> {
-    Ok(lead_and_delegates_can_change(contest, results, units, &ClaimsByUnit::new())?.0)
-}
-
-/// Whether these units can change the national delegates of a contest with these results.
-pub fn delegates_can_change(
-    (rules, roster): (&Rules, &Roster),
-    results: &Results,
-    units: &[UnitState<'_>],
-) -> bool {
-    let open = open_units(rules, units, &ClaimsByUnit::new());
-    delegate_bounds::can_change((rules, roster), results, &Vec::from_iter(&open))
-}
-
-/// [`can_change`] and [`delegates_can_change`], with the claims of open records.
+/// Whether these units can change the seats or the leader of a whole contest with these results, and whether they can
+/// change its national delegates. Unlike [`outlook`](super::outlook) it adds up no sheets, so a count needs only its
+/// open units.
 pub fn lead_and_delegates_can_change(
     (rules, roster): (&Rules, &Roster),
     (ranking, results): (&Ranking, &Results),
     units: &[UnitState<'_>],
     claims: &ClaimsByUnit,
 ) -> Result<(bool, bool), TotalsError> {
-    let open = open_units(rules, units, claims);
+    let open: Vec<_> = units
+        .iter()
+        .filter_map(|it| OpenUnit::new(rules, it, claims))
+        .collect();
     let open = Vec::from_iter(&open);
     let delegates = delegate_bounds::can_change((rules, roster), results, &open);
     if rules.award().is_none() {
@@ -83,19 +47,8 @@ pub fn lead_and_delegates_can_change(
     ))
 }
 
-fn open_units<'a>(
-    rules: &Rules,
-    units: &[UnitState<'a>],
-    claims: &ClaimsByUnit,
-) -> Vec<OpenUnit<'a>> {
-    let units = units.iter();
-    units
-        .filter_map(|it| OpenUnit::new(rules, it, claims))
-        .collect()
-}
-
 impl OutlookInput<'_> {
-    pub(super) fn prospect(&self, mut outlook: Outlook) -> Prospect {
+    pub(super) fn with_outcome(&self, mut outlook: Outlook) -> Outlook {
         let area = outlook.contest.clone();
         let (results, open) = (self.results, self.open_precincts(&area));
         let ranking = match &area {
@@ -116,14 +69,14 @@ impl OutlookInput<'_> {
                 it.decision != Decision::Decided && it.open.total() > Sde::zero()
             };
             let is_decided = outlook.decision == Decision::Decided && !delegates_can_change;
-            return Prospect {
+            return Outlook {
                 can_change: delegates_can_change
                     || can_end_tie
                     || outlook.unbounded > 0
                     || outlook.rivals.iter().any(is_open),
                 outcome: national
                     .map(|it| Decision::decided_if(is_decided && it.open().get() == 0)),
-                outlook,
+                ..outlook
             };
         };
         let can_change = vote_bounds::can_change(self.rules, &ranking, &open);
@@ -150,10 +103,10 @@ impl OutlookInput<'_> {
             None => !ranking.winners().tied.is_empty(),
         };
         let outcome = Decision::decided_if(!can_change && !is_tied);
-        Prospect {
-            outlook,
+        Outlook {
             outcome: (!is_simple_plurality || national.is_some()).then_some(outcome),
             can_change,
+            ..outlook
         }
     }
 

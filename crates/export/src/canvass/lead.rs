@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Decision, Dispute, OpenReason, Outlook, OutlookArea, Prospect, Ranking, Rules, UnitId,
-    UnitState, Worksheet, listed, with_commas,
+    Decision, Dispute, OpenReason, Outlook, OutlookArea, Ranking, Rules, UnitId, UnitState,
+    Worksheet, listed, with_commas,
 };
 use ledger::{Fault, PaperState, Tables, View};
 use serde::{Deserialize, Serialize};
@@ -131,7 +131,7 @@ pub(super) fn area_outlooks<T: Tables>(
         districts: Vec::new(),
         can_change: false,
     };
-    for prospect in &open_precincts.prospects(summary, states)? {
+    for outlook in &open_precincts.outlooks(summary, states)? {
         let by_id = units
             .iter()
             .map(|it| (&it.unit_view.unit.id, *it))
@@ -140,15 +140,15 @@ pub(super) fn area_outlooks<T: Tables>(
             by_id,
             open_precincts: &open_precincts,
         };
-        match &prospect.outlook.contest {
+        match &outlook.contest {
             OutlookArea::Statewide => {
                 let ranking = summary.ranking();
                 let headline = ranking
                     .as_ref()
                     .map(|it| Announcement::text_without_outlook(view, summary, it));
                 let ranking_and_headline = ranking.zip(headline.transpose()?);
-                areas.statewide = Lead::new(rules, ranking_and_headline, prospect, &area_units);
-                areas.can_change = prospect.can_change;
+                areas.statewide = Lead::new(rules, ranking_and_headline, outlook, &area_units);
+                areas.can_change = outlook.can_change;
             }
             OutlookArea::District(id) => {
                 area_units.by_id.retain(|_, it| {
@@ -158,7 +158,7 @@ pub(super) fn area_outlooks<T: Tables>(
                 let headline = ranking.as_ref().map(Ranking::headline_text);
                 areas.districts.push(DistrictOutlook {
                     id: id.to_string(),
-                    lead: Lead::new(rules, ranking.zip(headline), prospect, &area_units),
+                    lead: Lead::new(rules, ranking.zip(headline), outlook, &area_units),
                 });
             }
         }
@@ -196,10 +196,9 @@ impl Lead {
     fn new(
         rules: &Rules,
         ranking_and_headline: Option<(Ranking, String)>,
-        prospect: &Prospect,
+        outlook: &Outlook,
         units: &AreaUnits<'_>,
     ) -> Self {
-        let outlook = &prospect.outlook;
         let records = units.by_id.values();
         let mut reported = records.filter(|it| it.unit_view.head.is_some());
         if reported.clone().next().is_none() {
@@ -213,10 +212,10 @@ impl Lead {
         let (leaders, margin) = ranking.first();
         let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
         Self {
-            outlook: format!("{headline} {}", verdict(prospect, units)),
+            outlook: format!("{headline} {}", verdict(outlook, units)),
             leaders: leaders.iter().map(|line| line.name.clone()).collect(),
             margin: (ranking.candidates().len() > 1).then(|| margin.decimal(decimals)),
-            decided: prospect.decision() == Decision::Decided,
+            decided: outlook.outcome_decision() == Decision::Decided,
             unbounded: outlook.unbounded,
         }
     }
@@ -251,15 +250,15 @@ impl Lead {
 }
 
 /// Names the open questions, and says whether they could change the outcome.
-fn verdict(prospect: &Prospect, units: &AreaUnits<'_>) -> String {
-    let causes = match listed(&causes(&prospect.outlook, units), "and") {
-        list if list.is_empty() && !prospect.can_change => {
+fn verdict(outlook: &Outlook, units: &AreaUnits<'_>) -> String {
+    let causes = match listed(&causes(outlook, units), "and") {
+        list if list.is_empty() && !outlook.can_change => {
             return "No open question can change that.".to_owned();
         }
         list if list.is_empty() => "open precincts".to_owned(),
         causes => causes,
     };
-    match (prospect.can_change, prospect.outlook.unbounded) {
+    match (outlook.can_change, outlook.unbounded) {
         (false, _) => format!("The {causes} cannot change the outcome."),
         (true, 0) => format!("The {causes} could change the outcome."),
         (true, count) => format!(
@@ -309,7 +308,7 @@ impl OpenCause {
             }
             Self::Precinct(OpenReason::UnderReview) => ("open review", "open reviews"),
             Self::Precinct(OpenReason::Disputed) => ("disputed precinct", "disputed precincts"),
-            Self::Precinct(_) => (
+            Self::Precinct(OpenReason::Contradicted) => (
                 "precinct with other signed figures",
                 "precincts with other signed figures",
             ),

@@ -95,7 +95,8 @@ fn outlook_never_has_write_ins_in_the_lead() {
         standing: it.standing,
         dispute: caucus::Dispute::Settled,
     });
-    let outlook = &caucus::outlook(rules, roster, states).unwrap()[0];
+    let outlook =
+        &caucus::outlook(rules, roster, states, &std::collections::BTreeMap::new()).unwrap()[0];
     let rivals: Vec<_> = outlook.rivals.iter().map(|it| it.group.as_str()).collect();
     assert_eq!((outlook.leader.as_str(), rivals), ("nunez", vec!["ames"]));
 }
