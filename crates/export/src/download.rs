@@ -2,7 +2,7 @@
 
 use crate::fault::ExportFault;
 use crate::press_csv::{self, PressFault};
-use crate::{Format, OutcomesAndFips, Publication};
+use crate::{Format, Publication};
 
 /// A file of results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,20 +64,11 @@ impl Download {
         }
     }
 
-    /// As [`Self::write_checked`], without outcomes and FIPS codes.
+    /// Writes the file, reads it back and compares it with the publication.
     pub fn checked(self, publication: &Publication) -> Result<Vec<u8>, DownloadFault> {
-        self.write_checked(publication, &OutcomesAndFips::default())
-    }
-
-    /// Writes the file, reads it back and compares it with the publication and its supplement.
-    pub fn write_checked(
-        self,
-        publication: &Publication,
-        supplement: &OutcomesAndFips,
-    ) -> Result<Vec<u8>, DownloadFault> {
         Ok(match self {
-            Self::Data(format) => crate::write_checked(format, publication, supplement)?,
-            Self::Press => press_csv::write_checked(publication, supplement)?,
+            Self::Data(format) => crate::checked(format, publication)?,
+            Self::Press => press_csv::write_checked(publication)?,
         })
     }
 }

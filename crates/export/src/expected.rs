@@ -13,7 +13,6 @@ use caucus::{Basis, ColumnId, GroupId, Kind, Rules, Sde, Unit, words};
 use crate::Format;
 use crate::areas::{Area, area_rows, areas};
 use crate::fault::{Difference, ExportFault};
-use crate::outcomes_and_fips::OutcomesAndFips;
 use crate::place::{Level, PlaceId, county_or_pool_of};
 use crate::publication::{Figures, Publication, UnitRow};
 
@@ -114,11 +113,11 @@ words! {
 }
 
 impl Field {
-    /// The values about the outcome, in the order of [`OutcomesAndFips::outcome_cells`].
+    /// The values about the outcome, in the order of [`Publication::outcome_cells`].
     pub(crate) const OUTCOME_FIELDS: [Self; 4] =
         [Self::Outcome, Self::Elected, Self::Passed, Self::Final];
 
-    fn is_of_supplement(self) -> bool {
+    fn is_outcome_or_fips(self) -> bool {
         Self::OUTCOME_FIELDS.contains(&self) || matches!(self, Self::Fips | Self::Winner)
     }
 
@@ -178,8 +177,7 @@ pub(crate) struct Key<'a> {
 /// Every value that a file of one format must contain.
 pub(crate) struct ExpectedValues<'a> {
     format: Format,
-    /// Without a supplement, its values in a file are not compared.
-    supplement: Option<&'a OutcomesAndFips>,
+    publication: &'a Publication,
     values: BTreeMap<Key<'a>, ExpectedValue>,
 }
 
@@ -190,14 +188,10 @@ struct ExpectedValue {
 
 impl<'a> ExpectedValues<'a> {
     /// Splits a publication into the values of a format.
-    pub(crate) fn new(
-        publication: &'a Publication,
-        supplement: Option<&'a OutcomesAndFips>,
-        format: Format,
-    ) -> Self {
+    pub(crate) fn new(publication: &'a Publication, format: Format) -> Self {
         let mut expected = Self {
             format,
-            supplement,
+            publication,
             values: BTreeMap::new(),
         };
         expected.add_header(publication);
@@ -281,10 +275,7 @@ impl<'a> ExpectedValues<'a> {
     }
 
     fn add_outcomes(&mut self, rules: &'a Rules) {
-        let Some(supplement) = self.supplement else {
-            return;
-        };
-        let cells = supplement.outcome_cells(rules);
+        let cells = self.publication.outcome_cells();
         for (field, text) in Field::OUTCOME_FIELDS.into_iter().zip(cells) {
             if !text.is_empty() {
                 self.add_field(PlaceId::DOCUMENT, field, text);
@@ -292,7 +283,7 @@ impl<'a> ExpectedValues<'a> {
         }
         let winners = rules
             .parts()
-            .flat_map(|contest_rules| supplement.certified_winners(rules, contest_rules));
+            .flat_map(|contest_rules| self.publication.certified_winners(contest_rules));
         for group in winners.filter_map(|id| rules.group(&id)) {
             let place = Level::Group.with_id(group.id.as_str());
             self.add_field(place, Field::Winner, "winner");
@@ -300,7 +291,7 @@ impl<'a> ExpectedValues<'a> {
     }
 
     fn add_location(&mut self, place: PlaceId<'a>, county: PlaceId<'_>, is_test_line: bool) {
-        if let Some(code) = self.supplement.and_then(|it| it.fips(county)) {
+        if let Some(code) = self.publication.fips(county) {
             self.add_field(place, Field::Fips, code);
         }
         if is_test_line {
@@ -458,10 +449,6 @@ impl<'a> ExpectedValues<'a> {
         column: Column<'_>,
         written: &str,
     ) -> Result<bool, ExportFault> {
-        if self.supplement.is_none() && matches!(column, Column::Field(it) if it.is_of_supplement())
-        {
-            return Ok(false);
-        }
         let Some(expected) = self.get(Key { place, column }) else {
             let written = written.to_owned();
             return Err(self.fault(place, column, Difference::Stranger { written }));
@@ -549,7 +536,7 @@ fn is_in_tables(place: PlaceId<'_>, column: Column<'_>) -> bool {
         (Level::Group, _) | (_, Column::Fraction(..) | Column::Total(_)) => false,
         (_, Column::Cell(..)) => true,
         (Level::Document, Column::Field(field)) => {
-            field.is_in_every_row() || field.is_of_supplement()
+            field.is_in_every_row() || field.is_outcome_or_fips()
         }
         (_, Column::Field(field)) => !matches!(
             field,
@@ -569,7 +556,7 @@ fn is_in_nist(place: PlaceId<'_>, column: Column<'_>) -> bool {
             let is_area_sum = group.is_empty() && place.level != Level::Unit;
             basis == Basis::Reported && place.level != Level::NationalDelegates && !is_area_sum
         }
-        Column::Field(field) if field.is_of_supplement() => field == Field::Winner,
+        Column::Field(field) if field.is_outcome_or_fips() => field == Field::Winner,
         Column::Field(field) => !matches!(
             field,
             Field::Findings

@@ -9,8 +9,10 @@ use merkle::LeafIndex;
 use receipt::ElectionKind;
 use receipt::leaf::{LeafKind, Scope};
 
+use crate::announcement::Announcement;
 use crate::day::{Day, Moment};
 use crate::feed::{ChangeKind, LoggedChange};
+use crate::map::Map;
 use crate::night::{Night, Shown};
 use crate::publication::{Certified, Issuer, Mode, NationalRow, Publication};
 use crate::summary::Summary;
@@ -57,6 +59,7 @@ impl Publication {
         });
         let results = night.results.iter().cloned();
         let units = night.units.unwrap_or_default().into_iter();
+        let whole_roster = view.of_contest(None).shared_roster()?;
         Ok(Some(Self {
             election: manifest.header.election,
             title: rules.title().to_owned(),
@@ -80,6 +83,8 @@ impl Publication {
                 })
             }),
             results: results.map(|results| (results.basis, results)).collect(),
+            outcomes: Announcement::of_contests(view, Shown::Released)?,
+            map: whole_roster.and_then(|it| Map::of(&it).ok()),
             roster: Arc::unwrap_or_clone(night.roster),
             rules,
         }))

@@ -42,7 +42,6 @@ mod night;
 mod nist;
 mod official;
 mod open_precincts;
-mod outcomes_and_fips;
 pub mod page;
 mod place;
 mod press_csv;
@@ -67,7 +66,6 @@ pub use night::{Night, NightUnit, Shown};
 pub use nist::{Problem, ProblemKind, check as check_nist};
 pub use official::Official;
 pub use open_precincts::OpenPrecincts;
-pub use outcomes_and_fips::OutcomesAndFips;
 pub use press_csv::PressFault;
 pub use progress::Progress;
 pub use publication::{
@@ -116,36 +114,26 @@ impl Format {
     }
 }
 
-/// Writes the file of a publication, reads it back and checks that it contains exactly what was published. The file
-/// has no outcome; see [`Download::write_checked`].
+/// Writes the file of a publication, reads it back and checks that it contains exactly what was published.
 pub fn checked(format: Format, publication: &Publication) -> Result<Vec<u8>, ExportFault> {
-    write_checked(format, publication, &OutcomesAndFips::default())
-}
-
-fn write_checked(
-    format: Format,
-    publication: &Publication,
-    supplement: &OutcomesAndFips,
-) -> Result<Vec<u8>, ExportFault> {
     if publication.rules.has_contests() && !Download::Data(format).has_all_contests() {
         let what = Difference::Broken(fault::ONE_CONTEST.to_owned());
         return Err(ExportFault::of_file(format, what));
     }
     consistency::check(publication, format)?;
     let publication = part_for_format(format, publication)?;
-    let bytes = write(format, &publication, supplement)?;
-    compare(format, &publication, Some(supplement), &bytes)?;
+    let bytes = write(format, &publication)?;
+    compare(format, &publication, &bytes)?;
     Ok(bytes)
 }
 
-/// Checks that a file contains exactly what a publication contains: no cell is missing, added or different. What
-/// comes from a [`OutcomesAndFips`] is not compared.
+/// Checks that a file contains exactly what a publication contains: no cell is missing, added or different.
 pub fn reimport(
     format: Format,
     publication: &Publication,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
-    compare(format, &*part_for_format(format, publication)?, None, bytes)
+    compare(format, &*part_for_format(format, publication)?, bytes)
 }
 
 /// The part of a publication that files of a format have.
@@ -159,13 +147,8 @@ fn part_for_format(
     })
 }
 
-fn compare(
-    format: Format,
-    publication: &Publication,
-    supplement: Option<&OutcomesAndFips>,
-    bytes: &[u8],
-) -> Result<(), ExportFault> {
-    let expected = ExpectedValues::new(publication, supplement, format);
+fn compare(format: Format, publication: &Publication, bytes: &[u8]) -> Result<(), ExportFault> {
+    let expected = ExpectedValues::new(publication, format);
     match format {
         Format::CsvTidy | Format::CsvWide => read_csv::verify(format, &expected, bytes)?,
         Format::Json => json::verify(&expected, bytes)?,
@@ -186,20 +169,12 @@ fn csv_table() -> csv::Writer<Vec<u8>> {
         .from_writer(Vec::new())
 }
 
-fn write(
-    format: Format,
-    publication: &Publication,
-    supplement: &OutcomesAndFips,
-) -> Result<Vec<u8>, ExportFault> {
+fn write(format: Format, publication: &Publication) -> Result<Vec<u8>, ExportFault> {
     let unreadable = |error: &dyn std::fmt::Display| ExportFault::unreadable(format, &error);
     match format {
-        Format::CsvTidy => {
-            tidy_csv::write(publication, supplement).map_err(|error| unreadable(&error))
-        }
-        Format::CsvWide => {
-            wide_csv::write(publication, supplement).map_err(|error| unreadable(&error))
-        }
-        Format::Json => json::write(publication, supplement).map_err(|error| unreadable(&error)),
-        Format::Nist => nist::write(publication, supplement).map_err(|error| unreadable(&error)),
+        Format::CsvTidy => tidy_csv::write(publication).map_err(|error| unreadable(&error)),
+        Format::CsvWide => wide_csv::write(publication).map_err(|error| unreadable(&error)),
+        Format::Json => json::write(publication).map_err(|error| unreadable(&error)),
+        Format::Nist => nist::write(publication).map_err(|error| unreadable(&error)),
     }
 }

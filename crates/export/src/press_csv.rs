@@ -18,7 +18,6 @@ use caucus::{Basis, Column, ColumnId, Group, GroupId, NationalDelegates, Rules, 
 use crate::areas::{area_rows, percent_rounded_down};
 use crate::expected::sde_decimal;
 use crate::names::{area_name, as_name, as_text};
-use crate::outcomes_and_fips::OutcomesAndFips;
 use crate::place::{Level, PlaceId, county_or_pool_of};
 use crate::publication::{Mode, Publication, Report, UnitRow};
 
@@ -67,19 +66,16 @@ struct FigureColumn<'a> {
 type UnitWithRow<'a> = (&'a Unit, &'a UnitRow);
 
 /// Writes the file, reads it back, and compares its figures with the sheets.
-pub(crate) fn write_checked(
-    publication: &Publication,
-    supplement: &OutcomesAndFips,
-) -> Result<Vec<u8>, PressFault> {
+pub(crate) fn write_checked(publication: &Publication) -> Result<Vec<u8>, PressFault> {
     if publication.rules.has_contests() {
         return Err(PressFault::SeveralContests);
     }
-    let bytes = write(publication, supplement)?;
+    let bytes = write(publication)?;
     check_sums(publication, &bytes)?;
     Ok(bytes)
 }
 
-fn write(publication: &Publication, supplement: &OutcomesAndFips) -> Result<Vec<u8>, csv::Error> {
+fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let columns = figure_columns(publication);
     let mut table = crate::csv_table();
     let headings = columns.iter().map(|column| column.heading.as_str());
@@ -89,7 +85,7 @@ fn write(publication: &Publication, supplement: &OutcomesAndFips) -> Result<Vec<
     let (rules, holders) = (&publication.rules, delegate_headings(&publication.rules));
     let headings = headings.chain(EXTRA_HEADINGS);
     table.write_record(headings.chain(holders.iter().map(String::as_str)))?;
-    let national = supplement
+    let national = publication
         .outcome(rules)
         .and_then(|it| it.ranking.delegates());
     let units: Vec<UnitWithRow<'_>> = publication.precincts().collect();
@@ -101,7 +97,7 @@ fn write(publication: &Publication, supplement: &OutcomesAndFips) -> Result<Vec<
     }
     let repeated_cells: Vec<String> = repeated_cells(publication).collect();
     let mut write_row = |cells: Vec<String>, place: PlaceId<'_>, units: &[UnitWithRow<'_>]| {
-        let mut extra = extra_cells(publication, supplement, place, units);
+        let mut extra = extra_cells(publication, place, units);
         if let Some(national) = &national {
             extra.extend(delegate_cells(rules, national, place));
         }
@@ -168,18 +164,17 @@ fn delegate_cells(rules: &Rules, national: &NationalDelegates, place: PlaceId<'_
 /// The last cells of a row about these precincts of the state or a county.
 fn extra_cells(
     publication: &Publication,
-    supplement: &OutcomesAndFips,
     place: PlaceId<'_>,
     units: &[UnitWithRow<'_>],
 ) -> Vec<String> {
     let published = units.iter().filter(|(_, it)| it.report.figures().is_some());
     let [included, total] =
         [published.count(), units.len()].map(|it| u64::try_from(it).unwrap_or(u64::MAX));
-    let outcome = (place == PlaceId::STATE).then(|| supplement.outcome_cells(&publication.rules));
+    let outcome = (place == PlaceId::STATE).then(|| publication.outcome_cells());
     let [text, elected, passed, is_final] = outcome.unwrap_or_default();
     let [passed, is_final] =
         [passed, is_final].map(|it| it.replace("true", "Yes").replace("false", "No"));
-    let fips = supplement.fips(place).unwrap_or_default().to_owned();
+    let fips = publication.fips(place).unwrap_or_default().to_owned();
     vec![
         percent_rounded_down(included, total),
         fips,

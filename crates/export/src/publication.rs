@@ -8,13 +8,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Basis, ColumnId, Delegates, ElectionId, FindingCode, GroupId, Recomputed, Results, Roster,
-    Rules, Sde, Standing, Unit, UnitId, Worksheet, words,
+    Basis, ColumnId, CountyId, Delegates, ElectionId, FindingCode, GroupId, Recomputed, Results,
+    Roster, Rules, Sde, Standing, Unit, UnitId, Worksheet, words,
 };
 use merkle::{Hash, LeafHash, LeafIndex, TreeSize};
 
+use crate::announcement::Announcement;
 use crate::day::{Day, Moment};
+use crate::map::Map;
 use crate::official::Official;
+use crate::place::{Level, PlaceId};
 
 /// Everything that is published about one contest at one size of the log. For NIST's file it may also be about a whole
 /// election with contests: its `rules` say which.
@@ -52,6 +55,10 @@ pub struct Publication {
     pub national: BTreeMap<Basis, Vec<NationalRow>>,
     /// The certification by two publishers, if there is one.
     pub certified: Option<Certified>,
+    /// The outcome of each contest. Under an embargo there is none.
+    pub outcomes: Vec<Announcement>,
+    /// The counties' FIPS codes, if they are those of one US state.
+    pub map: Option<Map>,
 }
 
 /// A certification of the results by two publishers.
@@ -264,6 +271,47 @@ impl Publication {
     pub(crate) fn precincts(&self) -> impl Iterator<Item = (&Unit, &UnitRow)> {
         let units = self.unit_rows();
         units.filter(|(unit, _)| !self.roster.is_test_line(unit))
+    }
+
+    pub(crate) fn outcome(&self, rules: &Rules) -> Option<&Announcement> {
+        let contest = rules.contest().map(|it| it.id);
+        self.outcomes.iter().find(|it| it.contest == contest)
+    }
+
+    /// The cells of a table about the outcome: its words, the elected, whether it has passed, and whether it is final.
+    pub(crate) fn outcome_cells(&self) -> [String; 4] {
+        self.outcome(&self.rules)
+            .map_or_else(Default::default, |it| {
+                let passed = it.passed.map(|passed| passed.to_string());
+                [
+                    it.text(),
+                    it.elected_names.join("; "),
+                    passed.unwrap_or_default(),
+                    it.is_final.to_string(),
+                ]
+            })
+    }
+
+    /// The ids that a contest's elected have in the publication's rules, if the certified outcome stands.
+    pub(crate) fn certified_winners(&self, contest_rules: &Rules) -> Vec<GroupId> {
+        let outcome = self.outcome(contest_rules);
+        let ids = outcome.iter().flat_map(|it| &it.elected);
+        let ids = ids.filter_map(|id| GroupId::parse(id).ok());
+        ids.map(|id| {
+            if self.rules.has_contests() {
+                contest_rules.whole_group(&id)
+            } else {
+                id
+            }
+        })
+        .collect()
+    }
+
+    pub(crate) fn fips(&self, place: PlaceId<'_>) -> Option<&'static str> {
+        let county = CountyId::parse(place.id)
+            .ok()
+            .filter(|_| place.level == Level::County)?;
+        self.map.as_ref()?.outline(&county)
     }
 }
 

@@ -29,7 +29,6 @@ use crate::areas::{Area, area_rows, areas};
 use crate::cells::{Cell, area_cells, unit_group_cells};
 use crate::expected::{certified_at, join_words};
 use crate::names::as_text;
-use crate::outcomes_and_fips::OutcomesAndFips;
 use crate::place::{PlaceId, county_or_pool_of};
 use crate::publication::{Figures, Publication};
 
@@ -75,10 +74,7 @@ struct CsvRow<'a> {
 type LabelledFigure<'a> = (Basis, &'a str, Cow<'a, str>, String);
 
 /// The table's bytes.
-pub(crate) fn write(
-    publication: &Publication,
-    supplement: &OutcomesAndFips,
-) -> Result<Vec<u8>, csv::Error> {
+pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let result_status = publication.status().as_str();
     let base_row = |level, place| CsvRow {
@@ -93,7 +89,7 @@ pub(crate) fn write(
     };
     for area in areas(publication) {
         let row = base_row(area.place.level.as_str(), area.place.id);
-        let row = area_row(publication, supplement, &area, row);
+        let row = area_row(publication, &area, row);
         let mut figures = Vec::new();
         for basis in Basis::ALL {
             for row in area_rows(publication, basis, area.place).unwrap_or_default() {
@@ -124,7 +120,7 @@ pub(crate) fn write(
             leaf: head.map(|head| head.leaf.get()),
             leaf_hash: head.map(|head| head.hash.to_hex()).unwrap_or_default(),
             test_line: publication.roster.is_test_line(unit).then_some(true),
-            fips_code: supplement.fips(county_or_pool_of(unit)),
+            fips_code: publication.fips(county_or_pool_of(unit)),
             ..base_row(unit.kind.as_str(), unit.id.as_str())
         };
         let figures = unit_row.report.figures();
@@ -136,14 +132,8 @@ pub(crate) fn write(
 }
 
 /// A row with the facts about an area.
-fn area_row<'a>(
-    publication: &Publication,
-    supplement: &OutcomesAndFips,
-    area: &Area<'a>,
-    row: CsvRow<'a>,
-) -> CsvRow<'a> {
-    let outcome =
-        (area.place == PlaceId::STATE).then(|| supplement.outcome_cells(&publication.rules));
+fn area_row<'a>(publication: &Publication, area: &Area<'a>, row: CsvRow<'a>) -> CsvRow<'a> {
+    let outcome = (area.place == PlaceId::STATE).then(|| publication.outcome_cells());
     let [outcome_text, outcome_elected, outcome_passed, outcome_final] =
         outcome.unwrap_or_default().map(|it| as_text(&it));
     CsvRow {
@@ -152,7 +142,7 @@ fn area_row<'a>(
         precincts_confirmed: Some(area.counts_without_test_line.verified),
         precincts_percent_reported: area.counts_without_test_line.percent_reporting(),
         test_line: area.is_test_line().then_some(true),
-        fips_code: supplement.fips(area.place),
+        fips_code: publication.fips(area.place),
         outcome_text,
         outcome_elected,
         outcome_passed,

@@ -18,7 +18,6 @@ use caucus::{Column, Rules, Unit};
 use crate::cells::unit_group_cells;
 use crate::expected::{Field, certified_at, join_words};
 use crate::names::as_text;
-use crate::outcomes_and_fips::OutcomesAndFips;
 use crate::place::county_or_pool_of;
 use crate::publication::{Figures, Publication, UnitRow};
 
@@ -40,10 +39,7 @@ const HEADER: [&str; 14] = [
 ];
 
 /// The table's bytes.
-pub(crate) fn write(
-    publication: &Publication,
-    supplement: &OutcomesAndFips,
-) -> Result<Vec<u8>, csv::Error> {
+pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let rules = &publication.rules;
     let headings = figure_headings(rules);
@@ -52,7 +48,7 @@ pub(crate) fn write(
         .chain(headings.iter().map(String::as_str));
     let header = header.chain(["result_status", "certified_at", "test_line", "fips_code"]);
     table.write_record(header.chain(Field::OUTCOME_FIELDS.map(Field::as_str)))?;
-    let outcome = supplement.outcome_cells(rules).map(|it| as_text(&it));
+    let outcome = publication.outcome_cells().map(|it| as_text(&it));
     let status = [publication.status().to_string(), certified_at(publication)];
     for (unit, row) in publication.unit_rows() {
         let figures = match row.report.figures() {
@@ -63,7 +59,7 @@ pub(crate) fn write(
             .into_iter()
             .chain(figures);
         let test_line = publication.roster.is_test_line(unit).then_some("true");
-        let location = [test_line, supplement.fips(county_or_pool_of(unit))]
+        let location = [test_line, publication.fips(county_or_pool_of(unit))]
             .map(|it| it.unwrap_or_default().to_owned());
         let cells = cells.chain(status.clone()).chain(location);
         table.write_record(cells.chain(outcome.clone()))?;

@@ -45,7 +45,6 @@ pub(crate) struct ExportCache {
 #[derive(Debug)]
 pub(crate) struct ExportSet {
     pub(crate) publication: Publication,
-    supplement: export::OutcomesAndFips,
     pub(crate) contests: ContestNames,
     files: Mutex<BTreeMap<Download, CompressedBytes>>,
 }
@@ -151,7 +150,7 @@ impl ExportCache {
         }
         let source = Arc::clone(export_set);
         let writing = blocking::run(move || {
-            let bytes = format.write_checked(&source.publication, &source.supplement);
+            let bytes = format.checked(&source.publication);
             bytes.map(CompressedBytes::new)
         });
         let written = writing.await.map_err(|_panicked| ReadError::Interrupted)?;
@@ -236,10 +235,8 @@ fn filter_by_contest<T: Tables>(
 impl ExportSet {
     fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Self>, Fault> {
         let contests = ContestNames::read(view)?;
-        let supplement = export::OutcomesAndFips::read(view)?;
         Ok(publication(core, view)?.map(|publication| Self {
             publication,
-            supplement,
             contests,
             files: Mutex::default(),
         }))

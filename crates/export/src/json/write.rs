@@ -10,7 +10,6 @@ use super::{CUSTOM_FORM_SCHEMA, SCHEMA};
 use crate::areas::{Area, Counts, area_rows, areas};
 use crate::decimal::Decimal;
 use crate::expected::{sde_decimal, sde_fraction};
-use crate::outcomes_and_fips::OutcomesAndFips;
 use crate::publication::{Figures, Head, LogHead, Publication, UnitRow};
 
 #[derive(Serialize)]
@@ -190,10 +189,7 @@ struct UnitFigures<'a> {
 }
 
 /// The document's bytes.
-pub(crate) fn write(
-    publication: &Publication,
-    supplement: &OutcomesAndFips,
-) -> Result<Vec<u8>, serde_json::Error> {
+pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
     let groups = publication.rules.groups().iter();
     let areas = areas(publication);
     let national = publication.national.iter().map(|(basis, rows)| {
@@ -224,7 +220,7 @@ pub(crate) fn write(
         log: log_json(publication.log),
         result_status: publication.status().as_str(),
         certified_at: publication.certified.map(|it| it.at.to_string()),
-        outcome: supplement.outcome(&publication.rules).map(|it| Outcome {
+        outcome: publication.outcome(&publication.rules).map(|it| Outcome {
             stage: it.stage,
             text: it.text(),
             elected: &it.elected,
@@ -243,7 +239,7 @@ pub(crate) fn write(
             .collect(),
         areas: areas
             .iter()
-            .map(|area| area_row(publication, supplement, area))
+            .map(|area| area_row(publication, area))
             .collect(),
         national: national.collect(),
         national_open: publication.open_national_delegates(),
@@ -260,11 +256,7 @@ pub(crate) fn log_json(head: LogHead) -> Log {
     }
 }
 
-fn area_row<'a>(
-    publication: &'a Publication,
-    supplement: &OutcomesAndFips,
-    area: &Area<'a>,
-) -> AreaRow<'a> {
+fn area_row<'a>(publication: &'a Publication, area: &Area<'a>) -> AreaRow<'a> {
     let counts = area.counts;
     let results = Basis::ALL.into_iter().filter_map(|basis| {
         let rows = area_rows(publication, basis, area.place)?;
@@ -284,7 +276,7 @@ fn area_row<'a>(
         precincts_confirmed: area.counts_without_test_line.verified,
         precincts_percent_reported: Decimal(area.counts_without_test_line.percent_reporting()),
         test_line: area.is_test_line(),
-        fips_code: supplement.fips(area.place),
+        fips_code: publication.fips(area.place),
         results: results.collect(),
     }
 }

@@ -12,7 +12,6 @@ use super::{CONTEST_DISTRICT, other_type};
 use crate::areas::{Area, area_rows};
 use crate::cells::{Cell, area_cells, unit_group_cells};
 use crate::decimal::Decimal;
-use crate::outcomes_and_fips::OutcomesAndFips;
 use crate::place::{Level, PlaceId};
 use crate::publication::{Publication, UnitRow};
 
@@ -81,12 +80,12 @@ impl<'a> Contest<'a> {
         })
     }
 
-    pub(super) fn candidates(&self, supplement: &OutcomesAndFips) -> Vec<OutputCandidate<'a>> {
+    pub(super) fn candidates(&self) -> Vec<OutputCandidate<'a>> {
         if self.rules.is_question() {
             return Vec::new();
         }
         let withdrawn = &self.publication.withdrawn;
-        let winners = supplement.certified_winners(&self.publication.rules, self.rules);
+        let winners = self.publication.certified_winners(self.rules);
         let candidate = |group: &'a Group| OutputCandidate {
             id: format!("cand-{}", self.row_id(group)),
             ballot_name: text(&group.name),

@@ -19,15 +19,11 @@ use super::{
 };
 use crate::Official;
 use crate::areas::{Area, areas, areas_of};
-use crate::outcomes_and_fips::OutcomesAndFips;
 use crate::place::{Level, PlaceId, county_or_pool_of};
 use crate::publication::{Mark, Mode, Publication, Published, UnitRow};
 
 /// The document's bytes.
-pub(crate) fn write(
-    publication: &Publication,
-    supplement: &OutcomesAndFips,
-) -> Result<Vec<u8>, serde_json::Error> {
+pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
     let (areas, contests) = (areas(publication), Contest::all(publication));
     let state_counts = areas.first().map(|area| area.counts).unwrap_or_default();
     let registered = BTreeMap::from_iter(sheet_wide_numbers(publication, &areas, REGISTERED));
@@ -50,14 +46,14 @@ pub(crate) fn write(
         vendor_application_id: format!("{} rules-sha256={rules_hash}", publication.build),
         is_test: publication.mode == Mode::Rehearsal,
         test_type,
-        notes: notes(publication) + &outcome_lines(&publication.rules, supplement),
+        notes: notes(publication) + &outcome_lines(publication),
         external_identifier: vec![
             other_identifier(LOG_SIZE, log.size.to_string()),
             other_identifier(LOG_ROOT, log.root.to_hex()),
         ],
         gp_unit: areas
             .iter()
-            .map(|area| area_gp_unit(publication, &areas, area, supplement.fips(area.place)))
+            .map(|area| area_gp_unit(publication, &areas, area, publication.fips(area.place)))
             .chain(contests.iter().filter_map(Contest::district))
             .chain(units)
             .map(|unit| OutputGpUnit {
@@ -69,7 +65,7 @@ pub(crate) fn write(
             id: PARTY_ID,
             name: text(&publication.issuer.name),
         }],
-        election: [election(publication, supplement, &areas, &contests)],
+        election: [election(publication, &areas, &contests)],
     };
     serde_json::to_vec(&report)
 }
@@ -117,9 +113,9 @@ fn notes(publication: &Publication) -> String {
 }
 
 /// The standard has no field for whether a question has passed, or for a seat that is not filled.
-fn outcome_lines(rules: &Rules, supplement: &OutcomesAndFips) -> String {
-    let lines = rules.parts().filter_map(|contest_rules| {
-        let text = supplement.outcome(contest_rules)?.text();
+fn outcome_lines(publication: &Publication) -> String {
+    let lines = publication.rules.parts().filter_map(|contest_rules| {
+        let text = publication.outcome(contest_rules)?.text();
         Some(format!("\n{}: {text}", contest_name(contest_rules)))
     });
     lines.collect()
@@ -251,7 +247,6 @@ fn statuses(rules: &Rules, row: &UnitRow) -> Vec<OutputStatus> {
 
 fn election<'a>(
     publication: &'a Publication,
-    supplement: &OutcomesAndFips,
     areas: &[Area<'a>],
     contests: &[Contest<'a>],
 ) -> OutputElection<'a> {
@@ -264,10 +259,7 @@ fn election<'a>(
         other_type: "caucus",
         election_scope_id: STATE_ID,
         external_identifier: [other_identifier(ELECTION, publication.election.as_str())],
-        candidate: contests
-            .iter()
-            .flat_map(|it| it.candidates(supplement))
-            .collect(),
+        candidate: contests.iter().flat_map(|it| it.candidates()).collect(),
         ballot_counts: ballot_counts(publication, areas),
         contest: contests.iter().map(|it| it.to_output(areas)).collect(),
     }

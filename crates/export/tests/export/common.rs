@@ -103,6 +103,8 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> Stage) -> Publ
         results,
         national: BTreeMap::new(),
         certified: None,
+        outcomes: Vec::new(),
+        map: None,
         withdrawn: Vec::new(),
     }
 }

@@ -220,8 +220,7 @@ impl Poll {
 
     pub(crate) fn file(&self, download: Download) -> String {
         let publication = self.publication();
-        let supplement = export::OutcomesAndFips::read(&self.view()).unwrap();
-        String::from_utf8(download.write_checked(&publication, &supplement).unwrap()).unwrap()
+        String::from_utf8(download.checked(&publication).unwrap()).unwrap()
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use export::page::{Colours, Totals};
-use export::{Download, Edition, Format, Issuer, Moment, OutcomesAndFips, Publication};
+use export::{Download, Edition, Format, Issuer, Moment, Publication};
 use jiff::tz::TimeZone;
 use ledger::{Memory, View};
 use pdf::Paper;
@@ -31,9 +31,7 @@ pub(super) struct Printed {
 
 /// One for each contest.
 pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
-    let supplement = OutcomesAndFips::read(view).unwrap();
-    let write =
-        |download: Download, it: &Publication| download.write_checked(it, &supplement).unwrap();
+    let write = |download: Download, it: &Publication| download.checked(it).unwrap();
     let parsed = |format, it: &Publication| -> Value {
         serde_json::from_slice(&write(Download::Data(format), it)).unwrap()
     };

@@ -2,7 +2,7 @@
 
 use std::io::Write as _;
 
-use export::{Download, Edition, Format, Issuer, Moment, OutcomesAndFips, Publication};
+use export::{Download, Edition, Format, Issuer, Moment, Publication};
 use ledger::RuleLevel;
 use merkle::LeafIndex;
 use serde_json::{Value, json};
@@ -30,7 +30,7 @@ fn state_of(search: &Search<'_>) -> Value {
     json!({
         "path": search.in_words(),
         "entries": (0..view.tree_size().unwrap().get()).map(leaf).collect::<Vec<_>>(),
-        "results": text(Download::Data(Format::Json).write_checked(&publication, &OutcomesAndFips::read(&view).unwrap()).unwrap()),
+        "results": text(Download::Data(Format::Json).checked(&publication).unwrap()),
     })
 }
 

@@ -210,13 +210,12 @@ fn write_tables<T: Tables>(
 ) -> Result<(), PageError> {
     let publication = Moment::from_unix(as_of).map(|at| Publication::of(view, edition(at)));
     if let Some(publication) = publication.transpose()?.flatten() {
-        let supplement = export::OutcomesAndFips::read(view)?;
         for table in [Download::Press, Download::Data(Format::CsvWide)] {
             let name = format!("{prefix}{}.csv", table.as_str());
-            documents.write(&name, &table.write_checked(&publication, &supplement)?)?;
+            documents.write(&name, &table.checked(&publication)?)?;
         }
         if view.contest().is_none() || !prefix.is_empty() {
-            let results = Download::Data(Format::Json).write_checked(&publication, &supplement)?;
+            let results = Download::Data(Format::Json).checked(&publication)?;
             documents.write(&format!("{prefix}results.json"), &results)?;
         }
     }
