@@ -1,7 +1,7 @@
 //! The effect of differences, and their order.
 
 use caucus::{Roster, Rules, Worksheet};
-use comparison::{Comparison, Lead, PublishedSheets, Shift};
+use comparison::{Comparison, PublishedSheets, Shift};
 use proto::v1::UnitResult;
 
 use super::{counts, read, result, roster, vote};
@@ -29,9 +29,10 @@ fn effects(comparison: &Comparison<'_>) -> Vec<String> {
     units.collect()
 }
 
-fn lead(lead: &Lead) -> String {
-    let leaders: Vec<_> = lead.leaders.iter().map(ToString::to_string).collect();
-    format!("{} {}", leaders.join(" "), lead.margin.decimal(2))
+fn lead(ranking: Option<&caucus::Ranking>) -> String {
+    let (top_lines, margin) = ranking.unwrap().first();
+    let leaders: Vec<_> = top_lines.iter().map(|it| it.group.as_str()).collect();
+    format!("{} {}", leaders.join(" "), margin.decimal(2))
 }
 
 #[test]
@@ -54,7 +55,7 @@ fn comparison_orders_by_the_worth_of_moved_delegates() {
         ]
     );
     assert_eq!(
-        [&comparison.lead, &comparison.claimed_lead].map(lead),
+        comparison.rankings.each_ref().map(|it| lead(it.as_ref())),
         ["biden 0.20", "yang 1.20"]
     );
 }
@@ -101,7 +102,7 @@ fn comparison_orders_a_vote_by_margins_and_reports_a_tie() {
         effects(&comparison),
         ["c: no +3.00 yes -3.00", "b: yes -5.00", "a: "]
     );
-    assert_eq!(lead(&comparison.claimed_lead), "no yes 0.00");
+    assert_eq!(lead(comparison.rankings[1].as_ref()), "no yes 0.00");
 }
 
 #[test]
@@ -123,7 +124,7 @@ fn comparison_keeps_the_published_worth_beside_a_withheld_site() {
     let counts = counts(&published, "id,biden delegates\ns1,0\ns2,1\np1,1\n");
     let comparison = Comparison::of(&counts, &published).unwrap();
     assert_eq!(effects(&comparison), ["s1: biden -0.25"]);
-    assert_eq!(lead(&comparison.lead), "biden 0.25");
+    assert_eq!(lead(comparison.rankings[0].as_ref()), "biden 0.25");
     let others = [&comparison.withheld, &comparison.unreported]
         .map(|units| units.iter().map(|it| it.id.as_str()).collect::<String>());
     assert_eq!(others, ["s2", "p1"]);

@@ -29,7 +29,7 @@ fn read(
         ..Choices::default()
     };
     let layout = Layout::of(&table, &headings, rules, &choices)?;
-    Ok((Counts::read(&layout, roster), layout.unread_columns()))
+    Ok((Counts::read(&layout, roster).0, layout.unread_columns()))
 }
 
 fn counts(published: &PublishedSheets, text: &str) -> Counts {

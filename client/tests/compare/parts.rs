@@ -133,14 +133,14 @@ fn layout_takes_no_way_of_voting_for_the_county() {
 }
 
 #[test]
-fn read_with_sums_names_the_added_rows() {
+fn read_names_the_added_rows() {
     let (rules, file) = (vote(GROUPS), tempfile::NamedTempFile::new().unwrap());
     let text = "id,Mode,Best\na1,Early,1\na1,Mail,2\na1,Total,3\np1,Mail,4\n";
     std::fs::write(&file, text).unwrap();
     let headings = Headings::of(&rules);
     let table = headings.open(file.path(), None, &[]).unwrap();
     let layout = Layout::of(&table, &headings, &rules, &Choices::default()).unwrap();
-    let (_, added) = Counts::read_with_sums(&layout, &roster());
+    let (_, added) = Counts::read(&layout, &roster());
     assert_eq!(
         serde_json::to_string(&added).unwrap(),
         r#"[{"column":"Mode","lines":[2,3],"totals":[4]}]"#

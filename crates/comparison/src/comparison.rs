@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use caucus::{Cell, Difference, Line, Ranking, TotalsError, Unit, Worksheet};
 
 use super::counts::Counts;
-use super::effect::{Effect, Lead, ranking};
+use super::effect::{Effect, ranking};
 use super::published::PublishedSheets;
 
 /// A campaign's figures beside the published ones.
@@ -22,10 +22,8 @@ pub struct Comparison<'a> {
     pub withheld: Vec<&'a Unit>,
     /// The campaign's units that have no current report.
     pub unreported: Vec<&'a Unit>,
-    /// The lead in the published sheets.
-    pub lead: Lead,
-    /// The lead if all of the campaign's differing figures counted.
-    pub claimed_lead: Lead,
+    /// The ranking of the published sheets, and the one if all of the campaign's differing figures counted.
+    pub rankings: [Option<Ranking>; 2],
 }
 
 /// A unit in which the campaign has other figures.
@@ -63,29 +61,22 @@ impl<'a> Comparison<'a> {
             let largest_difference = it.cells.iter().map(difference_size).max();
             Reverse((at_last_seat, it.effect.size.clone(), largest_difference))
         });
-        let [lead, claimed_lead] = rankings.map(|it| Lead::from_ranking(it.as_ref()));
         Ok(Self {
             units: cell_counts.len(),
             cells: cell_counts.iter().sum(),
-            lead,
-            claimed_lead,
+            rankings,
             differing,
             withheld,
             unreported,
         })
     }
 
-    /// The headline of the published sheets, and the one if all of the campaign's differing figures counted.
-    pub fn headlines(&self, published: &PublishedSheets) -> [String; 2] {
-        let rankings = rankings(published, &self.differing).unwrap_or_default();
-        rankings.map(|it| it.map(|it| it.headline_text()).unwrap_or_default())
-    }
-
     /// The national delegates that the campaign's figures would move, as a sentence.
-    pub(crate) fn delegate_moves(&self, published: &PublishedSheets) -> Option<String> {
-        published.rules.national_rule()?;
-        let [before, after] = rankings(published, &self.differing).ok()?;
-        Some(after?.delegate_moves(&before?)?.to_string())
+    pub(crate) fn delegate_moves(&self) -> Option<String> {
+        let [Some(before), Some(after)] = &self.rankings else {
+            return None;
+        };
+        Some(after.delegate_moves(before)?.to_string())
     }
 }
 

@@ -48,13 +48,8 @@ struct CountsReader<'a> {
 
 impl Counts {
     /// Reads all rows, and adds those that split a count by way of voting or by party line. A cell that the table states
-    /// twice with different figures is left out.
-    pub fn read(layout: &Layout<'_>, roster: &Roster) -> Self {
-        Self::read_with_sums(layout, roster).0
-    }
-
-    /// As [`Self::read`], with the rows that were added.
-    pub fn read_with_sums(layout: &Layout<'_>, roster: &Roster) -> (Self, Vec<AddedRows>) {
+    /// twice with different figures is left out. Also returns the rows that were added.
+    pub fn read(layout: &Layout<'_>, roster: &Roster) -> (Self, Vec<AddedRows>) {
         let mut finder = UnitFinder::new(layout.table, &layout.precinct_columns, roster);
         let mut reader = CountsReader {
             layout,

@@ -35,15 +35,6 @@ pub enum Shift {
     Loss(Sde),
 }
 
-/// Who is ahead.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Lead {
-    /// The candidates with the largest total: several in a tie, and none without any result.
-    pub leaders: Vec<GroupId>,
-    /// The distance between the first and the second.
-    pub margin: Sde,
-}
-
 type GroupTotals = BTreeMap<GroupId, Sde>;
 
 impl Effect {
@@ -181,14 +172,4 @@ pub(super) fn ranking(
         &published.withdrawn,
         doubted,
     ))
-}
-
-impl Lead {
-    pub(super) fn from_ranking(ranking: Option<&Ranking>) -> Self {
-        let (top_lines, margin) = ranking.map(Ranking::first).unwrap_or_default();
-        Self {
-            leaders: top_lines.iter().map(|line| line.group.clone()).collect(),
-            margin,
-        }
-    }
 }

@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 
-use caucus::{Difference, GroupId, Rules, Sde, Unit, UnitId, counted};
+use caucus::{Difference, GroupId, Ranking, Rules, Sde, Unit, UnitId, counted};
 use export::page::area_name;
 use serde::ser::{Serialize, SerializeMap as _, Serializer};
 use serde_json::{Value, json};
 
 use crate::comparison::{Comparison, DifferingUnit};
 use crate::counts::LeftOut;
-use crate::effect::{Effect, Lead, Shift};
+use crate::effect::{Effect, Shift};
 use crate::headings::cell_name;
 use crate::layout::Layout;
 use crate::occurrences::AddedRows;
@@ -196,22 +196,20 @@ impl<'a> ContestListing<'a> {
         });
         let comparison = self.comparison;
         let ids = |units: &[&Unit]| units.iter().map(|it| it.id.as_str()).collect::<Value>();
-        let lead = |lead: &Lead| {
-            let leaders: Vec<&str> = lead.leaders.iter().map(GroupId::as_str).collect();
-            json!({ "leaders": leaders, "margin": self.amount_text(&lead.margin) })
-        };
+        let [lead, claimed_lead] = comparison.rankings.each_ref().map(|ranking| {
+            let (top_lines, margin) = ranking.as_ref().map(Ranking::first).unwrap_or_default();
+            let leaders: Vec<&str> = top_lines.iter().map(|line| line.group.as_str()).collect();
+            json!({ "leaders": leaders, "margin": self.amount_text(&margin) })
+        });
         let differences = self.listed_units.iter().map(|it| self.unit_json(it));
         contest.chain([
             ("units_compared", json!(comparison.units)),
             ("cells_compared", json!(comparison.cells)),
             ("units_differing", json!(comparison.differing.len())),
             ("measure", json!(self.measure_name())),
-            ("lead", lead(&comparison.lead)),
-            ("claimed_lead", lead(&comparison.claimed_lead)),
-            (
-                "delegate_moves",
-                json!(comparison.delegate_moves(self.published)),
-            ),
+            ("lead", lead),
+            ("claimed_lead", claimed_lead),
+            ("delegate_moves", json!(comparison.delegate_moves())),
             ("differences", differences.collect()),
             ("withheld", ids(&comparison.withheld)),
             ("unreported", ids(&comparison.unreported)),
@@ -303,14 +301,19 @@ impl<'a> ContestListing<'a> {
         let different = figures_text(differing_cells, differing.len());
         let top_remark = (self.listed_units.len() < differing.len())
             .then(|| format!("; --top lists {}", self.listed_units.len()));
-        let [published, claimed] = comparison.headlines(self.published);
+        let [published, claimed] = comparison.rankings.each_ref().map(|ranking| {
+            ranking
+                .as_ref()
+                .map(Ranking::headline_text)
+                .unwrap_or_default()
+        });
         let mut lines = vec![
             compared_line,
             format!("Different: {different}{}.", top_remark.unwrap_or_default()),
             format!("Published: {published}"),
             format!("With your figures: {claimed}"),
         ];
-        let moves = comparison.delegate_moves(self.published);
+        let moves = comparison.delegate_moves();
         lines.extend(moves.map(|it| format!("With them, {it}.")));
         lines
     }

@@ -85,7 +85,7 @@ pub fn read_true_sheets(
     roster: &Roster,
 ) -> Result<(TrueSheets, Vec<String>), String> {
     let layout = Layout::of(table, headings, rules, &Choices::default())?;
-    let counts = Counts::read(&layout, roster);
+    let (counts, _) = Counts::read(&layout, roster);
     let columns = layout.unread_columns().into_iter();
     let columns = columns.map(|name| format!("the column `{name}` is not read"));
     let lines = counts.left_out.iter().filter_map(|it| {

@@ -227,7 +227,7 @@ impl Compare {
 
     /// The figures of the units that `--unit` names, and the rows that were summed. Fails if that leaves nothing to compare.
     fn counts(&self, layout: &Layout<'_>, roster: &Roster) -> Outcome<(Counts, Vec<AddedRows>)> {
-        let (mut counts, summed_rows) = Counts::read_with_sums(layout, roster);
+        let (mut counts, summed_rows) = Counts::read(layout, roster);
         if counts.units.is_empty() && counts.left_out.is_empty() {
             return Err(self
                 .unusable_file()
