@@ -101,7 +101,10 @@ fn with_own_log_keys(
         ..
     } = made;
     let nodes = plan.nodes.iter();
-    let nodes = nodes.map(|node| ceremony::make_node(&plan.origin, node, random));
+    let nodes = nodes.map(|node| {
+        let own_log_key = ceremony::make_log_key(&plan.origin, random);
+        ceremony::make_node_of(&own_log_key, node, random)
+    });
     let keys = Keys {
         people,
         units,

@@ -7,7 +7,9 @@ use std::time::Duration;
 use admin::members::View;
 use admin::members::replace::{Successor, succeed};
 use anyhow::{Context, ensure};
-use ceremony::{Before, Desk, NodeKeys, NodePlan, make_node, make_node_of, successors, write_node};
+use ceremony::{
+    Before, Desk, NodeKeys, NodePlan, make_log_key, make_node_of, successors, write_node,
+};
 use certificate::{Authority, Pair};
 use client_core::clock::{Clock, SystemClock};
 use client_core::connection::{Connections, NodeAddress};
@@ -67,7 +69,8 @@ impl Spares {
             let keys = if cluster.made.content.log_key().is_some() {
                 make_node_of(log, &plan, &mut random)?
             } else {
-                make_node(&cluster.made.plan.origin, &plan, &mut random)?
+                let own_log_key = make_log_key(&cluster.made.plan.origin, &mut random);
+                make_node_of(&own_log_key, &plan, &mut random)?
             };
             let config = write_node(&folder.join(plan.id.as_str()), &desk, &plan, &keys, now)?;
             nodes.push(Spare {

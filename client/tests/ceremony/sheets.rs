@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use caucus::{Cell, Rules, Worksheet};
-use lists::import::{Ballot, Night};
+use lists::import::{Ballot, Night, Winning};
 use receipt::{Election, Fingerprint};
 
 use super::steps::CeremonyStage;
@@ -32,7 +32,9 @@ fn rules(night: Night, candidates: usize) -> Rules {
     let names: Vec<String> = (0..candidates)
         .map(|number| format!("Zoë Dvořák{number}"))
         .collect();
-    night.rules(&names, &Ballot::default()).unwrap()
+    night
+        .rules(&names, &Ballot::default(), Winning::default())
+        .unwrap()
 }
 
 fn election(rules: &Rules, roster: &str) -> (CeremonyStage, Election) {

@@ -6,7 +6,7 @@ use caucus::{Roster, Rules, Worksheet};
 use comparison::{Choices, Counts, Headings, Layout};
 use drill::sheets::{complete, first_error, generate};
 use drill::{Channel, Mistake, Plan};
-use lists::import::{Ballot, Night as Template};
+use lists::import::{Ballot, Night as Template, Winning};
 use testkit::{Night, NightKind, Scale, shared_data};
 
 use super::{generated, plan_of};
@@ -74,7 +74,9 @@ fn plan_of_every_night_has_every_kind_of_mistake() {
             write_ins: !night.awards(),
             ..Ballot::default()
         };
-        let rules = night.rules(&candidates, &ballot).unwrap();
+        let rules = night
+            .rules(&candidates, &ballot, Winning::default())
+            .unwrap();
         let roster = roster(
             if night.awards() {
                 NightKind::Nevada2020
@@ -196,7 +198,7 @@ fn plan_of_minnesota_2012_has_its_own_votes() {
         },
     )
     .unwrap();
-    let given = Counts::read(&layout, &roster).units;
+    let given = Counts::read(&layout, &roster).0.units;
     let sheets: Vec<_> = given
         .iter()
         .map(|(id, cells)| (roster.unit(id).unwrap().clone(), complete(&rules, cells)))

@@ -3,11 +3,11 @@
 
 use auditor::log::hashes::Hashes;
 use caucus::SubmissionId;
-use ceremony::{NodeKeys, NodePlan, make_node};
+use ceremony::{NodeKeys, NodePlan, make_node_of};
 use client_core::bundle::{from_wire, to_wire};
 use client_core::random::SeededRandom;
 use merkle::{LeafIndex, leaf_hash, prove_inclusion, sha256};
-use note::{Checkpoint, SignedCheckpoint, SignedNote, SignerKey, UnixSeconds};
+use note::{Checkpoint, SignedCheckpoint, SignedNote, UnixSeconds};
 use receipt::leaf::Role;
 use receipt::{
     Bundle, BundledManifest, Effect, Election, Leaf, LeafKind, Manifest, NodeLine, Policy,
@@ -33,9 +33,7 @@ impl Scene {
         let mut nodes: Vec<NodeKeys> = std::mem::take(&mut night.made.nodes);
         let mut random = SeededRandom::new(11);
         for plan in &NodePlan::on_loopback(5, 7_100).unwrap()[3..] {
-            let mut spare = make_node(&night.made.plan.origin, plan, &mut random).unwrap();
-            let of_log = &nodes[0].log;
-            spare.log = SignerKey::from_seed(of_log.verifier().name().clone(), of_log.seed());
+            let spare = make_node_of(&nodes[0].log, plan, &mut random).unwrap();
             nodes.push(spare);
         }
         let mut bundle = night.made.bundle.clone();

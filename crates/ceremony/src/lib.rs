@@ -31,8 +31,8 @@ pub use differences::differences;
 pub use draft::{Before, Draft, Files, Parts, check_files, draft};
 pub use error::Error;
 pub use make::{
-    Keys, Made, Names, NodeKeys, UnitKeys, assemble, make, make_for, make_log_key, make_node,
-    make_node_of, make_roll, make_units,
+    Keys, Made, Names, NodeKeys, UnitKeys, assemble, make, make_for, make_log_key, make_node_of,
+    make_roll, make_units,
 };
 pub use plan::{NodePlan, Plan, WitnessPlan};
 pub use promote::{carried_over, names_of};

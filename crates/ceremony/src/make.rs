@@ -280,15 +280,6 @@ pub fn make_node_of(
     })
 }
 
-/// Makes the two keys of a node, in an election where each has a log key of its own.
-pub fn make_node(
-    origin: &Origin,
-    node: &NodePlan,
-    random: &mut impl Random,
-) -> Result<NodeKeys, Error> {
-    make_node_of(&make_log_key(origin, random), node, random)
-}
-
 impl NodeKeys {
     /// The node's line in a manifest.
     pub fn line(&self) -> NodeLine {

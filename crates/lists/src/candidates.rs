@@ -70,7 +70,7 @@ pub fn rules_of_one_contest(
 ) -> Result<Rules> {
     warn_of_non_candidates(&[names], kinds, warn);
     let rules_error = |why| ListError::new("cannot make a rule file").why([why]);
-    let rules = night.rules_won_by(names, ballot, winning);
+    let rules = night.rules(names, ballot, winning);
     let rules = rules.map_err(rules_error)?;
     names::parse_rules(&rules.to_string()).map_err(|error| rules_error(error.what))?;
     Ok(with_kinds(rules, kinds))

@@ -187,12 +187,7 @@ impl Night {
 
     /// The rules for these candidates. People at a caucus may be uncommitted, so rules that award delegates
     /// have that group too.
-    pub fn rules(self, candidates: &[String], ballot: &Ballot) -> Result<Rules, String> {
-        self.rules_won_by(candidates, ballot, Winning::default())
-    }
-
-    /// As [`Self::rules`], with seats or a threshold.
-    pub fn rules_won_by(
+    pub fn rules(
         self,
         candidates: &[String],
         ballot: &Ballot,
@@ -330,7 +325,9 @@ mod tests {
 
     fn rules(night: Night) -> Rules {
         let names = ["Joe Biden", "Bernie Sanders"].map(str::to_owned);
-        night.rules(&names, &Ballot::default()).unwrap()
+        night
+            .rules(&names, &Ballot::default(), Winning::default())
+            .unwrap()
     }
 
     #[test]
@@ -369,7 +366,9 @@ mod tests {
         let names: Vec<String> = (1..=65)
             .map(|number| format!("Candidate {number}"))
             .collect();
-        let why = Night::Vote.rules(&names, &Ballot::default()).unwrap_err();
+        let why = Night::Vote
+            .rules(&names, &Ballot::default(), Winning::default())
+            .unwrap_err();
         assert!(why.contains("at most 64"), "{why}");
     }
 }
