@@ -43,9 +43,4 @@ pub use roster_files::{RosterFiles, UnitLabel};
 pub use series::{Series, Step, snapshot_files};
 pub use sheets::Sheets;
 pub use snapshot::{Equivalents, Snapshot};
-
-// Released signatures of `client` name these types, and this crate, by these paths.
-pub use spreadsheet::{
-    FieldError, Likeness, Limit, Place, Row, SkippedLines, Table, TableError as ReleaseError,
-    WorkbookError, Wrong, is_sum_label, is_sum_word, table_path,
-};
+pub use spreadsheet::{FieldError, Row, Table, TableError as ReleaseError, table_path};

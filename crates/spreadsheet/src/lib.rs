@@ -9,7 +9,5 @@ mod table;
 pub use error::{
     FieldError, Limit, Location, SkippedLines, TableError, WorkbookError, has_exponent,
 };
-// Released types reach these two by their earlier names.
-pub use error::{FieldError as Wrong, Location as Place};
 pub use sum_label::{is_sum_label, is_sum_of_area, is_sum_word};
 pub use table::{Likeness, Row, Table, column_letters, is_table, table_path};
