@@ -309,18 +309,14 @@ pub struct Upgrade {
 /// Why a configuration cannot be used: one sentence that names the file and the place in it.
 #[derive(Debug, thiserror::Error)]
 pub enum ConfigError {
-    /// The file cannot be read.
     #[error("configuration `{}` cannot be read: {source}", file.display())]
     Unreadable {
-        /// The file.
         file: PathBuf,
-        /// Why.
         source: io::Error,
     },
     /// The text is not a configuration.
     #[error("configuration `{}`, line {line}: {reason}", file.display())]
     Malformed {
-        /// The file.
         file: PathBuf,
         /// The line, from 1.
         line: usize,
@@ -330,7 +326,6 @@ pub enum ConfigError {
     /// Two values contradict each other.
     #[error("configuration `{}`: {reason}", file.display())]
     Contradictory {
-        /// The file.
         file: PathBuf,
         /// Which values, and what would be valid.
         reason: &'static str,

@@ -342,7 +342,6 @@ impl Core {
             .await
     }
 
-    /// The manifest that is active now.
     pub(crate) fn active_manifest_now(&self) -> Result<Option<Arc<ActiveManifest>>, ReadError> {
         Ok(self.read_on_this_thread(|core, tables| core.manifests.current(&View::new(tables)))?)
     }
@@ -491,7 +490,6 @@ impl Core {
             .read_status(|status| status.role == Role::Leader)
     }
 
-    /// A member's id.
     pub(crate) fn member_id(&self, ordinal: u64) -> Option<String> {
         self.replica.read_status(|status| {
             let node = status.members.nodes.get(&ordinal);

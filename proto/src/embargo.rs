@@ -29,7 +29,6 @@ pub const EMBARGOED: &str = "embargoed: ";
 pub struct EmbargoNotice {
     /// When the figures are expected, if that is known.
     pub expected: Option<LocalTime>,
-    /// The election's name.
     pub election: String,
     /// The hash of its first manifest.
     pub genesis: Hash,
@@ -53,7 +52,6 @@ impl EmbargoNotice {
         })
     }
 
-    /// Its headers.
     pub fn to_headers(&self) -> HeaderMap {
         let values = [
             Some(

@@ -19,7 +19,6 @@ pub struct Noted {
     pub what: &'static str,
     /// The unit it is about, if it is about one.
     pub unit: Option<UnitId>,
-    /// The note.
     pub note: SignedNote,
     /// The result of recording it.
     pub outcome: Outcome,

@@ -16,7 +16,6 @@ use super::Error;
 /// Every secret key of an election, for use by one person at a desk.
 #[derive(Debug)]
 pub struct Keys {
-    /// The election's name.
     pub election: ElectionId,
     /// Hash of its first manifest.
     pub genesis: Hash,
@@ -72,7 +71,6 @@ impl Keys {
             .ok_or(Error::TooFew(role))
     }
 
-    /// A unit's keys.
     pub fn unit(&self, unit: &UnitId) -> Result<&UnitKeys, Error> {
         let keys = self.units.get(unit);
         keys.ok_or_else(|| Error::NoUnit(unit.clone()))

@@ -35,7 +35,6 @@ pub enum Error {
     /// A key is missing, because the election has another roster or was made by another tool.
     #[error("the election has no key of unit `{0}`; make one with --releases")]
     NoUnit(UnitId),
-    /// Too few people of a role.
     #[error("the election has too few keys of role `{0}`")]
     TooFew(Role),
     /// No unit is left for an act of the generated release.
@@ -51,13 +50,10 @@ pub enum Error {
         what: &'static str,
         /// The unit, or `the contest`.
         about: String,
-        /// Why.
         refusal: Refusal,
     },
-    /// The state in memory cannot be read.
     #[error("read the state in memory")]
     Fault(#[from] ledger::Fault),
-    /// Totals cannot be added up.
     #[error("add up the totals")]
     Totals(#[from] caucus::TotalsError),
     /// The leaves do not lead to the state that was recorded with them.
@@ -66,7 +62,6 @@ pub enum Error {
     /// A key file is missing or damaged.
     #[error("read `{path}`: {why}")]
     Key {
-        /// The file.
         path: String,
         /// What is wrong with it.
         why: String,

@@ -14,7 +14,6 @@ use super::sheets::first_report;
 pub struct Mismatch {
     /// The unit, or `statewide`.
     pub place: String,
-    /// The group.
     pub group: GroupId,
     /// The published figure and the one computed here.
     pub published_and_here: [String; 2],

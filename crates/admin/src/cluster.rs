@@ -30,7 +30,6 @@ pub use crate::members::view::statuses;
 /// What is needed to start an empty cluster.
 #[derive(Debug, Clone, Copy)]
 pub struct Start<'s> {
-    /// Its nodes.
     pub connections: &'s Connections,
     /// The manifest versions and their files.
     pub bundle: &'s Bundle,

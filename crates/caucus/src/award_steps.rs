@@ -19,7 +19,6 @@ use crate::viability::Threshold;
 pub enum Step {
     /// How many people a group needed (R2).
     Needed {
-        /// The threshold.
         threshold: Threshold,
         /// How it was rounded.
         rounding: Rounding,
@@ -35,18 +34,13 @@ pub enum Step {
     },
     /// A viable group had to go because it is the smallest (R4).
     Merged {
-        /// The group.
         group: GroupId,
-        /// Its size.
         size: People,
     },
     /// A viable group's own share and what it was rounded to (R5).
     Rounded {
-        /// The group.
         group: GroupId,
-        /// Its size.
         size: People,
-        /// The delegates to elect.
         elect: Delegates,
         /// The attendance that size times delegates is divided by.
         below: People,
@@ -57,14 +51,11 @@ pub enum Step {
     },
     /// The rounded numbers do not add up to the delegates to elect.
     Given {
-        /// Their sum.
         given: Delegates,
-        /// The delegates to elect.
         elect: Delegates,
     },
     /// A group gave one delegate up because too many were given (R6).
     Reduced {
-        /// The group.
         group: GroupId,
         /// How much more than its share it had.
         over: Part,
@@ -73,7 +64,6 @@ pub enum Step {
     },
     /// A group was given one more because too few were given (R7).
     Raised {
-        /// The group.
         group: GroupId,
         /// How much less than its share it had.
         under: Part,
@@ -93,7 +83,6 @@ pub enum Step {
     Settled {
         /// What it was about.
         kind: TieKind,
-        /// The group.
         group: GroupId,
         /// How it was played.
         by: Chance,

@@ -23,7 +23,6 @@ pub struct ColumnId(
 /// One column: its id in files and its name for people.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Column {
-    /// Its id.
     pub id: ColumnId,
     /// Its name for people.
     pub name: String,
@@ -32,7 +31,6 @@ pub struct Column {
 /// A place on the sheet.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Cell {
-    /// The column.
     pub column: ColumnId,
     /// The row. `None` for a number of the whole room and for a column's total.
     pub group: Option<GroupId>,
@@ -92,7 +90,6 @@ impl PartialOrd for ColumnId {
 }
 
 impl Cell {
-    /// A group's cell.
     pub fn of(column: ColumnId, group: &GroupId) -> Self {
         Self {
             column,

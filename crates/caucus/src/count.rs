@@ -36,7 +36,6 @@ macro_rules! counts {
         pub struct $name(u64);
 
         impl $name {
-            /// Zero.
             pub const ZERO: Self = Self(0);
 
             /// A count as it may be written: at most [`MAX_WRITTEN`].

@@ -126,7 +126,6 @@ pub const fn silent_while_neighbours_report(reported: u64, units: u64) -> bool {
 /// A cell for which two people state different figures.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Difference {
-    /// The cell.
     pub cell: Cell,
     /// The head's figure.
     pub head: u64,

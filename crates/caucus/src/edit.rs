@@ -44,7 +44,6 @@ pub enum EditSubject {
 /// An edit with the text that it has replaced.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AppliedEdit {
-    /// The edit.
     pub edit: Edit,
     /// `None` for a new group, and for the first telephone number.
     pub before: Option<String>,

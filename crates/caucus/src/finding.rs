@@ -28,7 +28,6 @@ crate::words! {
 /// One finding about one sheet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
-    /// Its code.
     pub code: FindingCode,
     /// The cells that it is about.
     pub cells: Vec<Cell>,
@@ -62,7 +61,6 @@ impl Finding {
         Self::new(FindingCode::TotalsDiffer, cells, detail)
     }
 
-    /// Its severity.
     pub const fn severity(&self) -> Severity {
         self.code.severity()
     }

@@ -38,11 +38,9 @@ pub struct Sum(pub(crate) Vec<ColumnId>);
 pub struct Check {
     /// What happens if they do not agree.
     pub weight: Weight,
-    /// The left side.
     pub left: Sum,
     /// How the left side must compare with the right side.
     pub relation: Relation,
-    /// The right side.
     pub right: Sum,
 }
 

@@ -59,7 +59,6 @@ impl Rules {
 /// Whether a sheet is added or subtracted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Sign {
-    /// It is added.
     Add,
     /// It was added before, and is subtracted.
     Remove,

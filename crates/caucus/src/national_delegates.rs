@@ -40,7 +40,6 @@ pub struct NationalDelegates {
 /// INVARIANT: the seats given and those left open are together all seats.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Allocation {
-    /// Seats to give.
     pub seats: Delegates,
     /// Seats by group; a group that is not listed has none.
     pub by: BTreeMap<GroupId, Delegates>,

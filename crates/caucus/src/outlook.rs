@@ -48,11 +48,9 @@ pub use prospect::lead_and_delegates_can_change;
 /// A unit of the roster and its current state.
 #[derive(Debug, Clone, Copy)]
 pub struct UnitState<'a> {
-    /// The unit.
     pub unit: &'a Unit,
     /// The figures that count for it. `None` if it has not reported.
     pub worksheet: Option<&'a Worksheet>,
-    /// Its standing.
     pub standing: Standing,
     /// Whether a dispute of its figures is not answered yet.
     pub dispute: Dispute,
@@ -125,7 +123,6 @@ pub struct OpenSizes {
 /// A group behind the leader.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rival {
-    /// The group.
     pub group: GroupId,
     /// How far it is behind.
     pub margin: Sde,
@@ -138,7 +135,6 @@ pub struct Rival {
 /// An open question and how much of the margin to the nearest rival it can take.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OpenQuestion {
-    /// The unit.
     pub unit: UnitId,
     /// Why it is open.
     pub kind: OpenKind,
@@ -151,7 +147,6 @@ pub struct OpenQuestion {
 /// The outlook of one area.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outlook {
-    /// The area.
     pub contest: OutlookArea,
     /// The group with the most equivalents; of equal ones the first. It leads only if [`Outlook::tied`] is empty.
     pub leader: GroupId,

@@ -50,9 +50,7 @@ pub struct VotesNeeded {
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Line {
-    /// The group.
     pub group: GroupId,
-    /// Its whole name.
     pub name: String,
     /// Its position on the paper, from 0.
     pub place: usize,

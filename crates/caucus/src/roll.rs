@@ -43,7 +43,6 @@ pub struct Roll {
 /// One line of the roll.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RollEntry {
-    /// The unit.
     pub unit: UnitId,
     /// A key or a voucher.
     pub kind: RollKind,
@@ -54,7 +53,6 @@ pub struct RollEntry {
 pub enum RollKind {
     /// A key for a slot.
     Key {
-        /// The slot.
         slot: Slot,
         /// The verifier key as text.
         vkey: String,

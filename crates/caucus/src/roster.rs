@@ -42,7 +42,6 @@ pub struct Roster {
 /// A county.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct County {
-    /// Its id.
     pub id: CountyId,
     /// The worth of its precincts' results.
     pub worth: CountyWorth,
@@ -78,7 +77,6 @@ pub enum CountyWorth {
 /// One reporting site.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Unit {
-    /// Its id.
     pub id: UnitId,
     /// Precinct or satellite.
     pub kind: Kind,
@@ -91,7 +89,6 @@ pub struct Unit {
 pub enum Kind {
     /// A precinct of a county.
     Precinct {
-        /// Its county.
         county: CountyId,
         /// In an award the delegates that it sends to the county convention, 1 to [`MAX_DELEGATES`]. In a count the
         /// number of people who may vote there, or `None` if that is not known.
@@ -101,7 +98,6 @@ pub enum Kind {
     },
     /// A satellite, whose delegates follow from its attendance (R9).
     Satellite {
-        /// Its pool.
         pool: PoolId,
     },
 }

@@ -146,7 +146,6 @@ pub struct Group {
 pub struct National {
     /// Delegates by district, ascending by district.
     pub districts: Vec<(DistrictId, Delegates)>,
-    /// Delegates at large.
     pub at_large: Delegates,
     /// Pledged party leaders and elected officials.
     pub leaders: Delegates,
@@ -155,7 +154,6 @@ pub struct National {
 }
 
 impl Rules {
-    /// The title of the rules.
     pub fn title(&self) -> &str {
         &self.title
     }

@@ -15,7 +15,6 @@ use crate::count::{Delegates, People};
 pub struct Sde(BigRational);
 
 impl Sde {
-    /// Zero.
     pub fn zero() -> Self {
         Self(BigRational::zero())
     }

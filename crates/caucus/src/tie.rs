@@ -22,7 +22,6 @@ crate::words! {
 crate::words! {
     /// How a game of chance was played.
     pub Chance {
-        /// A coin.
         Coin "coin",
         /// Straws or lots.
         Straws "straws",

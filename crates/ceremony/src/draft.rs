@@ -18,7 +18,6 @@ use super::size::{check_roster_bytes, check_size};
 /// Everything that a manifest states and names.
 #[derive(Debug, Clone)]
 pub struct Parts {
-    /// The election's name.
     pub election: ElectionId,
     /// The log's name.
     pub origin: Origin,
@@ -38,9 +37,7 @@ pub struct Parts {
     pub opens: UnixSeconds,
     /// When they end.
     pub closes: UnixSeconds,
-    /// The units.
     pub roster: Roster,
-    /// The rules.
     pub rules: Rules,
     /// Which keys may report for which unit.
     pub roll: Roll,
@@ -49,18 +46,14 @@ pub struct Parts {
 /// An unsigned manifest and the files it names.
 #[derive(Debug, Clone)]
 pub struct Draft {
-    /// Its contents.
     pub content: Manifest,
-    /// The files.
     pub files: Files,
 }
 
 /// The files that a manifest names by their hash.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Files {
-    /// The units.
     pub roster: String,
-    /// The rules.
     pub rules: String,
     /// Which keys may report for which unit.
     pub roll: String,
@@ -86,7 +79,6 @@ impl Files {
 /// The version that a new one follows.
 #[derive(Debug, Clone, Copy)]
 pub struct Before<'m> {
-    /// Its contents.
     pub manifest: &'m Manifest,
     /// SHA-256 of its text.
     pub hash: Hash,

@@ -6,7 +6,6 @@ use note::{Limits, NoteError};
 /// Why an election cannot be made from a plan.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// A satellite's pool is not in the rules.
     #[error("unit `{0}` belongs to a pool that the rules do not have")]
     UnknownPool(UnitId),
     /// The largest sheet that these groups allow does not fit into a note. A chair could find on the
@@ -20,7 +19,6 @@ pub enum Error {
     SheetTooLarge {
         /// Bytes of the largest note.
         bytes: usize,
-        /// Its lines.
         lines: usize,
     },
     /// A sheet with these columns does not fit into a note, but with fewer columns it would.

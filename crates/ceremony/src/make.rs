@@ -39,7 +39,6 @@ pub struct Made {
     pub plan: Plan,
     /// The manifest, signed by the required number of the authority's members.
     pub manifest: SignedNote,
-    /// The contents of the manifest.
     pub content: Manifest,
     /// Everything a verifier needs.
     pub bundle: Bundle,
@@ -51,7 +50,6 @@ pub struct Made {
     pub files: Files,
     /// Keys of people, by role.
     pub people: BTreeMap<Role, Vec<SignerKey>>,
-    /// Keys of units.
     pub units: BTreeMap<UnitId, UnitKeys>,
     /// Keys of nodes, by ordinal.
     pub nodes: Vec<NodeKeys>,
@@ -75,7 +73,6 @@ pub struct UnitKeys {
 pub struct NodeKeys {
     /// Its number in consensus.
     pub ordinal: u64,
-    /// Its id.
     pub id: NodeId,
     /// The log's own key, which signs checkpoints for the log. Every node has it.
     pub log: SignerKey,
@@ -88,7 +85,6 @@ pub struct NodeKeys {
 pub struct Keys {
     /// By role, including the authority's.
     pub people: BTreeMap<Role, Vec<SignerKey>>,
-    /// By unit.
     pub units: BTreeMap<UnitId, UnitKeys>,
     /// By ordinal.
     pub nodes: Vec<NodeKeys>,

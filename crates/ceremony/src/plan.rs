@@ -15,9 +15,7 @@ pub struct Plan {
     pub origin: Origin,
     /// The night itself, or a rehearsal of it.
     pub kind: ElectionKind,
-    /// The units.
     pub roster: Roster,
-    /// The rules.
     pub rules: Rules,
     /// The voting nodes, by ordinal from 1.
     pub nodes: Vec<NodePlan>,

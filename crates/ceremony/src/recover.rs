@@ -21,10 +21,8 @@ pub struct Recovering {
 /// Why this version cannot be made.
 #[derive(Debug, thiserror::Error)]
 pub enum RecoverError {
-    /// The leaves do not begin with this election's first manifest.
     #[error("the recovered leaves do not begin with the first manifest of this election")]
     OtherElection,
-    /// The new origin is already the name of a log of this election.
     #[error("`{0}` is the name of a log of this election already; a recovered log has a new one")]
     OldOrigin(Origin),
 }

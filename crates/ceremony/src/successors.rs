@@ -17,7 +17,6 @@ use super::error::Error;
 pub struct Successor {
     /// The replacements in order: the node, and the spare that replaces it.
     pub swaps: Vec<(NodeId, NodeId)>,
-    /// Its contents.
     pub content: Manifest,
     /// Its policy file of receipt level.
     pub receipt_policy: String,

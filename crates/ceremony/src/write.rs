@@ -31,13 +31,11 @@ use super::plan::{NodePlan, WitnessPlan};
 /// The paths that were written, for the next steps.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Written {
-    /// The folder.
     pub folder: PathBuf,
     /// One configuration for each node, in the order of the plan.
     pub node_configs: Vec<PathBuf>,
     /// The certificate that clients pin.
     pub authority: PathBuf,
-    /// The bundle's folder.
     pub bundle: PathBuf,
 }
 
@@ -50,9 +48,7 @@ pub enum WriteError {
     /// A file could not be written.
     #[error("write `{}`", .path.display())]
     Disk {
-        /// The file.
         path: PathBuf,
-        /// Why.
         #[source]
         source: io::Error,
     },
@@ -188,7 +184,6 @@ fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathB
 /// What all nodes of a development cluster have in common.
 #[derive(Debug)]
 pub struct Desk<'d> {
-    /// The election's name.
     pub election: &'d ElectionId,
     /// The hash of the first manifest, which nodes pin.
     pub genesis: &'d Hash,

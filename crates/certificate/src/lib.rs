@@ -37,9 +37,7 @@ const CA_DAYS: i64 = 3_650;
 #[derive(Clone, derive_more::Debug)]
 #[debug("Pair")]
 pub struct Pair {
-    /// The certificate.
     pub certificate: String,
-    /// The secret key.
     pub key: String,
 }
 
@@ -49,7 +47,6 @@ pub enum Error {
     /// `rcgen` failed: a name is not valid, or a key does not parse.
     #[error("make the certificate")]
     Make(#[from] rcgen::Error),
-    /// Not a PEM certificate.
     #[error("not a certificate in PEM form")]
     NotACertificate,
 }
@@ -57,7 +54,6 @@ pub enum Error {
 /// The node a certificate is for.
 #[derive(Debug, Clone)]
 pub struct NodeName<'a> {
-    /// The election.
     pub election: &'a ElectionId,
     /// The node's id in the manifest.
     pub id: &'a str,
@@ -200,9 +196,7 @@ pub fn chain_expiry(chain: impl IntoIterator<Item: AsRef<[u8]>>) -> Result<UnixS
 /// A certificate's contents, for people.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub struct Description {
-    /// Its subject.
     pub subject: String,
-    /// Its issuer.
     pub issuer: String,
     /// The names that it is valid for.
     pub names: Vec<String>,

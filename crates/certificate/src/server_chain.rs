@@ -28,16 +28,12 @@ pub enum Unfit {
     /// The file has no certificate, or no key, in PEM form.
     #[error("it is not a file in PEM form")]
     NotPem,
-    /// The key belongs to another certificate.
     #[error("the key belongs to another certificate")]
     OtherKey,
-    /// This machine has no list of public authorities.
     #[error("this machine has no list of public authorities")]
     NoAuthorities,
-    /// No authority that the client trusts has signed it.
     #[error("no authority that this machine trusts has signed it")]
     UnknownAuthority,
-    /// It is for other names.
     #[error("it is not valid for `{0}`")]
     OtherName(String),
     /// Any other reason: for example, it has expired, or servers may not use it.

@@ -75,7 +75,6 @@ impl Directory {
         Ok(Directory { path })
     }
 
-    /// Its path.
     pub fn path(&self) -> &Path {
         &self.path
     }

@@ -14,7 +14,6 @@ use crate::text_repair::as_written;
 /// A receipt as it was passed on, in any form.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Handed {
-    /// The whole receipt.
     Whole(UnverifiedReceipt),
     /// The receipt without the report, which it names by its hash.
     Compact(CompactReceipt),

@@ -8,7 +8,6 @@ use merkle::sha256;
 
 /// A source of random bytes.
 pub trait Random {
-    /// Fills `bytes`.
     fn fill(&mut self, bytes: &mut [u8]);
 
     /// Thirty-two fresh bytes: the seed of a key.

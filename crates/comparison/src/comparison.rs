@@ -29,7 +29,6 @@ pub struct Comparison<'a> {
 /// A unit in which the campaign has other figures.
 #[derive(Debug)]
 pub struct DifferingUnit<'a> {
-    /// The unit.
     pub unit: &'a Unit,
     /// `head` is published, `other` is the campaign's. Cells that rank the candidates come first, then larger differences.
     pub cells: Vec<Difference>,

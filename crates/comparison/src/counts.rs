@@ -25,7 +25,6 @@ pub struct Counts {
 /// Rows or cells that were not read for one cause.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub struct LeftOut {
-    /// Their line numbers.
     pub lines: BTreeSet<u64>,
     /// The cause, and the remedy if one is needed.
     pub why: String,

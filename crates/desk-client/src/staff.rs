@@ -17,7 +17,6 @@ use super::{sign_as_lists, sign_note};
 pub struct Card {
     /// The number on it.
     pub number: PersonNumber,
-    /// The person's name.
     pub name: String,
     /// What the person may do.
     pub role: Role,
@@ -26,7 +25,6 @@ pub struct Card {
 }
 
 impl Card {
-    /// A new card.
     pub fn new(number: u32, name: String, role: Role, random: &mut impl Random) -> Self {
         let mut code = [0; 10];
         random.fill(&mut code);

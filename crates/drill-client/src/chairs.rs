@@ -59,9 +59,7 @@ pub struct Pace {
 /// A step that has its answer.
 #[derive(Debug)]
 pub struct PlayedStep<'p> {
-    /// The step.
     pub step: Step<'p>,
-    /// The answer.
     pub answer: Answer,
     /// The clock at the first attempt.
     pub sent: Duration,

@@ -36,7 +36,6 @@ const LATE_AFTER: Duration = Duration::from_mins(45);
 pub struct SavedPlan {
     /// The version of the file.
     pub format: PlanFormat,
-    /// The election's fingerprint.
     pub fingerprint: String,
     /// The size of the log when the plan was made. It keeps the ids of two drills with one seed apart.
     pub leaves: u64,

@@ -43,7 +43,6 @@ pub enum FolderError {
     /// The document with this name cannot be drawn.
     #[error("cannot draw `{0}`")]
     Document(&'static str, #[source] pdf::Error),
-    /// A photograph cannot be drawn.
     #[error("cannot draw a photograph")]
     Photograph(#[source] io::Error),
 }

@@ -42,11 +42,8 @@ pub(crate) fn text_table<const N: usize>(
 /// The printed pages of a drill.
 #[derive(Debug)]
 pub struct Handouts<'a> {
-    /// The drill.
     pub drill: &'a Drill,
-    /// The election's rules.
     pub rules: &'a Rules,
-    /// The election's roster.
     pub roster: &'a Roster,
     /// The codes that players read.
     pub codes: &'a TelephoneCodes,

@@ -33,13 +33,10 @@ const LEGEND: &str = "Flagged: came under review. Time to fix: the median, from 
 /// The score in words.
 #[derive(Debug)]
 pub struct ScorePage<'a> {
-    /// The drill.
     pub drill: &'a Drill,
     /// What it has done.
     pub journal: &'a Journal,
-    /// The records that were scored.
     pub records: &'a Records,
-    /// The score.
     pub score: &'a Score,
 }
 

@@ -46,9 +46,7 @@ pub enum Event {
 /// How a step has ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepResult {
-    /// The step's number.
     pub number: usize,
-    /// Its unit.
     pub unit: String,
     /// The name of its action.
     pub action: String,
@@ -63,7 +61,6 @@ pub struct StepResult {
 /// A time in which a node did not respond.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Outage {
-    /// The node's address.
     pub node: String,
     /// Whether it led until then.
     pub was_leader: bool,

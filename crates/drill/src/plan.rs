@@ -21,7 +21,6 @@ pub struct Plan {
 /// One unit's part.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnitPlan {
-    /// The unit.
     #[serde(with = "json::unit")]
     pub unit: Unit,
     /// The true sheet.
@@ -31,7 +30,6 @@ pub struct UnitPlan {
     pub at_ms: u64,
     /// How she reports.
     pub channel: Channel,
-    /// The planted mistake.
     pub mistake: Option<Mistake>,
     /// Her photograph of the true sheet.
     pub photograph: Option<Photograph>,
@@ -107,7 +105,6 @@ pub struct Photograph {
 /// A person who plays chairs on the telephone.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Player {
-    /// The name.
     pub name: String,
     /// The telephone number.
     pub phone: String,

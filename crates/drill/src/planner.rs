@@ -64,7 +64,6 @@ pub struct TooFewUnits {
 /// The choices from which a plan follows.
 #[derive(Debug)]
 pub struct Planner<'a> {
-    /// The election's rules.
     pub rules: &'a Rules,
     /// The source of all random choices.
     pub seed: u64,

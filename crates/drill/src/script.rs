@@ -13,7 +13,6 @@ pub struct Step<'p> {
     pub number: usize,
     /// When it is due, from the start.
     pub at: Duration,
-    /// The unit.
     pub unit: &'p UnitId,
     /// What is done.
     pub action: Action<'p>,

@@ -10,13 +10,10 @@ pub(crate) const ONE_CONTEST: &str = "this format has one contest, but the publi
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{format}: {place}, {cell}: {what}")]
 pub struct ExportFault {
-    /// The format.
     pub format: Format,
     /// The unit or area, or the publication as a whole.
     pub place: String,
-    /// The cell.
     pub cell: String,
-    /// What is wrong.
     pub what: Difference,
 }
 
@@ -46,7 +43,6 @@ pub enum Difference {
     /// The file contains it more than once.
     #[error("is written twice")]
     Twice,
-    /// The file cannot be read.
     #[error("cannot be read: {0}")]
     Unreadable(String),
     /// The publication contradicts itself, or the file breaks a rule of its format.

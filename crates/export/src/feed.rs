@@ -73,9 +73,7 @@ words! {
 pub struct LoggedChange {
     /// The leaf that changed it.
     pub leaf: LeafIndex,
-    /// The unit.
     pub unit: UnitId,
-    /// The kind of change.
     pub kind: ChangeKind,
     /// When the leaf was signed, according to its signers, in Unix seconds.
     pub time: u64,
@@ -98,7 +96,6 @@ pub struct Page<'a> {
 /// One unit of a page.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FeedRow<'a> {
-    /// The unit.
     pub unit: UnitId,
     /// Its changes within the page, ascending by leaf, with the time at which each was signed.
     pub changes: Vec<(LeafIndex, ChangeKind, u64)>,

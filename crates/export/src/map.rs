@@ -57,7 +57,6 @@ pub enum NoMap {
     /// Most counties are in this state, but these are not.
     #[error("{state} has no county called {}", names.join(" or "))]
     Unknown {
-        /// The state's name.
         state: &'static str,
         /// The names in the roster.
         names: Vec<String>,

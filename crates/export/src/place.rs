@@ -37,7 +37,6 @@ pub(crate) struct PlaceId<'a> {
 }
 
 impl Level {
-    /// The place of this level with an id.
     pub(crate) const fn with_id(self, id: &str) -> PlaceId<'_> {
         PlaceId { level: self, id }
     }

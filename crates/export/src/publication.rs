@@ -23,7 +23,6 @@ use crate::place::{Level, PlaceId};
 /// election with contests: its `rules` say which.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Publication {
-    /// The election.
     pub election: ElectionId,
     /// The title of the election.
     pub title: String,
@@ -75,7 +74,6 @@ pub struct Certified {
 pub struct Issuer {
     /// The full name of the party.
     pub name: String,
-    /// The party's abbreviation.
     pub abbreviation: String,
     /// The name of the state.
     pub state: String,
@@ -93,9 +91,7 @@ pub struct LogHead {
 /// One unit of the roster.
 #[derive(Debug, Clone, PartialEq)]
 pub struct UnitRow {
-    /// The unit.
     pub unit: UnitId,
-    /// Its standing.
     pub standing: Standing,
     /// Its marks, in addition to the standing.
     pub marks: BTreeSet<Mark>,
@@ -146,9 +142,7 @@ pub struct Figures {
 pub struct NationalRow {
     /// The part, as the rules name it: a district's id, `at-large`, `leaders`.
     pub part: String,
-    /// The group.
     pub group: GroupId,
-    /// Its delegates.
     pub delegates: Delegates,
 }
 

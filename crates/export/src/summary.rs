@@ -143,7 +143,6 @@ impl Summary {
         self.rank(self.results()?.districts.get(id), is_inside)
     }
 
-    /// The ranking in a county.
     pub fn of_county(&self, id: &CountyId) -> Option<Ranking> {
         let is_inside = |unit: &Unit| is_in_area(unit, "precinct", id.as_str());
         self.rank(self.results()?.counties.get(id), is_inside)

@@ -19,23 +19,19 @@ use crate::state::security_key::Touch;
 pub enum Command {
     /// A registrar lists the people who work here: a signed [`Staff`](crate::Staff).
     Staff {
-        /// The note.
         note: String,
     },
     /// A saved [`Staff`](crate::Staff) is sent again after a recovery.
     RestoreStaff {
-        /// The note.
         note: String,
         /// The numbers of its cards that stay out of use.
         lost: Vec<PersonNumber>,
     },
     /// A person signs in with a card. The first sign-in sets the card's PIN.
     SignIn {
-        /// The card.
         card: SecretHash,
         /// Hash of the PIN together with the card's code.
         pin: SecretHash,
-        /// The new session.
         session: SecretHash,
         /// Name of the desk or tablet, as its users call it.
         station: String,
@@ -59,7 +55,6 @@ pub enum Command {
     VouchedSignIn {
         /// The owner of the security key.
         person: PersonNumber,
-        /// The new session.
         session: SecretHash,
         /// Name of the desk or tablet.
         station: String,
@@ -84,22 +79,18 @@ pub enum Command {
     },
     /// Two registrars have all personal data deleted: a signed [`Forget`](crate::Forget).
     Forget {
-        /// The note.
         note: String,
     },
     /// A copy of a sheet is released to the public or withdrawn: a signed [`ScanRelease`](crate::ScanRelease).
     Scan {
-        /// The note.
         note: String,
     },
     /// A registrar lists the chairs' phone numbers: a signed [`ChairList`](crate::ChairList).
     Chairs {
-        /// The note.
         note: String,
     },
     /// A request from a chair: a signed [`ChairRequest`](crate::ChairRequest).
     Chair {
-        /// The note.
         note: String,
     },
     /// A majority of the nodes has an image on disk.
@@ -115,9 +106,7 @@ pub enum Command {
     },
     /// An act in a session that began without a proof.
     Act {
-        /// The session.
         session: SecretHash,
-        /// The act.
         act: Act,
     },
 }

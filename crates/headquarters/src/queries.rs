@@ -267,7 +267,6 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         Ok(names.collect())
     }
 
-    /// The queues.
     pub fn queues(&self) -> Result<Vec<QueueView>, Fault> {
         let items = self.rows.open_items()?;
         let present = self.rows.present_people()?;

@@ -28,7 +28,6 @@ use crate::state::secret::SecretHash;
 
 /// A text to sign. Its JSON names its election, in `election` and `genesis`.
 pub trait Signable: Serialize + DeserializeOwned {
-    /// Its first line.
     const FIRST_LINE: &'static str;
 }
 

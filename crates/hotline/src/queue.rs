@@ -47,7 +47,6 @@ struct TakenCall {
 /// The state of a call, for restoring a queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SavedCall {
-    /// Its id.
     pub id: CallId,
     /// The lane in which it waits or has waited.
     pub lane: Lane,
@@ -60,7 +59,6 @@ pub struct SavedCall {
 /// Whether a station has taken a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CallState {
-    /// It waits.
     Waiting {
         /// The earliest time at which it can be taken.
         not_before: Duration,

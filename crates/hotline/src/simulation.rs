@@ -12,7 +12,6 @@ use crate::queue::{CallId, Lane, Queue};
 pub struct Call {
     /// When it comes.
     pub at: Duration,
-    /// The caller's lane.
     pub lane: Lane,
     /// How long it will take.
     pub length: Duration,
@@ -23,7 +22,6 @@ pub struct Call {
 pub struct ServedCall {
     /// Its id, which is its index in the simulated calls.
     pub id: CallId,
-    /// The call.
     pub call: Call,
     /// How long it waited.
     pub waited: Duration,

@@ -68,7 +68,6 @@ pub enum BadCard {
     Symbol {
         /// The chunk, from 1.
         chunk: usize,
-        /// The character.
         character: char,
     },
     /// A chunk whose check symbol does not match.

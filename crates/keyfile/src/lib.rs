@@ -61,25 +61,19 @@ enum Content {
 /// Why a key file cannot be read, written or opened. No error text contains a secret.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The file cannot be read.
     #[error("read the key file `{}`", path.display())]
     Read {
-        /// The file's path.
         path: PathBuf,
-        /// The cause.
         #[source]
         source: std::io::Error,
     },
     /// The file cannot be written.
     #[error("write the key file `{}`", path.display())]
     Write {
-        /// The file's path.
         path: PathBuf,
-        /// The cause.
         #[source]
         source: std::io::Error,
     },
-    /// A plain secret key is malformed.
     #[error("not a secret key")]
     BadPlainKey(#[source] SecretKeyError),
     /// The first line of a sealed key is not a public key.
@@ -93,13 +87,11 @@ pub enum Error {
     /// The key is sealed, and no passphrase was given.
     #[error("the key `{name}` is encrypted; give its passphrase in a file")]
     NeedsPassphrase {
-        /// The key's name.
         name: String,
     },
     /// The passphrase does not open the key.
     #[error("wrong passphrase for the key `{name}`")]
     WrongPassphrase {
-        /// The key's name.
         name: String,
     },
     /// The encrypted key does not match the public key on the first line.
@@ -108,10 +100,8 @@ pub enum Error {
         /// The name on the first line.
         name: String,
     },
-    /// The key is of the other kind.
     #[error("`{name}` is a key of the other kind: one signs texts, the other cosigns checkpoints")]
     OtherKind {
-        /// The key's name.
         name: String,
     },
     /// The passphrase is missing, is too short or too long, or has more than one line.

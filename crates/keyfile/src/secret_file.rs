@@ -55,7 +55,6 @@ impl SecretFile {
         }
     }
 
-    /// The bytes.
     pub fn bytes(&self) -> &[u8] {
         &self.bytes
     }

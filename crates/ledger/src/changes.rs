@@ -22,7 +22,6 @@ use crate::value::Value;
 pub struct Row {
     /// The table it belongs to.
     pub table: Table,
-    /// Its key.
     pub key: Vec<u8>,
     /// Its new value; `None` deletes it.
     pub value: Option<Value>,

@@ -89,7 +89,6 @@ impl Examined {
         &self.hash
     }
 
-    /// The bytes.
     pub fn bytes(&self) -> &[u8] {
         match &self.content {
             Ok(parsed) => parsed.note.bytes(),

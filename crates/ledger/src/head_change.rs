@@ -34,7 +34,6 @@ pub(crate) struct HeadChange<'c> {
     pub(crate) head: Option<HeadRow>,
     /// The new head's figures, if the caller has them.
     pub(crate) figures: Option<&'c Worksheet>,
-    /// The leaf that changes the head.
     pub(crate) leaf: LeafIndex,
     pub(crate) rivals_to_reset: RivalsToReset,
 }

@@ -36,12 +36,10 @@ pub enum Broken {
     /// A row does not match the other rows.
     #[error("table `{table}` is not valid: {what}")]
     Row {
-        /// The table.
         table: Table,
         /// What does not match.
         what: &'static str,
     },
-    /// The leaves cannot be replayed.
     #[error("the leaves cannot be replayed: {0}")]
     Replay(#[from] ReplayError),
     /// The state cannot be read.

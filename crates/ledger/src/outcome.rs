@@ -30,7 +30,6 @@ impl LeafRef {
 pub struct Head {
     /// The head's index in the tree.
     pub index: LeafIndex,
-    /// The head's leaf hash.
     pub hash: LeafHash,
     /// The head's number in its unit's chain.
     pub seq: u64,
@@ -95,14 +94,12 @@ pub enum Outcome<R = Refusal> {
     Recorded {
         /// The effect of recording it.
         effect: Effect,
-        /// Its leaf.
         leaf: LeafRef,
         /// The head of the unit that the note is about, if it has one.
         head: Option<Head>,
     },
     /// Nothing was recorded, and no head and no total changed.
     Refused {
-        /// Why.
         refusal: R,
         /// The head of the unit that the note is about, if it has one.
         head: Option<Head>,

@@ -29,9 +29,7 @@ pub enum ReplayError {
     /// The state machine would not have recorded this leaf here.
     #[error("leaf {index}: {what}")]
     Leaf {
-        /// Its index.
         index: u64,
-        /// What is wrong.
         what: String,
     },
     /// The state being built cannot be read. For a state in memory that is a bug in this program.

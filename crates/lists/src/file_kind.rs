@@ -12,7 +12,6 @@ use crate::error::{ListError, Result};
 pub enum ExpectedFileKind {
     /// Counties and units.
     Roster,
-    /// A rule file.
     Rules,
     /// The public keys that may report for each unit.
     Roll,

@@ -23,7 +23,6 @@ const LAST_NAMES: [&str; 5] = ["last_name", "lastname", "surname", "family_name"
 #[derive(Debug)]
 pub struct ListedPerson {
     pub(crate) line: u64,
-    /// The whole name.
     pub name: String,
     /// The role at headquarters.
     pub role: Role,

@@ -34,13 +34,10 @@ pub enum Unfit {
     /// Its kind is unknown.
     #[error("is not a photograph")]
     Unknown,
-    /// It would be larger than any photograph once unpacked.
     #[error("would be larger than any photograph when unpacked")]
     TooLarge,
-    /// It is too small to show a sheet.
     #[error("is too small to show a sheet")]
     TooSmall,
-    /// It is cut off or damaged.
     #[error("is damaged or cut off")]
     Broken,
     /// The program that converts such files failed.

@@ -71,10 +71,8 @@ pub fn prove_consistency<N: Nodes>(
 /// Why a proof was not made.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProveError<E> {
-    /// The requested leaf is not in the tree.
     #[error("leaf {index} is not in a tree of {size}")]
     NotInTree {
-        /// The requested leaf.
         index: LeafIndex,
         /// The size of the requested tree.
         size: TreeSize,

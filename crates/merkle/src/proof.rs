@@ -145,7 +145,6 @@ pub enum ProofError {
     /// Too few or too many hashes for these sizes.
     #[error("the proof has a wrong number of hashes for these sizes")]
     WrongLength,
-    /// The hashes lead to another root.
     #[error("the proof leads to another root")]
     WrongRoot,
 }

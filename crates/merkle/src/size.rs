@@ -15,7 +15,6 @@ impl TreeSize {
     /// `u64`.
     pub const MAX_STATED: Self = Self(1 << 53);
 
-    /// A tree of `leaves` leaves.
     pub const fn new(leaves: u64) -> Self {
         Self(leaves)
     }
@@ -38,12 +37,10 @@ impl TreeSize {
 pub struct LeafIndex(u64);
 
 impl LeafIndex {
-    /// The leaf with this index.
     pub const fn new(index: u64) -> Self {
         Self(index)
     }
 
-    /// The index.
     pub const fn get(self) -> u64 {
         self.0
     }

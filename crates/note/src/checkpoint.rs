@@ -57,7 +57,6 @@ pub enum CheckpointError {
     /// Fewer or more lines than origin, size and root.
     #[error("a checkpoint has exactly three lines")]
     NotThreeLines,
-    /// The first line is not an origin.
     #[error("a checkpoint's first line is a log's origin")]
     Origin,
     /// The second line is not a number, or is above 2^53.

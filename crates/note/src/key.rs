@@ -124,7 +124,6 @@ impl VerifierKey {
         self.algorithm
     }
 
-    /// The 32 bytes of the public key.
     pub fn public_bytes(&self) -> &[u8; 32] {
         self.key.as_bytes()
     }
@@ -227,7 +226,6 @@ pub enum KeyError {
     /// A type byte that is neither 0x01 nor 0x04.
     #[error("a key of unknown type {byte:#04x}")]
     UnknownType {
-        /// The type byte.
         byte: u8,
     },
     /// The key id belongs to another key, or the name was changed.
@@ -238,7 +236,6 @@ pub enum KeyError {
         /// Read.
         stated: KeyId,
     },
-    /// The bytes are not a point of the curve.
     #[error("the public key is not a point of the curve")]
     NoPoint,
     /// A point of small order: anyone can sign for it.
@@ -247,7 +244,6 @@ pub enum KeyError {
     /// A point outside the prime-order group: verifiers disagree about its signatures.
     #[error("the public key has a torsion component")]
     Torsion,
-    /// Not the canonical encoding of the point.
     #[error("the public key is not canonically encoded")]
     NotCanonical,
 }

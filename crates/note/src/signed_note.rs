@@ -74,7 +74,6 @@ pub enum NoteError {
     /// More bytes than this kind of note may have. The content was not read.
     #[error("the note has {bytes} bytes; at most {limit} are read")]
     TooLarge {
-        /// Bytes given.
         bytes: usize,
         /// Bytes allowed.
         limit: usize,

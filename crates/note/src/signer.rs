@@ -107,7 +107,6 @@ impl fmt::Debug for CosignerKey {
 /// Why a text is not the expected secret key. The error never contains the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SecretKeyError {
-    /// Not `PRIVATE+KEY+<name>+<key id>+<base64>`.
     #[error("a secret key is `PRIVATE+KEY+<name>+<key id>+<base64>`")]
     Malformed,
     /// A key of the other kind: one signs texts, the other cosigns checkpoints.

@@ -29,7 +29,6 @@ pub fn policy(origins: &[String]) -> String {
 /// A page or a part of one.
 #[derive(Debug, Clone)]
 pub struct PageFile {
-    /// The content.
     pub data: Cow<'static, [u8]>,
     /// The SHA-256 hash of the content.
     pub hash: Hash,

@@ -21,7 +21,6 @@ pub struct Guide {
 /// A part of a guide.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Section {
-    /// Its heading.
     pub title: String,
     /// Steps or answers, each with a number or a word in front of it.
     pub items: Vec<(String, String)>,

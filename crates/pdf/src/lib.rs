@@ -83,7 +83,6 @@ pub struct Card {
 /// The smaller code at the foot of a card. It is far from the first, so that a camera sees one at a time.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SecondQr {
-    /// Its content.
     pub qr_text: String,
     /// When to use it, with a sentence for each language.
     pub advice: Vec<String>,
@@ -113,7 +112,6 @@ pub enum NoticeKind {
 trait PageContent {
     /// The texts that are refused if no font has their letters.
     fn texts_to_check(&self) -> Vec<&str>;
-    /// Draws the content of its page.
     fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge>;
 }
 
@@ -148,19 +146,16 @@ pub enum Error {
         /// From 1.
         page: usize,
     },
-    /// A text has letters that cannot be printed.
     #[error(
         "`{text}` cannot be printed: there are no letters for {}; cards have those of Latin, Greek, Cyrillic and \
          Vietnamese",
         quoted_list(characters)
     )]
     Unprintable {
-        /// The text.
         text: String,
         /// The letters, each once.
         characters: Vec<char>,
     },
-    /// A font of this program is damaged.
     #[error("the fonts in this program cannot be used")]
     Font,
     /// There are more sheets than one file can have.

@@ -64,7 +64,6 @@ impl ReportingSheet<'_> {
 /// Reporting sheets as one file.
 #[derive(Debug)]
 pub struct PrintedSheets {
-    /// The file.
     pub pdf: Vec<u8>,
     /// The number of its pages. A long form takes several for each sheet.
     pub page_count: usize,

@@ -52,7 +52,6 @@ impl BuildName {
         is_valid.then(|| Self(text.to_string()))
     }
 
-    /// The name.
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -43,7 +43,6 @@ pub enum BadCode {
 pub struct ShortCode([u8; 10]);
 
 impl ShortCode {
-    /// The code of a leaf.
     pub fn of_leaf(leaf: &LeafHash) -> Self {
         Self::of(leaf.as_hash())
     }

@@ -241,7 +241,6 @@ impl CompactReceipt {
         Ok(UnverifiedReceipt::build(entry, index, proof, checkpoint))
     }
 
-    /// The hash of the leaf.
     pub const fn leaf_hash(&self) -> LeafHash {
         self.leaf
     }

@@ -161,7 +161,6 @@ impl Election {
 }
 
 impl Version {
-    /// The manifest.
     pub const fn manifest(&self) -> &Manifest {
         &self.manifest
     }

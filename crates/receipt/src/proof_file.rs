@@ -39,7 +39,6 @@ pub enum ReceiptError {
     /// More bytes than any receipt has. The content was not read.
     #[error("the file has {bytes} bytes; at most {limit} are read")]
     TooLarge {
-        /// Bytes given.
         bytes: usize,
         /// Bytes allowed.
         limit: usize,
@@ -160,12 +159,10 @@ impl UnverifiedReceipt {
         &self.proof
     }
 
-    /// The signed checkpoint.
     pub const fn checkpoint(&self) -> &SignedCheckpoint {
         &self.checkpoint
     }
 
-    /// The hash of the leaf.
     pub fn leaf_hash(&self) -> LeafHash {
         leaf_hash(&self.entry)
     }

@@ -39,7 +39,6 @@ impl ReadRequest {
         Self { header, until }
     }
 
-    /// Reads a request.
     pub fn parse(text: &str) -> Result<Self, Malformed> {
         let mut lines = Lines::new(text)?;
         lines.expect_line(HEADING)?;

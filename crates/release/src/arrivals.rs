@@ -7,7 +7,6 @@ use crate::snapshot::Snapshot;
 /// When a unit arrived.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Arrival {
-    /// The unit.
     pub unit: UnitId,
     /// Milliseconds since the first batch.
     pub ms: u64,

@@ -44,7 +44,6 @@ pub struct RosterFiles {
 /// How a release names a unit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnitLabel {
-    /// The unit.
     pub unit: UnitId,
     /// The county or, for a satellite, the pool, as the release names it.
     pub county: String,

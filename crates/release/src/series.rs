@@ -20,7 +20,6 @@ pub struct Series {
 /// A snapshot, compared with the one before it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Step {
-    /// The snapshot.
     pub snapshot: Snapshot,
     /// Units that it is the first to show.
     pub added: Vec<UnitId>,

@@ -26,7 +26,6 @@ pub enum CodecError {
     /// The command is larger than [`MAX_COMMAND_BYTES`].
     #[error("a command of {bytes} bytes; the most is {MAX_COMMAND_BYTES}")]
     TooLarge {
-        /// Its size.
         bytes: usize,
     },
 }

@@ -72,7 +72,6 @@ pub enum RefusedMessage {
     /// The message breaks a rule of the protocol. It did not reach consensus.
     #[error("message from a peer refused: {0}")]
     Invalid(&'static str),
-    /// A snapshot could not be stored.
     #[error("snapshot not stored: {0}")]
     Storage(String),
     /// A power cut tore this node's log. The node does not vote until it has caught up with a
@@ -87,7 +86,6 @@ pub enum RefusedMessage {
     /// The requested snapshot goes further than this node has applied.
     #[error("this node has not applied the log that far")]
     Behind,
-    /// This replica has stopped.
     #[error("the replica has stopped")]
     Stopped,
 }

@@ -145,7 +145,6 @@ pub trait State: Tables + Send + Sync + 'static {
 pub struct ImageFile {
     /// Its name, without any directory.
     pub name: String,
-    /// Its length.
     pub bytes: u64,
 }
 

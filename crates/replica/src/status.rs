@@ -28,20 +28,16 @@ pub enum Role {
     Candidate,
     /// It follows without a vote.
     Learner,
-    /// It has stopped.
     Stopped,
 }
 
 /// The status of a replica. Positions are log indexes, and `None` if there is none yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplicaStatus {
-    /// This node's ordinal.
     pub ordinal: u64,
     /// The ordinal of the node that leads, as far as this one knows.
     pub leader: Option<u64>,
-    /// This node's role.
     pub role: Role,
-    /// The current term.
     pub term: u64,
     /// The last entry in this node's log, flushed or not.
     pub last_log: Option<u64>,

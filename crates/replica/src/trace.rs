@@ -26,7 +26,6 @@ pub enum Event {
     },
     /// A vote is on its disk: for `node` in `term` or, if `committed`, for `node` as the leader.
     Voted {
-        /// The term.
         term: u64,
         /// The node that the vote is for.
         node: u64,
@@ -37,14 +36,12 @@ pub enum Event {
     Appended {
         /// The last of them.
         index: u64,
-        /// Its term.
         term: u64,
     },
     /// The log is on disk up to `index`.
     Flushed {
         /// The last entry.
         index: u64,
-        /// Its term.
         term: u64,
     },
     /// Entries above `index` were removed, or all entries.
@@ -61,7 +58,6 @@ pub enum Event {
     Committed {
         /// The last of them.
         index: u64,
-        /// Its term.
         term: u64,
     },
     /// Entries up to `index` are in its state.
@@ -90,7 +86,6 @@ pub enum Event {
     },
     /// It has become the leader.
     Leads {
-        /// The term.
         term: u64,
     },
     /// It gave its cosignature, with `durable` leaves on its own disk.

@@ -35,7 +35,6 @@ pub struct SkippedLines {
     pub file: String,
     /// The first skipped line, from 1.
     pub first: u64,
-    /// The last skipped line.
     pub last: u64,
 }
 
@@ -59,14 +58,11 @@ pub enum TableError {
     Unreadable {
         /// The file or folder.
         path: String,
-        /// The system's error.
         #[source]
         source: io::Error,
     },
-    /// A file is not text.
     #[error("read `{path}`")]
     NotText {
-        /// The file.
         path: String,
         /// What it is instead.
         #[source]
@@ -75,7 +71,6 @@ pub enum TableError {
     /// A file is larger than a table may be.
     #[error("read `{path}`")]
     TooLarge {
-        /// The file.
         path: String,
         /// The limit that it is above.
         #[source]
@@ -84,26 +79,20 @@ pub enum TableError {
     /// A workbook gives no table.
     #[error("read `{path}`")]
     Workbook {
-        /// The file.
         path: String,
-        /// The cause.
         #[source]
         source: WorkbookError,
     },
     /// A file of votes has several offices, or lacks the chosen one.
     #[error("`{path}` has votes for {offices}; choose one of them with --office")]
     Offices {
-        /// The file.
         path: String,
-        /// Its offices.
         offices: String,
     },
-    /// A folder of snapshots contains none.
     #[error(
         "`{folder}` contains no snapshots; their names begin with the release's number and end in .csv"
     )]
     NoSnapshot {
-        /// The folder.
         folder: String,
     },
     /// The files do not result in a valid election.
@@ -115,7 +104,6 @@ pub enum TableError {
     /// A field is not valid.
     #[error("{}; {}", printable::line(&format!("{place}: {wrong}")), .wrong.advice())]
     Field {
-        /// The place.
         place: Location,
         /// What is wrong there.
         wrong: FieldError,
@@ -174,7 +162,6 @@ pub enum Limit {
         "the file is or unpacks to more than {0} MiB; copy only the rows and columns that you need, and save them as `CSV UTF-8`"
     )]
     Mebibytes(usize),
-    /// The sheets of a workbook.
     #[error("the workbook has more than {0} sheets; copy the table alone into a new workbook")]
     Sheets(usize),
 }
@@ -189,16 +176,12 @@ impl WorkbookError {
 /// What is wrong with a field.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FieldError {
-    /// The header lacks the column.
     #[error("the header lacks this column")]
     NoColumn,
-    /// The header has the column twice.
     #[error("the header has this column twice")]
     ColumnTwice,
-    /// The row ends before this column.
     #[error("the row ends before this column")]
     RowTooShort,
-    /// The row has more fields than the header.
     #[error("the row has more fields than the header")]
     RowTooLong,
     /// A count that is below zero.
@@ -219,7 +202,6 @@ pub enum FieldError {
     /// A count of more people than the unit's attendance in the same row.
     #[error("{count} people, but only {attendees} signed in")]
     AboveAttendance {
-        /// The count.
         count: u64,
         /// The attendance.
         attendees: u64,
@@ -247,7 +229,6 @@ pub enum FieldError {
         /// The text in `precincts.csv`.
         listed: String,
     },
-    /// A group that the rules do not have.
     #[error("`{0}` is not a group of the rules")]
     UnknownGroup(String),
     /// The unit has the group in an earlier row.
@@ -274,13 +255,10 @@ pub enum FieldError {
     /// A number of delegates outside what a unit or county may have.
     #[error("`{0}` is not a possible number of delegates")]
     NotDelegates(String),
-    /// The text is not the id of a contest.
     #[error("`{0}` is not the id of a contest")]
     NotAContest(String),
-    /// The precinct was not asked this contest.
     #[error("this precinct does not have the contest `{0}`")]
     NotOnSheet(String),
-    /// A stamp that is not a time in February 2020.
     #[error("`{0}` is not a time in February 2020")]
     NotAStamp(String),
 }

@@ -28,7 +28,6 @@ pub struct DataDir {
 /// Space on the directory's file system, for an unprivileged process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DiskSpace {
-    /// Bytes that are free.
     pub free_bytes: u64,
 }
 

@@ -12,7 +12,6 @@ pub enum Error {
     /// Another process uses the directory: wait for it or stop it, then start again.
     #[error("data directory `{}` is in use by {holder}", .path.display())]
     Locked {
-        /// The directory.
         path: PathBuf,
         /// The process that uses it, as far as the lock file names it.
         holder: String,
@@ -45,7 +44,6 @@ pub enum Error {
     /// The log has stopped after an earlier error and accepts nothing more: end the process.
     #[error("the log writer has stopped: {reason}")]
     Stopped {
-        /// The error that stopped it.
         reason: String,
     },
     /// The call breaks a rule of this crate, which is a bug of the caller. Nothing was changed.

@@ -88,7 +88,6 @@ impl Gauge {
 }
 
 impl DurationGauge {
-    /// Sets a duration.
     pub fn set(&self, duration: Duration) {
         self.0.set(duration.as_secs_f64());
     }
@@ -123,7 +122,6 @@ impl<L: Label> GaugeByEnum<L> {
         u64::try_from(value).unwrap_or_default()
     }
 
-    /// Sets the value of this label.
     pub fn set(&self, label: L, value: u64) {
         self.0
             .with_label_values(&[label.as_str()])

@@ -25,7 +25,6 @@ pub struct LabelValues<'a> {
     pub peers: &'a [&'a str],
     /// Ids of the outside witnesses, as far as they are known.
     pub witnesses: &'a [&'a str],
-    /// The program's version.
     pub version: &'a str,
 }
 

@@ -53,13 +53,11 @@ pub enum Person {
 /// A night's election with all of its keys.
 #[derive(Debug)]
 pub struct Fixture {
-    /// The night.
     pub night: Night,
     /// The election's name.
     pub election: ElectionId,
     /// The signed manifest, version 1.
     pub manifest: SignedNote,
-    /// The content of the manifest.
     pub content: Manifest,
     /// Roll, roster, rules, receipt policy and final policy, as bytes.
     pub files: Vec<Vec<u8>>,

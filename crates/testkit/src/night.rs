@@ -19,7 +19,6 @@ use crate::scale::Scale;
 /// All reports of one night, with the files that are fixed before it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Night {
-    /// The rules.
     pub rules: Rules,
     /// Counties and units.
     pub roster: Roster,
@@ -36,7 +35,6 @@ pub struct Night {
 /// One unit's sheet and when it arrives.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Report {
-    /// The unit.
     pub unit: UnitId,
     /// The chair's sheet.
     pub worksheet: Worksheet,
@@ -208,7 +206,6 @@ impl Night {
         }
     }
 
-    /// The unit of a report.
     pub fn unit(&self, report: &Report) -> &Unit {
         self.roster
             .unit(&report.unit)

@@ -3,11 +3,9 @@
 /// How large a generated night is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Scale {
-    /// Precincts.
     pub precincts: u64,
     /// Counties: at least one, at most 99, at most one a precinct.
     pub counties: u64,
-    /// Satellites.
     pub satellites: u64,
     /// How many sheets in a thousand contradict the rules. In 2020 it was 126 of a thousand.
     pub slips_per_mille: u64,

@@ -15,7 +15,6 @@ pub enum Answer {
     Cosigned(SignatureLine),
     /// The body is not a valid request.
     Malformed(RequestError),
-    /// It was declined.
     Declined(Decline),
     /// This witness signs nothing more until a person has checked it. The text says why.
     Stopped(&'static str),

@@ -34,7 +34,6 @@ const CONTRADICTION: &str = "contradiction-";
 /// Why a witness's memory cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum MemoryError {
-    /// The folder cannot be used.
     #[error("use the witness's folder")]
     Io(#[from] io::Error),
     /// Another witness runs on the same folder.
@@ -49,7 +48,6 @@ pub enum MemoryError {
     /// A file has the wrong contents.
     #[error("`{file}` cannot be read: start with a new folder and a new key")]
     Damaged {
-        /// The file.
         file: &'static str,
     },
     /// The folder belongs to the witness of another log.

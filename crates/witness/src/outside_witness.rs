@@ -71,7 +71,6 @@ pub enum Decline {
         /// Nodes needed.
         need: usize,
     },
-    /// The old size stated is larger than the checkpoint's.
     #[error("the old size is larger than the checkpoint's")]
     Shrinks,
     /// The witness last saw another size than the request states.

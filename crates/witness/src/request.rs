@@ -23,7 +23,6 @@ pub struct AddCheckpoint {
 }
 
 impl AddCheckpoint {
-    /// Parses a body.
     pub fn parse(body: &[u8]) -> Result<Self, RequestError> {
         if body.len() > MAX_REQUEST_BYTES {
             return Err(RequestError::TooLarge { bytes: body.len() });
@@ -70,10 +69,8 @@ impl AddCheckpoint {
 /// Why bytes are not a request. All these errors are answered with HTTP status 400.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RequestError {
-    /// More than [`MAX_REQUEST_BYTES`].
     #[error("the request has {bytes} bytes, more than {MAX_REQUEST_BYTES}")]
     TooLarge {
-        /// Bytes given.
         bytes: usize,
     },
     /// Not UTF-8, no `old` line, or no blank line.

@@ -50,7 +50,6 @@ pub(crate) enum CheckpointLevel {
     Majority,
     /// Enough nodes for the final level have cosigned, but an outside witness has not signed yet.
     Witnessable,
-    /// The final level.
     Final,
 }
 
@@ -89,7 +88,6 @@ pub(crate) struct Checkpoints {
 #[derive(Debug)]
 struct RecordFile {
     file: File,
-    /// The end of the records in the file.
     written_end: u64,
     /// The records that follow them.
     unwritten: Vec<u8>,
@@ -121,10 +119,8 @@ pub(crate) enum InsertResult {
 /// A checkpoint could not be kept.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum InsertError {
-    /// Another root was published for the same size.
     #[error("a checkpoint of size {size} with another root is published already")]
     Contradiction {
-        /// The size.
         size: TreeSize,
     },
     /// The disk failed.
@@ -240,7 +236,6 @@ impl Checkpoints {
         self.newest.subscribe()
     }
 
-    /// The newest checkpoint.
     pub(crate) fn newest(&self) -> Option<Arc<SignedCheckpoint>> {
         self.newest.borrow().clone()
     }
@@ -280,7 +275,6 @@ impl Checkpoints {
         Ok(Some((*size, store.verified_bytes(*position)?)))
     }
 
-    /// The newest final checkpoint.
     pub(crate) fn newest_final(&self) -> io::Result<Option<SignedCheckpoint>> {
         let store = lock(&self.store);
         let newest = store.final_sizes.last();

@@ -42,7 +42,6 @@ caucus::words! {
 }
 
 impl CosigningStop {
-    /// A stop of this kind.
     pub fn new(kind: StopKind, reason: impl Into<String>) -> Self {
         let reason = reason.into();
         Self { kind, reason }

@@ -13,7 +13,6 @@ pub(crate) enum ContestError {
     /// The state cannot be read.
     #[error(transparent)]
     Read(#[from] ReadError),
-    /// The election has other contests.
     #[error("the election has no contest `{query}`; its contests are {known_ids}")]
     Unknown { query: String, known_ids: String },
     /// The election asks one question, which has no id.

@@ -52,7 +52,6 @@ pub(crate) struct ExportSet {
 /// One page of the feed.
 #[derive(Debug)]
 pub(crate) struct FeedPage {
-    /// The page as JSON.
     pub(crate) json: Bytes,
     /// The cursor of the next page.
     pub(crate) next: u64,
@@ -69,13 +68,10 @@ pub(crate) enum ExportError {
     /// There is no manifest yet, or the clock's date is out of range.
     #[error("this node cannot date a publication")]
     Undated,
-    /// The file failed its check.
     #[error("the file failed its check and is not offered: {0}")]
     Invalid(DownloadFault),
-    /// The cursor is after the end of the log.
     #[error("the cursor is after the end of this node's log")]
     BeyondLog,
-    /// The page cannot be written.
     #[error("the page could not be written")]
     WriteFailed,
 }

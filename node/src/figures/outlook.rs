@@ -17,7 +17,6 @@ use super::{DECIMALS, summary};
 /// The open questions to list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum OpenUnitFilter {
-    /// All.
     All,
     /// Only units under review, which a reviewer can settle.
     UnderReview,

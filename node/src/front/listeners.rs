@@ -166,7 +166,6 @@ impl Port {
         }
     }
 
-    /// The port's connections.
     pub(crate) fn connections(&self) -> Arc<Connections> {
         Arc::clone(&self.acceptor.connections)
     }

@@ -56,7 +56,6 @@ pub(crate) enum Class {
     ChairRead,
     /// Public data: results, entries, proofs.
     Read,
-    /// A stream of results.
     ResultsStream,
     /// Requests of people at headquarters, and chairs' requests to them.
     Desk,

@@ -40,10 +40,8 @@ pub(crate) enum UploadState {
 /// Why an image is refused.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ImageError {
-    /// No request has announced the image.
     #[error("no request names this image; send the request first")]
     Unknown,
-    /// It was announced with another size.
     #[error("the image has another size than was announced")]
     SizeMismatch,
     /// Its first bytes are not those of a picture.

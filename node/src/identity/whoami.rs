@@ -14,7 +14,6 @@ pub(crate) struct NodeIdentity {
     pub(crate) id: String,
     /// The ordinal of its line, which is its Raft id.
     pub(crate) ordinal: u64,
-    /// The election's id.
     pub(crate) election: String,
     /// The log that it signs for.
     pub(crate) origin: Origin,

@@ -49,7 +49,6 @@ impl SavedBuilds {
         programs.find(|program| program.is_file())
     }
 
-    /// The build that is installed.
     pub fn installed(&self) -> Option<String> {
         let link = std::fs::read_link(self.0.join(INSTALLED)).ok()?;
         link.file_name().and_then(OsStr::to_str).map(str::to_owned)

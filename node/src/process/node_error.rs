@@ -20,7 +20,6 @@ pub enum NodeError {
     Credential {
         /// The expected content of the file.
         what: &'static str,
-        /// The file.
         file: PathBuf,
         /// What is wrong with it.
         reason: String,
@@ -32,9 +31,7 @@ pub enum NodeError {
     Bind {
         /// The section of the configuration.
         listener: &'static str,
-        /// The address.
         address: SocketAddr,
-        /// Why.
         source: io::Error,
     },
     /// The data directory is in use by another process.
@@ -48,26 +45,21 @@ pub enum NodeError {
     File {
         /// The action that failed.
         action: &'static str,
-        /// The file.
         file: PathBuf,
-        /// The system's error.
         source: io::Error,
     },
     /// The keys, certificates, configuration and manifest do not belong together.
     #[error("{what}; {advice}")]
     Identity {
-        /// The contradiction.
         what: String,
         /// How to resolve it.
         advice: &'static str,
     },
-    /// The cluster is frozen at other builds of the node.
     #[error(
         "this is build {build}, and the cluster is frozen at {}; install that build, or let this one in \
          with `tally cluster upgrade`", .allowed.join(" and ")
     )]
     BuildNotAllowed {
-        /// This node's build.
         build: String,
         /// The builds that may take part.
         allowed: Vec<String>,
@@ -75,7 +67,6 @@ pub enum NodeError {
     /// The state on the disk is inconsistent.
     #[error("the state in `{}` is inconsistent: {reason}; keep the directory as evidence and replace this node", directory.display())]
     Broken {
-        /// The data directory.
         directory: PathBuf,
         /// The invariant that is violated.
         reason: String,
@@ -110,7 +101,6 @@ pub enum NodeError {
     System {
         /// The action that failed.
         action: &'static str,
-        /// The system's error.
         source: io::Error,
     },
     /// A background task panicked because of a bug.

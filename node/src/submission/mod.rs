@@ -55,7 +55,6 @@ pub(crate) enum RecordError {
     /// No leader was found in time, or no majority answered. Whether it is recorded is unknown.
     #[error("no leader confirmed the note in time: {what}")]
     Unavailable {
-        /// The reason.
         what: String,
         /// The API address of the leader, if it is known.
         leader: Option<String>,

@@ -8,7 +8,6 @@ use serde::Serialize;
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[serde(into = "u8")]
 pub(crate) enum Exit {
-    /// Done.
     #[default]
     Done,
     /// The command failed; the message says why.

@@ -20,7 +20,6 @@ pub(crate) struct Failure {
     /// What to do next.
     #[serde(rename = "now", skip_serializing_if = "Option::is_none")]
     pub(crate) advice: Option<String>,
-    /// The exit code.
     pub(crate) exit: Exit,
 }
 

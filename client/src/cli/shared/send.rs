@@ -72,7 +72,6 @@ impl SendResult {
         self.message = format!("{}\n{line}", self.message);
     }
 
-    /// Prints the outcome.
     pub(crate) fn print(&self, output: Output) -> Outcome {
         output.result("tally.sent/v1", self, || self.message.clone())?;
         Ok(self.exit)

@@ -18,7 +18,6 @@ use super::{
 pub(crate) struct VerifiedElection {
     /// The bundle as it was read.
     pub(crate) bundle: Bundle,
-    /// The verified election.
     pub(crate) election: Arc<Election>,
     /// Whether the fingerprint came from outside the bundle.
     pub(crate) fingerprint_source: FingerprintSource,

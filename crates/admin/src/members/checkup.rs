@@ -23,7 +23,6 @@ const MAX_SKEW_SECONDS: u64 = 60;
 pub struct Check {
     /// Its name, for programs.
     pub check: &'static str,
-    /// The result.
     pub verdict: Verdict,
     /// The result as a sentence.
     #[serde(rename = "says")]

@@ -76,12 +76,9 @@ pub enum Error {
     /// No node claims to lead.
     #[error("{}", no_leader_message(.0))]
     NoLeader(Vec<(NodeAddress, Trouble)>),
-    /// The node gave no answer.
     #[error("the node at {address} gave no answer: {trouble}")]
     NoAnswer {
-        /// Which.
         address: NodeAddress,
-        /// Why.
         trouble: Trouble,
     },
     /// No node gave an answer.
@@ -93,7 +90,6 @@ pub enum Error {
     /// An answer without a result.
     #[error("a node's answer is empty; it runs another version")]
     Empty,
-    /// None of the addresses leads to this node.
     #[error("node `{0}` answers at none of the addresses")]
     NoSuchNode(String),
     /// No manifest of the election has a node of this id or ordinal.
@@ -129,18 +125,14 @@ pub enum Error {
         /// The version in force.
         version: u64,
     },
-    /// The nodes run several builds.
     #[error("the nodes run several builds: {0}")]
     SeveralBuilds(String),
     /// A node runs a build whose name cannot be written into a freeze.
     #[error("a node runs build `{0}`, whose name cannot be used in a freeze")]
     UnnamedBuild(String),
-    /// The act that activates a version has no receipt.
     #[error("the activation of version {version} has no receipt yet: {why}")]
     NotActivated {
-        /// Which version.
         version: u64,
-        /// Why.
         why: String,
     },
     /// The order does not fit into a note.
@@ -149,11 +141,9 @@ pub enum Error {
     /// The command that restarts a node has failed.
     #[error("the command for node `{node}` {how}: {command}")]
     Command {
-        /// Which node.
         node: String,
         /// The command as it was run.
         command: String,
-        /// How it failed.
         how: String,
     },
 }

@@ -27,7 +27,6 @@ const LEADER_CHANGE_TIMEOUT: Duration = Duration::from_secs(10);
 pub struct Controls<'d> {
     /// The nodes, including spares.
     pub connections: &'d Connections,
-    /// The election.
     pub election: &'d Election,
     /// Signs orders.
     pub key: &'d SignerKey,

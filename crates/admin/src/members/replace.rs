@@ -56,9 +56,7 @@ pub struct Replacement {
 /// A signed version with the files that only it names.
 #[derive(Debug, Clone)]
 pub struct Successor {
-    /// Its contents.
     pub manifest: Manifest,
-    /// Its note.
     pub note: SignedNote,
     /// Its policies.
     pub files: Vec<Vec<u8>>,

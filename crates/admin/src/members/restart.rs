@@ -45,7 +45,6 @@ pub enum RestartStep {
     Restarted(String),
     /// It is healthy again.
     Well {
-        /// The node.
         node: String,
         /// The time since the drain.
         after: Duration,

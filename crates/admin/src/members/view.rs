@@ -36,7 +36,6 @@ pub struct View {
 pub struct RespondingNode<'v> {
     /// Its number among the connections.
     pub index: usize,
-    /// Its address.
     pub address: &'v NodeAddress,
     /// The status that it reported.
     pub status: &'v NodeStatus,
@@ -104,7 +103,6 @@ impl View {
         self.responding().map(|node| node.status)
     }
 
-    /// The node with this id.
     pub fn node(&self, id: &str) -> Result<RespondingNode<'_>, Error> {
         let mut nodes = self.responding();
         nodes

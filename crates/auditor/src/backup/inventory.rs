@@ -33,13 +33,11 @@ const FIRST_LINE: &str = "tally backup 1";
 /// The contents of a backup.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Inventory {
-    /// The election.
     pub election: ElectionId,
     /// The night, or a rehearsal of it.
     pub kind: ElectionKind,
     /// The hash of its first manifest.
     pub genesis: Hash,
-    /// The log.
     pub origin: Origin,
     /// The manifest version in force at the checkpoint.
     pub manifest: u64,
@@ -47,7 +45,6 @@ pub struct Inventory {
     pub taken: UnixSeconds,
     /// How many leaves the checkpoint covers.
     pub size: TreeSize,
-    /// Their root.
     pub root: Hash,
     /// The level that the checkpoint's cosignatures reach.
     pub level: Level,
@@ -67,7 +64,6 @@ pub struct Item {
 }
 
 impl Inventory {
-    /// The inventory as text.
     pub fn text(&self) -> String {
         let mut lines = vec![
             FIRST_LINE.to_owned(),

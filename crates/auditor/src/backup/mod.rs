@@ -41,7 +41,6 @@ pub use tar::archive;
 #[derive(Debug, thiserror::Error)]
 #[error("{action} `{}`", path.display())]
 pub struct DiskError {
-    /// The operation.
     pub action: &'static str,
     /// The file or folder.
     pub path: PathBuf,

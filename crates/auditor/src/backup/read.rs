@@ -63,7 +63,6 @@ pub enum Damage {
     /// It is not an inventory, or not the one that was written.
     #[error("it is damaged, or this is not a backup of this version")]
     Inventory,
-    /// There are more bytes after the end.
     #[error("there are more bytes after the end of the backup")]
     Longer,
 }

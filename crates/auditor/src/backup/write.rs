@@ -20,9 +20,7 @@ use crate::log::verify::Endorsed;
 /// The facts about the folder's checkpoint.
 #[derive(Debug)]
 pub struct Facts<'f> {
-    /// The election.
     pub election: &'f Election,
-    /// The checkpoint.
     pub checkpoint: &'f note::Checkpoint,
     /// The level and the signers of its cosignatures.
     pub endorsed: &'f Endorsed,

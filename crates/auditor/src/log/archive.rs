@@ -59,7 +59,6 @@ pub enum ArchiveError {
     /// A file in the folder is damaged.
     #[error(transparent)]
     File(#[from] FileError),
-    /// The source's checkpoint is not valid for this election.
     #[error("its checkpoint is not valid")]
     Checkpoint(#[source] VerifyError),
     /// The source's checkpoint is not of the log in the folder: both trees are cosigned, but neither of
@@ -71,9 +70,7 @@ pub enum ArchiveError {
         "the folder has the log `{ours}`; the source has `{theirs}`, which needs its own folder"
     )]
     Recovered {
-        /// The folder's.
         ours: Origin,
-        /// The source's.
         theirs: Origin,
     },
     /// The folder cannot be written.
@@ -93,9 +90,7 @@ pub enum ArchiveError {
     theirs.checkpoint().size
 )]
 pub struct Fork {
-    /// The folder's checkpoint.
     pub ours: SignedCheckpoint,
-    /// The other checkpoint.
     pub theirs: SignedCheckpoint,
     /// The root of the folder's leaves at the size of the other checkpoint, if the folder has that many.
     pub root: Option<Hash>,
@@ -129,7 +124,6 @@ impl Archive {
         })
     }
 
-    /// The folder.
     pub const fn folder(&self) -> &Folder {
         &self.folder
     }

@@ -39,7 +39,6 @@ pub enum FileError {
     Wrong {
         /// The file, by its path in the folder.
         file: String,
-        /// What is wrong.
         what: String,
     },
 }
@@ -140,7 +139,6 @@ impl Folder {
             .map_err(|error| FileError::invalid(file, error.to_string()))
     }
 
-    /// The hashes of a tile.
     pub fn tile(&self, tile: &Tile) -> Result<Vec<Hash>, FileError> {
         let file = tile.path();
         let bytes = self.read(&file)?;

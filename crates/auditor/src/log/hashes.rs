@@ -18,7 +18,6 @@ pub struct Hashes {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the tree has no node {index} on level {level}")]
 pub struct NoNode {
-    /// The tree level.
     pub level: u8,
     /// The place on it.
     pub index: u64,
@@ -59,7 +58,6 @@ impl Hashes {
         merkle::root_at(self, size).ok()
     }
 
-    /// The hash of a leaf.
     pub fn leaf(&self, index: u64) -> Option<Hash> {
         self.node(0, index).ok()
     }

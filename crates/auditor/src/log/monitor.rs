@@ -41,7 +41,6 @@ pub struct Watched {
 /// The units whose new leaves are shown. If both sets are empty, those of every unit are.
 #[derive(Debug, Default)]
 pub struct Interest {
-    /// Units.
     pub units: BTreeSet<UnitId>,
     /// Counties, for all their precincts.
     pub counties: BTreeSet<CountyId>,
@@ -52,7 +51,6 @@ pub struct Interest {
 pub enum Event {
     /// A new leaf.
     Entry {
-        /// Its index.
         index: u64,
         /// What it is.
         kind: LeafKind,
@@ -68,7 +66,6 @@ pub enum Event {
     },
     /// A source's newest checkpoint is old although the caucuses are open.
     Stale {
-        /// The source.
         source: String,
         /// How many leaves its checkpoint covers.
         size: TreeSize,
@@ -77,7 +74,6 @@ pub enum Event {
     },
     /// A witness has a checkpoint with more leaves than any node shows.
     Withheld {
-        /// The witness.
         source: String,
         /// How many leaves it has seen.
         size: TreeSize,
@@ -95,7 +91,6 @@ pub enum Event {
     Trouble {
         /// The source or witness.
         source: String,
-        /// What is wrong.
         what: String,
     },
 }

@@ -51,13 +51,11 @@ pub struct Web {
 /// Why a source cannot be set up.
 #[derive(Debug, thiserror::Error)]
 pub enum BadWeb {
-    /// It is not the address of a web server.
     #[error("`{0}` is not an address: write http://host/path or https://host:port")]
     Address(String),
     /// The certificate or the address cannot be used.
     #[error("set up the connection to `{address}`")]
     SetUp {
-        /// The address.
         address: String,
         /// The error of the HTTP library.
         #[source]

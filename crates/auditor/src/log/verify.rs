@@ -24,7 +24,6 @@ use super::state::{History, entry_bundle_of};
 pub struct Verified {
     /// How many leaves the checkpoint covers.
     pub size: TreeSize,
-    /// Their root.
     pub root: Hash,
     /// The level that its cosignatures reach.
     pub level: Level,
@@ -88,7 +87,6 @@ pub enum VerifyError {
     NewerProgram {
         /// The first such leaf.
         index: u64,
-        /// Its kind.
         kind: UnknownKind,
     },
     /// The leaves are those that were cosigned, but they break the rules.
@@ -103,7 +101,6 @@ pub enum VerifyError {
     /// The bundle is not valid for the pinned fingerprint.
     #[error("the bundle is not valid")]
     Bundle(#[from] receipt::BundleError),
-    /// The recomputed state cannot be read.
     #[error("the recomputed state cannot be read")]
     Fault(#[from] Fault),
     /// No longer returned: the thread that verifies signatures ended early.

@@ -16,7 +16,6 @@ macro_rules! codes {
         }
 
         impl FindingCode {
-            /// Its severity.
             pub const fn severity(self) -> Severity {
                 match self { $(Self::$code => Severity::$severity,)* }
             }

@@ -51,7 +51,6 @@ crate::words! {
 pub struct ViabilityStep {
     /// The smallest number of delegates that it applies to.
     pub from: Delegates,
-    /// The rule.
     pub rule: ViabilityRule,
 }
 
@@ -102,7 +101,6 @@ pub struct SatelliteStep {
 /// A satellite pool (R9): sites that share a fixed worth by attendance.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Pool {
-    /// Its id.
     pub id: PoolId,
     /// What the pool is worth, in whole state delegate equivalents (P of R9).
     pub worth: Delegates,
@@ -125,12 +123,10 @@ impl Share {
         }
     }
 
-    /// The numerator.
     pub const fn numerator(self) -> u64 {
         self.numerator
     }
 
-    /// The denominator.
     pub const fn denominator(self) -> u64 {
         self.denominator
     }

@@ -19,7 +19,6 @@ use crate::phrases::{counted, listed, with_full_stops};
 pub struct DelegateRule {
     /// Delegates by district, ascending. The district `state` has all precincts.
     pub districts: Vec<(DistrictId, Delegates)>,
-    /// Delegates at large.
     pub at_large: Delegates,
     /// Pledged party leaders and elected officials.
     pub party_leaders: Delegates,

@@ -27,7 +27,6 @@ pub struct Method {
 pub struct Needs {
     /// Whether exactly the share is enough.
     pub is_inclusive: bool,
-    /// The share.
     pub share: Share,
     /// The number of which it is a share.
     pub base: Base,

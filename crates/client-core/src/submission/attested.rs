@@ -26,7 +26,6 @@ use crate::typed;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 pub enum Cell {
-    /// The number in the cell.
     Number(i64),
     /// The cell could not be read.
     Unreadable(Dash),

@@ -45,20 +45,17 @@ pub fn secret_in(scanned: &str) -> Option<&str> {
 /// The contents of a report, without its header.
 #[derive(Debug, Clone)]
 pub struct Report {
-    /// The unit.
     pub unit: UnitId,
     /// 1 for the first report of a unit; a correction has the number of the current report plus 1.
     pub seq: u64,
     /// The current report, if this one corrects it.
     pub supersedes: Option<LeafHash>,
-    /// The sheet.
     pub worksheet: Worksheet,
     /// Photographs of the sheet, by hash.
     pub evidence: Vec<Evidence>,
 }
 
 impl Report {
-    /// The first report of a unit.
     pub fn first(unit: UnitId, worksheet: Worksheet) -> Report {
         Report {
             unit,

@@ -59,7 +59,6 @@ impl Client {
         &self.connections
     }
 
-    /// The election.
     pub fn election(&self) -> &Election {
         &self.election
     }

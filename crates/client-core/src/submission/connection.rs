@@ -98,13 +98,11 @@ impl std::str::FromStr for NodeAddress {
 /// Why there is no connection, or no usable answer.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// No addresses were given.
     #[error("no node addresses")]
     NoNodes,
     /// The authority's certificate or an address cannot be used.
     #[error("set up the connection to {address}")]
     SetUp {
-        /// The node.
         address: NodeAddress,
         /// The error of the transport library.
         #[source]

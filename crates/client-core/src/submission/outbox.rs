@@ -51,11 +51,9 @@ impl EntryName {
 /// A stored note and its state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry {
-    /// Its name.
     pub name: EntryName,
     /// The exact bytes that were signed.
     pub note: Vec<u8>,
-    /// Its state.
     pub state: State,
 }
 
@@ -121,7 +119,6 @@ pub enum Error {
     /// Another note has this name, because an id was generated twice.
     #[error("another note is kept as `{0}`")]
     NameTaken(EntryName),
-    /// No entry has this name.
     #[error("no entry `{0}`")]
     NoSuchEntry(EntryName),
 }

@@ -48,7 +48,6 @@ pub struct Schedule {
     pub hedge: Duration,
     /// Pause after every node has failed once; doubles up to `longest_pause`.
     pub first_pause: Duration,
-    /// The longest pause.
     pub longest_pause: Duration,
 }
 
@@ -118,7 +117,6 @@ impl SlowNodes {
 pub struct Receipted<T> {
     /// The value that `verify` returned.
     pub receipt: T,
-    /// The file.
     pub bytes: Vec<u8>,
     /// What recording did, according to the node.
     pub effect: Effect,

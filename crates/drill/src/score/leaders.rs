@@ -10,9 +10,7 @@ use super::records::Records;
 /// Who leads in one of several contests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct ContestLeaders {
-    /// The contest's id.
     pub contest: String,
-    /// Its name.
     pub contest_name: String,
     /// Who leads on the true sheets of the played units.
     pub true_leaders: Vec<String>,

@@ -31,7 +31,6 @@ pub struct Score {
     pub left_out: usize,
     /// The steps that were not played yet.
     pub steps_to_come: usize,
-    /// The chairs' receipts.
     pub receipts: ReceiptsCheck,
     /// The time within which 99 of 100 receipts came.
     pub receipt_p99_ms: Option<u64>,
@@ -89,7 +88,6 @@ pub struct ReceiptsCheck {
 /// How headquarters has done with one kind of work.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct TaskScore {
-    /// The kind.
     pub kind: Task,
     /// Its units.
     pub planted: usize,

@@ -27,13 +27,11 @@ pub struct UnitRecord {
 /// A unit's state after one leaf.
 #[derive(Debug, Clone)]
 pub struct UnitVersion {
-    /// The leaf's index.
     pub leaf: u64,
     /// The time in the leaf's note, in Unix seconds.
     pub time: u64,
     /// The figures that counted.
     pub figures: Option<Worksheet>,
-    /// The unit's standing.
     pub standing: Standing,
 }
 

@@ -14,7 +14,6 @@ pub enum Task {
     Call,
     /// Its chair has sent only a photograph.
     Photograph,
-    /// It has a planted mistake.
     #[serde(untagged)]
     Planted(Mistake),
 }
@@ -22,9 +21,7 @@ pub enum Task {
 /// A unit whose current figures are not the true ones.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Miss {
-    /// Its id.
     pub unit: String,
-    /// Its name.
     pub name: String,
     /// `None` if its chair's report was right.
     pub kind: Option<Task>,

@@ -20,7 +20,6 @@ struct SnapshotFile<'a> {
     /// If the election has several contests: the id of the one that is shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     contest: Option<&'a str>,
-    /// The name of that contest.
     #[serde(skip_serializing_if = "Option::is_none")]
     contest_name: Option<&'a str>,
     issuer: &'a str,

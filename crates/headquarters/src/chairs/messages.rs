@@ -76,7 +76,6 @@ pub struct SentMessage {
     pub note: String,
     /// The hash of the leaf that enrols the signer's key, in hexadecimal digits.
     pub enrolment: String,
-    /// The author.
     pub by: PersonNumber,
     /// When it was sent, in Unix milliseconds.
     pub at: u64,

@@ -41,7 +41,6 @@ impl<T: Tables> Rows<'_, T> {
         Ok(item)
     }
 
-    /// Ends an item.
     pub(crate) fn mark_ended(&mut self, mut item: Item, by: Option<PersonNumber>, how: Ending) {
         let at = self.now;
         item.end = Some(EndRecord { how, by, at });

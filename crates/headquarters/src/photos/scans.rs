@@ -66,7 +66,6 @@ impl Signable for ScanRelease {
 /// The signed notes about one photograph.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Scan {
-    /// The precinct.
     pub unit: String,
     /// SHA-256 of the photograph, in base64.
     pub original: String,
@@ -81,7 +80,6 @@ pub struct Scan {
 /// A copy, with the note about it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SignedCopy {
-    /// The copy.
     pub copy: ImageInfo,
     /// A signed [`ScanRelease`].
     pub note: String,

@@ -16,7 +16,6 @@ pub(crate) const ILLEGIBLE: &str = "?";
 /// A work item. At most one person works on it at a time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Item {
-    /// Its number.
     pub id: ItemId,
     /// When it arrived, in Unix milliseconds.
     #[serde(rename = "came")]
@@ -239,7 +238,6 @@ pub enum Zoom {
 /// The person who works on an item or to whom it is assigned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Holder {
-    /// The person.
     pub person: PersonNumber,
     /// Since when, in Unix milliseconds.
     pub since: u64,
@@ -262,7 +260,6 @@ pub struct TypedCells {
 /// The figures that one person has read from a sheet or heard.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reading {
-    /// The reader.
     pub by: PersonNumber,
     /// Every figure by its name.
     pub figures: BTreeMap<String, String>,
@@ -278,7 +275,6 @@ pub struct Reading {
 pub struct Remark {
     /// The author; none for remarks by the system.
     pub by: Option<PersonNumber>,
-    /// The text.
     pub text: String,
     /// Whether it is a question to the chair.
     #[serde(default)]
@@ -428,7 +424,6 @@ impl Item {
         }
     }
 
-    /// This person's reading.
     pub fn reading_of(&self, person: PersonNumber) -> Option<&Reading> {
         self.readings.iter().find(|reading| reading.by == person)
     }

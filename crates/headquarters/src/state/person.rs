@@ -201,7 +201,6 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 /// A person's session in one browser.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Session {
-    /// The person.
     pub person: PersonNumber,
     /// Name of the desk or tablet.
     pub station: String,

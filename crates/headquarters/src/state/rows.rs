@@ -68,7 +68,6 @@ const KEY_PREFIX: &str = "work/";
 pub struct KnownImage {
     /// SHA-256 of its bytes, in base64.
     pub hash: String,
-    /// Size in bytes.
     pub bytes: u64,
     /// Whether a majority of the nodes has stored it.
     pub stored: bool,
@@ -285,7 +284,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         bytes.map(|bytes| decode(&bytes)).transpose()
     }
 
-    /// All rows of a kind.
     pub(crate) fn all<V: DeserializeOwned>(&self, kind: RowKind<V>) -> Result<Vec<V>, Fault> {
         self.with_prefix(kind, "")
     }

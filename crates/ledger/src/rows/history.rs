@@ -97,16 +97,13 @@ unit_events! {
 /// A unit's head and standing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct UnitState {
-    /// Its head.
     pub head: Option<Head>,
-    /// Its standing.
     pub standing: Standing,
 }
 
 /// What one leaf did to one unit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnitChange {
-    /// The unit.
     pub unit: UnitId,
     /// The events, in the order in which they happened.
     pub deeds: Vec<UnitEvent>,
@@ -200,7 +197,6 @@ impl Codec for UnitEvent {
 }
 
 impl UnitState {
-    /// The state of a unit with this status.
     pub(crate) fn from_status(status: &StatusRow) -> Self {
         Self {
             head: status.head(),

@@ -69,7 +69,6 @@ pub(crate) struct KeyRow {
 /// A signer of a note.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Signer {
-    /// The key.
     pub key: KeyReference,
     /// The slot, for a key of the unit's chair or secretary.
     pub slot: Option<Slot>,

@@ -86,7 +86,6 @@ impl<K: RowKey, V: CacheableRow> TypedTable<K, V> {
         read(tables, self.table, &key.to_key(), Value::decoded)
     }
 
-    /// Encodes a row.
     pub(crate) fn encode(self, row: V) -> Value {
         match self.decoding {
             Decoding::EveryRead => row.to_row().into(),

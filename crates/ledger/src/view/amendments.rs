@@ -15,13 +15,11 @@ use crate::tables::{Fault, Table, Tables, corrupt};
 /// A recorded amendment.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AmendView {
-    /// Its leaf.
     pub leaf: LeafRef,
     /// The time of signing, as the signers state it.
     pub claimed: UnixSeconds,
     /// What it has changed.
     pub edits: Vec<AppliedEdit>,
-    /// Why.
     pub reason: StatedReason,
 }
 

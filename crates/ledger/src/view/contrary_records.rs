@@ -29,7 +29,6 @@ use crate::tables::{Fault, Tables};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum RecordKind {
-    /// A report.
     Report,
     /// A record for a precinct that was closed or merged before.
     OfClosedPrecinct,
@@ -39,11 +38,8 @@ pub enum RecordKind {
     SecondEntry,
     /// A dispute that is open or was rejected.
     Dispute,
-    /// A dispute that was upheld.
     UpheldDispute,
-    /// A recanvass.
     Recanvass,
-    /// A recount.
     Recount,
 }
 
@@ -68,7 +64,6 @@ impl core::fmt::Display for RecordKind {
 pub struct ContraryRecord {
     /// Its precinct, which may have left the roster.
     pub unit: Unit,
-    /// Its leaf.
     pub leaf: LeafIndex,
     /// What it is.
     pub kind: RecordKind,

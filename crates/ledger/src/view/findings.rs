@@ -26,7 +26,6 @@ use crate::tables::{Fault, Tables};
 /// A finding and its state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnitFinding {
-    /// The finding.
     pub finding: Finding,
     /// Whether it keeps the unit under review.
     pub state: FindingState,
@@ -47,7 +46,6 @@ pub enum FindingState {
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ComparedFinding {
-    /// The finding.
     pub finding: Finding,
     /// The other units that have the same counts.
     pub units: Vec<UnitId>,

@@ -19,9 +19,7 @@ use crate::tables::{Fault, Table, Tables, corrupt};
 /// One leaf and what it did.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LeafChange {
-    /// The leaf.
     pub leaf: LeafRef,
-    /// Its type.
     pub kind: LeafKind,
     /// Who signed it, in the note's order. Empty for derived totals, which are not signed.
     pub signers: Vec<KeyReference>,

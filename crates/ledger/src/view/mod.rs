@@ -77,16 +77,13 @@ pub struct View<'a, T> {
 pub struct ManifestVersion {
     /// Its version, from 1.
     pub version: u64,
-    /// Its leaf.
     pub index: LeafIndex,
-    /// Hash of its text.
     pub text_hash: Hash,
 }
 
 /// A voucher of the roll, by its hash.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VoucherView {
-    /// The unit that it is for.
     pub unit: UnitId,
     /// [`VoucherCode::hash`].
     pub hash: Hash,
@@ -109,7 +106,6 @@ impl VoucherView {
 }
 
 impl<'a, T: Tables> View<'a, T> {
-    /// A view of `tables`.
     pub const fn new(tables: &'a T) -> Self {
         Self {
             tables,
@@ -159,7 +155,6 @@ impl<'a, T: Tables> View<'a, T> {
         rows::leaf(self.tables, index)
     }
 
-    /// The leaf with this hash.
     pub fn leaf_by_hash(&self, hash: &LeafHash) -> Result<Option<LeafIndex>, Fault> {
         rows::LEAF_HASHES.get(self.tables, hash)
     }
@@ -224,7 +219,6 @@ impl<'a, T: Tables> View<'a, T> {
         )
     }
 
-    /// A unit's standing.
     pub fn standing(&self, unit: &UnitId) -> Result<Standing, Fault> {
         Ok(rows::status(self.tables, unit)?.standing())
     }

@@ -48,7 +48,6 @@ impl PaperState {
 /// The state of a unit's paper, and the leaves behind it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Paper {
-    /// The state.
     pub state: PaperState,
     /// The newest record that gives this state. `None` if the paper is missing.
     pub record: Option<LeafIndex>,

@@ -14,9 +14,7 @@ use crate::tables::{Fault, Tables};
 /// A unit's standing, and whether its figures are shown.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnitSummary<'r> {
-    /// The unit.
     pub unit: &'r Unit,
-    /// Its standing.
     pub standing: Standing,
     /// Whether the result pages may show its figures.
     pub release: Release,

@@ -27,11 +27,9 @@ pub struct UnitView {
     pub unit: Unit,
     /// Whether it is on the roster in force.
     pub membership: Membership,
-    /// Its standing.
     pub standing: Standing,
     /// Marks in addition to its standing.
     pub marks: Marks,
-    /// Its head.
     pub head: Option<Head>,
     /// How its head came about.
     pub source: Option<HeadSource>,
@@ -113,7 +111,6 @@ pub struct HeadSource {
 /// A recorded note that is not the head.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RivalView {
-    /// Its leaf.
     pub leaf: LeafRef,
     /// How it relates to the head.
     pub standing: RivalStanding,
@@ -124,7 +121,6 @@ pub struct RivalView {
 /// A second entry of the sheet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AttestView {
-    /// Its leaf.
     pub leaf: LeafIndex,
     /// Who signed it.
     pub signer: Signer,
@@ -148,7 +144,6 @@ pub enum AttestStanding {
 /// A campaign's dispute.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DisputeView {
-    /// Its leaf.
     pub leaf: LeafRef,
     /// The head it was about.
     pub of: LeafHash,
@@ -161,7 +156,6 @@ pub struct DisputeView {
 /// A recanvass or recount.
 #[derive(Debug, Clone, PartialEq)]
 pub struct CountAgainView {
-    /// Its leaf.
     pub leaf: LeafRef,
     /// Which of the two.
     pub kind: CountKind,
@@ -378,9 +372,7 @@ impl<T: Tables> View<'_, T> {
 /// A unit that is under review, disputed or without a report.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OpenUnit {
-    /// The unit.
     pub unit: Unit,
-    /// Its standing.
     pub standing: Standing,
     /// Why it is under review, ascending.
     pub held_for: Vec<FindingCode>,

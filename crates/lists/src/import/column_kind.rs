@@ -17,11 +17,9 @@ const REGIONAL_COUNTY_HEADINGS: &str = "co, cty, cnty, co name, cty name, cnty n
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[display(rename_all = "kebab-case")]
 pub enum ColumnKind {
-    /// Its name.
     Name,
     /// Its id or code.
     Id,
-    /// Its county.
     County,
     /// How many people may vote there.
     Voters,

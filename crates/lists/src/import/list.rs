@@ -30,7 +30,6 @@ pub struct List {
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Reading {
-    /// The contents.
     pub list: List,
     /// Headings and notes.
     pub left_out: Vec<NamedLine>,

@@ -20,7 +20,6 @@ pub struct Winning {
     pub seats: Option<u8>,
     /// For how many candidates a voter may vote.
     pub marks: Option<u8>,
-    /// The threshold.
     pub needs: Option<Threshold>,
 }
 

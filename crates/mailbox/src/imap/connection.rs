@@ -53,10 +53,8 @@ pub(super) struct Responses {
 /// A report about a message.
 #[derive(Debug, Default)]
 pub(super) struct FetchedMessage {
-    /// Its number.
     pub(super) uid: Option<u32>,
     pub(super) flags: Vec<String>,
-    /// The whole message.
     pub(super) body: Option<Vec<u8>>,
 }
 

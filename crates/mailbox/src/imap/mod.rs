@@ -44,11 +44,8 @@ const FLAGS_BATCH_SIZE: usize = 500;
 pub struct Address {
     /// The server's name.
     pub host: String,
-    /// Its port.
     pub port: u16,
-    /// The user.
     pub user: String,
-    /// The folder.
     pub folder: String,
     /// Whether the connection is encrypted. An unencrypted connection must stay on this machine.
     pub tls: bool,
@@ -57,7 +54,6 @@ pub struct Address {
 /// The secret with which a user signs in.
 #[derive(Clone, PartialEq, Eq, derive_more::Debug)]
 pub enum SignIn {
-    /// A password.
     #[debug("Password")]
     Password(String),
     /// An access token of OAuth 2.0.
@@ -69,33 +65,25 @@ pub enum SignIn {
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum MailboxError {
-    /// It is not a valid address.
     #[error("`{0}` is not a mailbox: write imaps://user@host/FOLDER")]
     Address(String),
-    /// It cannot be reached.
     #[error("cannot reach the mail server")]
     Unreachable(#[source] std::io::Error),
-    /// It does not answer in time.
     #[error("the mail server does not answer")]
     TimedOut,
     /// It closed the connection, perhaps with a reason.
     #[error("the mail server closed the connection: {}", if .0.is_empty() { "it gave no reason" } else { .0 })]
     Closed(String),
-    /// It refused to sign this user in.
     #[error("the mail server refuses to sign in: {0}")]
     SignIn(String),
     /// There is no access token to sign in with.
     #[error("no access token for the mail server")]
     Token(#[from] TokenError),
-    /// It refused a command.
     #[error("the mail server refuses `{command}`: {said}")]
     Refused {
-        /// The command.
         command: String,
-        /// Its answer.
         said: String,
     },
-    /// Its answer cannot be read.
     #[error("cannot read the mail server's answer")]
     Server(#[from] async_imap::error::Error),
 }

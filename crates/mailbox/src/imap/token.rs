@@ -38,16 +38,13 @@ pub struct TokenFile {
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum TokenError {
-    /// The file cannot be read.
     #[error("the file for access tokens cannot be read")]
     File(#[from] toml::de::Error),
     /// Secrets would be sent over a network unencrypted.
     #[error("`token_url` must begin with https://")]
     Insecure,
-    /// The token server cannot be reached.
     #[error("cannot reach the token server: {0}")]
     Unreachable(String),
-    /// The token server refused.
     #[error("the token server refuses: {0}")]
     Refused(String),
 }

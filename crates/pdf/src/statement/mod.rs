@@ -27,7 +27,6 @@ pub enum Block {
     Title(String),
     /// The heading of a section. It is never the last line of a page, and is repeated on the section's other pages.
     Heading(String),
-    /// A paragraph.
     Paragraph(String),
     /// A paragraph in small type.
     SmallPrint(String),
@@ -39,7 +38,6 @@ pub enum Block {
     TableWithBold {
         /// The columns, from the left.
         columns: Vec<Column>,
-        /// The rows.
         rows: Vec<(bool, Vec<String>)>,
     },
     /// A table. Its header is repeated on every page.

@@ -18,16 +18,13 @@ pub enum BundleError {
     NotPinned {
         /// The code of the bundle's version 1.
         found: ShortCode,
-        /// The pinned code.
         pinned: ShortCode,
     },
     /// A note is not a manifest.
     #[error("a manifest is malformed")]
     Malformed(#[source] Malformed),
-    /// The authority did not sign a version.
     #[error("manifest version {version} is not signed by the authority")]
     NotEndorsed {
-        /// The version.
         version: u64,
         /// Why its signatures are not enough.
         #[source]
@@ -36,25 +33,19 @@ pub enum BundleError {
     /// A version does not follow from the one before it.
     #[error("manifest version {version} does not follow: {what}")]
     DoesNotFollow {
-        /// The version.
         version: u64,
-        /// What is wrong.
         what: String,
     },
     /// A file that a version names is not in the bundle.
     #[error("the {what} file of manifest version {version} is missing")]
     MissingFile {
-        /// The version.
         version: u64,
-        /// Which file.
         what: &'static str,
     },
     /// A file is malformed or does not match the manifest.
     #[error("the {what} file of manifest version {version}: {why}")]
     BadFile {
-        /// The version.
         version: u64,
-        /// Which file.
         what: &'static str,
         /// What is wrong with it.
         why: String,
@@ -65,7 +56,6 @@ pub enum BundleError {
     /// A manifest's own receipt is not valid.
     #[error("{what}")]
     Receipt {
-        /// What is wrong.
         what: String,
     },
 }

@@ -36,7 +36,6 @@ pub struct Bundle {
 /// One manifest version and its place in the log.
 #[derive(Debug, Clone)]
 pub struct BundledManifest {
-    /// The signed version.
     pub note: SignedNote,
     /// Its leaf, if the creator of this bundle read it in the log itself. Do not set it from an untrusted
     /// source: if `receipt` is set, only the receipt counts. Version 1 is always leaf 0, and a recovering

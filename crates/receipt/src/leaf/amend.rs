@@ -25,7 +25,6 @@ pub struct Amend {
     pub header: Header,
     /// Strictly ascending by subject.
     pub edits: Vec<Edit>,
-    /// Why.
     pub reason: StatedReason,
 }
 

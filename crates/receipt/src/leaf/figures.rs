@@ -40,7 +40,6 @@ word_enum! {
 pub struct Evidence {
     /// SHA-256 of the file.
     pub hash: Hash,
-    /// Its media type.
     pub media_type: MediaType,
     /// Its length in bytes.
     pub bytes: u64,
@@ -95,7 +94,6 @@ pub trait Count: Copy {
     /// Reads the number.
     fn parse(text: &str) -> Option<Self>;
 
-    /// Its text.
     fn text(self) -> String;
 
     /// Writes its text.

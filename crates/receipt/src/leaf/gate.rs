@@ -24,7 +24,6 @@ pub struct Gate {
     pub header: Header,
     /// The results that it applies to.
     pub scope: Scope,
-    /// Why.
     pub reason: StatedReason,
 }
 
@@ -99,9 +98,7 @@ impl Close {
 /// ```
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CertifiedTotals {
-    /// The index of the leaf.
     pub index: LeafIndex,
-    /// Its hash.
     pub hash: LeafHash,
 }
 
@@ -134,7 +131,6 @@ pub struct Activate {
     pub header: Header,
     /// SHA-256 of the manifest's text.
     pub manifest: Hash,
-    /// Why.
     pub reason: StatedReason,
 }
 

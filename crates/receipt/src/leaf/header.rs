@@ -13,7 +13,6 @@ use crate::word_enum::word_enum;
 /// The lines after the first one: the election, the note's id and the claimed time.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Header {
-    /// The election's name.
     pub election: ElectionId,
     /// SHA-256 of the text of manifest version 1. It binds the note to one instance of the election, so that
     /// a note signed for a rehearsal cannot be replayed. Only version 1 of the manifest has none.
@@ -140,7 +139,6 @@ impl StatedReason {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Display)]
 #[display("{name} {id}")]
 pub struct KeyReference {
-    /// The key's name.
     pub name: KeyName,
     /// The first four bytes of the hash over name, type and key.
     pub id: KeyId,

@@ -30,7 +30,6 @@ pub struct Enrol {
     pub key: VerifierKey,
     /// The lost key that it replaces.
     pub replaces: Option<KeyReference>,
-    /// Why.
     pub reason: StatedReason,
 }
 
@@ -41,7 +40,6 @@ pub enum Place {
     Slot {
         /// The precinct or satellite.
         unit: UnitId,
-        /// The slot.
         slot: Slot,
     },
     /// A role at headquarters. Never [`Role::Authority`], because only manifests list its keys.
@@ -118,11 +116,9 @@ pub(crate) fn parse_ed25519_key(text: &str) -> Option<VerifierKey> {
 pub struct Revoke {
     /// The election, the note's id and its time.
     pub header: Header,
-    /// The key.
     pub key: KeyReference,
     /// What happens to the notes that it signed before.
     pub earlier: Earlier,
-    /// Why.
     pub reason: StatedReason,
 }
 

@@ -35,7 +35,6 @@ pub struct Submission {
     pub channel: Option<Channel>,
     /// The voucher that the chair read out over the telephone.
     pub voucher: Option<VoucherCode>,
-    /// The sheet.
     pub figures: Figures,
 }
 

@@ -35,11 +35,9 @@ pub struct Review {
     pub unit: UnitId,
     /// The current report that the reviewer looked at.
     pub of: LeafHash,
-    /// The decision.
     pub decision: Decision,
     /// The findings that the decision is about, ascending.
     pub findings: Vec<FindingName>,
-    /// Why.
     pub reason: StatedReason,
 }
 
@@ -154,7 +152,6 @@ pub struct Void {
     pub unit: UnitId,
     /// The report that is withdrawn.
     pub of: LeafHash,
-    /// Why.
     pub reason: StatedReason,
 }
 
@@ -178,16 +175,13 @@ pub struct Dispute {
     pub of: LeafHash,
     /// The disputed cells with the claimed numbers: at least one, ascending by column and group.
     pub cells: Vec<ClaimedCell>,
-    /// Why.
     pub reason: StatedReason,
 }
 
 /// One cell and the number that the campaign claims.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClaimedCell {
-    /// The cell.
     pub cell: Cell,
-    /// The number claimed.
     pub claimed: u64,
 }
 
@@ -242,7 +236,6 @@ pub struct Answer {
     pub to: LeafHash,
     /// Whether the campaign was right.
     pub upheld: Answered,
-    /// Why.
     pub reason: StatedReason,
 }
 

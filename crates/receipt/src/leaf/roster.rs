@@ -19,9 +19,7 @@ use crate::lines::{self, Lines, Malformed};
 pub struct RosterChange {
     /// The election, the note's id and its time.
     pub header: Header,
-    /// The amendment.
     pub amendment: Amendment,
-    /// Why.
     pub reason: StatedReason,
 }
 

@@ -18,7 +18,6 @@ pub enum Signers {
     OperatorOrSecretary,
     /// At least `count` different keys of one role.
     Of {
-        /// The role.
         role: Role,
         /// How many.
         count: usize,

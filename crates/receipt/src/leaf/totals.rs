@@ -27,7 +27,6 @@ use crate::lines::{self, Lines, Malformed};
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DerivedTotals {
-    /// The election's name.
     pub election: ElectionId,
     /// SHA-256 of the text of manifest version 1.
     pub genesis: Hash,

@@ -27,7 +27,6 @@ pub struct Vouchers {
     pub unit: UnitId,
     /// The [hash](crate::VoucherCode::hash) of each code.
     pub hashes: BTreeSet<Hash>,
-    /// Why.
     pub reason: StatedReason,
 }
 

@@ -48,7 +48,6 @@ pub struct PolicyLog {
 pub struct PolicyWitness {
     /// Its name in the file.
     pub name: String,
-    /// Its key.
     pub key: VerifierKey,
     /// Its URL, if the file has one. It is not used here.
     pub url: Option<String>,
@@ -92,12 +91,10 @@ pub struct Evaluation {
 }
 
 impl Policy {
-    /// The logs.
     pub fn logs(&self) -> &[PolicyLog] {
         &self.logs
     }
 
-    /// The witnesses.
     pub fn witnesses(&self) -> &[PolicyWitness] {
         &self.witnesses
     }

@@ -33,7 +33,6 @@ pub enum Author {
 /// A signer of a report.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Signatory {
-    /// The key's name.
     pub name: KeyName,
     /// A unit's slot, or a role of headquarters.
     pub place: Place,

@@ -30,9 +30,7 @@ word_enum! {
 /// One check and its result.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Check {
-    /// The check.
     pub name: CheckName,
-    /// The result.
     pub result: CheckResult,
     /// The result in a sentence that a chair can read.
     pub sentence: String,
@@ -41,9 +39,7 @@ pub struct Check {
 /// The result of a check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CheckResult {
-    /// The check passed.
     Passed,
-    /// The check failed.
     Failed(Reason),
     /// The check could not be made. The sentence says why.
     NotChecked,
@@ -58,13 +54,11 @@ pub enum Reason {
     /// The log is not the election's, or was not yet at that size.
     #[error("the receipt is of another log")]
     WrongLog,
-    /// No node known to this bundle signed for the log.
     #[error("no known node signed for the log")]
     NoLogSignature,
     /// A line of a known key does not verify.
     #[error("the signature of `{name}` does not verify")]
     BadLine {
-        /// The line's name.
         name: KeyName,
     },
     /// Fewer nodes cosigned than receipt level requires.
@@ -84,16 +78,13 @@ pub enum Reason {
     /// The entry is of another election or another instance of this one.
     #[error("the report is of another election")]
     WrongElection,
-    /// A signature of the report does not verify.
     #[error("the report's signature by `{name}` does not verify")]
     BadSignature {
-        /// The line's name.
         name: KeyName,
     },
     /// A known key signed a leaf that it may not sign.
     #[error("`{name}` may not sign this report")]
     WrongSigner {
-        /// The line's name.
         name: KeyName,
     },
     /// Fewer or more signatures than the report's type has.

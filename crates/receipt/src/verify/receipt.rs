@@ -41,7 +41,6 @@ pub struct Receipt {
 /// A recorded leaf of which only the hash is known, not the content.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Unread {
-    /// The hash of the leaf.
     pub leaf: LeafHash,
     /// Its index in the log.
     pub index: LeafIndex,
@@ -91,7 +90,6 @@ impl Receipt {
         self.unverified.index()
     }
 
-    /// The hash of the leaf.
     pub fn leaf_hash(&self) -> LeafHash {
         self.unverified.leaf_hash()
     }
@@ -101,7 +99,6 @@ impl Receipt {
         self.unverified.code()
     }
 
-    /// The checkpoint of the receipt.
     pub const fn checkpoint(&self) -> &SignedCheckpoint {
         self.unverified.checkpoint()
     }

@@ -42,7 +42,6 @@ pub struct Verification {
     pub checks: Vec<Check>,
     /// Lines that were not counted, a sentence each.
     pub ignored: Vec<String>,
-    /// The verdict.
     pub verdict: Verdict,
 }
 

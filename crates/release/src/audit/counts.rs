@@ -44,9 +44,7 @@ pub struct ReproducedAwards {
 /// How many units with awards have exactly the published equivalents, to four decimals.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ExactSdes {
-    /// Precincts.
     pub precincts: Fraction,
-    /// Satellites.
     pub satellites: Fraction,
 }
 

@@ -25,7 +25,6 @@ use crate::snapshot::Equivalents;
 /// The result of an audit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Audit {
-    /// The snapshot's name.
     pub name: String,
     /// How many units of the roster it shows.
     pub units: Fraction,
@@ -49,16 +48,13 @@ pub struct Audit {
 pub struct LocatedFinding {
     /// The place.
     pub subject: FindingSubject,
-    /// The finding.
     pub finding: Finding,
 }
 
 /// What a finding is about.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FindingSubject {
-    /// A precinct.
     Precinct(UnitId),
-    /// A satellite.
     Satellite(UnitId),
     /// All sites of a pool together.
     Pool(caucus::PoolId),
@@ -212,7 +208,6 @@ impl FindingSubject {
         }
     }
 
-    /// The subject for a unit of the roster.
     fn for_unit(roster: &Roster, id: &UnitId) -> Self {
         match roster.unit(id).map(|unit| &unit.kind) {
             Some(Kind::Satellite { .. }) => Self::Satellite(id.clone()),

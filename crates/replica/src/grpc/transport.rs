@@ -47,7 +47,6 @@ pub struct PeerTls {
     pub ca_pem: Vec<u8>,
     /// This node's certificate chain.
     pub certificate_pem: Vec<u8>,
-    /// Its private key.
     pub key_pem: Vec<u8>,
 }
 

@@ -46,7 +46,6 @@ enum WarningTopic {
     Sheet,
     /// The numbers in the column with this index.
     Numbers(usize),
-    /// The times in it.
     Times(usize),
 }
 

@@ -57,7 +57,6 @@ pub struct Position {
 /// One entry. The payload is the caller's and is shared, not copied, until it reaches RocksDB.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry {
-    /// Its index.
     pub index: u64,
     /// Its term; never smaller than that of the entry before it.
     pub term: u64,
@@ -66,7 +65,6 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// The entry's position.
     pub const fn position(&self) -> Position {
         Position {
             index: self.index,
@@ -125,7 +123,6 @@ pub struct GroupCommit {
 
 /// Receives the events of a log. Called on the writer's thread, so it must not block.
 pub trait LogObserver: Send + Sync {
-    /// A group was written.
     fn on_group_written(&self, _group: &GroupCommit) {}
 
     /// Everything below `end` is now durable. Call [`LogDb::flushed_end`] again before a decision

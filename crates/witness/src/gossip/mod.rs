@@ -31,7 +31,6 @@ pub use states::{CONFIRMED_AFTER, OPEN_PLACES, Place, StateComparison, States};
 /// A node's keys, as the manifest in force at a head's size lists them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeKeys {
-    /// The node's number.
     pub ordinal: u64,
     /// Signs checkpoints for the log. If other nodes have the same key, it does not identify this
     /// one.

@@ -114,7 +114,6 @@ impl PreviewedNight {
         self.sign(&leaf, Role::Publisher)
     }
 
-    /// A precinct with its county.
     fn precinct(&self) -> (UnitId, CountyId) {
         let found = self
             .fixture

@@ -69,7 +69,6 @@ pub(in crate::cli) fn expected_fingerprint(
 /// How to prove that a later manifest version took effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::cli) enum ActivationProof {
-    /// By its receipt.
     ByReceipt,
     /// By the leaves, which are replayed after they were fetched. This also works for archives of earlier releases,
     /// whose receipts do not prove it.

@@ -41,7 +41,6 @@ const MAX_PROBLEMS: usize = 1_000;
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 #[display("{kind}: {place}: {what}")]
 pub struct Problem {
-    /// The kind of problem.
     pub kind: ProblemKind,
     /// The place: an id, or a class and field.
     pub place: String,

@@ -107,7 +107,6 @@ pub struct Authority {
 /// A person's key and its role.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PersonKey {
-    /// Its role.
     pub role: Role,
     /// The key, of type Ed25519.
     pub key: VerifierKey,
@@ -173,7 +172,6 @@ impl NodeId {
 /// Why the signatures of a manifest are not valid or not enough.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NotEndorsed {
-    /// Too few keys of the authority signed.
     #[error("{got} of the authority's keys signed, {need} are needed")]
     TooFew {
         /// How many must.
@@ -184,13 +182,10 @@ pub enum NotEndorsed {
     /// A signature line is not of an authority key.
     #[error("`{name}` is not a key of the authority")]
     Stranger {
-        /// The line's name.
         name: KeyName,
     },
-    /// A signature does not verify.
     #[error("the signature of `{name}` does not verify")]
     BadSignature {
-        /// The line's name.
         name: KeyName,
     },
 }
