@@ -84,7 +84,7 @@ test("one publisher withholds a county, the other sees what changes and signs, a
       await button(paula, `${say.release} ${say.countyOf(county.name)}`).click();
     }
     await paula.getByLabel(say.reason).fill("the chair of the county checks it");
-    const what = say.does[kind](say.countyOf(county.name));
+    const what = say.does[kind === "hold" ? "leaveOut" : kind](say.countyOf(county.name));
     await paula.getByRole("heading", { name: what }).waitFor();
     await afterwards(paula);
     await assertOwnPage(paula);

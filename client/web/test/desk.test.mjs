@@ -97,6 +97,7 @@ test("a person with a security key signs in by touching it", async () => {
   // The security key is lost.
   await page.getByText(say.ownKeys).click();
   await page.getByRole("button", { name: say.removeKey }).click();
+  await page.getByRole("dialog").getByLabel(say.card).fill(/#card=(.*)/.exec(desks.reviewers[1])[1]);
   await confirm(page, say.removesKey);
   await page.getByText(say.ownKeys).waitFor({ state: "detached" });
   await page.getByRole("button", { name: say.signOut }).click();
@@ -258,7 +259,8 @@ test("a person who leaves a desk finds it locked, with everything that was typed
   const field = page.locator(".grid input.count").first();
   await field.fill("41");
   await page.getByText(say.saved).waitFor();
-  await page.clock.fastForward("06:00");
+  await Promise.all([page.waitForResponse("**/v1/headquarters/acts"), page.clock.fastForward("04:00")]);
+  await page.clock.fastForward("02:00");
   await page.getByText(say.locked("Olivia Operator")).waitFor();
   assert.ok(!(await field.isVisible()), "the sheet is still visible");
   await hold(page, "desk-locked");

@@ -40,7 +40,10 @@ export class NewElection {
   async start(rules, roster, options = "") {
     writeFileSync(this.path("rules.txt"), rules);
     writeFileSync(this.path("roster.txt"), roster);
-    await this.startNodes(`election new --development night --rules rules.txt --exact-rules --roster roster.txt ${options}`, "night");
+    // A live election gets every protection that its options do not waive.
+    const exact = options.includes("--live") ? "" : "--exact-rules";
+    const files = `--rules rules.txt ${exact} --roster roster.txt`;
+    await this.startNodes(`election new --development night ${files} ${options}`, "night");
     this.tally("cluster init --key night/keys/admin/admin-1.key");
   }
 

@@ -158,7 +158,7 @@ const voidTestLine = (night) => night.tally(`void canary --reason votes ${night.
 
 // This election is live, because the press file of a rehearsal has no official status.
 test("every screen agrees on one race, from its publication to a renaming after the certification", async (t) => {
-  const { night, screens, step } = await start(t, ONE_RACE, "--live");
+  const { night, screens, step } = await start(t, ONE_RACE, "--live --no-embargo --no-safeguards");
   night.send("submit", "P-1", [90, 40, 20, 30]);
   confirm(night, "P-1", [90, 40, 20, 30]);
   night.send("submit", "P-2", [155, 20, 70, 65]);

@@ -15,7 +15,7 @@ const COUNTS = "Received. Your report counts.";
 
 setUp(
   STRAW_POLL.replace("safeguards\n", "safeguards\nlevel 5\n"),
-  `--live --opens ${Math.floor((Date.now() + 14 * DAY_MS) / 1000)}`,
+  `--live --no-embargo --opens ${Math.floor((Date.now() + 14 * DAY_MS) / 1000)}`,
 );
 
 const scan = (card, clock) => visit(`/report#${/PRIVATE\S+/.exec(night.text(`night/chairs/${card}.key`))}`, { clock });

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { reasonOf } from "../shared/api.ts";
 import { Problem } from "./problem.tsx";
-import { type Desk, type Me, signIn } from "./session.ts";
+import { type Desk, type Me, lastNumber, signIn } from "./session.ts";
 import { Dialog } from "./sure.tsx";
 import { hasKeys, touchIn } from "./touch.ts";
 import { say } from "./words.ts";
@@ -12,6 +12,9 @@ export interface Question { what: string; work: () => Promise<unknown> }
 
 export function Confirm({ me, question, close }: { me: Me; question: Question; close: () => void }) {
   const [pin, setPin] = useState("");
+  // After a sign-in with a security key, this tab has no card.
+  const [card, setCard] = useState(lastNumber());
+  const [needsCard] = useState(card === "");
   const [problem, setProblem] = useState<string | null>(null);
   const attempt = async (signing: () => Promise<Desk>): Promise<void> => {
     setProblem(null);
@@ -26,7 +29,8 @@ export function Confirm({ me, question, close }: { me: Me; question: Question; c
   };
   return (
     <Dialog title={question.what} close={close}>
-      <form onSubmit={(event) => { event.preventDefault(); void attempt(() => signIn(String(me.number), pin)); }}>
+      <form onSubmit={(event) => { event.preventDefault(); void attempt(() => signIn(card, pin)); }}>
+        {needsCard && <p><label for="card-again">{say.card}</label><input id="card-again" required autocomplete="off" spellcheck={false} value={card} onInput={({ currentTarget }) => setCard(currentTarget.value)} /></p>}
         <p><label for="again">{say.pinAgain}</label><input id="again" required autofocus type="password" inputmode="numeric" autocomplete="off" value={pin} onInput={({ currentTarget }) => setPin(currentTarget.value)} /></p>
         <Problem text={problem} />
         <div class="row">
