@@ -245,7 +245,6 @@ pub struct Log {
     pub collector: Option<CollectorUrl>,
 }
 
-/// The format of log lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LogFormat {

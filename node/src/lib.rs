@@ -333,7 +333,6 @@ impl Core {
         read.inspect_err(|fault| self.fatal.set(NodeError::Unreadable(fault.clone())))
     }
 
-    /// The manifest that is active for a tree of `size`.
     pub(crate) async fn active_manifest(
         self: &Arc<Self>,
         size: TreeSize,
@@ -404,7 +403,6 @@ impl Core {
             .read_status(|status| !status.members.nodes.is_empty())
     }
 
-    /// The other members, with their addresses.
     pub(crate) fn other_members(&self) -> Vec<(u64, replica::PeerNode)> {
         let own_ordinal = self.whoami.ordinal;
         self.replica.read_status(|status| {

@@ -19,13 +19,11 @@ pub fn voters(leader: &NodeStatus) -> BTreeSet<u64> {
     members.map(|member| member.ordinal).collect()
 }
 
-/// A member by its ordinal.
 pub fn member(leader: &NodeStatus, ordinal: u64) -> Option<&Member> {
     let mut members = leader.members.iter();
     members.find(|member| member.ordinal == ordinal)
 }
 
-/// A member by its id.
 pub fn member_named<'s>(leader: &'s NodeStatus, id: &str) -> Option<&'s Member> {
     leader.members.iter().find(|member| member.name == id)
 }
@@ -39,7 +37,6 @@ pub fn behind(leader: &NodeStatus, member: &Member) -> Option<u64> {
     Some(leader.last_log_index.saturating_sub(matched))
 }
 
-/// Whether a member answers the leader.
 pub fn answers(leader: &NodeStatus, member: &Member) -> bool {
     let age = member.answered_ms_ago;
     member.ordinal == leader.ordinal || age.is_some_and(|age| age <= UNREACHABLE_MS)

@@ -167,7 +167,6 @@ codes! {
 }
 
 impl crate::v1::Warning {
-    /// Whether it has this code.
     pub fn is(&self, code: Code) -> bool {
         self.code == code.as_str()
     }

@@ -13,7 +13,6 @@ pub(super) fn figures(worksheet: Worksheet) -> Figures {
     }
 }
 
-/// A unit's first report, by its chair.
 pub(super) fn first_report(header: Header, unit: &UnitId, worksheet: Worksheet) -> Submission {
     Submission {
         header,

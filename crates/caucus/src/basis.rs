@@ -22,7 +22,6 @@ crate::words! {
     }
 }
 
-/// The figures of a sheet on one basis.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BasisSheet {
     attendees: People,

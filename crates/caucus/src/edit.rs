@@ -92,7 +92,6 @@ impl Edit {
         &self.subject
     }
 
-    /// The new text.
     pub fn text(&self) -> &str {
         &self.text
     }

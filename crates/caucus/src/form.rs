@@ -63,7 +63,6 @@ crate::words! {
 }
 
 impl Form {
-    /// The sheet of Iowa 2020.
     pub(crate) fn iowa_2020() -> Self {
         let column = |id, name: &str| Column {
             id,

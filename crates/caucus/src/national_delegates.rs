@@ -24,7 +24,6 @@ pub(crate) type Votes = BTreeMap<GroupId, Sde>;
 /// The seats of each group in each allocation.
 pub(crate) type SeatsByAllocation = Vec<BTreeMap<GroupId, Delegates>>;
 
-/// All national delegates of a contest.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NationalDelegates {
     /// By district, ascending: its precincts and the pools that count for it.

@@ -14,7 +14,6 @@ use crate::ranking::{Line, Ranking};
 use crate::rules::{DelegateRounding, Needs};
 use crate::sde::Sde;
 
-/// Why seats are open.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum OpenSeatCause<'d> {
     Tie(Option<&'d DistrictId>, &'d [GroupId]),

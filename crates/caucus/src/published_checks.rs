@@ -27,7 +27,6 @@ const MAX_ATTENDEES: u64 = 1000;
 /// One group's figures in a published row.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct PublishedFigure {
-    /// People in the first alignment.
     pub first: People,
     /// People in the final alignment.
     pub last: People,

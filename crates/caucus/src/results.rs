@@ -55,7 +55,6 @@ pub struct Results {
 }
 
 impl Results {
-    /// The results of these sheets on one basis.
     pub fn of<'s>(
         basis: Basis,
         rules: &Rules,
@@ -192,7 +191,6 @@ impl CountyTotal {
 }
 
 impl PrecinctsTotal {
-    /// The rows of these precincts.
     pub fn rows(&self, rules: &Rules, scale: &Scale) -> Vec<ResultRow> {
         let sums: Vec<GroupTotal> = self.groups.iter().map(|(total, _)| *total).collect();
         let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);

@@ -102,7 +102,6 @@ impl Roll {
         }
     }
 
-    /// The key of a unit's slot, as text.
     pub fn key(&self, unit: &UnitId, slot: Slot) -> Option<&str> {
         self.keys.get(&(unit.clone(), slot)).map(String::as_str)
     }

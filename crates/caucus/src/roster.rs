@@ -39,7 +39,6 @@ pub struct Roster {
     units: BTreeMap<UnitId, Unit>,
 }
 
-/// A county.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct County {
     pub id: CountyId,
@@ -297,7 +296,6 @@ impl Roster {
         self.units.len()
     }
 
-    /// One unit.
     pub fn unit(&self, id: &UnitId) -> Option<&Unit> {
         self.units.get(id)
     }
@@ -307,7 +305,6 @@ impl Roster {
         self.counties.values()
     }
 
-    /// One county.
     pub fn county(&self, id: &CountyId) -> Option<&County> {
         self.counties.get(id)
     }
@@ -483,7 +480,6 @@ impl Unit {
         }
     }
 
-    /// Checks that the unit fits the rules.
     pub fn check(&self, rules: &Rules) -> Result<(), String> {
         let id = &self.id;
         match &self.kind {

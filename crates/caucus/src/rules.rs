@@ -185,14 +185,12 @@ impl Rules {
         self.first_results().filter(|_| self.has_embargo)
     }
 
-    /// The same rules with an embargo.
     #[must_use]
     pub fn with_embargo(mut self) -> Self {
         self.has_embargo = true;
         self.with_parts_rebuilt()
     }
 
-    /// The same rules without an embargo.
     #[must_use]
     pub fn without_embargo(mut self) -> Self {
         self.has_embargo = false;
@@ -204,14 +202,12 @@ impl Rules {
         self.has_safeguards
     }
 
-    /// The same rules with safeguards.
     #[must_use]
     pub fn with_safeguards(mut self) -> Self {
         self.has_safeguards = true;
         self.with_parts_rebuilt()
     }
 
-    /// The same rules without safeguards.
     #[must_use]
     pub fn without_safeguards(mut self) -> Self {
         (self.has_safeguards, self.level) = (false, 0);
@@ -315,7 +311,6 @@ impl Rules {
         &self.groups
     }
 
-    /// One group.
     pub fn group(&self, id: &GroupId) -> Option<&Group> {
         let index = self.groups.binary_search_by(|group| group.id.cmp(id));
         self.groups.get(index.ok()?)
@@ -356,7 +351,6 @@ impl Rules {
         self.award.as_ref().map_or(&[], |award| &award.pools)
     }
 
-    /// One pool.
     pub fn pool(&self, id: &PoolId) -> Option<&Pool> {
         self.pools().iter().find(|pool| pool.id == *id)
     }

@@ -42,7 +42,6 @@ enum Natural {
 }
 
 impl Scale {
-    /// The scale of these counties.
     pub fn of<'c>(counties: impl IntoIterator<Item = &'c County>) -> Self {
         let mut denominator = BigUint::one();
         for county in counties {
@@ -94,7 +93,6 @@ impl Ratio {
 }
 
 impl Scaled {
-    /// Whether it is zero.
     pub fn is_zero(&self) -> bool {
         self.0 == Natural::default()
     }

@@ -35,7 +35,6 @@ const AUTHORITY_THRESHOLD: u64 = 2;
 #[derive(derive_more::Debug)]
 #[debug("Made({}, {fingerprint})", plan.election)]
 pub struct Made {
-    /// The plan that it was made from.
     pub plan: Plan,
     /// The manifest, signed by the required number of the authority's members.
     pub manifest: SignedNote,
@@ -48,14 +47,11 @@ pub struct Made {
     pub fingerprint: Fingerprint,
     /// The files the manifest names, as text.
     pub files: Files,
-    /// Keys of people, by role.
     pub people: BTreeMap<Role, Vec<SignerKey>>,
     pub units: BTreeMap<UnitId, UnitKeys>,
-    /// Keys of nodes, by ordinal.
     pub nodes: Vec<NodeKeys>,
 }
 
-/// The keys of one unit.
 #[derive(Debug)]
 pub struct UnitKeys {
     /// The chair's.
@@ -68,7 +64,6 @@ pub struct UnitKeys {
     pub vouchers: Vec<VoucherCode>,
 }
 
-/// The keys of one node.
 #[derive(Debug)]
 pub struct NodeKeys {
     /// Its number in consensus.
@@ -180,7 +175,6 @@ pub fn assemble(
     })
 }
 
-/// The bundle of a manifest and its files.
 fn bundle_of(manifest: &SignedNote, files: &Files) -> Bundle {
     let files = files
         .with_names()
@@ -222,7 +216,6 @@ fn make_people(
     Ok(people)
 }
 
-/// The keys and vouchers of every unit.
 pub fn make_units(
     election: &ElectionId,
     roster: &Roster,
@@ -277,7 +270,6 @@ pub fn make_node_of(
 }
 
 impl NodeKeys {
-    /// The node's line in a manifest.
     pub fn line(&self) -> NodeLine {
         NodeLine {
             ordinal: self.ordinal,
@@ -288,7 +280,6 @@ impl NodeKeys {
     }
 }
 
-/// The roll of these keys and vouchers.
 pub fn make_roll(units: &BTreeMap<UnitId, UnitKeys>) -> Result<Roll, Error> {
     let mut roll = Roll::default();
     for (unit, keys) in units {
@@ -308,7 +299,6 @@ pub fn make_roll(units: &BTreeMap<UnitId, UnitKeys>) -> Result<Roll, Error> {
     Ok(roll)
 }
 
-/// The public halves of people's keys.
 fn public_keys(people: &BTreeMap<Role, Vec<SignerKey>>) -> Vec<PersonKey> {
     let role_keys = |(role, keys): (&Role, &Vec<SignerKey>)| -> Vec<PersonKey> {
         let person = |key: &SignerKey| PersonKey {

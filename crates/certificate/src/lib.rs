@@ -55,7 +55,6 @@ pub enum Error {
 #[derive(Debug, Clone)]
 pub struct NodeName<'a> {
     pub election: &'a ElectionId,
-    /// The node's id in the manifest.
     pub id: &'a str,
     /// Its ordinal there.
     pub ordinal: u64,
@@ -70,7 +69,6 @@ pub struct Authority {
 }
 
 impl Authority {
-    /// Makes a new authority.
     pub fn new(election: &ElectionId, now: UnixSeconds) -> Result<Authority, Error> {
         let key = KeyPair::generate()?;
         let name = format!("Tally development authority for {election}");
@@ -88,7 +86,6 @@ impl Authority {
         })
     }
 
-    /// Opens an existing authority.
     pub fn open(pair: Pair) -> Result<Authority, Error> {
         let key = KeyPair::from_pem(&pair.key)?;
         let issuer = Issuer::from_ca_cert_pem(&pair.certificate, key)?;

@@ -121,7 +121,6 @@ pub fn places(manifest: &Manifest) -> [(&'static str, Hash); 5] {
 /// Why no bundle could be fetched.
 #[derive(Debug, thiserror::Error)]
 pub enum FetchError {
-    /// No node answered.
     #[error("fetch the bundle")]
     NoAnswer(#[from] connection::Error),
     /// A node sent something that is not a bundle.

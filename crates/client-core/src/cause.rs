@@ -36,7 +36,6 @@ pub fn causes(error: &dyn Error) -> Vec<String> {
     causes
 }
 
-/// The innermost cause of an error.
 pub fn root_cause(error: &(dyn Error + 'static)) -> String {
     let mut innermost = error;
     loop {

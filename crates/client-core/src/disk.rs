@@ -134,7 +134,6 @@ pub fn read_input(path: &Path) -> io::Result<Option<Vec<u8>>> {
     Ok((input.limit() > 0).then_some(bytes))
 }
 
-/// The folder that a file is in.
 pub fn folder_of(file: &Path) -> &Path {
     match file.parent() {
         Some(folder) if folder != Path::new("") => folder,

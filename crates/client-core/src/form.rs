@@ -73,7 +73,6 @@ pub fn to_json(receipt: &UnverifiedReceipt, level: ReceiptLevel) -> String {
     serde_json::to_string(&ReceiptJson::new(receipt, level)).unwrap_or_default()
 }
 
-/// Reads the JSON form.
 pub fn from_json(bytes: &[u8]) -> Result<UnverifiedReceipt, FormError> {
     let invalid = |what: &str| FormError::Json(what.to_owned());
     if bytes.len() > UnverifiedReceipt::MAX_BYTES.saturating_mul(2) {

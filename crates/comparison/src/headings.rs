@@ -10,7 +10,6 @@ use spreadsheet::{Likeness, Table, TableError};
 use super::contest_name::{loose_key, loose_keys};
 use super::names::Name;
 
-/// The kinds of columns that name a precinct.
 pub const PLACE_KINDS: &[ColumnKind] = &[ColumnKind::Id, ColumnKind::County, ColumnKind::Name];
 
 /// What a heading says about the cells below it.
@@ -77,7 +76,6 @@ struct Candidate {
 struct Contest {
     /// The keys of its id and its name.
     keys: [String; 2],
-    /// The [`loose_keys`] of its name.
     loose_keys: [String; 2],
     /// The headings within it.
     headings: Headings,

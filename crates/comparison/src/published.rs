@@ -20,7 +20,6 @@ pub struct PublishedSheets {
     pub withheld: BTreeSet<UnitId>,
     /// The people at the withheld sites of each pool. They lower the worth of its published sites.
     pub(super) withheld_attendance: BTreeMap<PoolId, u64>,
-    /// The published units that are under review.
     pub(super) under_review: BTreeSet<UnitId>,
     pub(super) withdrawn: Vec<GroupId>,
 }
@@ -87,7 +86,6 @@ impl PublishedSheets {
         self
     }
 
-    /// The units and sheets of one contest.
     #[must_use]
     pub fn part(&self, contest: &Rules) -> Self {
         let roster = self.roster.part(&self.rules, contest);
@@ -106,7 +104,6 @@ impl PublishedSheets {
         }
     }
 
-    /// Each published unit with its sheet.
     pub(super) fn unit_sheets(&self) -> impl Iterator<Item = (&Unit, &Worksheet)> {
         self.sheets
             .iter()

@@ -43,7 +43,6 @@ pub(super) struct SplitColumns {
 }
 
 impl SplitColumns {
-    /// Sorts these columns of a table.
     pub(super) fn new(table: &Table, columns: impl Iterator<Item = usize>) -> Self {
         let mut splits = Self::default();
         for index in columns {

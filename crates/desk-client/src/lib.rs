@@ -330,7 +330,6 @@ async fn send_request(
     })
 }
 
-/// Signs the text of `request` with `key`.
 fn sign_note(request: &impl Signable, key: &SignerKey) -> Result<String, NoteError> {
     let text = text_to_sign(request);
     let note = SignedNote::assemble(&text, vec![key.sign(&text)])?;

@@ -30,7 +30,6 @@ struct SessionSigner {
     genesis: String,
     session: SecretHash,
     key: SignerKey,
-    /// The number of the last act.
     last_number: AtomicU64,
 }
 
@@ -101,7 +100,6 @@ impl Session {
         self.desks.ask(Some(&self.token), &request).await
     }
 
-    /// The desk as this session sees it.
     pub async fn look(&self) -> Result<Desk, NotDone> {
         self.desks.desk(Some(&self.token)).await
     }

@@ -15,7 +15,6 @@ use super::{sign_as_lists, sign_note};
 /// A person's card. Its code is a secret until the person has signed in with it and chosen a PIN.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Card {
-    /// The number on it.
     pub number: PersonNumber,
     pub name: String,
     /// What the person may do.

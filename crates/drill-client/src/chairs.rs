@@ -35,7 +35,6 @@ pub struct Chairs<'a> {
     pub retry_timeout: Duration,
     /// Has every note before it is sent.
     pub outbox: Outbox<Directory>,
-    /// The keys of each unit.
     pub keys: &'a BTreeMap<UnitId, UnitKeys>,
     /// The photographs. A unit's reports name hers as evidence.
     pub album: Album,

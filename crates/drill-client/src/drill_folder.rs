@@ -130,7 +130,6 @@ impl Drill {
         format!("tally drill {verb} {}", shell::path(&self.folder))
     }
 
-    /// The seed of the notes' ids.
     pub fn id_seed(&self) -> u64 {
         Random::fork(self.saved.plan.seed, &self.saved.leaves.to_string()).number()
     }

@@ -12,7 +12,6 @@ pub enum Error {
     /// No node has answered in time. A later run sends the same bytes again.
     #[error("no answer in time: {0}")]
     NoAnswer(String),
-    /// The caller has given no keys for a unit.
     #[error("the keys of `{0}` are missing")]
     NoKeys(UnitId),
     /// A note cannot be signed, or a saved one is damaged.

@@ -49,7 +49,6 @@ pub fn leaf_of(
     }
 }
 
-/// The source of a step's id.
 pub(crate) fn id_source(seed: u64, step: Step<'_>) -> SeededRandom {
     SeededRandom::new(Random::fork(seed, &format!("{} {}", step.unit, step.number)).number())
 }

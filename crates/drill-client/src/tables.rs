@@ -10,13 +10,11 @@ use lists::import::ColumnKind::{self, Chair, Name, Phone, Surname};
 use lists::import::{Columns, RowSubject, UnitFinder, phone_numbers};
 use spreadsheet::{Row, Table};
 
-/// The columns of a list of players.
 pub const PLAYER_COLUMNS: &[ColumnKind] = &[Chair, Surname, Name, Phone];
 
 /// A name must fit on one line of a desk.
 const MAX_NAME_LEN: usize = 40;
 
-/// The true sheets of units.
 pub type TrueSheets = BTreeMap<UnitId, Worksheet>;
 
 /// The player of each row, or the row's problem.

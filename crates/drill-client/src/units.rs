@@ -47,7 +47,6 @@ pub fn playable_units(
 /// The units of a plan that a run plays, and the others.
 #[derive(Debug, Default)]
 pub struct UnitsOfRun {
-    /// The keys of the units to play.
     pub keys: BTreeMap<UnitId, UnitKeys>,
     /// The ids of the others.
     pub left_out: Vec<String>,

@@ -59,7 +59,6 @@ pub fn percent_rounded_down(part: u64, whole: u64) -> String {
     format!("{}.{:02}", hundredths / 100, hundredths % 100)
 }
 
-/// One area.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Area<'a> {
     pub(crate) place: PlaceId<'a>,

@@ -56,7 +56,6 @@ impl Download {
         }
     }
 
-    /// The media type for HTTP.
     pub const fn media_type(self) -> &'static str {
         match self {
             Self::Data(format) => format.media_type(),

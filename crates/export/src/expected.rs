@@ -499,7 +499,6 @@ pub(crate) fn sde_decimal(sdes: &BTreeMap<GroupId, Sde>, group: &GroupId) -> Str
         .map_or_else(|| Sde::zero().decimal(4), |sde| sde.decimal(4))
 }
 
-/// A group's equivalents as a fraction.
 pub(crate) fn sde_fraction(sdes: &BTreeMap<GroupId, Sde>, group: &GroupId) -> String {
     sdes.get(group)
         .map_or_else(|| Sde::zero().exact(), Sde::exact)

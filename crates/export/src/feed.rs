@@ -71,7 +71,6 @@ words! {
 /// One change of one unit, from the ledger.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LoggedChange {
-    /// The leaf that changed it.
     pub leaf: LeafIndex,
     pub unit: UnitId,
     pub kind: ChangeKind,

@@ -105,7 +105,6 @@ impl Format {
         format!("{}.{ending}", publication.file_stem())
     }
 
-    /// The media type for HTTP.
     pub const fn media_type(self) -> &'static str {
         match self {
             Self::CsvTidy | Self::CsvWide => "text/csv; charset=utf-8; header=present",

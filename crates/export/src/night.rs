@@ -48,7 +48,6 @@ pub struct Night {
     pub units: Option<Vec<NightUnit>>,
 }
 
-/// One unit of a night.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NightUnit {
     /// Its standing, and the figures that may be shown.

@@ -56,7 +56,6 @@ impl fmt::Display for PlaceId<'_> {
     }
 }
 
-/// The county or pool of a unit.
 pub(crate) fn county_or_pool_of(unit: &Unit) -> PlaceId<'_> {
     match &unit.kind {
         Kind::Precinct { county, .. } => Level::County.with_id(county.as_str()),

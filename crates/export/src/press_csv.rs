@@ -56,7 +56,6 @@ pub enum PressFault {
     SeveralContests,
 }
 
-/// A column of figures.
 struct FigureColumn<'a> {
     heading: String,
     column: ColumnId,

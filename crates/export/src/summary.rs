@@ -137,7 +137,6 @@ impl Summary {
         self.ranking()?.delegates()
     }
 
-    /// The ranking in a congressional district.
     pub fn of_district(&self, id: &DistrictId) -> Option<Ranking> {
         let is_inside = |unit: &Unit| self.roster.district_of(&self.rules, unit) == Some(id);
         self.rank(self.results()?.districts.get(id), is_inside)
@@ -148,7 +147,6 @@ impl Summary {
         self.rank(self.results()?.counties.get(id), is_inside)
     }
 
-    /// The ranking in a pool of satellites.
     pub fn of_pool(&self, id: &PoolId) -> Option<Ranking> {
         let is_inside = |unit: &Unit| is_in_area(unit, "satellite", id.as_str());
         self.rank(self.results()?.pools.get(id), is_inside)

@@ -176,7 +176,6 @@ fn sheet_figures<'a>(rules: &'a Rules, figures: &Figures) -> Vec<LabelledFigure<
     sheet_wide.chain(undecided).chain(groups).collect()
 }
 
-/// Cells as figures of a group.
 fn group_figures(group: &str, cells: Vec<Cell>) -> impl Iterator<Item = LabelledFigure<'_>> {
     let cells = cells.into_iter();
     cells.map(move |(basis, column, figure)| (basis, group, column.to_string().into(), figure))

@@ -421,7 +421,6 @@ pub struct ImageInfo {
 }
 
 impl ImageInfo {
-    /// Describes the image with these bytes.
     pub fn of(media_type: &str, bytes: &[u8]) -> Self {
         Self {
             hash: b64::encode_hash(&sha256(bytes)),

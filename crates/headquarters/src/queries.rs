@@ -155,7 +155,6 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         Self { rows }
     }
 
-    /// Whether headquarters was ever used.
     pub fn was_used(&self) -> Result<bool, Fault> {
         Ok(!self.rows.all(PEOPLE)?.is_empty() || self.rows.get(DELETIONS, "")?.is_some())
     }
@@ -200,7 +199,6 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         number.map_or(Ok(None), |number| self.rows.person(number))
     }
 
-    /// A person by the number on the card.
     pub fn person(&self, number: PersonNumber) -> Result<Option<Person>, Fault> {
         self.rows.person(number)
     }

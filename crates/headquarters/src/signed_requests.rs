@@ -158,7 +158,6 @@ impl Signable for CallQuestion {
     const FIRST_LINE: &'static str = "precinct-tally/call/v1";
 }
 
-/// Returns the text to sign.
 pub fn text_to_sign<S: Signable>(payload: &S) -> String {
     let json = serde_json::to_string(payload).unwrap_or_default();
     let mut text = format!("{}\n", S::FIRST_LINE);

@@ -52,7 +52,6 @@ pub(crate) struct Progress {
     pub(crate) precincts: u64,
 }
 
-/// The data of the charts.
 #[derive(Debug, Default)]
 pub(crate) struct ChartData {
     /// The oldest first; the last one is now.

@@ -21,7 +21,6 @@ pub(crate) struct History {
     pub(crate) last_answers: BTreeMap<String, LastAnswer>,
 }
 
-/// A node's last answer.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct LastAnswer {
     pub(crate) unix_seconds: u64,

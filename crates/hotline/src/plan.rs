@@ -28,9 +28,7 @@ pub struct Plan {
 pub struct Forecast {
     /// When the last call ends.
     pub cleared: Duration,
-    /// The median waiting time.
     pub median_wait: Duration,
-    /// The longest waiting time.
     pub longest_wait: Duration,
 }
 

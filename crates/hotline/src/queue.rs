@@ -37,7 +37,6 @@ struct LaneState {
     total_time: Duration,
 }
 
-/// A call that a station has taken.
 #[derive(Debug, Clone, Copy)]
 struct TakenCall {
     lane: Lane,
@@ -92,7 +91,6 @@ pub struct Queue {
 }
 
 impl Queue {
-    /// Restores a queue from its calls and statistics.
     pub fn restore(calls: impl IntoIterator<Item = SavedCall>, history: CallStatistics) -> Self {
         let mut queue = Self {
             turns: history.turns,

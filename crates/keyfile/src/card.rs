@@ -40,7 +40,6 @@ pub enum CardForm {
     Long,
 }
 
-/// The content of a card that was typed.
 #[derive(Clone, PartialEq, Eq, derive_more::Debug)]
 #[debug("TypedCard(not shown)")]
 pub struct TypedCard {

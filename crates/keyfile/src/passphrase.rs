@@ -43,7 +43,6 @@ impl Passphrase {
         }
     }
 
-    /// Reads a passphrase from a file.
     pub fn read(path: &Path) -> Result<Self, Error> {
         let read_error = |source| Error::Read {
             path: path.to_owned(),

@@ -34,7 +34,6 @@ pub(crate) trait Codec: Sized {
         writer.finish()
     }
 
-    /// Decodes a whole row.
     fn from_row(bytes: &[u8]) -> Result<Self, DecodeError> {
         Reader::read_all(bytes, Self::read)
     }

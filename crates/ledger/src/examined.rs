@@ -84,7 +84,6 @@ impl Examined {
         Self { hash, content }
     }
 
-    /// The leaf hash of the bytes.
     pub const fn leaf_hash(&self) -> &LeafHash {
         &self.hash
     }

@@ -23,7 +23,6 @@ pub(crate) enum RivalsToReset {
     All,
 }
 
-/// A change of heads.
 #[derive(Debug)]
 pub(crate) struct HeadChange<'c> {
     pub(crate) unit: &'c Unit,

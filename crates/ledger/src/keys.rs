@@ -155,7 +155,6 @@ pub(crate) fn slot_place(unit: &UnitId, slot: Slot) -> Place {
     Place::Slot { unit, slot }
 }
 
-/// The name of the key for a unit's slot.
 pub(crate) fn slot_name<T: Tables>(tables: &T, unit: &UnitId, slot: Slot) -> Result<String, Fault> {
     let election = rows::ELECTION.get(tables)?;
     let election = election.as_ref().map_or("", ElectionId::as_str);
@@ -176,7 +175,6 @@ pub(crate) fn add_grant<T: Tables>(
     Ok(())
 }
 
-/// Ends a key's grant for a place.
 pub(crate) fn end_grant<T: Tables>(
     txn: &mut Transaction<'_, T>,
     key: &KeyReference,

@@ -33,7 +33,6 @@ impl Memory {
         }
     }
 
-    /// Writes one row.
     pub fn write(&mut self, row: Row) {
         if row.table == Table::File {
             let file = row.value.as_deref();

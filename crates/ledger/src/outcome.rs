@@ -28,7 +28,6 @@ impl LeafRef {
 /// The current report of a unit. A client that corrects it takes `supersedes` and the next `seq` from here.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Head {
-    /// The head's index in the tree.
     pub index: LeafIndex,
     pub hash: LeafHash,
     /// The head's number in its unit's chain.

@@ -35,7 +35,6 @@ impl ReplayCache {
     }
 }
 
-/// Tables with the cache of a replay.
 pub(crate) struct CachedTables<'k> {
     pub(crate) tables: &'k dyn Tables,
     pub(crate) cache: &'k RefCell<ReplayCache>,

@@ -47,7 +47,6 @@ pub(crate) fn last_theft_revocation<'k, T: Tables>(
     Ok(last)
 }
 
-/// The keys of these signers.
 pub(crate) fn keys_of(signers: &[Signer]) -> impl Iterator<Item = &KeyReference> {
     signers.iter().map(|signer| &signer.key)
 }

@@ -41,7 +41,6 @@ enum ChainPosition {
     Rival,
 }
 
-/// Records a submission.
 pub(crate) fn record<T: Tables>(
     txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,

@@ -32,7 +32,6 @@ impl<T: Tables> Transaction<'_, T> {
         self.set_row(table.table, key.to_key(), Some(row));
     }
 
-    /// Writes a named row.
     pub(crate) fn set<V: CacheableRow>(&mut self, named_row: NamedRow<V>, row: V) {
         let key = named_row.name.as_bytes().to_vec();
         self.set_row(named_row.table, key, Some(Value::encode(row)));

@@ -126,7 +126,6 @@ pub struct CandidateList {
 }
 
 impl CandidateList {
-    /// A list that has only names.
     pub fn from_names(names: Vec<String>) -> Self {
         Self {
             names,

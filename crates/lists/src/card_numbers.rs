@@ -5,7 +5,6 @@ use headquarters::{CardHolder, CardHolders};
 use crate::error::{ListError, Result};
 use crate::people::{ListedPerson, MAX_CARD, line_error, role_name};
 
-/// A person with the number of the new card.
 #[derive(Debug)]
 pub struct NumberedPerson {
     /// The person, as the list has them.

@@ -12,7 +12,6 @@ use crate::import::{
 use crate::table::{check_table, has_several_tabs, problems_error};
 use crate::{Warn, names};
 
-/// The contests and their sheets.
 pub type ContestsAndSheets = (Vec<Contest>, Sheets);
 
 /// The contests, and the file that lists them.

@@ -7,7 +7,6 @@ use text::NotText;
 
 use crate::error::{ListError, Result};
 
-/// The kind of file that a command expects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ExpectedFileKind {
     /// Counties and units.
@@ -23,7 +22,6 @@ pub enum ExpectedFileKind {
     Precincts,
 }
 
-/// The kind of file that was found.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum FoundFileKind {
     Roster,

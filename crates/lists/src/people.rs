@@ -19,7 +19,6 @@ const FULL_NAMES: [&str; 3] = ["name", "full_name", "fullname"];
 const FIRST_NAMES: [&str; 4] = ["first_name", "firstname", "given_name", "first"];
 const LAST_NAMES: [&str; 5] = ["last_name", "lastname", "surname", "family_name", "last"];
 
-/// A person in the list.
 #[derive(Debug)]
 pub struct ListedPerson {
     pub(crate) line: u64,
@@ -35,7 +34,6 @@ pub fn role_name(role: Role) -> String {
     format!("{role:?}").to_lowercase()
 }
 
-/// Reads the list.
 pub fn read_people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
     let table = read_table(path).map_err(|error| {
         let error = ListError::new("the list of people cannot be read").why(causes(&error))

@@ -180,7 +180,6 @@ mod tests {
         bytes.into_inner()
     }
 
-    /// A message with these attachments.
     fn message(subject: &str, attachments: &[(&str, &[u8])]) -> Vec<u8> {
         let mut text = format!(
             "From: =?utf-8?q?Ana_N=C3=BA=C3=B1ez?= <ana@example.org>\r\nSubject: {subject}\r\nMIME-Version: 1.0\r\n\

@@ -7,7 +7,6 @@ use image::codecs::jpeg::JpegEncoder;
 use image::imageops::FilterType;
 use image::{DynamicImage, ImageDecoder as _, ImageError, ImageReader, Limits, Rgba};
 
-/// The media type of the result.
 pub const MEDIA_TYPE: &str = "image/jpeg";
 
 /// The longer side, in pixels. Handwritten digits on a whole sheet are then 40 pixels high.

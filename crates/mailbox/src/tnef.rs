@@ -15,7 +15,6 @@ const ATTACHMENT_START: u16 = 0x9002;
 const ATTACHMENT_DATA: u16 = 0x800f;
 const ATTACHMENT_NAME: u16 = 0x8010;
 
-/// An attachment.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Attachment<'b> {
     pub(super) name: String,

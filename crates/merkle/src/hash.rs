@@ -25,7 +25,6 @@ impl Hash {
     /// Bytes in a hash.
     pub const LEN: usize = 32;
 
-    /// The hash with exactly these bytes.
     pub const fn from_bytes(bytes: [u8; Self::LEN]) -> Self {
         Self(bytes)
     }

@@ -74,15 +74,12 @@ pub enum ProveError<E> {
     #[error("leaf {index} is not in a tree of {size}")]
     NotInTree {
         index: LeafIndex,
-        /// The size of the requested tree.
         size: TreeSize,
     },
     /// The new tree is smaller than the old, or the old one is empty.
     #[error("cannot prove that a tree of {to} extends one of {from}")]
     NotAnExtension {
-        /// The old tree's size.
         from: TreeSize,
-        /// The new tree's size.
         to: TreeSize,
     },
     /// The nodes could not be read.

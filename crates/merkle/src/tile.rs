@@ -131,7 +131,6 @@ impl EntryBundle {
         (1..=TILE_WIDTH).contains(&self.width) && ends_within(self.index, self.width, size.get())
     }
 
-    /// The indexes of the leaves in this bundle.
     pub fn leaves(&self) -> Range<u64> {
         item_range(self.index, self.width)
     }

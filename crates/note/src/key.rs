@@ -27,7 +27,6 @@ impl Algorithm {
         }
     }
 
-    /// The algorithm of a type byte.
     pub const fn from_byte(byte: u8) -> Option<Self> {
         match byte {
             0x01 => Some(Self::Ed25519),

@@ -10,7 +10,6 @@ use crate::{KeyId, KeyName, UnixSeconds, b64};
 /// The em dash (U+2014) and space with which every signature line begins.
 const DASH: &str = "\u{2014} ";
 
-/// A signature line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SignatureLine {
     /// The name of the key that the line claims.

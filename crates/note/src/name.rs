@@ -94,10 +94,8 @@ pub struct BadName;
 pub struct KeyId([u8; KeyId::LEN]);
 
 impl KeyId {
-    /// Bytes in a key id.
     pub const LEN: usize = 4;
 
-    /// The id with these bytes.
     pub const fn from_bytes(bytes: [u8; Self::LEN]) -> Self {
         Self(bytes)
     }

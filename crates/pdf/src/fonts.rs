@@ -107,7 +107,6 @@ impl Fonts {
         Some(widths.sum())
     }
 
-    /// The embedded fonts that were used.
     pub(crate) fn used_fonts(&self) -> impl Iterator<Item = &EmbeddedFont> {
         let fonts = [&self.regular, &self.bold].into_iter();
         fonts.filter(|font| !font.characters.is_empty())
@@ -119,7 +118,6 @@ fn fits_standard_fonts(text: &str) -> bool {
     text.is_ascii() || windows_1252(&text.replace(|letter: char| letter.is_ascii(), "")).is_some()
 }
 
-/// One embedded font.
 pub(crate) struct EmbeddedFont {
     /// Its name on every page.
     pub(crate) name: Name<'static>,

@@ -10,7 +10,6 @@ use crate::{PageContent, Paper};
 pub struct Guide {
     /// Text in the largest type at the top, such as `REHEARSAL`. Empty for the real night.
     pub banner: String,
-    /// What the guide is for.
     pub title: String,
     /// The election, addresses and telephone numbers.
     pub details: Vec<(String, String)>,

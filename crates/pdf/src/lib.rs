@@ -108,7 +108,6 @@ pub enum NoticeKind {
     ReadAloud,
 }
 
-/// Content that is printed on one page.
 trait PageContent {
     /// The texts that are refused if no font has their letters.
     fn texts_to_check(&self) -> Vec<&str>;

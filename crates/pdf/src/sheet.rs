@@ -126,7 +126,6 @@ pub fn banner(election: &Election) -> String {
     }
 }
 
-/// One page of a sheet.
 struct SheetPage<'s> {
     election: &'s Election,
     rules: &'s Rules,

@@ -47,7 +47,6 @@ impl ShortCode {
         Self::of(leaf.as_hash())
     }
 
-    /// The code of any hash.
     pub fn of(hash: &Hash) -> Self {
         Self::from_prefix(hash.as_bytes())
     }
@@ -57,7 +56,6 @@ impl ShortCode {
         Self(first_bytes(hash))
     }
 
-    /// Whether this is the code of `hash`.
     pub fn names(&self, hash: &Hash) -> bool {
         Self::of(hash) == *self
     }
@@ -78,7 +76,6 @@ impl ShortCode {
 /// by 32.
 const MIN_SYMBOLS: u32 = 13;
 
-/// The number of symbols of a voucher.
 const VOUCHER_SYMBOLS: u32 = 18;
 
 /// A secret that a chair reads out if the report goes by telephone.

@@ -175,7 +175,6 @@ impl Version {
         self.leaf
     }
 
-    /// The policy for receipt level.
     pub const fn receipt_policy(&self) -> &Policy {
         &self.receipt_policy
     }

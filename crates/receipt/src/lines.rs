@@ -36,7 +36,6 @@ pub(crate) struct Lines<'t> {
     next: Option<&'t str>,
     /// The text after that line. INVARIANT: empty, or ends in a line feed.
     rest: &'t str,
-    /// The number of the next line.
     number: u32,
 }
 
@@ -100,7 +99,6 @@ impl<'t> Lines<'t> {
         self.next?.strip_prefix(keyword)?.strip_prefix(' ')
     }
 
-    /// Whether the next line has this keyword.
     pub(crate) fn is_at(&self, keyword: &str) -> bool {
         self.peek_after(keyword).is_some()
     }
@@ -241,7 +239,6 @@ pub(crate) fn parse_hash(text: &str) -> Option<Hash> {
     b64::decode_hash(text)
 }
 
-/// The hash of a leaf.
 pub(crate) fn parse_leaf_hash(text: &str) -> Option<LeafHash> {
     parse_hash(text).map(LeafHash::from_hash)
 }

@@ -39,7 +39,6 @@ const HEADING: &str = "precinct-tally/order/v1";
 /// Maximum length of an address in bytes: a DNS name and a port.
 const MAX_ADDRESS_LEN: usize = 260;
 
-/// One order.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 #[display("{HEADING}\n{header}until {until}\nexpects {expects}\n{verb}\n")]
 pub struct Order {

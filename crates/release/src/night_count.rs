@@ -27,7 +27,6 @@ use files::{snapshot_paths, turnout_of};
 use spreadsheet::{FieldError, Table, TableError};
 use votes::{ListedPrecinct, Turnout, VOTE_COLUMNS, VotesFile, name_key};
 
-/// The count of a night.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NightCount {
     /// The rules, derived from the files.
@@ -40,7 +39,6 @@ pub struct NightCount {
     pub skipped_files: Vec<String>,
 }
 
-/// The sheets of one snapshot of the count.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CountSnapshot {
     /// The name of its file of votes.

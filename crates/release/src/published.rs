@@ -6,7 +6,6 @@ use text::is_digits;
 
 use crate::batch_time::BatchTime;
 
-/// One unit's published figures.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PublishedUnit {
     /// The id in the party's feed.
@@ -20,12 +19,10 @@ pub struct PublishedUnit {
 }
 
 impl PublishedUnit {
-    /// People in the first alignment.
     pub fn first_total(&self) -> People {
         self.total(|cell| cell.first)
     }
 
-    /// People in the final alignment.
     pub fn final_total(&self) -> People {
         self.total(|cell| cell.last)
     }

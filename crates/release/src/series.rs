@@ -70,7 +70,6 @@ impl Series {
 /// The published figures of each unit that the newest release shows.
 type CellsByUnit = BTreeMap<UnitId, PublishedCells>;
 
-/// A unit's published cells.
 struct PublishedCells {
     cells: PublishedRow,
     /// Whether any release has published the unit's equivalents yet.

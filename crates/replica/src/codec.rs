@@ -30,7 +30,6 @@ pub enum CodecError {
     },
 }
 
-/// A decoded log entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DecodedEntry {
     /// The command for the ledger. If there is one for headquarters, this is an empty note, which
@@ -43,7 +42,6 @@ pub struct DecodedEntry {
     pub rule_level: Option<RuleLevel>,
 }
 
-/// Encodes a command for the log.
 pub fn encode(command: Command) -> Result<Bytes, CodecError> {
     encode_with(command, Bytes::new(), None)
 }
@@ -53,7 +51,6 @@ pub fn encode_with_level(command: Command, level: RuleLevel) -> Result<Bytes, Co
     encode_with(command, Bytes::new(), Some(level))
 }
 
-/// Encodes a command for headquarters.
 pub fn encode_headquarters(at: UnixMillis, json: Bytes) -> Result<Bytes, CodecError> {
     encode_with(Command::note(at, Vec::new()), json, None)
 }

@@ -21,7 +21,6 @@ struct Flushes {
     pending: VecDeque<Instant>,
     /// How long the last two flushes took.
     durations: [Duration; 2],
-    /// When the last flush ended.
     last_end: Option<Instant>,
 }
 

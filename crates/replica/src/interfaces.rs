@@ -58,7 +58,6 @@ pub type FlushCallback = Box<dyn FnOnce(io::Result<()>) + Send>;
 /// fail, because after a failed fsync the content of the disk is unknown. All records that are
 /// readable when the log is opened are on disk.
 pub trait Log: Send + Sync + 'static {
-    /// The log's current bounds.
     fn bounds(&self) -> io::Result<Bounds>;
 
     /// Queues records that continue the log. They are readable when this returns, and on disk when
@@ -140,7 +139,6 @@ pub trait State: Tables + Send + Sync + 'static {
     fn install(&self, image: Self::Image) -> io::Result<()>;
 }
 
-/// One file of an image.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ImageFile {
     /// Its name, without any directory.

@@ -282,7 +282,6 @@ impl<S: State> Replica<S> {
         self.inner.rng.run_seeded(call).await.map_err(Error::fatal)
     }
 
-    /// The replica's current status.
     pub fn status(&self) -> ReplicaStatus {
         ReplicaStatus::from(&*self.inner.raft.metrics().borrow_watched())
     }

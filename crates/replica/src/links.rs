@@ -96,7 +96,6 @@ impl Links {
         *lock(&self.last_append) = Instant::now();
     }
 
-    /// Records a probe from `node`.
     pub(crate) fn record_probe(&self, node: u64, report: LinkReport) {
         self.update(|state| {
             state.peer_reports.insert(node, (report, Instant::now()));

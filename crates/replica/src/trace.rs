@@ -111,7 +111,6 @@ impl Event {
         }
     }
 
-    /// The event's name in the line.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Started { .. } => "started",

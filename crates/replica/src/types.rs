@@ -53,6 +53,5 @@ pub(crate) enum Reply {
     Nothing,
     /// A command, with the ledger's outcome.
     Outcome(Outcome),
-    /// A command for headquarters, with its answer.
     Headquarters(Answer),
 }

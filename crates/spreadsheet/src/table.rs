@@ -371,7 +371,6 @@ impl<'a> Row<'a> {
         value.ok_or_else(|| self.wrong(field, wrong(text.to_owned())))
     }
 
-    /// This row's error at a field.
     pub fn wrong(self, field: &str, wrong: FieldError) -> TableError {
         self.table.field_error(self.line, field, wrong)
     }

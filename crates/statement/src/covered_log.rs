@@ -11,7 +11,6 @@ use merkle::{Hash, LeafIndex, TreeSize};
 pub struct CoveredLog {
     /// The number of leaves up to the latest certification, or of all leaves if there is none.
     pub size: TreeSize,
-    /// The root hash of these leaves.
     pub root: Option<Hash>,
     /// How official the results are at the end of the log.
     pub official: Official,
@@ -19,9 +18,7 @@ pub struct CoveredLog {
     pub is_embargoed: bool,
     /// The later leaves that are about a precinct, and do not only publish or withhold it: `recount for Mill (entry 9)`.
     pub later_records: Vec<String>,
-    /// The canvass at the end of the log.
     pub canvass: Option<Canvass>,
-    /// The outcomes at the end of the log.
     pub outcomes: Vec<Announcement>,
     /// The newest recovery of the log, before the certification or after it.
     pub recovery: Option<Recovery>,

@@ -38,7 +38,6 @@ pub enum TransferState {
 }
 
 impl HashedFiles {
-    /// The files under this name in a data directory.
     pub fn open(directory: &DataDir, name: &str) -> Result<Self, Error> {
         let folder = directory.root().join(name);
         make_directory(&folder)?;

@@ -142,7 +142,6 @@ impl CounterByName {
 }
 
 impl GaugeByName {
-    /// Sets the value under `name`.
     pub fn set(&self, name: &str, value: i64) {
         self.0.with_label_values(&[name]).set(value);
     }

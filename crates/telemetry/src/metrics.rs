@@ -19,7 +19,6 @@ use crate::output;
 /// Names that become label values, known when a node starts.
 #[derive(Debug, Clone, Copy)]
 pub struct LabelValues<'a> {
-    /// Codes of all refusals.
     pub refusal_codes: &'a [&'a str],
     /// Ids of the other nodes of the cluster, as far as they are known.
     pub peers: &'a [&'a str],

@@ -28,7 +28,6 @@ enum Message {
 }
 
 impl QueuedOutput {
-    /// Starts the thread that writes to `stream`.
     pub fn start(mut stream: impl Write + Send + 'static) -> io::Result<Self> {
         let (queue, messages) = mpsc::sync_channel(QUEUE_LINES);
         let writing = move || {

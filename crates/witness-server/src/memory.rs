@@ -160,7 +160,6 @@ impl<D: Disk> Memory<D> {
         &self.key
     }
 
-    /// The newest checkpoint cosigned.
     pub const fn newest(&self) -> Option<&SignedCheckpoint> {
         self.newest.as_ref()
     }

@@ -43,7 +43,6 @@ fn generate(mut settings: SchemaSettings, add: impl FnOnce(&mut SchemaGenerator)
     schemas
 }
 
-/// A reference to the schema with this name.
 pub fn reference(name: &str) -> Value {
     json!({ "$ref": format!("#/components/schemas/{name}") })
 }

@@ -5,7 +5,6 @@ use serde_json::{Value, json};
 /// Grafana's grid is this wide.
 const GRID_WIDTH: u64 = 24;
 
-/// One dashboard.
 #[derive(Debug)]
 pub(crate) struct Dashboard {
     /// Its file is `<name>.json`, its id `tally-<name>`.
@@ -19,7 +18,6 @@ pub(crate) struct Dashboard {
 /// A title, and a description that says what the panel shows and what is normal.
 type Caption = [&'static str; 2];
 
-/// One panel.
 #[derive(Debug)]
 pub(crate) struct Panel {
     title: &'static str,

@@ -17,7 +17,6 @@ pub struct Networks(Vec<IpNet>);
 pub struct Proxies(Vec<IpNet>);
 
 impl Networks {
-    /// Whether an address is in one of the networks.
     pub fn contains(&self, address: IpAddr) -> bool {
         any_contains(&self.0, address)
     }

@@ -174,7 +174,6 @@ impl PeerCalls {
         .await
     }
 
-    /// Sends `peer` a published checkpoint.
     pub(crate) async fn publish(&self, peer: u64, checkpoint: Bytes) -> Result<(), String> {
         let request = PublishRequest { checkpoint };
         let call = self.call_peer(peer, DEFAULT_TIMEOUT, |mut client| async move {
@@ -183,7 +182,6 @@ impl PeerCalls {
         call.await.map(drop)
     }
 
-    /// Exchanges gossip with `peer`.
     pub(crate) async fn gossip(
         &self,
         peer: u64,

@@ -79,7 +79,6 @@ impl ActiveManifest {
         &self.manifest.nodes
     }
 
-    /// The keys of these nodes.
     pub(crate) fn node_keys(&self) -> Vec<NodeKeys> {
         let keys = |node: &NodeLine| NodeKeys {
             ordinal: node.ordinal,
@@ -89,12 +88,10 @@ impl ActiveManifest {
         self.nodes().iter().map(keys).collect()
     }
 
-    /// The node's line by its ordinal.
     pub(crate) fn node(&self, ordinal: u64) -> Option<&NodeLine> {
         self.manifest.node(ordinal)
     }
 
-    /// The key of an outside witness by its id.
     pub(crate) fn witness(&self, id: &str) -> Option<&VerifierKey> {
         let mut witnesses = self.manifest.witnesses.iter();
         Some(&witnesses.find(|witness| witness.id.as_str() == id)?.key)

@@ -231,7 +231,6 @@ impl Checkpoints {
         self.writer.sync_data()
     }
 
-    /// Watches the newest checkpoint.
     pub(crate) fn watch(&self) -> watch::Receiver<Option<Arc<SignedCheckpoint>>> {
         self.newest.subscribe()
     }

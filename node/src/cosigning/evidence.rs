@@ -97,7 +97,6 @@ impl Evidence {
     }
 }
 
-/// A limit on a number of files.
 #[derive(Debug)]
 struct FileLimit {
     name: String,

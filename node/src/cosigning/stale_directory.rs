@@ -74,7 +74,6 @@ impl PeerRecords {
         }
     }
 
-    /// Adds the record of `peer` to the answer for it.
     pub(crate) fn fill_response(&self, peer: u64, answer: &mut GossipResponse) {
         if let Some(record) = lock(&self.0).get(&peer) {
             let signed = record.signed.as_ref().map(SignedCheckpoint::to_bytes);

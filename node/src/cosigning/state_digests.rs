@@ -40,7 +40,6 @@ pub(crate) fn at_positions(
         .collect()
 }
 
-/// The position of the digests.
 pub(crate) fn position(digests: &Digests) -> StatePosition {
     StatePosition {
         tree_size: digests.tree_size,

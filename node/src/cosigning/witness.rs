@@ -36,7 +36,6 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// The largest answer that is read, in bytes. An answer is a few signature lines.
 const MAX_RESPONSE_BYTES: usize = 16 * 1024;
 
-/// The client for one outside witness.
 #[derive(Debug)]
 pub(crate) struct WitnessClient {
     id: String,
@@ -85,7 +84,6 @@ enum WitnessError {
     TooLong,
 }
 
-/// The result of one request.
 enum RequestResult {
     /// The witness signed, and the line is kept.
     Signed,

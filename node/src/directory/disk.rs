@@ -20,7 +20,6 @@ pub(crate) struct Disk {
     pub(crate) directory: DataDir,
     /// Whether the directory takes part in the cluster.
     pub(crate) membership: Arc<DirectoryMembership>,
-    /// Whether the log was replaced by a recovery.
     pub(crate) log_replaced: LogReplacedMark,
     /// Keeps new notes out of a recovered log until the lost ones are back.
     pub(crate) recovery_gate: LostNotes,

@@ -7,7 +7,6 @@ use store::DurableFile;
 
 use crate::process::blocking;
 
-/// The mark of a log that a recovery has replaced.
 #[derive(Debug)]
 pub(crate) struct LogReplacedMark {
     file: DurableFile,
@@ -21,7 +20,6 @@ impl LogReplacedMark {
         Ok(Self { file, is_set })
     }
 
-    /// Whether the log was replaced by a recovery.
     pub(crate) fn is_set(&self) -> bool {
         self.is_set.load(Ordering::Acquire)
     }

@@ -302,7 +302,6 @@ const fn release_decision(leaf: &Leaf) -> Option<(&Gate, Release)> {
     }
 }
 
-/// The totals that an act certifies.
 fn certified_totals(leaf: &Leaf) -> Option<CertifiedTotals> {
     if let Leaf::Close(close) = leaf {
         close.certified()

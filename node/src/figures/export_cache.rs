@@ -49,11 +49,9 @@ pub(crate) struct ExportSet {
     files: Mutex<BTreeMap<Download, CompressedBytes>>,
 }
 
-/// One page of the feed.
 #[derive(Debug)]
 pub(crate) struct FeedPage {
     pub(crate) json: Bytes,
-    /// The cursor of the next page.
     pub(crate) next: u64,
     /// The size of the log that its figures come from.
     pub(crate) size: u64,

@@ -35,7 +35,6 @@ pub(crate) struct Timeline {
     sheets: BTreeMap<UnitId, SheetHistory>,
 }
 
-/// The history of a unit's sheet.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct SheetHistory {
     /// `None` while the log has no report that counts for the unit.

@@ -14,7 +14,6 @@ use super::policy::Class;
 use super::source::Source;
 use crate::process::lock;
 
-/// The limits for a port's connections.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ConnectionLimits {
     /// The largest number of connections.
@@ -217,7 +216,6 @@ impl Connection {
         }
     }
 
-    /// Whether the connection is being closed.
     pub(crate) fn is_closing(&self) -> bool {
         self.closing.load(Ordering::Acquire)
     }

@@ -229,7 +229,6 @@ impl Admission {
         self.count_rejection(Lane::Read, permits.take(source))
     }
 
-    /// The caller at `source` with this claim.
     pub(crate) fn caller(&self, class: Class, source: Source, claim: Claim) -> Caller {
         let is_known = match claim {
             Claim::Nothing => false,

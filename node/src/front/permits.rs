@@ -74,7 +74,6 @@ impl Permits {
         })
     }
 
-    /// The number of free permits.
     pub(super) fn free(&self) -> usize {
         self.free.available_permits()
     }

@@ -11,7 +11,6 @@ pub(crate) const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id"
 /// The longest id that is accepted from a caller.
 const MAX_LENGTH: usize = 64;
 
-/// Creates ids.
 #[derive(Debug)]
 pub(crate) struct RequestIds {
     /// The node and its run. They show which log to search.

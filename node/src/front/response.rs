@@ -99,7 +99,6 @@ impl TaggedContent {
     }
 }
 
-/// Whether the client accepts this encoding.
 pub(crate) fn accepts_encoding(headers: &HeaderMap, encoding: &str) -> bool {
     list_entries(headers, header::ACCEPT_ENCODING).any(|entry| {
         let name = entry.split(';').next().unwrap_or_default();

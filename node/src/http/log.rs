@@ -137,7 +137,6 @@ pub(super) async fn consistency(
     Ok(response::text(body.to_bytes()))
 }
 
-/// The sizes in a query.
 fn parse_sizes(query: &BTreeMap<String, String>) -> Result<(TreeSize, Option<TreeSize>), Problem> {
     let size = |name: &str| {
         let value = query.get(name).map(|text| {

@@ -135,7 +135,6 @@ impl LeafId {
     }
 }
 
-/// The only leaf with this code.
 async fn find_by_code(core: &Arc<Core>, code: ShortCode) -> Result<LeafRef, Problem> {
     let found = core.read_with(ReadPriority::High, move |_, view| {
         view.leaves_by_code(&code)

@@ -151,7 +151,6 @@ fn results() -> Vec<Route> {
     ]
 }
 
-/// The documents of the results page.
 fn results_page() -> Vec<Route> {
     let document = |path, document| {
         let handler =

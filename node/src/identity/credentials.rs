@@ -39,7 +39,6 @@ pub(crate) struct Credentials {
     hashes: Mutex<[FileHashes; 2]>,
 }
 
-/// The hashes of the files of one certificate.
 #[derive(Debug, Clone, Copy)]
 struct FileHashes {
     /// The content that was tried last, with or without success.

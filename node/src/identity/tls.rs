@@ -49,7 +49,6 @@ impl TlsIdentity {
         current.clone()
     }
 
-    /// Replaces the certificate for new connections.
     pub(crate) fn replace(&self, certificate: ActiveCertificate) {
         *self.0.write().unwrap_or_else(PoisonError::into_inner) = certificate;
     }

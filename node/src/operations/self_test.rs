@@ -39,7 +39,6 @@ const UNWRITTEN: (Cause, &str) = (Cause::TestUnwritten, "its disk does not store
 /// Real work counts for this many flushes longer, because a report needs as many on its way.
 const PROOF_FLUSHES: u32 = 4;
 
-/// The result of a test.
 #[derive(Debug, Clone)]
 pub(crate) struct SelfTestResult {
     /// The step that did not end in time, with its sentence.

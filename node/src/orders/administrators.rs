@@ -11,7 +11,6 @@ pub(crate) fn have_signed<T: Tables>(view: &View<'_, T>, note: &SignedNote) -> R
     Ok(signed_by(note, &keys.collect::<Vec<_>>()))
 }
 
-/// Whether one of these keys has signed.
 pub(crate) fn signed_by(note: &SignedNote, keys: &[VerifierKey]) -> bool {
     let lines = note.signatures();
     keys.iter().any(|key| {

@@ -70,7 +70,6 @@ impl AllowedBuilds {
         self.is_up_to_date.load(Ordering::Acquire)
     }
 
-    /// Records that the node is ready.
     pub(crate) fn mark_node_ready(&self) {
         self.was_ready.store(true, Ordering::Release);
     }

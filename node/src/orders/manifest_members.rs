@@ -58,7 +58,6 @@ impl ManifestMembers {
         }
     }
 
-    /// The line of a node that may join.
     pub(crate) fn check_join(&self, ordinal: u64) -> Result<&NodeLine, OrderRefusal> {
         self.check_not_departed(ordinal)?;
         let mut lines = self.manifest.nodes.iter().chain(&self.manifest.spares);

@@ -504,7 +504,6 @@ fn replica_config(
     settings
 }
 
-/// Opens the configured trace.
 fn open_trace(
     config: &Config,
     environment: &Environment,

@@ -150,7 +150,6 @@ pub(crate) fn record<'a>(
     })
 }
 
-/// The outcome's label in the metrics.
 fn metric_label(outcome: &Outcome) -> SubmissionOutcome {
     match outcome.effect() {
         Some(Effect::Recorded) => SubmissionOutcome::Recorded,

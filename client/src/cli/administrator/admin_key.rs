@@ -19,7 +19,6 @@ pub(crate) struct AdminKeyFlag {
 }
 
 impl AdminKeyFlag {
-    /// Opens the key.
     pub(crate) fn open(&self, output: Output) -> Outcome<SignerKey> {
         self.passphrases.signer(output, &self.key)
     }

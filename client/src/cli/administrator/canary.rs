@@ -87,7 +87,6 @@ pub(crate) struct Canary {
     passphrases: Passphrases,
 }
 
-/// A report that got its receipt.
 #[derive(Debug, Serialize)]
 struct ReceiptedReport {
     unit: String,

@@ -47,7 +47,6 @@ impl EtcFolder {
         })
     }
 
-    /// The path of a file in the folder.
     pub(crate) fn path(&self, name: &str) -> PathBuf {
         self.folder.join(name)
     }

@@ -61,7 +61,6 @@ struct History {
     lost_since: Option<u64>,
 }
 
-/// The log of one node.
 pub(super) struct NodeLog {
     source: Source,
     /// The node was ready before it told its size.

@@ -34,7 +34,6 @@ impl LogCommand {
     }
 }
 
-/// The root of the tree of these leaves.
 pub(crate) fn root_of(leaves: &[Vec<u8>]) -> Hash {
     let mut tree = Frontier::new();
     for leaf in leaves {

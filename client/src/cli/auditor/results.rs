@@ -452,7 +452,6 @@ pub(crate) fn contest_totals<'r>(
     table(header, rows)
 }
 
-/// A row as JSON.
 pub(crate) fn row_json(rules: &Rules, row: &ResultRow) -> Value {
     let group = row.group.as_ref().map(ToString::to_string);
     match (rules.award(), &row.group) {

@@ -60,7 +60,6 @@ struct TracedUnit {
 #[derive(Debug, Serialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
 enum ReceiptState {
-    /// The unit has no current report.
     #[serde(rename = "nothing_stands")]
     NoCurrentReport,
     /// The report is recorded, but too few nodes have cosigned yet.

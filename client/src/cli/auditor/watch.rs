@@ -126,6 +126,5 @@ struct ShownChanges {
 enum StreamEnd {
     /// The requested number of changes was shown.
     Complete,
-    /// The node's stream was interrupted.
     Interrupted,
 }

@@ -147,7 +147,6 @@ impl AmendElection {
     }
 }
 
-/// Finds a contest by its id or name.
 fn find_contest(rules: &Rules, input: &str) -> Outcome<ContestId> {
     if !rules.has_contests() {
         return Err(Failure::usage("this election has one list of candidates")

@@ -87,7 +87,6 @@ impl PrintPlan {
     }
 }
 
-/// The fields of a plan file.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct PlanFile {

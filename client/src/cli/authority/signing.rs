@@ -34,7 +34,6 @@ fn check_signed(governing_version: &Manifest, input: &ManifestFile) -> Outcome<(
     Ok(())
 }
 
-/// A text with its signatures, as a signed note.
 fn signed_note(text: &str, signatures: Vec<SignatureLine>) -> Outcome<SignedNote> {
     SignedNote::assemble(text, signatures)
         .or_fail(Exit::Invalid, "the manifest does not fit into a note")

@@ -32,7 +32,6 @@ impl Draft {
         })
     }
 
-    /// The path of the draft file.
     pub(crate) fn path(&self) -> PathBuf {
         self.folder.path().join(&self.name)
     }

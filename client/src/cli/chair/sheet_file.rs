@@ -16,7 +16,6 @@ pub(crate) fn read(file: &Path) -> Outcome<RawWorksheet> {
         .map_err(|error| unreadable(file, &error))
 }
 
-/// The unit that is named in a sheet.
 pub(crate) async fn unit_of_sheet(session: &SigningSession, id_text: &str) -> Outcome<Unit> {
     let id = UnitId::parse(id_text)
         .or_fail(Exit::Usage, "the sheet does not name its unit")
@@ -34,12 +33,10 @@ pub(crate) async fn require_unit(session: &SigningSession, id: Option<UnitId>) -
     unit.ok_or_else(|| sheet::unknown_unit(&id))
 }
 
-/// Parses the name of a channel.
 pub(crate) fn parse_channel(text: &str) -> Result<Channel, String> {
     Channel::parse(text).ok_or_else(|| "a channel is paper, phone, photo or room".to_owned())
 }
 
-/// The failure for a file that is not a sheet.
 pub(crate) fn unreadable(file: &Path, error: &BadSheet) -> Failure {
     Failure::usage(format!("cannot read the sheet `{}`", file.display()))
         .why(error.to_string())

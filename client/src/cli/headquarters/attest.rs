@@ -82,7 +82,6 @@ impl Act for Attest {
     }
 }
 
-/// Reads the sheet and its unit from a file.
 async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, AttestedSheet)> {
     let sheet = AttestedSheet::parse(&files::read_text(file)?)
         .map_err(|error| sheet_file::unreadable(file, &error))?;
@@ -90,7 +89,6 @@ async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, Att
     Ok((unit, sheet))
 }
 
-/// Asks for the sheet's figures.
 async fn ask_sheet(session: &SigningSession, id: Option<UnitId>) -> Outcome<(Unit, AttestedSheet)> {
     let unit = sheet_file::require_unit(session, id).await?;
     let rules = session.rules();

@@ -208,7 +208,6 @@ impl StaffCards {
         Err(Failure::new(Exit::Interrupted, "no card was made"))
     }
 
-    /// Makes the cards and writes their PDF.
     fn write_cards(&self, election: &Election, assignees: &[NumberedPerson]) -> Outcome<Vec<Card>> {
         let card = |NumberedPerson { person, number, .. }: &NumberedPerson| {
             Card::new(*number, person.name.clone(), person.role, &mut SystemRandom)

@@ -94,7 +94,6 @@ impl Uploader {
         Ok(())
     }
 
-    /// Sends an act to headquarters.
     pub(super) async fn send_act(&self, act: Act) -> Result<(), NotDone> {
         self.session.act(act).await?;
         Ok(())

@@ -142,7 +142,6 @@ impl SigningSession {
         }
     }
 
-    /// The acts and their effect in words.
     fn describe(&self, acts: &Acts, answer: Option<&ActEffect>, wording: &Wording) -> Vec<String> {
         let leaf = &acts.first.leaf;
         let mut description = describe::leaf_lines(leaf, &self.election, wording);

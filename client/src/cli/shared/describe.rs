@@ -17,7 +17,6 @@ use receipt::{Election, Leaf, ShortCode};
 
 use super::{Wording, findings};
 
-/// The width of the column with the names.
 const NAME_WIDTH: usize = 17;
 
 /// A precinct's state as a node sends it, in words for people. A state of a later release keeps its name.
@@ -140,7 +139,6 @@ pub(crate) fn leaf_code(hash: &LeafHash) -> String {
     format!("code {}", ShortCode::of_leaf(hash))
 }
 
-/// A line with a name and its value.
 pub(crate) fn row(name: &str, value: impl AsRef<str>) -> String {
     format!("  {name:<NAME_WIDTH$} {}", value.as_ref())
         .trim_end()

@@ -37,12 +37,10 @@ impl Failure {
         }
     }
 
-    /// A failure with [`Exit::Usage`].
     pub(crate) fn usage(what: impl Into<String>) -> Failure {
         Failure::new(Exit::Usage, what)
     }
 
-    /// A failure with [`Exit::Invalid`].
     pub(crate) fn invalid(what: impl Into<String>) -> Failure {
         Failure::new(Exit::Invalid, what)
     }

@@ -43,7 +43,6 @@ pub(crate) fn hash(path: &Path) -> Outcome<String> {
     Ok(merkle::sha256(&read(path)?).to_hex())
 }
 
-/// Reads a public key.
 pub(crate) fn read_verifier(file: &Path) -> Outcome<VerifierKey> {
     let what = format!("`{}` is not a public key", file.display());
     VerifierKey::parse(read_text(file)?.trim())

@@ -150,7 +150,6 @@ fn ask_chunks(echo: bool) -> Outcome<String> {
     Ok(chunks.join(" "))
 }
 
-/// Parses the id of a key.
 pub(crate) fn parse_id(text: &str) -> Result<KeyId, &'static str> {
     KeyId::parse(text).ok_or("a key id is 8 of 0-9 and a-f")
 }

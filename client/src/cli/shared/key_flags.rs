@@ -3,7 +3,6 @@
 use caucus::Slot;
 use receipt::leaf::Role;
 
-/// Parses a slot's letter.
 pub(crate) fn parse_slot(text: &str) -> Result<Slot, String> {
     Slot::parse(text).ok_or_else(|| "a slot is a, b or s".to_owned())
 }

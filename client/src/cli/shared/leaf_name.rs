@@ -104,7 +104,6 @@ pub(crate) enum FoundReceipt {
     Unknown,
 }
 
-/// Fetches the receipt of a leaf from the nodes.
 pub(crate) async fn fetch_receipt(
     connections: &Connections,
     leaf: v1::get_receipt_request::Leaf,
@@ -124,7 +123,6 @@ pub(crate) async fn fetch_receipt(
     })
 }
 
-/// The request for a leaf by its hash.
 pub(crate) fn selector_for_hash(hash: &LeafHash) -> v1::get_receipt_request::Leaf {
     v1::get_receipt_request::Leaf::LeafHash(hash.as_bytes().to_vec().into())
 }

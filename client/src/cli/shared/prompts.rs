@@ -117,7 +117,6 @@ fn ask_contests(
     Ok(raw)
 }
 
-/// Asks for one cell.
 fn ask_cell(
     prompter: &mut impl Prompter,
     raw: &mut RawWorksheet,

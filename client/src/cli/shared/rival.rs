@@ -18,7 +18,6 @@ pub(crate) enum RivalStatus {
     Current,
     /// The current report has the same figures.
     SameFigures {
-        /// The leaf of the current report.
         current_leaf: u64,
     },
     /// A correction has replaced it.

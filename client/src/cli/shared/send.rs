@@ -22,7 +22,6 @@ use super::{Exit, Facts, Failure, OrFail, Outcome, Output, RetryFlag};
 #[serde(transparent)]
 pub(crate) struct SendResult {
     pub(crate) facts: Facts,
-    /// The name of the outbox entry.
     #[serde(skip)]
     pub(crate) outbox_name: String,
     /// `receipted`, `recorded`, `refused` or `waiting`.
@@ -78,7 +77,6 @@ impl SendResult {
     }
 }
 
-/// The name of a note's outbox entry.
 pub(crate) fn entry_name(note: &SignedNote) -> Outcome<EntryName> {
     let leaf = Leaf::parse(note).or_fail(Exit::Usage, "this is not a note of an election")?;
     let subject = leaf

@@ -127,7 +127,6 @@ impl SignerFlags {
 }
 
 impl SendOptions {
-    /// Opens the election for these keys.
     pub(crate) async fn open(
         self,
         output: Output,
@@ -158,7 +157,6 @@ impl SigningSession {
         chair::header(&self.election, &mut SystemRandom, self.clock.unix())
     }
 
-    /// The secret of the first key.
     pub(crate) fn first_key(&self) -> Outcome<&SignerKey> {
         let key = self.keys.first();
         key.ok_or_else(|| Failure::usage("no key was given"))?
@@ -314,7 +312,6 @@ impl SigningSession {
         Ok(note)
     }
 
-    /// Replaces a signing key of this session by a new one.
     pub(crate) fn replace_key(&mut self, old: &KeyReference, new: &SignerKey) {
         let is_old = |key: &&mut SessionKey| KeyReference::from(key.verifier()) == *old;
         for key in self.keys.iter_mut().filter(is_old) {
@@ -353,7 +350,6 @@ impl SigningSession {
         Ok(result)
     }
 
-    /// Prints the result of a dry run.
     pub(super) fn print_dry_run(
         &self,
         leaf: &Leaf,
@@ -412,7 +408,6 @@ fn leaf_facts(leaf: &Leaf) -> Facts {
         .with_nonempty("unit", leaf.unit().map(ToString::to_string))
 }
 
-/// Parses the reason of an act.
 pub(crate) fn parse_reason(text: &str) -> Result<StatedReason, String> {
     StatedReason::parse(text)
         .ok_or_else(|| "a reason is 1 to 200 printable characters on one line".to_owned())

@@ -32,7 +32,6 @@ pub(crate) enum FingerprintSource {
     FromBundle,
 }
 
-/// Opens the bundle in the folder of `--bundle`.
 pub(crate) fn open_bundle(trust: &BundleFlags) -> Outcome<VerifiedElection> {
     let folder = trust.bundle.as_ref().ok_or_else(|| {
         Failure::usage("no election bundle").advise(

@@ -46,7 +46,6 @@ impl ZoneFlag {
     }
 }
 
-/// Parses the name of a time zone.
 pub(crate) fn parse_zone(name: &str) -> Result<TimeZone, String> {
     TimeZone::get(name).map_err(|_| "a time zone is named as in America/Chicago".to_owned())
 }

@@ -92,7 +92,6 @@ export class Night {
     return brackets.map((ids) => this.parts.filter(({ id }) => ids.includes(id ?? "")));
   }
 
-  /** The contests on a unit's sheet. */
   partsOf({ sheet }: Unit): Part[] {
     return this.parts.filter(({ id }) => sheet === null || this.rules.sheets.get(sheet)?.includes(id ?? ""));
   }

@@ -28,7 +28,6 @@ export interface Figure {
   cell: Cell;
 }
 
-/** The name of a column. */
 export const titleOf = ({ id, name }: Column): string =>
   name === "" ? say[id as "first" | "final" | "delegates"] : label(name);
 
@@ -47,7 +46,6 @@ export function figuresOn(rules: Rules): Figure[] {
   return cellsOf(rules).map((cell) => ({ name: nameInNote(rules, cell), label: labelOf(cell), cell }));
 }
 
-/** The label of the figure with this name. */
 export const labelIn = (rules: Rules, name: string): string =>
   figuresOn(rules).find((figure) => figure.name === name)?.label ?? name;
 
@@ -68,11 +66,9 @@ export const unfinished = (cells: Cells, rules: Rules): Figure | null =>
         (isOfIowa(rules) && name === "attendees" && numberIn(cells, name) === 0)),
   ) ?? null;
 
-/** The sheet with the figures in the cells. */
 export const sheetOf = (rules: Rules, cells: Cells, unit: SheetOfUnit): Sheet =>
   sheetFrom(rules, unit.delegates ?? unit.voters ?? null, [], (cell) => numberIn(cells, nameInNote(rules, cell)));
 
-/** The cells that show a sheet. */
 export const cellsFrom = (rules: Rules, { numbers }: Sheet): Cells =>
   Object.fromEntries(figuresOn(rules).map(({ name, cell }) => [name, String(numbers.get(nameOf(cell)) ?? 0)]));
 

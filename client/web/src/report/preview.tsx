@@ -13,7 +13,6 @@ const PATIENCE_MS = 15_000;
 
 export interface CheckedPage {
   photograph: Photograph;
-  /** The codes of her own sheet. */
   codes: SheetCode[];
   warnings: string[];
 }

@@ -9,7 +9,6 @@ export const linesOf = (note: string): string[] => (note.split("\n\n")[0] ?? "")
 /** `publish` for `precinct-tally/publish/v1`. */
 export const typeOf = (note: string): string | undefined => /^precinct-tally\/([a-z-]+)\/v1\n/.exec(note)?.[1];
 
-/** The lines that begin with one of these names. */
 export const linesNamed = (note: string, names: readonly string[]): string[] =>
   linesOf(note).filter((line) => names.some((name) => line.startsWith(`${name} `)));
 

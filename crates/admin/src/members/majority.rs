@@ -82,7 +82,6 @@ impl Voters {
         Self { healthy, others }
     }
 
-    /// Whether the healthy voters are a majority.
     pub fn has_healthy_majority(&self) -> bool {
         self.healthy.len() > self.count() / 2
     }

@@ -67,7 +67,6 @@ pub struct Successor {
 pub enum ReplaceStep {
     /// The spare is receiving the log.
     Joining,
-    /// The spare has caught up.
     CaughtUp,
     /// The version is in the log.
     InForce(u64),

@@ -146,7 +146,6 @@ impl Folder {
         hashes.ok_or_else(|| FileError::invalid(file, format!("not {} hashes", tile.width)))
     }
 
-    /// The leaves of a bundle of entries.
     pub fn entries(&self, entry_bundle: &EntryBundle) -> Result<Vec<Vec<u8>>, FileError> {
         let bytes = self.read(&entry_bundle.path())?;
         decode(entry_bundle, &bytes)
@@ -165,7 +164,6 @@ impl Folder {
     }
 }
 
-/// The leaves in a bundle's bytes.
 pub(crate) fn decode(entry_bundle: &EntryBundle, bytes: &[u8]) -> Result<Vec<Vec<u8>>, FileError> {
     let entries = entry_bundle.decode(bytes);
     let owned = entries.map(|entries| entries.into_iter().map(<[u8]>::to_vec).collect());

@@ -93,7 +93,6 @@ const NOTE: &str = ".note";
 /// The ending of the names of their receipts.
 const RECEIPT: &str = ".receipt";
 
-/// Reads all files, by name.
 fn read_files(folder: &Folder) -> Result<BTreeMap<String, Vec<u8>>, FileError> {
     let unreadable = |source| FileError::Unreadable {
         file: BUNDLE.to_owned(),

@@ -91,7 +91,6 @@ impl Source {
         }
     }
 
-    /// The leaves of a bundle of entries.
     pub async fn entries(&self, entry_bundle: &EntryBundle) -> Result<Vec<Vec<u8>>, Trouble> {
         match self {
             Self::Node { connections, node } => fetch_pages(connections, *node, entry_bundle).await,

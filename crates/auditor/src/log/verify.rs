@@ -108,7 +108,6 @@ pub enum VerifyError {
     Stopped,
 }
 
-/// Verifies the folder.
 pub fn verify(
     folder: &Folder,
     bundle: &Bundle,

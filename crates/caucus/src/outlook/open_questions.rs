@@ -58,7 +58,6 @@ pub(super) struct OpenUnit<'a> {
     pub(super) base_range: [BaseTerms; 2],
 }
 
-/// A pool with open questions.
 pub(super) struct OpenPool<'a> {
     pub(super) pool: &'a Pool,
     pub(super) rows: Option<&'a [ResultRow]>,

@@ -158,7 +158,6 @@ impl AwardRules {
 }
 
 impl Reads {
-    /// The columns of Iowa 2020.
     pub(super) fn iowa_2020() -> Self {
         let one = |column| Sum(alloc::vec![column]);
         Self {

@@ -190,7 +190,6 @@ fn read_flag(lines: &mut Lines<'_>, word: &str) -> Result<bool, LineError> {
     }
 }
 
-/// Reads the rules for viability and rounding.
 fn read_thresholds(
     lines: &mut Lines<'_>,
 ) -> Result<(Vec<ViabilityStep>, Rounding, Half), LineError> {

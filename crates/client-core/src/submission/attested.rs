@@ -22,7 +22,6 @@ use serde::{Deserialize, Serialize};
 use crate::sheet::{Game, Row, Sheet, Written};
 use crate::typed;
 
-/// One cell.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 pub enum Cell {

@@ -11,7 +11,6 @@ use receipt::{Election, Fingerprint, Header, Leaf};
 
 use crate::random::Random;
 
-/// The header of a new note for this election.
 pub fn header(election: &Election, random: &mut impl Random, now: UnixSeconds) -> Header {
     Header {
         election: election.id().clone(),
@@ -67,7 +66,6 @@ impl Report {
     }
 }
 
-/// A chair's signed report.
 pub fn report(header: Header, report: Report, key: &SignerKey) -> Result<SignedNote, NoteError> {
     let leaf = Leaf::from(Submission {
         header,
@@ -84,7 +82,6 @@ pub fn report(header: Header, report: Report, key: &SignerKey) -> Result<SignedN
     sign(&leaf, &[key])
 }
 
-/// Signs any leaf with these keys.
 pub fn sign(leaf: &Leaf, keys: &[&SignerKey]) -> Result<SignedNote, NoteError> {
     let text = leaf.text();
     SignedNote::assemble(&text, keys.iter().map(|key| key.sign(&text)).collect())

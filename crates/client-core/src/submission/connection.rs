@@ -104,7 +104,6 @@ pub enum Error {
     #[error("set up the connection to {address}")]
     SetUp {
         address: NodeAddress,
-        /// The error of the transport library.
         #[source]
         source: tonic::transport::Error,
     },
@@ -261,7 +260,6 @@ impl Connections {
         self.nodes.iter().map(|(address, _)| address)
     }
 
-    /// The address of one node.
     pub fn address(&self, node: usize) -> Option<&NodeAddress> {
         self.nodes.get(node).map(|(address, _)| address)
     }
@@ -415,7 +413,6 @@ impl Connections {
         Ok(receipt.unwrap_or(first_result))
     }
 
-    /// Asks one node.
     pub async fn one<T, F>(
         &self,
         node: usize,

@@ -34,9 +34,7 @@ pub struct Score {
     pub receipts: ReceiptsCheck,
     /// The time within which 99 of 100 receipts came.
     pub receipt_p99_ms: Option<u64>,
-    /// The longest wait for a receipt.
     pub receipt_longest_ms: Option<u64>,
-    /// The steps that the nodes refused.
     pub refused: Vec<StepResult>,
     /// When nodes did not respond.
     pub outages: Vec<Outage>,

@@ -52,7 +52,6 @@ pub(super) struct StartedUnit<'a> {
     pub(super) record: &'a UnitRecord,
     /// When its first step was done, in Unix seconds.
     pub(super) started_at: u64,
-    /// The leaf of its chair's first report.
     pub(super) first_report_leaf: Option<u64>,
 }
 

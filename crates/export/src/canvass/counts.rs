@@ -86,7 +86,6 @@ impl FromIterator<PaperState> for PaperCounts {
     }
 }
 
-/// The singular or the plural.
 pub(super) const fn pluralise(
     count: u64,
     singular: &'static str,

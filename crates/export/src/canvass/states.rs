@@ -43,7 +43,6 @@ impl PaperStates {
         Ok(())
     }
 
-    /// The state of one unit.
     pub fn of(&self, unit: &UnitId) -> PaperState {
         let state = self.states.get(unit).copied();
         state.unwrap_or(PaperState::Missing)

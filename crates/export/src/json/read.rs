@@ -107,7 +107,6 @@ fn parse<'a, T: Deserialize<'a>>(value: &'a RawValue) -> Result<T, ExportFault> 
     serde_json::from_str(value.get()).map_err(|error| unreadable(&error))
 }
 
-/// Rows by basis.
 fn rows(value: &RawValue) -> Result<Vec<(Basis, Object<'_>)>, ExportFault> {
     let mut basis_rows = Vec::new();
     for (word, rows) in parse::<Object<'_>>(value)?.0 {

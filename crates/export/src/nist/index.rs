@@ -18,11 +18,9 @@ pub(super) struct DocumentIndex<'a> {
     pub(super) references: Vec<Reference<'a>>,
     /// Objects whose `Other…` field does not match, by class and field.
     pub(super) other_mismatches: Vec<(String, OtherMismatch)>,
-    /// Names that are repeated in one object.
     pub(super) repeated_names: Vec<String>,
 }
 
-/// One reference.
 pub(super) struct Reference<'a> {
     /// The class of the object that contains it.
     pub(super) class: Cow<'a, str>,
@@ -79,7 +77,6 @@ pub(super) fn target_classes(field: &str) -> Option<&'static [&'static str]> {
     })
 }
 
-/// Indexes a document.
 pub(super) fn index_document(bytes: &[u8]) -> Result<DocumentIndex<'_>, serde_json::Error> {
     let mut index = DocumentIndex::default();
     let mut document = serde_json::Deserializer::from_slice(bytes);

@@ -94,13 +94,11 @@ const OTHER_TYPE_NAMES: [(ColumnId, &str); 4] = [
     (ColumnId::SDE, "state-delegate-equivalents"),
 ];
 
-/// The name of a column as an `OtherType`.
 fn other_type(column: &ColumnId) -> &str {
     let entry = OTHER_TYPE_NAMES.iter().find(|(id, _)| id == column);
     entry.map_or(column.as_str(), |(_, name)| name)
 }
 
-/// The column that an `OtherType` names.
 fn column_of(other_type: &str) -> Option<ColumnId> {
     let entry = OTHER_TYPE_NAMES
         .iter()

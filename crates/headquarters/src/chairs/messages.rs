@@ -67,7 +67,6 @@ impl Signable for ChairMessage {
     const FIRST_LINE: &'static str = "precinct-tally/message/v1";
 }
 
-/// A message that was sent.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SentMessage {
     /// Messages are numbered in the order in which they were sent, from 1.

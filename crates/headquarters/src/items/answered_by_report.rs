@@ -20,7 +20,6 @@ impl<T: Tables> Rows<'_, T> {
         Ok(open_items)
     }
 
-    /// The open items of one queue.
     pub(crate) fn open_items_in(&self, queue: Queue) -> Result<Vec<Item>, Fault> {
         let mut items = self.open_items()?;
         items.retain(|item| item.queue() == queue);

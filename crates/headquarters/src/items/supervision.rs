@@ -45,7 +45,6 @@ impl<T: Tables> Actor<'_, '_, T> {
         Ok(Answer::DONE)
     }
 
-    /// Moves people to a queue.
     pub(crate) fn assign_people(
         &mut self,
         people: &[PersonNumber],

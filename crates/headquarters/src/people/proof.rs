@@ -31,7 +31,6 @@ use crate::signed_requests::{Signable, has_signed, parse_note, parse_signed_text
 use crate::state::person::PersonNumber;
 use crate::state::secret::SecretHash;
 
-/// The key of a card.
 pub fn card_key(code: &VoucherCode) -> SignerKey {
     let seed = sha256(format!("tally-headquarters/card-key\0{code}").as_bytes());
     named_key("tally-headquarters/card", *seed.as_bytes())

@@ -42,7 +42,6 @@ impl<T: Tables> Actor<'_, '_, T> {
 }
 
 impl<'a, T: Tables> Rows<'a, T> {
-    /// Signs in the owner of a card.
     pub(crate) fn sign_in(
         &mut self,
         card: &SecretHash,
@@ -139,7 +138,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         }
     }
 
-    /// The actor of an act in this session.
     pub(crate) fn actor(&mut self, session_hash: &SecretHash) -> Result<Actor<'_, 'a, T>, Failure> {
         let mut session = self.session(session_hash)?.ok_or(Refusal::SignedOut)?;
         let person = self.person(session.person)?.ok_or(Refusal::SignedOut)?;

@@ -32,7 +32,6 @@ pub(crate) const SCAN_COPIES: RowKind<String> = RowKind::new("work/scan-copy/");
 /// How many people must sign to release a copy.
 const SIGNERS_TO_RELEASE: usize = 2;
 
-/// The largest copy, in bytes.
 const MAX_COPY_BYTES: u64 = 8 << 20;
 
 /// The media types that a copy may have: images that browsers display without running anything in them.

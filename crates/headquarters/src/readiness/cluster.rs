@@ -17,11 +17,9 @@ pub struct ClusterFacts {
     pub allowed_builds: Vec<String>,
     /// The members that run another build.
     pub excluded: Vec<String>,
-    /// The canary's reports in the log.
     pub canary: CanaryReports,
 }
 
-/// The canary's reports in the log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CanaryReports {
     /// The roster has no unit for a canary.

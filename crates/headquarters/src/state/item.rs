@@ -370,7 +370,6 @@ impl Item {
         UnitId::parse(self.unit.as_deref()?).ok()
     }
 
-    /// Whether this person works on it.
     pub(crate) fn is_worked_on_by(&self, person: PersonNumber) -> bool {
         self.holder.is_some_and(|holder| holder.person == person)
     }
@@ -485,7 +484,6 @@ impl Item {
 }
 
 impl Reading {
-    /// The names of the figures that differ.
     pub(crate) fn differing_names(&self, other: &Self) -> Vec<String> {
         let names = self.figures.keys().chain(other.figures.keys());
         let differing = names.filter(|name| self.figures.get(*name) != other.figures.get(*name));

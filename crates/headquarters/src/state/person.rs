@@ -104,7 +104,6 @@ pub struct Person {
     /// supervisor with such a card has admitted the person. Any node could act for everybody else.
     #[serde(default, skip_serializing_if = "is_default")]
     pub proven: bool,
-    /// The card's public key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub card_key: Option<String>,
     /// The signing keys that the card vouches for, each with its signed [`DeskKey`](crate::DeskKey).
@@ -274,7 +273,6 @@ impl Session {
         self.answers.get(&number).cloned()
     }
 
-    /// Stores the answer to an act.
     pub(crate) fn store_answer(&mut self, number: u64, answer: Answer) {
         self.answers.insert(number, answer);
         while self.answers.len() > MAX_STORED_ANSWERS {

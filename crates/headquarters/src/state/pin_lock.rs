@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 /// about 65 tries in a night of eight hours.
 const FIRST_LOCK_MS: u64 = 60 * 1000;
 
-/// The longest lock.
 const LONGEST_LOCK_MS: u64 = 60 * 60 * 1000;
 
 /// The lock of a card after wrong PINs.

@@ -22,7 +22,6 @@ impl<V> RowKind<V> {
         Self(prefix, PhantomData)
     }
 
-    /// The whole key of a row.
     pub(crate) fn full_key(self, key: &str) -> String {
         format!("{}{key}", self.0)
     }
@@ -207,7 +206,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         Ok(waiting.filter(|item| item.reserved_for(self.now) == Some(person)))
     }
 
-    /// Reserves an item for a person.
     pub(crate) fn reserve_for(&mut self, item: &mut Item, to: Holder) {
         item.reservation = Some(to);
         self.put_item(item);
@@ -219,7 +217,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         self.open_item_at(LISTEN_ITEMS, &item_key(call))
     }
 
-    /// The open item whose id is in this row.
     fn open_item_at(&self, kind: RowKind<ItemId>, key: &str) -> Result<Option<Item>, Fault> {
         let id = self.get(kind, key)?;
         id.map_or(Ok(None), |id| self.find_open_item(id))

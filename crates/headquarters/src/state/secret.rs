@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 pub struct SecretHash(String);
 
 impl SecretHash {
-    /// Hashes the code on a card.
     pub fn of_card(code: &str) -> Self {
         Self::hash_secret("card", code)
     }
@@ -21,7 +20,6 @@ impl SecretHash {
         Self::hash_secret("pin", &format!("{card}\0{pin}"))
     }
 
-    /// Hashes the token of a browser's session.
     pub fn of_session(token: &str) -> Self {
         Self::hash_secret("session", token)
     }

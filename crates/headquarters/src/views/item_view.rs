@@ -127,7 +127,6 @@ pub struct QuestionView {
 }
 
 impl<T: Tables> Headquarters<'_, T> {
-    /// The item that this person works on.
     pub fn item_of(&self, person: PersonNumber) -> Result<Option<ItemView>, Fault> {
         let item = self.rows.current_item(person)?;
         item.map(|item| self.item_view(item, person)).transpose()

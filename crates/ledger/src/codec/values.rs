@@ -66,7 +66,6 @@ impl_codec_as! {
         |reader| Self::from_bytes(reader.remaining()).map_err(|_| "the frontier does not fit its size");
 }
 
-/// A row of raw bytes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct RawBytes(pub(crate) Vec<u8>);
 

@@ -107,9 +107,7 @@ pub struct UnitChange {
     pub unit: UnitId,
     /// The events, in the order in which they happened.
     pub deeds: Vec<UnitEvent>,
-    /// The unit's state before the leaf.
     pub before: UnitState,
-    /// Its state after the leaf.
     pub after: UnitState,
 }
 

@@ -212,7 +212,6 @@ pub(crate) fn leaf<T: Tables>(tables: &T, index: LeafIndex) -> Result<Option<Vec
     Ok(LEAVES.get(tables, &index)?.map(|leaf| leaf.0))
 }
 
-/// The index that the next leaf gets.
 pub(crate) fn next_index<T: Tables>(tables: &T) -> Result<LeafIndex, Fault> {
     let frontier = FRONTIER.get(tables)?.unwrap_or_default();
     Ok(LeafIndex::new(frontier.size().get()))
@@ -294,7 +293,6 @@ pub(crate) fn manifest_in_force<T: Tables>(tables: &T) -> Result<Option<Manifest
     manifest_at_leaf(tables, row.index).map(Some)
 }
 
-/// Reads a leaf that is a manifest.
 pub(crate) fn manifest_at_leaf<T: Tables>(tables: &T, index: LeafIndex) -> Result<Manifest, Fault> {
     let Leaf::Manifest(manifest) = &*parsed_leaf(tables, index)? else {
         return Err(corrupt(Table::Manifest, "its leaf is not a manifest"));

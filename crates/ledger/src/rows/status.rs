@@ -175,7 +175,6 @@ impl StatusRow {
         self.head.as_ref().map(|row| row.leaf)
     }
 
-    /// The standing of a unit with this status.
     pub(crate) fn standing(&self) -> Standing {
         if self.head.is_none() {
             Standing::Silent

@@ -41,7 +41,6 @@ impl<T: Tables> View<'_, T> {
         self.of_contest(rules.contest().map(|contest| contest.id))
     }
 
-    /// Whether this view shows the unit.
     pub(super) fn includes_unit(&self, unit: &Unit) -> Result<bool, Fault> {
         let Some(contest) = self.contest else {
             return Ok(true);

@@ -32,7 +32,6 @@ impl Worth {
         }))
     }
 
-    /// What the sheet's delegates are worth, by group.
     pub fn of(&self, unit: &Unit, sheet: &Worksheet) -> BTreeMap<GroupId, Sde> {
         caucus::unit_sdes(unit, sheet, &self.totals, &self.roster, &self.rules)
     }

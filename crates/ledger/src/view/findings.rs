@@ -288,7 +288,6 @@ impl<T: Tables> View<'_, T> {
         })
     }
 
-    /// The reason that a review states.
     fn review_reason(&self, review: LeafIndex) -> Result<String, Fault> {
         let content = rows::parsed_leaf(self.tables, review)?;
         let Leaf::Review(review) = &*content else {

@@ -395,13 +395,11 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(in_force.map(|(key, _)| key).collect())
     }
 
-    /// Whether this key was revoked.
     pub fn is_revoked(&self, key: &KeyReference) -> Result<bool, Fault> {
         let row = rows::KEYS.get_shared(self.tables, key)?;
         Ok(row.is_some_and(|row| row.revoked.is_some()))
     }
 
-    /// Whether a key of this name was revoked.
     pub fn knows_revoked_key_named(&self, name: &str) -> Result<bool, Fault> {
         let mut keys = rows::keys_named(self.tables, name)?.into_iter();
         Ok(keys.any(|(_, row)| row.revoked.is_some()))

@@ -66,7 +66,6 @@ enum Comparison {
 }
 
 impl<T: Tables> View<'_, T> {
-    /// The state of a unit's paper.
     pub fn paper(&self, unit: &Unit) -> Result<Paper, Fault> {
         let mut paper = Paper {
             state: PaperState::Missing,

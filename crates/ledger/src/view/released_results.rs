@@ -43,7 +43,6 @@ pub struct ReleasedResults {
     pub results: Results,
     /// How many units these are. On the verified basis only verified units count.
     pub units: u64,
-    /// The coverage of each county.
     pub counties: BTreeMap<CountyId, Coverage>,
     /// The coverage of each satellite pool.
     pub pools: BTreeMap<PoolId, Coverage>,

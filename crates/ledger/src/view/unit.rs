@@ -166,7 +166,6 @@ pub struct CountAgainView {
 }
 
 impl Mark {
-    /// Whether it is set.
     pub const fn is_set(self) -> bool {
         matches!(self, Self::Set)
     }

@@ -24,7 +24,6 @@ use super::unit_index::UnitIndex;
 /// How to read the times in a list.
 #[derive(Debug, Clone)]
 pub struct Clock {
-    /// The time zone of the caucuses.
     pub zone: TimeZone,
     /// A time without a date is the first one after this.
     pub opens: Timestamp,

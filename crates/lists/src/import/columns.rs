@@ -221,7 +221,6 @@ impl Columns {
         self.0.get(&kind).map_or(&[], Vec::as_slice)
     }
 
-    /// Whether the column at this index has a meaning.
     pub fn uses(&self, index: usize) -> bool {
         self.0.values().any(|indexes| indexes.contains(&index))
     }

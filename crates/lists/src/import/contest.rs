@@ -33,7 +33,6 @@ pub struct Contest {
     pub split_on: BTreeSet<SheetId>,
 }
 
-/// A contest on a sheet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct SheetContest {
     pub(super) id: ContestId,

@@ -134,7 +134,6 @@ impl ContestColumns {
         Ok(columns)
     }
 
-    /// The columns of a table with the candidates of one contest.
     pub fn of_one_contest(table: &Table, candidate: CandidateColumns) -> Self {
         let column = |names| find_column(table, names);
         Self {

@@ -40,7 +40,6 @@ impl Precinct {
     }
 }
 
-/// A line that a message names.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NamedLine {
     /// The line number in an editor.

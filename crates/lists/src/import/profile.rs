@@ -20,7 +20,6 @@ const DETAIL_WORDS: &str =
 const AREA_WORDS: &str =
     "ward wd town city township municipality jurisdiction district village distrito seccion zona";
 
-/// One column.
 pub(super) struct ColumnProfile<'a> {
     pub(super) index: usize,
     header: Vec<String>,

@@ -16,7 +16,6 @@ use super::profile::is_wordlike;
 /// If rows usually have this many values, a precinct with only a name is rare.
 const MIN_WIDE_ROW: usize = 3;
 
-/// What a row is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum RowKind {
     /// A precinct, or a sum of precincts.

@@ -32,7 +32,6 @@ pub struct UnitFinder<'a> {
 }
 
 impl<'a> UnitFinder<'a> {
-    /// A finder for the rows of this table.
     pub fn new(table: &Table, columns: &'a Columns, roster: &'a Roster) -> Self {
         Self {
             roster,

@@ -59,7 +59,6 @@ pub(super) struct FetchedMessage {
 }
 
 impl Connection {
-    /// Signs in.
     pub(super) async fn open(
         transport: Box<dyn Transport>,
         user: &str,

@@ -64,7 +64,6 @@ impl TokenFile {
         lines.any(|line| line.trim_start().starts_with("token_url"))
     }
 
-    /// Reads the file's text.
     pub fn parse(text: &str) -> Result<Self, TokenError> {
         let file: Self = toml::from_str(text)?;
         let host = file.token_url.host_str();

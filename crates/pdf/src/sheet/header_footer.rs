@@ -23,7 +23,6 @@ const RECEIPT_CHUNKS: [u16; 5] = [4, 4, 4, 4, 2];
 
 const STUB_WIDTH: f32 = 284.0;
 
-/// The height that the footnotes take.
 pub(super) fn footnotes_height(fonts: &Fonts, footnotes: &[String]) -> u16 {
     let area = Rect::full_width(0, u16::MAX);
     let (_, lines) = fit_text(fonts, SMALL_TYPE, area, &footnotes.join("\n"));

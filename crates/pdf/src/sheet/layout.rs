@@ -129,7 +129,6 @@ impl Grid {
         Rect::full_width(self.top + row * self.pitch, self.pitch)
     }
 
-    /// The part of a row that has its name.
     pub(super) fn name_cell(self, row: Rect) -> Rect {
         row.split_left(self.cell(row, 0).x).0
     }

@@ -86,7 +86,6 @@ impl Statement {
         Layout::pages(paper, &self.blocks).len()
     }
 
-    /// Returns the statement as a PDF.
     pub fn to_pdf(&self, paper: Paper) -> Result<Vec<u8>, Error> {
         let pages = Layout::pages(paper, &self.blocks);
         let pages: Vec<NumberedPage<'_>> = (1..)

@@ -43,7 +43,6 @@ pub enum Scope {
     /// Everything.
     #[display("all")]
     All,
-    /// One county.
     #[display("county {_0}")]
     County(CountyId),
     /// One precinct or satellite.

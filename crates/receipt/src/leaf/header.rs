@@ -145,7 +145,6 @@ pub struct KeyReference {
 }
 
 impl KeyReference {
-    /// The key that a signature line names.
     pub fn of_line(line: &SignatureLine) -> Self {
         let (name, id) = (line.name.clone(), line.id);
         Self { name, id }

@@ -28,7 +28,6 @@ pub struct Enrol {
     pub place: Place,
     /// The key, of type Ed25519. A slot's key is named `<election>/<unit>/<slot>`.
     pub key: VerifierKey,
-    /// The lost key that it replaces.
     pub replaces: Option<KeyReference>,
     pub reason: StatedReason,
 }

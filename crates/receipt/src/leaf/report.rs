@@ -111,11 +111,9 @@ pub struct CountAgain {
     pub header: Header,
     /// The precinct or satellite.
     pub unit: UnitId,
-    /// The figures of the new count.
     pub figures: Figures,
     /// Whether these figures become the unit's.
     pub adopt: Answered,
-    /// Why it was counted again.
     pub reason: StatedReason,
 }
 

@@ -36,7 +36,6 @@ pub struct Check {
     pub sentence: String,
 }
 
-/// The result of a check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CheckResult {
     Passed,

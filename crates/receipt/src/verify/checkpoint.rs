@@ -12,7 +12,6 @@ use super::receipt::{Cosigner, CosignerPlace, ReceiptLevel};
 use crate::election::{Election, Version};
 use crate::leaf::manifest::NodeLine;
 
-/// The result of checking the lines.
 pub(super) struct CheckedLines {
     pub(super) log: Check,
     pub(super) cosignatures: Check,

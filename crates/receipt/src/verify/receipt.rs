@@ -85,7 +85,6 @@ impl Receipt {
         &self.leaf
     }
 
-    /// The index of the leaf in the log.
     pub const fn index(&self) -> LeafIndex {
         self.unverified.index()
     }

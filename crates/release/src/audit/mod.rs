@@ -63,7 +63,6 @@ pub enum FindingSubject {
 /// The units that a line of the published analysis counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CountedUnits {
-    /// All units.
     Units,
     /// Only precincts: the analysis did not judge the alignments of satellites.
     Precincts,
@@ -93,7 +92,6 @@ impl CountedUnits {
         }
     }
 
-    /// Whether it counts this subject.
     const fn includes(self, subject: &FindingSubject) -> bool {
         !matches!(
             (self, subject),

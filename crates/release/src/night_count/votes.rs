@@ -14,7 +14,6 @@ pub(super) const VOTE_COLUMNS: [&str; 4] = ["county", "precinct", "candidate", "
 /// How many lines a warning names.
 const MAX_LINES: usize = 5;
 
-/// One file of votes.
 pub(super) struct VotesFile<'a> {
     pub(super) name: String,
     pub(super) precincts: Vec<ListedPrecinct<'a>>,

@@ -43,7 +43,6 @@ type RaftConnection = RaftClient<Channel>;
 #[derive(Clone, derive_more::Debug)]
 #[debug("PeerTls (a private key is not shown)")]
 pub struct PeerTls {
-    /// The certificate of the peers' CA.
     pub ca_pem: Vec<u8>,
     /// This node's certificate chain.
     pub certificate_pem: Vec<u8>,
@@ -107,7 +106,6 @@ pub struct Headers {
 }
 
 impl Headers {
-    /// A request with these headers.
     fn request<T>(&self, message: T) -> Request<T> {
         let mut request = Request::new(message);
         self.insert_into(request.metadata_mut());

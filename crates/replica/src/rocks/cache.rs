@@ -36,7 +36,6 @@ pub(super) struct NotCached;
 
 type Tables = BTreeMap<Table, CachedTable>;
 
-/// The cached tables of one state.
 #[derive(Debug, Default)]
 pub(super) struct TableCache {
     tables: RwLock<Tables>,
@@ -53,7 +52,6 @@ struct CachedTable {
     /// For scans.
     sorted: Option<BTreeMap<SortedKey, Value>>,
     bytes: usize,
-    /// The last commit that changed it.
     last_commit: u64,
 }
 

@@ -63,7 +63,6 @@ pub(crate) struct LogMark {
 }
 
 impl LogMark {
-    /// The mark of an empty log.
     pub(crate) fn new(identity: &Identity, boot: BootId) -> Self {
         Self {
             genesis: identity.genesis.clone(),

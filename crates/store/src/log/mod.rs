@@ -138,7 +138,6 @@ impl LogObserver for () {}
 /// The key of the empty value that [`LogDb::rewrite`] writes.
 const REWRITE_KEY: &str = "rewritten";
 
-/// The options for opening a log.
 #[derive(Clone, derive_more::Debug)]
 #[debug("LogOptions({boot:?})")]
 pub struct LogOptions {

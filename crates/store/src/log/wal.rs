@@ -263,7 +263,6 @@ mod tests {
         [&sum.to_le_bytes()[..], &length.to_le_bytes(), &covered].concat()
     }
 
-    /// The payload of a write of one change.
     fn payload(first: u64, flushed: Option<u64>) -> Vec<u8> {
         let mut bytes = [&first.to_le_bytes()[..], &1_u32.to_le_bytes()].concat();
         if let Some(flushed) = flushed {

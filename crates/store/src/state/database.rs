@@ -111,7 +111,6 @@ impl StateDb {
         }
     }
 
-    /// The row of `key` in `table`.
     pub fn get(&self, table: &str, key: &[u8]) -> Result<Option<Vec<u8>>, Error> {
         let row = self.database.get_cf(self.family(table)?, key);
         row.map_err(|error| self.error_for("read", error))

@@ -175,7 +175,6 @@ impl DataDir {
         Ok(target)
     }
 
-    /// Deletes the damaged states that were set aside.
     pub fn delete_states_set_aside(&self) -> Result<(), Error> {
         files::remove_tree(&self.damaged_path())
     }

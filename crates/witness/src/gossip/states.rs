@@ -35,7 +35,6 @@ pub enum StateComparison {
     Agrees,
     /// The states differ at this place for the first time. That does not count yet.
     Unconfirmed(Place),
-    /// The states still differ at this place.
     Differs(Place),
 }
 

@@ -70,7 +70,6 @@ fn event_of(command: &Command, answer: &Answer) -> Option<DeskAccess> {
     }
 }
 
-/// The card that a command is about.
 fn card_number<T: Tables>(
     hq: &Headquarters<'_, T>,
     command: &Command,

@@ -171,7 +171,6 @@ async fn new_challenge(
     Ok(response::json(&response))
 }
 
-/// The security keys of a person.
 async fn security_keys(
     core: &Arc<Core>,
     number: PersonNumber,

@@ -44,7 +44,6 @@ pub(crate) async fn desk(
     Ok(response)
 }
 
-/// The kind of caller.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum CallerKind {
     Registrar,

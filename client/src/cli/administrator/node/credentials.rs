@@ -55,7 +55,6 @@ impl Problems {
         self.0.push(format!("{what}: {remedy}"));
     }
 
-    /// Fails with all problems, if there are any.
     fn fail_if_any(&mut self, id: &NodeId) -> Outcome<()> {
         if self.0.is_empty() {
             return Ok(());

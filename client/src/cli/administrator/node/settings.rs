@@ -11,7 +11,6 @@ use receipt::NodeId;
 /// No timeouts are known to work for machines that are further apart.
 pub(crate) const SLOWEST_ROUND_TRIP_MS: u64 = 80;
 
-/// An outside witness and its address.
 #[derive(Debug, Clone)]
 pub(super) struct WitnessAddress {
     pub(super) id: NodeId,

@@ -227,7 +227,6 @@ fn open_ca(development: &Path) -> Outcome<Authority> {
     Authority::open(pair).or_fail(Exit::Usage, "the certificate authority cannot be used")
 }
 
-/// Reads a node's line, as in a manifest.
 fn read_line(file: &Path) -> Outcome<NodeLine> {
     let text = files::read_text(file)?;
     let line = text.trim_end();

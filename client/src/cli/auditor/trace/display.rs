@@ -363,7 +363,6 @@ fn row_summary(row: &v1::GroupResult, wording: &Wording) -> String {
     )
 }
 
-/// The group's delegates by the rules.
 fn recomputed_delegates(unit: &v1::UnitResult, row: &v1::GroupResult) -> Option<u64> {
     let mut rows = unit.recomputed.iter();
     let matching_row = rows.find(|other| other.group == row.group);

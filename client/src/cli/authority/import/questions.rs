@@ -16,7 +16,6 @@ use crate::cli::shared::{Outcome, Output, args, names, warn};
 /// The number of left-out lines that are listed one by one.
 const MAX_LISTED: usize = 5;
 
-/// Reads the value of `--night`.
 pub(super) fn night_parser() -> impl TypedValueParser<Value = Night> {
     let values = Night::ALL.map(|night| PossibleValue::new(night.as_str()).help(night.about()));
     PossibleValuesParser::new(values).try_map(|name| {
@@ -124,7 +123,6 @@ pub(super) fn ask_telephone(dialogue: Dialogue) -> Outcome<Option<Telephone>> {
     })
 }
 
-/// Shows what was read from the list.
 pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, night: Night) {
     let list = &reading.list;
     let sizes = list.precincts.iter().map(|precinct| precinct.size);

@@ -12,7 +12,6 @@ use crate::cli::authority::safeguards::Protections;
 use crate::cli::shared::contests::{sheets, with_contests};
 use crate::cli::shared::{Exit, Facts, Outcome, Output, files, warn};
 
-/// The result of an import.
 pub(crate) struct ImportResult {
     pub(crate) night: Night,
     pub(crate) reading: Reading,

@@ -75,7 +75,6 @@ impl VersionFiles {
         Rules::parse(std::str::from_utf8(file).ok()?).ok()
     }
 
-    /// The roster that a manifest names.
     pub(super) fn roster(&self, manifest: &Manifest) -> Option<Roster> {
         let file = self.bundle.files.get(&manifest.roster.hash)?;
         Roster::parse(std::str::from_utf8(file).ok()?).ok()

@@ -49,7 +49,6 @@ struct CurrentReportAnswer {
     is_current: bool,
     #[serde(rename = "standing", skip_serializing_if = "Option::is_none")]
     unit_state: Option<String>,
-    /// The leaf of the unit's current report.
     #[serde(skip_serializing_if = "Option::is_none")]
     head_leaf_index: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -58,7 +58,6 @@ impl Page {
     }
 }
 
-/// The content of the page.
 struct PageContent<'r> {
     election: &'r receipt::Election,
     verification: &'r Verification,

@@ -256,7 +256,6 @@ async fn fetch_final(
     pending(why, None)
 }
 
-/// Parses the name of a leaf.
 fn parse_leaf_name(text: &str) -> Outcome<v1::get_receipt_request::Leaf> {
     use v1::get_receipt_request::Leaf;
     if let Some(index) = caucus::parse_number(text) {

@@ -34,7 +34,6 @@ pub(super) struct VerifiedLog<'l> {
     pub(super) view: View<'l, State<'l>>,
 }
 
-/// The nodes as the source of the log.
 pub(super) fn node_source(remote: &NetworkAndBundleFlags, reader: &ReadKeyFlag) -> LogSource {
     LogSource {
         from: None,

@@ -31,7 +31,6 @@ impl Ports {
         [self.at_offset(3), self.at_offset(13), self.at_offset(5)]
     }
 
-    /// The address of the health page.
     pub(super) fn health_address(self) -> SocketAddr {
         self.at_offset(23)
     }

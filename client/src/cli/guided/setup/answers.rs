@@ -118,7 +118,6 @@ pub(super) fn is_address_of(address: &str, machine: &str) -> bool {
     host_of(address).is_some_and(|host| host.eq_ignore_ascii_case(machine))
 }
 
-/// The host in an address of the pages.
 pub(super) fn host_of(pages: &str) -> Option<String> {
     let address = reqwest::Url::parse(pages).ok()?;
     Some(address.host_str()?.trim_matches(['[', ']']).to_owned())

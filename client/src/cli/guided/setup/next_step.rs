@@ -34,7 +34,6 @@ pub(super) const THIS_COMPUTER: &str = "this computer";
 pub(super) const THIS_OR_OWN_COMPUTER: &str = "this computer, or their own";
 pub(super) const SETUP_COMPUTER: &str = "the computer with the election's folder";
 
-/// The next step.
 #[derive(Debug, Serialize)]
 pub(super) struct NextStep {
     /// What is true now.

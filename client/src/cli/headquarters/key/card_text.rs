@@ -30,7 +30,6 @@ fn unit_label(roster: &Roster, unit: &Unit) -> String {
     }
 }
 
-/// The card of one key.
 pub(super) fn unit_card(
     election: &Election,
     unit: &Unit,
@@ -102,7 +101,6 @@ fn telephone_fact(number: Option<&str>) -> (String, String) {
     ("headquarters / sede, tel.".to_owned(), number)
 }
 
-/// The card of a key for headquarters.
 pub(super) fn role_card(election: &Election, role: Role, key: &SignerKey) -> Card {
     let advice = [
         "This card signs at headquarters in the name of its holder. Scan the code, or type the groups where the program \

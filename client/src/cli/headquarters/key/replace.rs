@@ -117,7 +117,6 @@ impl ReplaceKey {
         block_on(self.replace(output))
     }
 
-    /// The place that gets a new key.
     fn owner(unit: Option<UnitId>, slot: Slot, role: Option<Role>) -> Outcome<Place> {
         match (unit, role) {
             (Some(unit), _) => Ok(Place::Slot { unit, slot }),

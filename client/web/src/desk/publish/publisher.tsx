@@ -43,7 +43,6 @@ export interface Publisher extends AtDesk {
   dropped: Set<string>;
 }
 
-/** The name of a scope. */
 export function useName(scope: Scope, counties: readonly Area[]): string {
   const id = scope.of === "unit" ? scope.id : null;
   const unit = useFetched(() => (id === null ? null : formOf(id)), [id]);

@@ -93,7 +93,6 @@ export function newPart(rules: Rules, contest: Contest, groups: Group[], omitted
   };
 }
 
-/** These rules with other parts. */
 export function joined(rules: Rules, parts: readonly Rules[]): Rules {
   const groups = parts.flatMap((part) =>
     part.groups.map(({ id, name }) => ({ id: wholeGroup(part, id), name: `${part.contest?.name}: ${name}` })),

@@ -138,7 +138,6 @@ export function unitOf({ name }: Pick<Card, "name">): string | null {
 
 export const isSecretary = ({ name }: Pick<Card, "name">): boolean => name.endsWith("/s");
 
-/** Whether this is the chair's spare card. */
 export const isSpare = ({ name }: Pick<Card, "name">): boolean => name.endsWith("/b");
 
 /** The key in the format that WebCrypto imports: a private key by RFC 8410. */

@@ -69,7 +69,6 @@ export function sheetIn(note: string, rules: Rules, size: number | null): Sheet 
 export const sign = (content: Content, held: Held, id: Uint8Array, now: Date): Promise<Report> =>
   toSend(text(content, id, Math.floor(now.getTime() / 1000)), content, held, now);
 
-/** Signs a secretary's entry. */
 export async function signEntry(content: EntryContent, held: Held, number: number, now = new Date()): Promise<Report> {
   return { ...(await toSend(entryText(content, "room", [], Math.floor(now.getTime() / 1000)), content, held, now)), entry: { keyId: hex(held.id), number } };
 }
@@ -96,7 +95,6 @@ interface SignedTexts {
 export const textOf = <Kind extends keyof SignedTexts>(head: Kind, says: SignedTexts[Kind]): string =>
   `${head}\n${JSON.stringify(says).replace(/[^\x20-\x7e]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`)}\n`;
 
-/** A text with a key's signature. */
 export const signed = async (text: string, key: Pick<Held, "name" | "id" | "key">): Promise<string> => `${text}\n${await lineOf(key, text)}\n`;
 
 /** The signature line for a text. */
@@ -129,7 +127,6 @@ export async function keyOf(name: string, seed: Uint8Array): Promise<Signer> {
   return { ...named(name, own), key };
 }
 
-/** Derives the public key of a seed. */
 export const publicKey = async (seed: Uint8Array): Promise<Uint8Array> => (await halves(seed)).own;
 
 async function halves(seed: Uint8Array): Promise<Pick<Held, "key"> & { own: Uint8Array }> {

@@ -103,7 +103,6 @@ pub(super) fn check_ballots(tree: &Tree<'_>, election: &Election<'_>, problems: 
     }
 }
 
-/// Checks the votes of a contest.
 pub(super) fn check_votes(tree: &Tree<'_>, contest: &Contest<'_>, problems: &mut Vec<Problem>) {
     let selections: Vec<(&Selection<'_>, Cells<'_>)> = contest
         .contest_selection

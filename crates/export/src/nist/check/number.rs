@@ -5,7 +5,6 @@ use super::ProblemKind;
 /// A count in ten-thousandths. The sum of a million counts below 2^64 is far below its maximum.
 pub(super) type TenThousandths = i128;
 
-/// The kind of numbers in a set.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum NumberKind {
     /// People or delegates: whole numbers.

@@ -104,7 +104,6 @@ pub struct Authority {
     pub names: Vec<KeyName>,
 }
 
-/// A person's key and its role.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PersonKey {
     pub role: Role,
@@ -221,7 +220,6 @@ impl Manifest {
         ]
     }
 
-    /// The keys of one role.
     pub fn keys_of(&self, role: Role) -> impl Iterator<Item = &VerifierKey> {
         self.keys
             .iter()
