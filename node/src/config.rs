@@ -309,10 +309,7 @@ pub struct Upgrade {
 #[derive(Debug, thiserror::Error)]
 pub enum ConfigError {
     #[error("configuration `{}` cannot be read: {source}", file.display())]
-    Unreadable {
-        file: PathBuf,
-        source: io::Error,
-    },
+    Unreadable { file: PathBuf, source: io::Error },
     /// The text is not a configuration.
     #[error("configuration `{}`, line {line}: {reason}", file.display())]
     Malformed {

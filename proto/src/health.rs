@@ -14,7 +14,6 @@ caucus::words! {
     }
 
     /// Why a check has not passed.
-    #[non_exhaustive]
     pub Cause {
         /// The process is shutting down.
         Stopping "stopping",

@@ -11,7 +11,6 @@ impl fmt::Display for crate::v1::Exception {
 
 /// What a client must do about a warning.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Weight {
     /// Show it.
     Note,
@@ -42,7 +41,6 @@ macro_rules! codes {
     ($($(#[$doc:meta])* $code:ident = $name:literal, $weight:ident;)+) => {
         /// What a warning is about. Later nodes may send other codes; a client then shows their text.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-        #[non_exhaustive]
         pub enum Code {
             $($(#[$doc])* $code,)+
         }

@@ -54,7 +54,7 @@ async fn every_receipt_verifies(stage: &Stage, connections: &Connections) {
     let outbox = stage.desk.outbox.disk().path();
     let mut failed = Vec::new();
     let all = async || {
-        let fetched = client_core::bundle::fetch_to_keep(connections, fingerprint).await;
+        let fetched = client_core::bundle::fetch(connections, fingerprint).await;
         let (bundle, _) = fetched.ok()?;
         client_core::bundle::write_folder(&bundle, &folder).unwrap();
         let kept = client_core::bundle::read_folder(&folder).unwrap();

@@ -1,6 +1,5 @@
 //! Only the chair can see that her call is waiting. A shared word lets her recognize the operator who calls.
 
-use desk_client::call_question;
 use headquarters::{CallProgress, Queue, Role, Wish};
 use note::SignerKey;
 use serde_json::Value;
@@ -18,7 +17,14 @@ async fn asked(stage: &Stage, key: Option<&SignerKey>) -> (u16, Option<Value>) {
     let node = stage.cluster.made.plan.nodes[0].api;
     let mut question = client.get(format!("https://{node}/v1/units/{unit}/call"));
     if let Some(key) = key {
-        let signed = call_question(&stage.cluster.election, &unit, key).unwrap();
+        let election = &stage.cluster.election;
+        let asked = headquarters::CallQuestion {
+            election: election.id().to_string(),
+            genesis: note::b64::encode_hash(election.genesis()),
+            unit: unit.to_string(),
+        };
+        let note = desk_client::sign_note(&asked, key).unwrap();
+        let signed = format!("Note {}", note::b64::encode(note));
         question = question.header("authorization", signed);
     }
     let answer = question.send().await.unwrap();

@@ -76,7 +76,6 @@ impl<'a> Desk<'a> {
         Ok(desk)
     }
 
-    /// A view of the state.
     pub fn view(&self) -> View<'_, Memory> {
         View::new(&self.memory)
     }

@@ -303,7 +303,6 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 }
 
-/// The reason of an act.
 #[expect(
     clippy::expect_used,
     reason = "every reason here is a short line of printable characters"

@@ -104,7 +104,6 @@ macro_rules! columns {
         );
 
         impl $name {
-            /// The column with these cells.
             pub fn new(cells: BTreeMap<GroupId, $count>) -> Self {
                 Self(cells.into_iter().collect())
             }

@@ -33,10 +33,7 @@ pub enum Step {
         elect: Delegates,
     },
     /// A viable group had to go because it is the smallest (R4).
-    Merged {
-        group: GroupId,
-        size: People,
-    },
+    Merged { group: GroupId, size: People },
     /// A viable group's own share and what it was rounded to (R5).
     Rounded {
         group: GroupId,
@@ -50,10 +47,7 @@ pub enum Step {
         to: Delegates,
     },
     /// The rounded numbers do not add up to the delegates to elect.
-    Given {
-        given: Delegates,
-        elect: Delegates,
-    },
+    Given { given: Delegates, elect: Delegates },
     /// A group gave one delegate up because too many were given (R6).
     Reduced {
         group: GroupId,

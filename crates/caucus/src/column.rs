@@ -57,7 +57,6 @@ impl ColumnId {
         Self(id)
     }
 
-    /// Reads an id.
     pub fn parse(text: &str) -> Option<Self> {
         let mut id = [0; ID_MAX];
         id.get_mut(..text.len())?.copy_from_slice(text.as_bytes());

@@ -29,15 +29,12 @@ pub struct Edit {
 pub enum EditSubject {
     /// A group that the rules do not have yet.
     NewGroup(GroupId),
-    /// A county's name.
     County(CountyId),
     /// A group's name. With the row of a contest, that contest's name.
     Group(GroupId),
     /// Headquarters' telephone number.
     Telephone,
-    /// The election's title.
     Title,
-    /// A unit's name.
     Unit(UnitId),
 }
 

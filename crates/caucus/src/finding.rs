@@ -14,7 +14,6 @@ use crate::count::People;
 pub use codes::FindingCode;
 
 crate::words! {
-    /// The severity of a finding.
     pub Severity {
         /// Impossible or against the rules: the unit cannot be verified until a reviewer settles it.
         Error "error",

@@ -118,7 +118,6 @@ struct SheetFacts<'a> {
     computed_award: Award,
 }
 
-/// One group's row.
 #[derive(Clone, Copy)]
 struct Row<'a> {
     group: &'a GroupId,

@@ -14,7 +14,6 @@ use crate::sde::Sde;
 
 /// One statement of a headline. It prints in English, without a last full stop.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Sentence {
     /// Which sentence it is, such as `leads_by_votes`. These words never change, and more may come.
     pub kind: &'static str,

@@ -209,7 +209,6 @@ impl fmt::Display for ContestId {
 pub struct SubmissionId([u8; 16]);
 
 impl SubmissionId {
-    /// The id with these bits.
     pub const fn from_bytes(bytes: [u8; 16]) -> Self {
         Self(bytes)
     }

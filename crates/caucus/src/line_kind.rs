@@ -6,7 +6,6 @@ use crate::id::GroupId;
 
 crate::words! {
     /// What a line of a count means. The votes of every kind are in the base of a threshold.
-    #[non_exhaustive]
     pub LineKind {
         /// One candidate, or one answer.
         Candidate "candidate",

@@ -36,9 +36,7 @@ pub struct Ranking {
     pub(crate) doubtful_sheet_count: usize,
 }
 
-/// A threshold in votes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct VotesNeeded {
     /// The fewest votes that are enough.
     pub votes: u64,
@@ -48,7 +46,6 @@ pub struct VotesNeeded {
 
 /// One group in a ranking.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Line {
     pub group: GroupId,
     pub name: String,
@@ -76,7 +73,6 @@ impl Line {
 
 /// Whether a line has a seat. In a question with a threshold, only the answer in favour can have one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Seat {
     /// It has a seat.
     In,
@@ -105,7 +101,6 @@ impl Seat {
 
 /// What the figures of a count decide. In a partial count and in a poll, the "elected" only have the most votes.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Winners {
     /// Who has a seat that nothing below puts in question.
     pub elected: BTreeSet<GroupId>,

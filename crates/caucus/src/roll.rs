@@ -40,7 +40,6 @@ pub struct Roll {
     vouchers: BTreeSet<(UnitId, String)>,
 }
 
-/// One line of the roll.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RollEntry {
     pub unit: UnitId,
@@ -58,10 +57,7 @@ pub enum RollKind {
         vkey: String,
     },
     /// The hash of a paper voucher, 44 characters of base64.
-    Voucher {
-        /// The hash as text.
-        hash: String,
-    },
+    Voucher { hash: String },
 }
 
 impl Roll {

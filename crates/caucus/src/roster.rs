@@ -96,9 +96,7 @@ pub enum Kind {
         sheet: Option<SheetId>,
     },
     /// A satellite, whose delegates follow from its attendance (R9).
-    Satellite {
-        pool: PoolId,
-    },
+    Satellite { pool: PoolId },
 }
 
 impl Kind {

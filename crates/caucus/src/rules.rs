@@ -132,7 +132,6 @@ pub struct Rules {
     coverage: ContestCoverage,
 }
 
-/// A preference group.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Group {
     /// Its id on sheets.

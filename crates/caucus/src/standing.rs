@@ -1,7 +1,6 @@
 //! The standing of a unit. The `ledger` crate decides when it changes.
 
 crate::words! {
-    /// The standing of a unit.
     pub Standing {
         /// No report counts for it yet.
         Silent "silent",

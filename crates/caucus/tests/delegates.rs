@@ -373,7 +373,10 @@ fn delegates_can_change_is_never_too_sure() {
             any::<[bool; 4]>(),
             prop::sample::select(
                 [
-                    DelegateRounding::ALL,
+                    [
+                        DelegateRounding::LargestFraction,
+                        DelegateRounding::UpFromTop,
+                    ],
                     [
                         DelegateRounding::MostVotes,
                         DelegateRounding::MostVotesByPart,

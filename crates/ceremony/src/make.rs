@@ -75,7 +75,6 @@ pub struct NodeKeys {
     pub cosigner: CosignerKey,
 }
 
-/// All keys of an election.
 #[derive(Debug)]
 pub struct Keys {
     /// By role, including the authority's.

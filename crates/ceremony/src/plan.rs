@@ -29,7 +29,6 @@ pub struct Plan {
     pub witnesses: Vec<WitnessPlan>,
 }
 
-/// One outside witness.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WitnessPlan {
     /// Its line in the manifest.

@@ -152,15 +152,6 @@ pub async fn fetch(
     fetch_matching(connections, fingerprint, |_| true).await
 }
 
-/// The same as [`fetch`], for callers that store the bundle as files. Every bundle includes the receipts
-/// that show that its later versions are in force.
-pub async fn fetch_to_keep(
-    connections: &Connections,
-    fingerprint: Fingerprint,
-) -> Result<(Bundle, Election), FetchError> {
-    fetch(connections, fingerprint).await
-}
-
 /// Fetches a bundle in which more versions are in force than in `known`, if any node has one. The first
 /// node's bundle is not enough: that node may be behind, or withhold the newest version.
 pub async fn fetch_newer(

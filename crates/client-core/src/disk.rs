@@ -20,7 +20,6 @@ pub trait Disk {
     fn sync(&self, name: &str) -> io::Result<()>;
     /// Gives a file its name in one step, replacing what had that name.
     fn rename(&self, from: &str, to: &str) -> io::Result<()>;
-    /// Removes a file.
     fn remove(&self, name: &str) -> io::Result<()>;
     /// Makes names durable: creations, renames and removals before this call.
     fn sync_directory(&self) -> io::Result<()>;

@@ -22,7 +22,6 @@ pub(super) struct Occurrence<'a> {
 
 /// The rows that were added up because they differ in one column.
 #[derive(Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct AddedRows {
     /// The name of that column.
     pub column: String,

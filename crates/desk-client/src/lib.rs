@@ -35,7 +35,7 @@ use serde::de::DeserializeOwned;
 
 pub use chairs::chair_lists;
 pub use reported_images::{images_of, reported_images};
-pub use requests::{call_question, request};
+pub use requests::request;
 pub use session::Session;
 pub use staff::{Card, enrolment_leaf, notes_of, notes_with_keys};
 
@@ -57,7 +57,6 @@ pub const MALFORMED: &str = "malformed";
 /// Part of the answer to a request that a node's release does not know. Another node may know it.
 const UNKNOWN_REQUEST: &str = "JSON: unknown variant";
 
-/// The desks of a cluster.
 #[derive(Debug, Clone)]
 pub struct Desks {
     client: reqwest::Client,
@@ -76,7 +75,6 @@ pub enum NotDone {
     Refused {
         /// The refusal's name.
         code: String,
-        /// The message for a person.
         message: String,
     },
     /// No node answered in time. The request may have been carried out all the same; it can be sent
@@ -330,7 +328,7 @@ async fn send_request(
     })
 }
 
-fn sign_note(request: &impl Signable, key: &SignerKey) -> Result<String, NoteError> {
+pub fn sign_note(request: &impl Signable, key: &SignerKey) -> Result<String, NoteError> {
     let text = text_to_sign(request);
     let note = SignedNote::assemble(&text, vec![key.sign(&text)])?;
     Ok(String::from_utf8_lossy(note.bytes()).into_owned())

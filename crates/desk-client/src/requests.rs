@@ -1,6 +1,6 @@
 //! The requests of chairs to headquarters.
 
-use headquarters::{CallQuestion, ChairRequest, DeskRequest, Wish};
+use headquarters::{ChairRequest, DeskRequest, Wish};
 use note::{NoteError, SignerKey, UnixSeconds, b64};
 use receipt::Election;
 
@@ -25,18 +25,4 @@ pub fn request(
     };
     let note = sign_note(&request, key)?;
     Ok(DeskRequest::Chair { note })
-}
-
-/// The header `authorization` with which a chair asks for the state of her call.
-pub fn call_question(
-    election: &Election,
-    unit: &UnitId,
-    key: &SignerKey,
-) -> Result<String, NoteError> {
-    let question = CallQuestion {
-        election: election.id().to_string(),
-        genesis: b64::encode_hash(election.genesis()),
-        unit: unit.to_string(),
-    };
-    Ok(format!("Note {}", b64::encode(sign_note(&question, key)?)))
 }

@@ -59,7 +59,6 @@ pub enum PlanFormat {
     V1,
 }
 
-/// A drill that was planned.
 #[derive(Debug)]
 pub struct Drill {
     /// The folder with its files.

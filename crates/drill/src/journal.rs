@@ -12,7 +12,6 @@ const MIN_OUTAGE_MS: u64 = 5_000;
 #[derive(Debug, Clone, Default)]
 pub struct Journal(pub Vec<JournalEntry>);
 
-/// One line of the journal.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JournalEntry {
     /// The drill's clock in milliseconds.
@@ -48,7 +47,6 @@ pub enum Event {
 pub struct StepResult {
     pub number: usize,
     pub unit: String,
-    /// The name of its action.
     pub action: String,
     /// The time from the first attempt to the answer.
     pub took_ms: u64,

@@ -18,7 +18,6 @@ pub struct Plan {
     pub units: Vec<UnitPlan>,
 }
 
-/// One unit's part.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnitPlan {
     #[serde(with = "json::unit")]

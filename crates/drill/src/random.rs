@@ -69,7 +69,6 @@ impl Random {
         }
     }
 
-    /// The next bytes.
     pub fn bytes<const N: usize>(&mut self) -> [u8; N] {
         let mut bytes = [0; N];
         for chunk in bytes.chunks_mut(8) {

@@ -17,7 +17,6 @@ use crate::summary::Summary;
     derive(schemars::JsonSchema),
     schemars(rename = "PageAnnouncement")
 )]
-#[non_exhaustive]
 pub struct Announcement {
     /// `counting`, `certified`, or `corrected` since the certification.
     pub stage: &'static str,

@@ -9,7 +9,6 @@ use crate::summary::Summary;
 /// A district with its own national delegates.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageDistrict"))]
-#[non_exhaustive]
 pub struct District {
     /// Its id.
     pub id: String,
@@ -26,7 +25,6 @@ pub struct District {
     derive(schemars::JsonSchema),
     schemars(rename = "PageDistrictLine")
 )]
-#[non_exhaustive]
 pub struct DistrictLine {
     /// Its name.
     pub name: String,

@@ -78,7 +78,6 @@ pub struct LoggedChange {
     pub time: u64,
 }
 
-/// One page of the feed.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Page<'a> {
     /// The first leaf that the page covers.
@@ -178,7 +177,6 @@ impl<'a> Page<'a> {
         }
     }
 
-    /// The page's bytes.
     pub fn to_json(&self) -> Result<Vec<u8>, serde_json::Error> {
         serde_json::to_vec(&self.document())
     }

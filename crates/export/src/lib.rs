@@ -80,7 +80,6 @@ use caucus::words;
 use expected::ExpectedValues;
 
 words! {
-    /// A format of files.
     pub Format {
         /// One row for each figure.
         CsvTidy "csv",

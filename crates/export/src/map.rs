@@ -46,7 +46,6 @@ pub struct Map {
 
 /// Why an election has no map.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum NoMap {
     /// There is nothing to compare on a map.
     #[error("a map needs at least two counties")]

@@ -19,7 +19,6 @@ pub enum Shown {
     Everything,
 }
 
-/// The results of a night.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Night {
     /// The log from which they were read.

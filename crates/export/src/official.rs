@@ -2,7 +2,6 @@
 
 /// How official the results are. `Display` gives the words that people read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
-#[non_exhaustive]
 pub enum Official {
     /// The publishers have not certified them.
     Unofficial,
@@ -44,7 +43,6 @@ impl Official {
         }
     }
 
-    /// Reads that word.
     pub fn parse(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|it| it.as_str() == word)
     }

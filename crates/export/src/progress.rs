@@ -6,7 +6,6 @@ use serde::Serialize;
 /// How many precincts of an area are in each state. The test line is no precinct.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageProgress"))]
-#[non_exhaustive]
 pub struct Progress {
     /// All precincts.
     pub units: u64,

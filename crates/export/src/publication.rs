@@ -24,7 +24,6 @@ use crate::place::{Level, PlaceId};
 #[derive(Debug, Clone, PartialEq)]
 pub struct Publication {
     pub election: ElectionId,
-    /// The title of the election.
     pub title: String,
     /// Whether this is the real election or a rehearsal.
     pub mode: Mode,
@@ -75,7 +74,6 @@ pub struct Issuer {
     /// The full name of the party.
     pub name: String,
     pub abbreviation: String,
-    /// The name of the state.
     pub state: String,
 }
 
@@ -88,7 +86,6 @@ pub struct LogHead {
     pub root: Hash,
 }
 
-/// One unit of the roster.
 #[derive(Debug, Clone, PartialEq)]
 pub struct UnitRow {
     pub unit: UnitId,

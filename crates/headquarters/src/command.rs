@@ -18,9 +18,7 @@ use crate::state::security_key::Touch;
 #[serde(rename_all = "snake_case")]
 pub enum Command {
     /// A registrar lists the people who work here: a signed [`Staff`](crate::Staff).
-    Staff {
-        note: String,
-    },
+    Staff { note: String },
     /// A saved [`Staff`](crate::Staff) is sent again after a recovery.
     RestoreStaff {
         note: String,
@@ -78,21 +76,13 @@ pub enum Command {
         source: Option<SecretHash>,
     },
     /// Two registrars have all personal data deleted: a signed [`Forget`](crate::Forget).
-    Forget {
-        note: String,
-    },
+    Forget { note: String },
     /// A copy of a sheet is released to the public or withdrawn: a signed [`ScanRelease`](crate::ScanRelease).
-    Scan {
-        note: String,
-    },
+    Scan { note: String },
     /// A registrar lists the chairs' phone numbers: a signed [`ChairList`](crate::ChairList).
-    Chairs {
-        note: String,
-    },
+    Chairs { note: String },
     /// A request from a chair: a signed [`ChairRequest`](crate::ChairRequest).
-    Chair {
-        note: String,
-    },
+    Chair { note: String },
     /// A majority of the nodes has an image on disk.
     #[serde(rename = "stored")]
     ImageStored {
@@ -105,10 +95,7 @@ pub enum Command {
         note: String,
     },
     /// An act in a session that began without a proof.
-    Act {
-        session: SecretHash,
-        act: Act,
-    },
+    Act { session: SecretHash, act: Act },
 }
 
 /// What a signed-in person can do.

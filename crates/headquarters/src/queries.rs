@@ -434,12 +434,10 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         self.rows.deletion_blocker()
     }
 
-    /// An announced image.
     pub fn image(&self, hash: &str) -> Result<Option<KnownImage>, Fault> {
         self.rows.get(IMAGES, hash)
     }
 
-    /// All announced images.
     pub fn images(&self) -> Result<Vec<KnownImage>, Fault> {
         self.rows.all(IMAGES)
     }

@@ -17,7 +17,6 @@ pub struct Call {
     pub length: Duration,
 }
 
-/// A call that was taken.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ServedCall {
     /// Its id, which is its index in the simulated calls.

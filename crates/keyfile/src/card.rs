@@ -43,7 +43,6 @@ pub enum CardForm {
 #[derive(Clone, PartialEq, Eq, derive_more::Debug)]
 #[debug("TypedCard(not shown)")]
 pub struct TypedCard {
-    /// The seed of its key.
     pub seed: [u8; 32],
     /// The beginning of the election's fingerprint, if the card has it.
     election: Option<[u8; 2]>,

@@ -86,14 +86,10 @@ pub enum Error {
     Damaged(&'static str),
     /// The key is sealed, and no passphrase was given.
     #[error("the key `{name}` is encrypted; give its passphrase in a file")]
-    NeedsPassphrase {
-        name: String,
-    },
+    NeedsPassphrase { name: String },
     /// The passphrase does not open the key.
     #[error("wrong passphrase for the key `{name}`")]
-    WrongPassphrase {
-        name: String,
-    },
+    WrongPassphrase { name: String },
     /// The encrypted key does not match the public key on the first line.
     #[error("the encrypted key is not the one that its first line names, `{name}`")]
     OtherKey {
@@ -101,9 +97,7 @@ pub enum Error {
         name: String,
     },
     #[error("`{name}` is a key of the other kind: one signs texts, the other cosigns checkpoints")]
-    OtherKind {
-        name: String,
-    },
+    OtherKind { name: String },
     /// The passphrase is missing, is too short or too long, or has more than one line.
     #[error(
         "a passphrase is one line of {} to {} bytes",

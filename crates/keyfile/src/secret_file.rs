@@ -59,7 +59,6 @@ impl SecretFile {
         &self.bytes
     }
 
-    /// The bytes as text.
     pub fn text(&self) -> io::Result<&str> {
         str::from_utf8(&self.bytes)
             .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))

@@ -37,7 +37,6 @@ pub struct Changes {
 }
 
 impl Changes {
-    /// Whether nothing changes.
     pub fn is_empty(&self) -> bool {
         self.rows.is_empty()
     }

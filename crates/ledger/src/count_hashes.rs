@@ -36,7 +36,6 @@ impl CountHashes {
         }
     }
 
-    /// Every hash.
     pub(crate) fn iter(&self) -> impl Iterator<Item = Hash> {
         let columns = self.columns.iter().map(|(_, hash)| *hash);
         self.whole_sheet.into_iter().chain(columns)

@@ -58,7 +58,6 @@ pub enum Effect {
 }
 
 impl Effect {
-    /// Every effect.
     pub const ALL: [Self; 8] = [
         Self::Recorded,
         Self::Corrected,

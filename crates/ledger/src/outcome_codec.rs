@@ -40,7 +40,6 @@ fn wire_form(effect: Effect) -> (u8, HeadForm) {
 }
 
 impl Outcome {
-    /// The outcome as bytes.
     pub fn encode(&self) -> Vec<u8> {
         let mut writer = Writer::new();
         match self {

@@ -62,7 +62,6 @@ impl<'a, T: Tables> Overlay<'a, T> {
         Changes { rows }
     }
 
-    /// Changes one row.
     pub(crate) fn set_row(&mut self, table: Table, key: Vec<u8>, value: Option<Value>) {
         let row = PendingRow {
             value,

@@ -28,10 +28,7 @@ use crate::view::View;
 pub enum ReplayError {
     /// The state machine would not have recorded this leaf here.
     #[error("leaf {index}: {what}")]
-    Leaf {
-        index: u64,
-        what: String,
-    },
+    Leaf { index: u64, what: String },
     /// The state being built cannot be read. For a state in memory that is a bug in this program.
     #[error(transparent)]
     Fault(#[from] Fault),

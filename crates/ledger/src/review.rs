@@ -24,7 +24,6 @@ use crate::submit;
 use crate::tables::{Table, Tables, corrupt};
 use crate::transaction::Transaction;
 
-/// Applies a review.
 pub(crate) fn review<T: Tables>(
     txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,

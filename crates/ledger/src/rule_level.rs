@@ -96,12 +96,10 @@ impl RuleLevel {
     /// The highest level that this build supports. New clusters start with it.
     pub const NEWEST: Self = Self(5);
 
-    /// The level with this number.
     pub const fn new(level: u32) -> Self {
         Self(level)
     }
 
-    /// The level's number.
     pub const fn get(self) -> u32 {
         self.0
     }

@@ -41,7 +41,6 @@ pub(crate) fn check_limit<T: Tables>(
     Ok(())
 }
 
-/// Records a stray.
 pub(crate) fn record<T: Tables>(
     txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,

@@ -143,7 +143,6 @@ pub enum Origin {
 /// what to do with its disk.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Fault {
-    /// The storage failed.
     #[error("read table `{table}`: {what}")]
     Storage {
         /// The table that was being read.
@@ -154,7 +153,6 @@ pub enum Fault {
     /// A row is not in the form that this crate writes.
     #[error("row of table `{table}` is corrupt: {what}")]
     Corrupt {
-        /// The table of the row.
         table: Table,
         /// What is wrong with it.
         what: &'static str,

@@ -44,7 +44,6 @@ impl Value {
         Self(Arc::new(Content { bytes, decoded }))
     }
 
-    /// The decoded form.
     pub(crate) fn decoded<V: CacheableRow>(&self) -> Result<Arc<V>, DecodeError> {
         let Content { bytes, decoded } = &*self.0;
         let cached = decoded.get().map(Arc::clone);

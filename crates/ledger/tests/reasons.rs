@@ -61,7 +61,7 @@ fn every_act_with_contact_details_is_refused_before_the_log_and_in_its_preview()
     for reason in ["called at 515-555-0142", "wrote to dana@example.org"] {
         for leaf in LeafKind::ALL
             .into_iter()
-            .filter_map(|kind| act(&election, *kind, reason))
+            .filter_map(|kind| act(&election, kind, reason))
         {
             let note = election.sign(&leaf, &PUBLISHERS);
             let screened = ledger::screen(&night.state, &command(&note)).unwrap();

@@ -23,7 +23,6 @@ const LAST_NAMES: [&str; 5] = ["last_name", "lastname", "surname", "family_name"
 pub struct ListedPerson {
     pub(crate) line: u64,
     pub name: String,
-    /// The role at headquarters.
     pub role: Role,
     /// The card number, if the list has one.
     pub number: Option<u32>,

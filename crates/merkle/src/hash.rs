@@ -22,7 +22,6 @@ const NODE_PREFIX: u8 = 0x01;
 pub struct Hash([u8; Hash::LEN]);
 
 impl Hash {
-    /// Bytes in a hash.
     pub const LEN: usize = 32;
 
     pub const fn from_bytes(bytes: [u8; Self::LEN]) -> Self {
@@ -47,7 +46,6 @@ impl Hash {
         Some(Self(bytes))
     }
 
-    /// The 32 bytes.
     pub const fn as_bytes(&self) -> &[u8; Self::LEN] {
         &self.0
     }
@@ -92,7 +90,6 @@ impl LeafHash {
         &self.0
     }
 
-    /// The 32 bytes.
     pub const fn as_bytes(&self) -> &[u8; Hash::LEN] {
         self.0.as_bytes()
     }

@@ -72,16 +72,10 @@ pub fn prove_consistency<N: Nodes>(
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProveError<E> {
     #[error("leaf {index} is not in a tree of {size}")]
-    NotInTree {
-        index: LeafIndex,
-        size: TreeSize,
-    },
+    NotInTree { index: LeafIndex, size: TreeSize },
     /// The new tree is smaller than the old, or the old one is empty.
     #[error("cannot prove that a tree of {to} extends one of {from}")]
-    NotAnExtension {
-        from: TreeSize,
-        to: TreeSize,
-    },
+    NotAnExtension { from: TreeSize, to: TreeSize },
     /// The nodes could not be read.
     #[error("read the tree's nodes")]
     Nodes(E),

@@ -93,7 +93,6 @@ impl Tile {
         item_range(self.index, self.width).map(move |index| (level, index))
     }
 
-    /// The tile's bytes.
     pub fn encode(hashes: &[Hash]) -> Vec<u8> {
         hashes.iter().flat_map(|hash| *hash.as_bytes()).collect()
     }

@@ -224,9 +224,7 @@ pub enum KeyError {
     Malformed,
     /// A type byte that is neither 0x01 nor 0x04.
     #[error("a key of unknown type {byte:#04x}")]
-    UnknownType {
-        byte: u8,
-    },
+    UnknownType { byte: u8 },
     /// The key id belongs to another key, or the name was changed.
     #[error("the key id of this name and key is `{is}`, not `{stated}`")]
     WrongId {

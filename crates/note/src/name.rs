@@ -14,7 +14,6 @@ impl KeyName {
     /// Other logs have names of up to 83 bytes.
     pub const MAX_LEN: usize = 128;
 
-    /// Reads a name.
     pub fn parse(text: &str) -> Result<Self, BadName> {
         let allowed = |byte: u8| byte.is_ascii_graphic() && byte != b'+';
         let is_valid = (1..=Self::MAX_LEN).contains(&text.len()) && text.bytes().all(allowed);

@@ -66,7 +66,6 @@ impl SignedCheckpoint {
         })
     }
 
-    /// The checkpoint itself.
     pub const fn checkpoint(&self) -> &Checkpoint {
         &self.checkpoint
     }
@@ -114,7 +113,6 @@ impl SignedCheckpoint {
         self
     }
 
-    /// The signed note.
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut lines: Vec<String> = self.lines.iter().map(ToString::to_string).collect();
         // From the last one back, so that an insertion moves no place that is still needed.

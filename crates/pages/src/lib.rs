@@ -50,7 +50,6 @@ impl PageFiles {
         })
     }
 
-    /// The names of all files.
     pub fn iter() -> impl Iterator<Item = Cow<'static, str>> {
         let checkout = BUILT_BY_CARGO.is_empty().then(CheckoutFiles::iter);
         let built = BUILT_BY_CARGO.keys().copied().map(Cow::Borrowed);

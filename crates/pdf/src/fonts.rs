@@ -23,12 +23,10 @@ const IDENTITY: SystemInfo<'static> = SystemInfo {
 /// to letters.
 pub(crate) const OBJECTS_PER_FONT: usize = 5;
 
-/// The typeface of a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Typeface {
     /// Helvetica.
     Plain,
-    /// Helvetica in bold.
     Bold,
     /// Courier, for texts that people type.
     Monospace,

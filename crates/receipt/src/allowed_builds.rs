@@ -45,7 +45,6 @@ pub struct BuildFreeze {
 }
 
 impl BuildName {
-    /// Reads a name.
     pub fn parse(text: &str) -> Option<Self> {
         let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"._-+~".contains(&byte);
         let is_valid = (1..=MAX_NAME_LEN).contains(&text.len()) && text.bytes().all(is_allowed);
@@ -94,7 +93,6 @@ impl fmt::Display for AllowedBuilds {
 }
 
 impl BuildFreeze {
-    /// Reads a freeze.
     pub fn parse(text: &str) -> Result<Self, Malformed> {
         let mut lines = Lines::new(text)?;
         lines.expect_line(HEADING)?;

@@ -78,7 +78,6 @@ impl Election {
         &self.genesis
     }
 
-    /// The election's name.
     pub fn id(&self) -> &ElectionId {
         &self.first().manifest.header.election
     }
@@ -195,7 +194,6 @@ impl Version {
         &self.roster
     }
 
-    /// The election's rules.
     pub fn rules(&self) -> &Rules {
         &self.rules
     }

@@ -164,7 +164,6 @@ mod policy;
 mod proof_file;
 mod read_request;
 mod verify;
-mod word_enum;
 
 pub use allowed_builds::{AllowedBuilds, BuildFreeze, BuildName};
 pub use bundle::{Bundle, BundleError, BundledManifest};

@@ -58,7 +58,6 @@ pub struct Order {
     pub verb: OrderVerb,
 }
 
-/// The action of an order.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 pub enum OrderVerb {
     /// Empty nodes found a cluster whose first members have this hash
@@ -99,7 +98,6 @@ pub enum OrderVerb {
 }
 
 impl Order {
-    /// Reads an order.
     pub fn parse(text: &str) -> Result<Self, Malformed> {
         let mut lines = Lines::new(text)?;
         lines.expect_line(HEADING)?;

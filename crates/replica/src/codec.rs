@@ -25,9 +25,7 @@ pub enum CodecError {
     NoAct,
     /// The command is larger than [`MAX_COMMAND_BYTES`].
     #[error("a command of {bytes} bytes; the most is {MAX_COMMAND_BYTES}")]
-    TooLarge {
-        bytes: usize,
-    },
+    TooLarge { bytes: usize },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

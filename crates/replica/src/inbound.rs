@@ -99,7 +99,7 @@ impl<S: State> Inbound<S> {
         from: u64,
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, RefusedMessage> {
-        let request = wire::decode_vote_request(request, || self.own_vote())?;
+        let request = wire::decode_vote_request(request)?;
         self.check_candidate(from, &request.vote)?;
         self.check_links(&request.vote)?;
         let answer = self.rng.run_seeded(self.raft.vote(request)).await;
@@ -113,7 +113,7 @@ impl<S: State> Inbound<S> {
         from: u64,
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, RefusedMessage> {
-        let request = wire::decode_vote_request(request, || self.own_vote())?;
+        let request = wire::decode_vote_request(request)?;
         self.check_candidate(from, &request.vote)?;
         let answer = self.rng.run_seeded(self.raft.pre_vote(request)).await;
         let mut answer = answer.map_err(|_| RefusedMessage::Stopped)?;

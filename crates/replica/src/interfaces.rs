@@ -236,7 +236,6 @@ pub trait Peer: Send + Sync + 'static {
         requests: BoxStream<'static, raft::AppendRequest>,
     ) -> impl Future<Output = Result<AppendResponses, PeerFailure>> + Send;
 
-    /// Asks for a vote.
     fn vote(
         &self,
         request: raft::VoteRequest,
@@ -260,13 +259,12 @@ pub trait Peer: Send + Sync + 'static {
         request: raft::TransferLeaderRequest,
     ) -> impl Future<Output = Result<raft::TransferLeaderResponse, PeerFailure>> + Send;
 
-    /// Exchanges reports about the links. A node of an earlier release gives an empty one.
+    /// Exchanges reports about the links.
     fn probe(
         &self,
         report: raft::LinkReport,
     ) -> impl Future<Output = Result<raft::LinkReport, PeerFailure>> + Send;
 
-    /// Asks for a snapshot.
     fn fetch_snapshot(
         &self,
         request: raft::FetchSnapshotRequest,

@@ -8,7 +8,7 @@ use crate::types::Vote;
 /// A node whose disk takes this long for a flush cannot be counted on to vote or to store entries.
 pub(crate) const STALL_LIMIT: Duration = Duration::from_secs(3);
 
-/// What one node knows first-hand. A node of an earlier release counts as one with an empty report.
+/// What one node knows first-hand.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct LinkReport {
     /// The members to which its probes fail.

@@ -44,7 +44,6 @@ pub(crate) struct StateMachine<S> {
 /// Consensus over this machine.
 pub(crate) type Raft<S> = openraft::Raft<TypeConfig, StateMachine<S>>;
 
-/// The results of one step.
 struct Step {
     replies: Vec<Reply>,
     /// Log index and tree size after each entry.

@@ -85,9 +85,7 @@ pub enum Event {
         size: u64,
     },
     /// It has become the leader.
-    Leads {
-        term: u64,
-    },
+    Leads { term: u64 },
     /// It gave its cosignature, with `durable` leaves on its own disk.
     Cosigned {
         /// For a tree of this size.

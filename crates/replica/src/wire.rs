@@ -289,28 +289,16 @@ pub(crate) fn encode_vote_request(request: &VoteRequest<TypeConfig>) -> raft::Vo
     raft::VoteRequest {
         vote: Some(encode_vote(&request.vote)),
         last_log_id: request.last_log_id.map(encode_log_id),
-        leader_transfer: request.leadership_transfer_from.is_some(),
         transfer_from: request.leadership_transfer_from.as_ref().map(encode_vote),
     }
 }
 
-/// Reads a request for a vote. `own_vote` returns the receiver's vote. An earlier release says that a
-/// leader hands over, but not which: it is the leader of the term before the candidate's.
-pub(crate) fn decode_vote_request(
-    request: raft::VoteRequest,
-    own_vote: impl FnOnce() -> Vote,
-) -> Decoded<VoteRequest<TypeConfig>> {
-    let vote = decode_vote(request.vote)?;
-    let precedes =
-        |own_vote: &Vote| own_vote.leader_id.term.checked_add(1) == Some(vote.leader_id.term);
-    let leadership_transfer_from = match request.transfer_from {
-        Some(from) => Some(decode_vote(Some(from))?),
-        None => request.leader_transfer.then(own_vote).filter(precedes),
-    };
+pub(crate) fn decode_vote_request(request: raft::VoteRequest) -> Decoded<VoteRequest<TypeConfig>> {
+    let transfer_from = request.transfer_from.map(|from| decode_vote(Some(from)));
     Ok(VoteRequest {
-        vote,
+        vote: decode_vote(request.vote)?,
         last_log_id: decode_optional_id(request.last_log_id)?,
-        leadership_transfer_from,
+        leadership_transfer_from: transfer_from.transpose()?,
     })
 }
 
@@ -538,27 +526,6 @@ mod tests {
                 let _ = decode_append_result(response);
             }
         }
-    }
-
-    #[test]
-    fn vote_request_in_completes_the_hand_over_of_an_earlier_release() {
-        let own_vote = Vote::new_committed(4, 1);
-        let from = |term, leader_transfer| {
-            let request = raft::VoteRequest {
-                vote: Some(encode_vote(&Vote::new(term, 2))),
-                leader_transfer,
-                ..raft::VoteRequest::default()
-            };
-            let request = decode_vote_request(request, || own_vote).unwrap();
-            assert_eq!(
-                encode_vote_request(&request).leader_transfer,
-                request.leadership_transfer_from.is_some()
-            );
-            request.leadership_transfer_from
-        };
-        assert_eq!(from(5, true), Some(own_vote));
-        assert_eq!(from(5, false), None);
-        assert_eq!(from(4, true), None, "an older leader handed over");
     }
 
     /// The position of an empty state can be stored, too.

@@ -85,16 +85,11 @@ pub enum TableError {
     },
     /// A file of votes has several offices, or lacks the chosen one.
     #[error("`{path}` has votes for {offices}; choose one of them with --office")]
-    Offices {
-        path: String,
-        offices: String,
-    },
+    Offices { path: String, offices: String },
     #[error(
         "`{folder}` contains no snapshots; their names begin with the release's number and end in .csv"
     )]
-    NoSnapshot {
-        folder: String,
-    },
+    NoSnapshot { folder: String },
     /// The files do not result in a valid election.
     #[error("cannot create an election from these files: {what}")]
     NotMade {
@@ -173,7 +168,6 @@ impl WorkbookError {
     }
 }
 
-/// What is wrong with a field.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FieldError {
     #[error("the header lacks this column")]

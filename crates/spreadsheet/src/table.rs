@@ -54,7 +54,6 @@ pub struct Table {
     pub skipped: Option<SkippedLines>,
 }
 
-/// One row of a table.
 #[derive(Debug, Clone, Copy)]
 pub struct Row<'a> {
     table: &'a Table,

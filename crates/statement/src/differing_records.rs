@@ -180,7 +180,7 @@ fn unsettled_text(source: &Source<'_>, record: &ContraryRecord) -> Result<String
         RecordKind::OfClosedPrecinct => {
             "It came after the precinct was closed or merged, and does not count."
         }
-        RecordKind::Report | RecordKind::Paper | RecordKind::SecondEntry | _ => {
+        RecordKind::Report | RecordKind::Paper | RecordKind::SecondEntry => {
             "Reviewers have not decided."
         }
     };

@@ -43,9 +43,7 @@ pub enum Error {
     },
     /// The log has stopped after an earlier error and accepts nothing more: end the process.
     #[error("the log writer has stopped: {reason}")]
-    Stopped {
-        reason: String,
-    },
+    Stopped { reason: String },
     /// The call breaks a rule of this crate, which is a bug of the caller. Nothing was changed.
     #[error("{what}")]
     Misuse {

@@ -24,7 +24,6 @@ impl DurableFile {
         Self { path: path.into() }
     }
 
-    /// Where the file is.
     pub fn path(&self) -> &Path {
         &self.path
     }

@@ -52,7 +52,6 @@ impl HashedFiles {
         files::DurableFile::new(self.path(hash)).read()
     }
 
-    /// Whether a file exists.
     pub fn has(&self, hash: &[u8; 32]) -> bool {
         self.path(hash).exists()
     }

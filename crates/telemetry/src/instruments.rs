@@ -69,7 +69,6 @@ impl Counter {
         self.0.inc_by(count);
     }
 
-    /// The current value.
     pub fn value(&self) -> u64 {
         self.0.get()
     }

@@ -8,7 +8,6 @@ use witness::{AddCheckpoint, Considered, Decline, RequestError};
 use super::memory::Memory;
 use super::pin::Pin;
 
-/// The answer to a request.
 #[derive(Debug)]
 pub enum Answer {
     /// This witness's line.
@@ -34,7 +33,6 @@ pub struct Keeper<D> {
 }
 
 impl<D: Disk> Keeper<D> {
-    /// A witness with this memory.
     pub const fn new(memory: Memory<D>) -> Self {
         Self {
             memory,
@@ -42,7 +40,6 @@ impl<D: Disk> Keeper<D> {
         }
     }
 
-    /// The witness's memory.
     pub const fn memory(&self) -> &Memory<D> {
         &self.memory
     }

@@ -47,9 +47,7 @@ pub enum MemoryError {
     },
     /// A file has the wrong contents.
     #[error("`{file}` cannot be read: start with a new folder and a new key")]
-    Damaged {
-        file: &'static str,
-    },
+    Damaged { file: &'static str },
     /// The folder belongs to the witness of another log.
     #[error("this folder follows the log `{0}`: give each log its own folder")]
     OtherLog(String),

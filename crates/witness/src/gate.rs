@@ -40,7 +40,6 @@ pub struct Clocks {
     pub median: UnixSeconds,
 }
 
-/// The gate's decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[must_use]
 pub enum Decision {

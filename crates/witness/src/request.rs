@@ -70,9 +70,7 @@ impl AddCheckpoint {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RequestError {
     #[error("the request has {bytes} bytes, more than {MAX_REQUEST_BYTES}")]
-    TooLarge {
-        bytes: usize,
-    },
+    TooLarge { bytes: usize },
     /// Not UTF-8, no `old` line, or no blank line.
     #[error("a request begins with `old <size>` and has a blank line before the checkpoint")]
     Header,

@@ -16,7 +16,6 @@ use serde_json::{Map, Value, json};
 const OPENAPI_FILE: &str = "client/web/openapi.json";
 const SCHEMAS_PATH: &str = "/components/schemas";
 
-/// Schemas by name.
 pub type Schemas = Map<String, Value>;
 
 /// The schemas of the types that `add` names and of all types in them, as nodes write them.

@@ -120,10 +120,7 @@ pub(crate) enum InsertResult {
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum InsertError {
     #[error("a checkpoint of size {size} with another root is published already")]
-    Contradiction {
-        size: TreeSize,
-    },
-    /// The disk failed.
+    Contradiction { size: TreeSize },
     #[error("keep a checkpoint: {0}")]
     Disk(#[from] io::Error),
 }
@@ -430,7 +427,6 @@ impl RecordFile {
     }
 }
 
-/// A record in the file.
 struct CheckpointRecord {
     size: TreeSize,
     level: CheckpointLevel,

@@ -69,7 +69,6 @@ async fn try_sign(core: &Arc<Core>, caller: u64, tree: Asked) -> CosignAnswer {
     }
 }
 
-/// The answer as a message.
 pub(crate) fn encode_response(core: &Core, result: CosignAnswer) -> CosignResponse {
     let is_behind = result == Err(Refusal::Behind);
     let signed_size = is_behind.then(|| core.disk.cosigner.last_size().get());

@@ -192,8 +192,6 @@ fn is_build_excluded(core: &Core) -> bool {
 /// Records a peer's build, capabilities and clock as soon as they arrive.
 fn record_presence(core: &Core, peer: u64, peer_gossip: &GossipResponse) {
     core.observations()
-        .record_hq_support(peer, peer_gossip.work);
-    core.observations()
         .record_build_excluded(peer, peer_gossip.excluded);
     core.record_rule_level(peer, peer_gossip.rule_level);
     core.record_clock(peer, UnixSeconds::new(peer_gossip.clock_unix_seconds));

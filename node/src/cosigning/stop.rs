@@ -6,7 +6,6 @@
 //! ```
 //! The sentence comes first, because earlier releases show the whole text as the reason.
 
-/// A stop with its reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CosigningStop {
     /// The kind of the problem. It decides how to fix it.
@@ -61,7 +60,6 @@ impl CosigningStop {
         }
     }
 
-    /// The text of the file.
     pub fn to_text(&self) -> String {
         format!("{}\nkind {}\n", self.reason, self.kind)
     }

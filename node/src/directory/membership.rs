@@ -62,7 +62,6 @@ pub(crate) enum AdmitError {
     /// The directory has another status than the request needs.
     #[error("{0}")]
     WrongState(&'static str),
-    /// The disk failed.
     #[error("the admission could not be saved on this node's disk")]
     Disk(#[from] store::Error),
 }

@@ -26,7 +26,6 @@ pub(crate) struct ConnectionLimits {
     pub(crate) idle_timeout: Duration,
 }
 
-/// One port's connections.
 #[derive(Debug)]
 pub(crate) struct Connections {
     limits: ConnectionLimits,
@@ -44,7 +43,6 @@ struct ConnectionTable {
 #[derive(Debug)]
 pub(crate) struct Connection {
     id: u64,
-    /// The address of the client.
     pub(crate) address: IpAddr,
     /// The source that its calls are counted by.
     pub(crate) source: Source,
@@ -53,7 +51,6 @@ pub(crate) struct Connection {
     waker: AtomicWaker,
 }
 
-/// The activity of a connection.
 #[derive(Debug)]
 struct Activity {
     /// Since when no call has been in progress.

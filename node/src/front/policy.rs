@@ -82,7 +82,6 @@ pub(crate) enum NoteTransport {
     Http,
 }
 
-/// The form of a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RequestBody {
     /// At most this many bytes. The call takes its permit after all of them have arrived.

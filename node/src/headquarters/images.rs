@@ -26,7 +26,6 @@ use crate::{Core, ReadError};
 /// The interval between two checks for missing images.
 const PERIOD: Duration = Duration::from_secs(5);
 
-/// The progress of an upload.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum UploadState {
     /// The number of bytes that have arrived. The next part starts there.

@@ -22,7 +22,6 @@ const LIFETIME: Duration = Duration::from_mins(3);
 /// The number of bytes before the hash.
 const PREFIX_BYTES: usize = 24;
 
-/// The challenges of this node.
 #[derive(Debug)]
 pub(crate) struct Challenges {
     /// `None` if the system has no random numbers.

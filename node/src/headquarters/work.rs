@@ -69,34 +69,9 @@ pub(crate) fn record<'a>(
 
 /// Proposes a command on this node, which must be the leader.
 pub(crate) async fn propose(core: &Arc<Core>, command: Bytes) -> Result<Answer, replica::Error> {
-    let support = check_support(core).await;
-    support.map_err(|what| replica::Error::Invalid { what })?;
     core.replica
         .propose_headquarters(core.command_time(), command)
         .await
-}
-
-/// Checks that every node applies headquarters' work. An earlier release skips it, and would have only part of the work
-/// after an upgrade. So the work starts only when all members have reported that they support it. From then on, it
-/// continues even if some of them are unreachable.
-async fn check_support(core: &Arc<Core>) -> Result<(), String> {
-    let unsupported: Vec<String> = {
-        let observed = core.observations();
-        let peers = core.other_members().into_iter();
-        let unsupported = peers.filter(|(peer, _)| !observed.supports_hq(*peer));
-        unsupported.map(|(_, node)| node.name).collect()
-    };
-    if unsupported.is_empty() {
-        return Ok(());
-    }
-    match read(core, |hq| hq.was_used()).await {
-        Ok(true) => Ok(()),
-        Ok(false) => Err(format!(
-            "headquarters can start only when every node runs a release that supports it: start or upgrade {}",
-            unsupported.join(" and ")
-        )),
-        Err(error) => Err(error.to_string()),
-    }
 }
 
 /// Whether a check of headquarters' work has left something to do.

@@ -36,8 +36,6 @@ pub(crate) struct Observations {
     /// Why the last refresh got no such confirmation.
     confirmation_error: Option<String>,
     refusal_streak: Option<RefusalStreak>,
-    /// The nodes that have reported that they can apply work of headquarters.
-    peers_supporting_hq: BTreeSet<u64>,
     /// The nodes that have reported that a freeze excludes their builds.
     peers_with_excluded_build: BTreeSet<u64>,
     /// The highest rule level that each node supports, and when it last reported it.
@@ -71,20 +69,6 @@ struct RefusalStreak {
 }
 
 impl Observations {
-    /// Records whether a node can apply work of headquarters.
-    pub(crate) fn record_hq_support(&mut self, peer: u64, is_supported: bool) {
-        if is_supported {
-            self.peers_supporting_hq.insert(peer);
-        } else {
-            self.peers_supporting_hq.remove(&peer);
-        }
-    }
-
-    /// Whether a node has reported that it can apply work of headquarters.
-    pub(crate) fn supports_hq(&self, peer: u64) -> bool {
-        self.peers_supporting_hq.contains(&peer)
-    }
-
     /// Records whether a freeze excludes a node's build.
     pub(crate) fn record_build_excluded(&mut self, peer: u64, is_excluded: bool) {
         if is_excluded {

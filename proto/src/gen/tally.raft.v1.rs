@@ -137,10 +137,7 @@ pub struct VoteRequest {
     pub vote: ::core::option::Option<Vote>,
     #[prost(message, optional, tag = "2")]
     pub last_log_id: ::core::option::Option<LogId>,
-    /// Set when the leader hands over leadership on purpose.
-    #[prost(bool, tag = "3")]
-    pub leader_transfer: bool,
-    /// The vote of that leader. Earlier releases send and read only `leader_transfer`.
+    /// The vote of a leader that hands over leadership on purpose.
     #[prost(message, optional, tag = "4")]
     pub transfer_from: ::core::option::Option<Vote>,
 }

@@ -28,7 +28,7 @@ pub(super) async fn same_log(
     let is_same = logs.iter().all(|other| other.root == log.root);
     ensure!(is_same, "the members have different logs");
     ensure!(log.duplicates()? == 0, "a report is in the log twice");
-    let (bundle, _) = client_core::bundle::fetch_to_keep(connections, fingerprint).await?;
+    let (bundle, _) = client_core::bundle::fetch(connections, fingerprint).await?;
     log.recompute(&bundle)?;
     Ok(log)
 }

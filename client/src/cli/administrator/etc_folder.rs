@@ -81,7 +81,6 @@ impl EtcFolder {
         })
     }
 
-    /// Adds a file.
     pub(crate) fn add(&self, name: &str, bytes: &[u8]) -> Outcome<PathBuf> {
         self.require_absent(name)?;
         let path = self.path(name);

@@ -109,7 +109,6 @@ impl Audit {
         Ok((roster_files, Series::of(snapshots)))
     }
 
-    /// The report as JSON.
     fn report(&self, audit: &AuditResult, rules: &Rules) -> Value {
         let codes = FindingCode::ALL.into_iter();
         let codes = codes.filter(|code| occurs_in_release(*code));

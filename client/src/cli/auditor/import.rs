@@ -254,7 +254,6 @@ impl From<replay::Error> for Failure {
 }
 
 impl ReplayedRelease {
-    /// The current results.
     fn capture(release: String, replayer: &Desk<'_>) -> Result<Self, replay::Error> {
         let results = replayer.results()?;
         Ok(Self {
@@ -303,7 +302,6 @@ impl ReplayedRelease {
     }
 }
 
-/// The result as JSON.
 fn to_json(
     rules: &Rules,
     releases: &[ReplayedRelease],

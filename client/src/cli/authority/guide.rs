@@ -61,9 +61,7 @@ enum Audience {
 
 /// The names and addresses printed on the sheets.
 struct GuideInputs {
-    /// The election's title.
     election: String,
-    /// The results page.
     results_url: String,
     /// The chairs' page.
     report_url: String,

@@ -381,7 +381,7 @@ impl FetchBundle {
             trust::open_at(folder, Some(self.fingerprint))?.bundle
         } else {
             let connections = self.network.connect()?;
-            let answer = bundle::fetch_to_keep(&connections, self.fingerprint).await;
+            let answer = bundle::fetch(&connections, self.fingerprint).await;
             answer.map_err(|error| fetch_failure(&error))?.0
         };
         bundle::write_folder(&bundle, &self.folder).or_unwritable(&self.folder)?;

@@ -116,7 +116,6 @@ impl PrintSheets {
         Ok(leaves)
     }
 
-    /// The sheets that were asked for.
     fn sheets<'s>(
         &self,
         roster: &'s Roster,

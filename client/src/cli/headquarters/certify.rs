@@ -12,9 +12,9 @@ use receipt::leaf::{CertifiedTotals, Close, DerivedTotals, TotalsRow};
 use super::checked_log;
 use crate::cli::auditor::canvass;
 use crate::cli::auditor::results::{self, Snapshot};
-use crate::cli::shared::args::MAX_ANSWER_BYTES;
+use crate::cli::shared::current_report::fetch_entries;
 use crate::cli::shared::{
-    Act, Failure, Outcome, SigningSession, current_report, effect, trust, warn, warnings,
+    Act, Failure, Outcome, SigningSession, current_report, effect, warn, warnings,
 };
 
 /// Certify the results; two publishers sign.
@@ -124,22 +124,6 @@ async fn newest_totals(connections: &Connections, tree_size: u64) -> Outcome<Cer
         end = from;
     }
     Err(no_totals_failure("the log has no totals yet"))
-}
-
-async fn fetch_entries(
-    connections: &Connections,
-    from: u64,
-    limit: u64,
-) -> Outcome<v1::GetEntriesResponse> {
-    let request = v1::GetEntriesRequest { from, limit };
-    let page = connections.any(|channel| async move {
-        v1::transparency_client::TransparencyClient::new(channel)
-            .max_decoding_message_size(MAX_ANSWER_BYTES)
-            .get_entries(connections.request(request))
-            .await
-    });
-    page.await
-        .map_err(|error| trust::no_answer("fetch the totals", &error))
 }
 
 fn parse_totals(entry: &[u8]) -> Option<DerivedTotals> {

@@ -180,20 +180,26 @@ pub(crate) async fn require(connections: &Connections, unit: &UnitId) -> Outcome
     })
 }
 
-/// Fetches the exact bytes of a leaf.
-pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> Outcome<Vec<u8>> {
-    let request = v1::GetEntriesRequest {
-        from: index,
-        limit: 1,
-    };
-    let answer = connections.any(|channel| async move {
+/// Fetches at most `limit` leaves.
+pub(crate) async fn fetch_entries(
+    connections: &Connections,
+    from: u64,
+    limit: u64,
+) -> Outcome<v1::GetEntriesResponse> {
+    let request = v1::GetEntriesRequest { from, limit };
+    let page = connections.any(|channel| async move {
         v1::transparency_client::TransparencyClient::new(channel)
+            .max_decoding_message_size(MAX_ANSWER_BYTES)
             .get_entries(connections.request(request))
             .await
     });
-    let page = answer
-        .await
-        .map_err(|error| trust::no_answer("fetch a leaf of the log", &error))?;
+    page.await
+        .map_err(|error| trust::no_answer("fetch leaves of the log", &error))
+}
+
+/// Fetches the exact bytes of a leaf.
+pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> Outcome<Vec<u8>> {
+    let page = fetch_entries(connections, index, 1).await?;
     let entry = page.entries.first().filter(|_| page.from == index);
     entry.map(|entry| entry.to_vec()).ok_or_else(|| {
         Failure::usage(format!("there is no leaf {index} in the log"))

@@ -91,7 +91,6 @@ pub(crate) fn columns(rules: &Rules, worksheet: &Worksheet) -> Vec<String> {
     sheet_lines(rules, &figures.attested(), &Wording::from_rules(rules))
 }
 
-/// The name of a cell.
 pub(crate) fn cell(rules: &Rules, cell: &Cell, wording: &Wording) -> String {
     let column = rules.form().column(cell.column);
     let column = column.map_or(cell.column.as_str(), |column| &column.name);

@@ -36,7 +36,6 @@ pub(crate) async fn fetch_for_text(connections: &Connections, text: &str) -> Opt
     fetch_for_request(connections, request).await
 }
 
-/// The state of the election.
 pub(crate) async fn fetch_night_state(connections: &Connections) -> Option<NightState> {
     fetch_for_text(connections, "").await?.before
 }

@@ -23,7 +23,6 @@ pub(crate) struct Failure {
     pub(crate) exit: Exit,
 }
 
-/// The result of a command.
 pub(crate) type Outcome<T = Exit> = Result<T, Failure>;
 
 impl Failure {

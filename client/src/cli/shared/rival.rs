@@ -17,9 +17,7 @@ pub(crate) enum RivalStatus {
     /// It is the current report.
     Current,
     /// The current report has the same figures.
-    SameFigures {
-        current_leaf: u64,
-    },
+    SameFigures { current_leaf: u64 },
     /// A correction has replaced it.
     Replaced,
     /// The current report has other figures, and this report does not correct it.
@@ -112,7 +110,6 @@ pub(crate) async fn fetch_status(
 }
 
 impl RivalStatus {
-    /// The exit of the command.
     pub(crate) const fn exit(self) -> Exit {
         match self {
             RivalStatus::Current | RivalStatus::SameFigures { .. } | RivalStatus::Replaced => {

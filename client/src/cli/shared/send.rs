@@ -30,10 +30,8 @@ pub(crate) struct SendResult {
     /// The text for people.
     #[serde(skip)]
     pub(crate) message: String,
-    /// The exit of the command.
     #[serde(skip)]
     pub(crate) exit: Exit,
-    /// Why it was refused.
     #[serde(skip)]
     pub(crate) refusal: Option<Refused>,
     /// The unit's current report, if this report contradicts it.

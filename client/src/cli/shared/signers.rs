@@ -16,7 +16,6 @@ pub(crate) const SIGN_TOGETHER: &str = "give --key for each person; or use --sig
 /// The signers of a note: those who have signed, and those who sign now.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct NoteSigners {
-    /// The names of the keys.
     pub(crate) names: Vec<String>,
     /// How many signatures the act needs.
     pub(crate) needed: usize,

@@ -152,7 +152,6 @@ impl SendOptions {
 }
 
 impl SigningSession {
-    /// The header of a new note.
     pub(crate) fn header(&self) -> Header {
         chair::header(&self.election, &mut SystemRandom, self.clock.unix())
     }

@@ -115,7 +115,7 @@ pub(crate) async fn open_for_sending(
         other => other,
     };
     let connections = network.connect()?;
-    match bundle::fetch_to_keep(&connections, expected).await {
+    match bundle::fetch(&connections, expected).await {
         Ok((bundle, election)) => {
             save_bundle(&bundle, &expected, outbox);
             let opened = VerifiedElection {

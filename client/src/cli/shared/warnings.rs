@@ -21,7 +21,7 @@ pub(crate) fn print(warning: &Warning, wording: &Wording) {
 /// A warning with what to do about it.
 pub(crate) fn describe(warning: &Warning, wording: &Wording) -> String {
     let sentence = sentence(warning, wording);
-    match Code::parse(&warning.code).and_then(remedy) {
+    match Code::parse(&warning.code).map(remedy) {
         Some(remedy) if sentence.ends_with('.') => format!("{sentence} {remedy}"),
         Some(remedy) => format!("{sentence}; {remedy}"),
         None => sentence,
@@ -41,7 +41,7 @@ pub(crate) fn failure(warning: &Warning, wording: &Wording) -> Failure {
         let what = "this act cannot be recorded, so nothing was signed";
         Failure::new(Exit::Refused, what).why(sentence(warning, wording))
     };
-    match Code::parse(&warning.code).and_then(remedy) {
+    match Code::parse(&warning.code).map(remedy) {
         Some(remedy) => failure.advise(remedy),
         None => failure,
     }
@@ -70,9 +70,9 @@ fn sentence(warning: &Warning, wording: &Wording) -> String {
     }
 }
 
-/// What a person at a terminal can do about a warning. `None` for a code of a later release.
-const fn remedy(code: Code) -> Option<&'static str> {
-    Some(match code {
+/// What a person at a terminal can do about a warning.
+const fn remedy(code: Code) -> &'static str {
+    match code {
         Code::Overtaken => {
             "look at the current state, and if the act is still right, begin again with the first signer"
         }
@@ -130,19 +130,12 @@ const fn remedy(code: Code) -> Option<&'static str> {
             "it also ends the chair's receipt, so use `tally review --accept`"
         }
         Code::HoldNotSecret => "`tally hold --help` says when a hold closes the log",
-        _ => return None,
-    })
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn remedy_has_a_text_for_every_code() {
-        let missing = Code::ALL.iter().filter(|code| remedy(**code).is_none());
-        assert_eq!(missing.collect::<Vec<_>>(), Vec::<&Code>::new());
-    }
 
     #[test]
     fn stop_obeys_the_weight_of_an_unknown_code() {

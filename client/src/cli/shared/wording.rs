@@ -92,7 +92,6 @@ impl Wording {
         self.rows.get(id).map_or(id, String::as_str)
     }
 
-    /// The name of a column.
     pub(crate) fn column<'w>(&'w self, id: &'w str) -> &'w str {
         self.columns.get(id).map_or(id, String::as_str)
     }

@@ -7,7 +7,6 @@ export function AllEdits({ totals }: { totals: Totals }) {
   return <Edits edits={useKnown<Corrections>(pathOf("corrections"), totals)?.edits} />;
 }
 
-/** Nodes of an earlier release send no `edits`. */
 export function Edits({ edits = [] }: { edits: Corrections["edits"] | undefined }) {
   if (edits.length === 0) return null;
   return (

@@ -18,7 +18,6 @@ use super::{faults, health, links, slow_leader};
 /// others signs nothing.
 const MAX_SKEW_SECONDS: u64 = 60;
 
-/// One check with its result.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Check {
     /// Its name, for programs.

@@ -7,7 +7,6 @@ use proto::v1::NodeStatus;
 
 /// One check that has not passed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Fault<'a> {
     /// The check's name, such as `store`.
     pub name: &'a str,
@@ -15,7 +14,6 @@ pub struct Fault<'a> {
     pub cause: Cause,
     /// Whether the node is ready nevertheless.
     pub severity: Severity,
-    /// The id of the node.
     pub node: &'a str,
     /// The sentence for people. It begins with the name.
     pub sentence: &'a str,

@@ -197,7 +197,7 @@ pub fn state_mismatches(view: &View) -> Vec<String> {
     sentences.collect()
 }
 
-/// The same as [`of_node`], but a node that an administrator has drained has no fault because of that.
+/// The sentences of a node's [`root_faults`], except that an administrator has drained it.
 pub fn faults_of(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = &str> {
     let faults = root_faults(status, leaderless).into_iter();
     faults.filter_map(|fault| (fault.cause != Cause::Drained).then_some(fault.sentence))

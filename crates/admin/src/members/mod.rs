@@ -131,10 +131,7 @@ pub enum Error {
     #[error("a node runs build `{0}`, whose name cannot be used in a freeze")]
     UnnamedBuild(String),
     #[error("the activation of version {version} has no receipt yet: {why}")]
-    NotActivated {
-        version: u64,
-        why: String,
-    },
+    NotActivated { version: u64, why: String },
     /// The order does not fit into a note.
     #[error("sign the order")]
     Sign(#[from] NoteError),
@@ -142,7 +139,6 @@ pub enum Error {
     #[error("the command for node `{node}` {how}: {command}")]
     Command {
         node: String,
-        /// The command as it was run.
         command: String,
         how: String,
     },

@@ -72,7 +72,6 @@ pub enum ReplaceStep {
     InForce(u64),
     /// The spare has a vote, and the old node has none.
     Voting,
-    /// The spare is ready.
     Ready,
 }
 

@@ -48,7 +48,6 @@ pub enum RestartStep {
         node: String,
         /// The time since the drain.
         after: Duration,
-        /// The version of its program.
         version: String,
     },
 }

@@ -31,13 +31,11 @@ pub struct View {
     pub nodes: Vec<(NodeAddress, Result<NodeStatus, Trouble>)>,
 }
 
-/// A node that answered.
 #[derive(Debug, Clone, Copy)]
 pub struct RespondingNode<'v> {
     /// Its number among the connections.
     pub index: usize,
     pub address: &'v NodeAddress,
-    /// The status that it reported.
     pub status: &'v NodeStatus,
 }
 
@@ -86,7 +84,6 @@ impl View {
         common_genesis(&self.nodes)
     }
 
-    /// The nodes that answered.
     pub fn responding(&self) -> impl Iterator<Item = RespondingNode<'_>> {
         let nodes = self.nodes.iter().enumerate();
         nodes.filter_map(|(index, (address, answer))| {

@@ -57,9 +57,7 @@ pub struct Inventory {
 pub struct Item {
     /// Its path, which stays inside the folder it is unpacked into.
     pub path: String,
-    /// Its length in bytes.
     pub bytes: u64,
-    /// The hash of its contents.
     pub hash: Hash,
 }
 

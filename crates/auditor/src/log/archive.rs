@@ -69,10 +69,7 @@ pub enum ArchiveError {
     #[error(
         "the folder has the log `{ours}`; the source has `{theirs}`, which needs its own folder"
     )]
-    Recovered {
-        ours: Origin,
-        theirs: Origin,
-    },
+    Recovered { ours: Origin, theirs: Origin },
     /// The folder cannot be written.
     #[error("write the archive")]
     Disk(#[from] io::Error),
@@ -133,7 +130,6 @@ impl Archive {
         &self.tree
     }
 
-    /// The newest checkpoint.
     pub const fn checkpoint(&self) -> Option<&SignedCheckpoint> {
         self.checkpoint.as_ref()
     }

@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use merkle::{EntryBundle, Hash, Tile, TreeSize};
 use note::SignedCheckpoint;
 
-/// The newest checkpoint.
 pub const CHECKPOINT: &str = "checkpoint";
 
 /// The folder of manifests and of the files they name.
@@ -89,7 +88,6 @@ impl Folder {
         self.0.join(file).is_file()
     }
 
-    /// The bytes of a file.
     pub fn read(&self, file: &str) -> Result<Vec<u8>, FileError> {
         let mut bytes = Vec::new();
         std::fs::File::open(self.0.join(file))

@@ -34,7 +34,6 @@ impl Hashes {
         self.frontier.size()
     }
 
-    /// Adds a leaf.
     pub fn push(&mut self, leaf: LeafHash) {
         for node in self.frontier.push(leaf) {
             if !node.level.is_multiple_of(TILE_HEIGHT) {

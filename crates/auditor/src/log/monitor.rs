@@ -114,7 +114,6 @@ pub enum MonitorError {
     Disk(#[from] io::Error),
 }
 
-/// A monitor of one log.
 #[derive(Debug)]
 pub struct Monitor {
     archive: Archive,

@@ -32,12 +32,10 @@ const MAX_VERSIONS: u64 = 1_000;
 pub enum Source {
     /// A node's API.
     Node {
-        /// Connections to all nodes.
         connections: Connections,
         /// The node's place in the list.
         node: usize,
     },
-    /// A web server.
     Web(Web),
 }
 

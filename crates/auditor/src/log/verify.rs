@@ -59,7 +59,6 @@ impl Level {
         }
     }
 
-    /// Parses the name.
     pub fn parse(word: &str) -> Option<Self> {
         [Self::Receipt, Self::Final]
             .into_iter()

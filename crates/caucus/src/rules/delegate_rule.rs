@@ -15,7 +15,6 @@ use crate::phrases::{counted, listed, with_full_stops};
 
 /// The national delegates of a count, and the rule that divides them. Both shares are of the votes.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct DelegateRule {
     /// Delegates by district, ascending. The district `state` has all precincts.
     pub districts: Vec<(DistrictId, Delegates)>,
@@ -35,14 +34,12 @@ pub struct DelegateRule {
 crate::words! {
     /// How shares become whole delegates.
     #[derive(Default)]
-    #[non_exhaustive]
     pub DelegateRounding {
         /// Each candidate gets her whole delegates, and the largest fractions get the rest.
         #[default]
         LargestFraction "largest-fraction",
         /// Shares are rounded up in the order of the votes, until no delegate is left.
         UpFromTop "up-from-top",
-    } + {
         /// The candidate with the most votes in the whole state takes the delegates of every part.
         MostVotes "most-votes",
         /// In each part, the candidate with the most votes there takes its delegates.

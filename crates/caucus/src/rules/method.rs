@@ -23,7 +23,6 @@ pub struct Method {
 
 /// The share that an answer or a candidate must reach.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Needs {
     /// Whether exactly the share is enough.
     pub is_inclusive: bool,
@@ -34,7 +33,6 @@ pub struct Needs {
 
 /// The number of which a threshold is a share.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Base {
     /// The votes, with write-ins and without abstentions.
     Votes,

@@ -61,7 +61,6 @@ struct Timeouts {
 #[derive(Debug, Clone, PartialEq, Eq, Hash, derive_more::Display)]
 pub struct NodeAddress(String);
 
-/// Not an address.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not an address: write host:port or https://host:port")]
 pub struct BadAddress(String);

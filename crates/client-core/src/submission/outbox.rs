@@ -38,7 +38,6 @@ impl EntryName {
         EntryName(format!("{}-{copy_number}", self.0))
     }
 
-    /// The name as text.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -130,7 +129,6 @@ pub struct Outbox<D> {
 }
 
 impl<D: Disk> Outbox<D> {
-    /// An outbox in this directory.
     pub fn new(disk: D) -> Outbox<D> {
         Outbox { disk }
     }

@@ -64,7 +64,6 @@ impl Default for Schedule {
     }
 }
 
-/// The result of a delivery.
 #[derive(Debug)]
 pub enum Delivery<T> {
     /// There is a receipt, and it verified.
@@ -124,7 +123,6 @@ pub struct Receipted<T> {
     pub leaf: LeafRef,
     /// The unit's head, according to the node.
     pub head: Option<Head>,
-    /// The node that answered.
     pub node: usize,
     /// How many times the note was sent to a node.
     pub attempts: u32,

@@ -127,7 +127,6 @@ impl<'de, N: Written> Deserialize<'de> for Sheet<N> {
     }
 }
 
-/// One game of chance.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Game {

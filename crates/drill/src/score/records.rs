@@ -15,7 +15,6 @@ pub struct Records {
     pub units: BTreeMap<UnitId, UnitRecord>,
 }
 
-/// One unit's history.
 #[derive(Debug, Clone)]
 pub struct UnitRecord {
     /// Whether publishers show its figures.

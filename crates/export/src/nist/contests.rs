@@ -15,7 +15,6 @@ use crate::decimal::Decimal;
 use crate::place::{Level, PlaceId};
 use crate::publication::{Publication, UnitRow};
 
-/// One contest of a publication.
 pub(super) struct Contest<'a> {
     publication: &'a Publication,
     rules: &'a Rules,

@@ -18,7 +18,6 @@ const MAX_EVENTS: usize = 256;
 /// The events of one unit.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageStory"))]
-#[non_exhaustive]
 pub struct Story {
     /// The oldest first.
     pub events: Vec<StoryEvent>,
@@ -29,7 +28,6 @@ pub struct Story {
 /// What one leaf did.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageEvent"))]
-#[non_exhaustive]
 pub struct StoryEvent {
     /// The leaf.
     pub leaf_index: u64,
@@ -54,7 +52,6 @@ pub struct StoryEvent {
 /// Two figures of one cell.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageStoryCell"))]
-#[non_exhaustive]
 pub struct StoryCell {
     /// The column's id.
     pub column: String,

@@ -13,7 +13,6 @@ use crate::queries::Headquarters;
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::RowKind;
 
-/// The comments on a precinct.
 pub(crate) const COMMENTS: RowKind<Vec<Comment>> = RowKind::new("work/comment/");
 
 /// The longest comment, in bytes: a few sentences.
@@ -22,7 +21,6 @@ const MAX_COMMENT_BYTES: usize = 1_000;
 /// Most comments on one precinct. A longer conversation belongs elsewhere.
 const MAX_COMMENTS: usize = 100;
 
-/// A comment on a precinct.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Comment {
     by: PersonNumber,

@@ -314,7 +314,6 @@ pub enum Ending {
     Junk,
 }
 
-/// The end of an item.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EndRecord {
     /// The outcome.

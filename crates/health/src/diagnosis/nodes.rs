@@ -292,11 +292,6 @@ fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
             diagnosis.add_for_node(Some(node), "TallyNodeDown", &message);
             continue;
         }
-        // Earlier releases do not list this among their faults.
-        if !status.cosigning_stopped.is_empty() && !signing::refuses(status) {
-            let message = format!("{node} does not cosign: {}", status.cosigning_stopped);
-            diagnosis.add_for_node(Some(node), "TallyNodeUnwell", &message);
-        }
         for fault in health::local_faults(status, is_leaderless) {
             let (check, why) = (fault.name, fault.reason());
             let runbook = RUNBOOKS.iter().find(|(cause, _)| *cause == fault.cause);

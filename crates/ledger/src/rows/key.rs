@@ -58,7 +58,6 @@ pub(crate) struct KeyText {
     parsed: OnceBox<VerifierKey>,
 }
 
-/// A known key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct KeyRow {
     pub(crate) vkey: KeyText,
@@ -66,7 +65,6 @@ pub(crate) struct KeyRow {
     pub(crate) grants: Vec<Grant>,
 }
 
-/// A signer of a note.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Signer {
     pub key: KeyReference,

@@ -27,7 +27,6 @@ use crate::tables::{Fault, Tables};
 
 /// What a contrary record is. `Display` gives the words that people read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RecordKind {
     Report,
     /// A record for a precinct that was closed or merged before.
@@ -60,7 +59,6 @@ impl core::fmt::Display for RecordKind {
 
 /// A signed record whose figures differ from those that count.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ContraryRecord {
     /// Its precinct, which may have left the roster.
     pub unit: Unit,

@@ -23,7 +23,6 @@ use crate::rows::{self, Area, HeadOrigin, HeadRow, RivalStanding, StatusRow};
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
 
-/// A finding and its state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnitFinding {
     pub finding: Finding,
@@ -44,7 +43,6 @@ pub enum FindingState {
 
 /// A finding from a comparison with other units or records, and the data behind its text.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ComparedFinding {
     pub finding: Finding,
     /// The other units that have the same counts.

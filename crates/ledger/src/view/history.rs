@@ -16,7 +16,6 @@ use crate::rows;
 use crate::rows::history::UnitChange;
 use crate::tables::{Fault, Table, Tables, corrupt};
 
-/// One leaf and what it did.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LeafChange {
     pub leaf: LeafRef,
@@ -117,12 +116,7 @@ impl<T: Tables> View<'_, T> {
         Ok(trail)
     }
 
-    /// The trail without the leaves of other units. The trail has those if two units have reported the same counts.
-    pub fn own_trail(&self, id: &UnitId) -> Result<Vec<LeafChange>, Fault> {
-        self.recent_own_trail(id, rows::next_index(self.tables)?, usize::MAX)
-    }
-
-    /// [`View::recent_trail`] without the leaves of other units.
+    /// [`View::recent_trail`] without the leaves of other units. It has those if two units have reported the same counts.
     pub fn recent_own_trail(
         &self,
         id: &UnitId,

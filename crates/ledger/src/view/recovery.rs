@@ -9,7 +9,6 @@ use crate::tables::{Fault, Tables};
 
 /// The version of the manifest that has continued the log from a copy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Recovery {
     /// Its leaf. All earlier leaves come from the copy.
     pub leaf: LeafIndex,

@@ -141,7 +141,6 @@ pub enum AttestStanding {
     Differs,
 }
 
-/// A campaign's dispute.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DisputeView {
     pub leaf: LeafRef,

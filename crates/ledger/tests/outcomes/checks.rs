@@ -342,7 +342,7 @@ fn open_records(view: &View<'_, State>) -> Vec<ContraryRecord> {
         };
         let is_upheld = |it: &ledger::DisputeView| it.leaf.index == record.leaf && it.answer.is_some_and(|it| it.1 == Answered::Yes);
         let is_not_adopted = |it: &ledger::CountAgainView| it.leaf.index == record.leaf && it.adopted == Answered::No;
-        let trail = view.own_trail(&record.unit.id).unwrap();
+        let trail = view.recent_own_trail(&record.unit.id, LeafIndex::new(u64::MAX), usize::MAX).unwrap();
         record.settled_by.is_none()
             || (unit.disputes.iter().any(is_upheld) || unit.counts_again.iter().any(is_not_adopted))
                 && unit.head.is_some()

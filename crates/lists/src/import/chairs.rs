@@ -37,7 +37,6 @@ pub struct Clock {
 
 /// A list of chairs, and the lines that a person should know about.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ChairReading {
     /// The precincts of the list.
     pub chairs: Vec<ListedChair>,

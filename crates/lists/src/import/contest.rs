@@ -8,7 +8,6 @@ use super::candidates::is_question;
 use super::delegates::DelegateSettings;
 use super::winning::Winning;
 
-/// One contest of the table.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Contest {
     /// Its first line in an editor.

@@ -15,7 +15,6 @@ use super::profile::is_placeholder;
 use super::row_kinds::{ClassifiedRow, RowKind, classify_rows};
 use super::sums::{self, SumLine};
 
-/// The contents of a list.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct List {
     /// The precincts, in the order of the list.
@@ -28,7 +27,6 @@ pub struct List {
 
 /// A list, and what a person should know about how it was read.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Reading {
     pub list: List,
     /// Headings and notes.

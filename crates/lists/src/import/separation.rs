@@ -22,7 +22,6 @@ const EXCLUDED_WORDS: &str = "chair captain contact first last surname phone ema
 
 /// A choice of columns under which the precincts differ.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Separation {
     /// What the columns contain.
     pub kind: ColumnKind,

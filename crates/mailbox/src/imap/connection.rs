@@ -29,7 +29,6 @@ pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 pub(super) trait Transport: AsyncRead + AsyncWrite + Unpin + Send + std::fmt::Debug {}
 impl<W: AsyncRead + AsyncWrite + Unpin + Send + std::fmt::Debug> Transport for W {}
 
-/// A connection to a mailbox.
 #[derive(Debug)]
 pub(super) struct Connection {
     session: Session<Box<dyn Transport>>,

@@ -39,7 +39,6 @@ const MESSAGE_TIMEOUT: Duration = Duration::from_mins(5);
 /// How many messages' flags are requested in one command, which stays below 8,000 bytes.
 const FLAGS_BATCH_SIZE: usize = 500;
 
-/// The address of a mailbox.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Address {
     /// The server's name.
@@ -63,7 +62,6 @@ pub enum SignIn {
 
 /// What went wrong with a mailbox.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum MailboxError {
     #[error("`{0}` is not a mailbox: write imaps://user@host/FOLDER")]
     Address(String),
@@ -80,10 +78,7 @@ pub enum MailboxError {
     #[error("no access token for the mail server")]
     Token(#[from] TokenError),
     #[error("the mail server refuses `{command}`: {said}")]
-    Refused {
-        command: String,
-        said: String,
-    },
+    Refused { command: String, said: String },
     #[error("cannot read the mail server's answer")]
     Server(#[from] async_imap::error::Error),
 }
@@ -120,7 +115,6 @@ enum MarkedBy {
     Folder,
 }
 
-/// A mailbox that is open.
 #[derive(Debug)]
 pub struct Mailbox {
     connection: Connection,

@@ -36,7 +36,6 @@ pub struct TokenFile {
 
 /// Why there is no token.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum TokenError {
     #[error("the file for access tokens cannot be read")]
     File(#[from] toml::de::Error),

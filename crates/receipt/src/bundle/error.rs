@@ -32,16 +32,10 @@ pub enum BundleError {
     },
     /// A version does not follow from the one before it.
     #[error("manifest version {version} does not follow: {what}")]
-    DoesNotFollow {
-        version: u64,
-        what: String,
-    },
+    DoesNotFollow { version: u64, what: String },
     /// A file that a version names is not in the bundle.
     #[error("the {what} file of manifest version {version} is missing")]
-    MissingFile {
-        version: u64,
-        what: &'static str,
-    },
+    MissingFile { version: u64, what: &'static str },
     /// A file is malformed or does not match the manifest.
     #[error("the {what} file of manifest version {version}: {why}")]
     BadFile {
@@ -55,9 +49,7 @@ pub enum BundleError {
     WrongHash,
     /// A manifest's own receipt is not valid.
     #[error("{what}")]
-    Receipt {
-        what: String,
-    },
+    Receipt { what: String },
 }
 
 /// The message for [`BundleError::NotPinned`]. Both codes are short, and another election can be made with

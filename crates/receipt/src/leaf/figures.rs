@@ -16,22 +16,21 @@ use note::b64;
 
 use super::field::Field;
 use crate::lines::{self, Lines, Malformed};
-use crate::word_enum::word_enum;
 
 /// Maximum number of pieces of evidence that one sheet may name.
 pub const MAX_EVIDENCE: usize = 16;
 
-word_enum! {
+caucus::words! {
     /// How a second record of a sheet was made, or a report that the chair did not key.
-    pub enum Channel {
+    pub Channel {
         /// Keyed from the paper sheet.
-        Paper = "paper",
+        Paper "paper",
         /// Taken down over the telephone.
-        Phone = "phone",
+        Phone "phone",
         /// Keyed from a photograph of the sheet.
-        Photo = "photo",
+        Photo "photo",
         /// Signed in the room, by the caucus secretary.
-        Room = "room",
+        Room "room",
     }
 }
 
@@ -41,7 +40,6 @@ pub struct Evidence {
     /// SHA-256 of the file.
     pub hash: Hash,
     pub media_type: MediaType,
-    /// Its length in bytes.
     pub bytes: u64,
 }
 
@@ -96,7 +94,6 @@ pub trait Count: Copy {
 
     fn text(self) -> String;
 
-    /// Writes its text.
     fn write(self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text())
     }
@@ -269,13 +266,13 @@ pub(super) fn write_cell(f: &mut fmt::Formatter<'_>, cell: &Cell, number: &str) 
     writeln!(f, "cell {} {group} {number}", cell.column)
 }
 
-word_enum! {
+caucus::words! {
     /// The alignment of a `votes` line.
-    pub enum Round {
+    pub Round {
         /// First alignment.
-        First = "1",
+        First "1",
         /// Final alignment.
-        Final = "2",
+        Final "2",
     }
 }
 

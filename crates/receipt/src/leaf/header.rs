@@ -8,7 +8,6 @@ use merkle::{Hash, LeafHash};
 use note::{KeyId, KeyName, SignatureLine, UnixSeconds, VerifierKey};
 
 use crate::lines::{self, Lines, Malformed};
-use crate::word_enum::word_enum;
 
 /// The lines after the first one: the election, the note's id and the claimed time.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -74,25 +73,25 @@ impl fmt::Display for Header {
     }
 }
 
-word_enum! {
+caucus::words! {
     /// What a person's key may be used for.
-    pub enum Role {
+    pub Role {
         /// Operates the nodes; may activate a successor manifest.
-        Admin = "admin",
+        Admin "admin",
         /// Signs manifests, offline, `t` of `m` together.
-        Authority = "authority",
+        Authority "authority",
         /// Observes for a campaign; may dispute a figure.
-        Observer = "observer",
+        Observer "observer",
         /// Takes reports by telephone and keys sheets from photographs and paper.
-        Operator = "operator",
+        Operator "operator",
         /// Decides what the public pages show. Two publishers must sign.
-        Publisher = "publisher",
+        Publisher "publisher",
         /// Reads all figures under an embargo, and signs no leaf. Other elections do not have this role.
-        Reader = "reader",
+        Reader "reader",
         /// Enrols and revokes keys and amends the roster. Two registrars must sign.
-        Registrar = "registrar",
+        Registrar "registrar",
         /// Decides about units under review, because of findings or contradictory records.
-        Reviewer = "reviewer",
+        Reviewer "reviewer",
     }
 }
 
@@ -104,13 +103,13 @@ impl Role {
     }
 }
 
-word_enum! {
+caucus::words! {
     /// `yes` or `no` in a note.
-    pub enum Answered {
+    pub Answered {
         /// `yes`
-        Yes = "yes",
+        Yes "yes",
         /// `no`
-        No = "no",
+        No "no",
     }
 }
 

@@ -8,7 +8,6 @@ use note::{Algorithm, VerifierKey};
 use super::field::{Field, fields};
 use super::header::{Header, KeyReference, Role, StatedReason};
 use crate::lines::{Lines, Malformed};
-use crate::word_enum::word_enum;
 
 /// A new key for a slot of a unit or for a role. Active from the next leaf on.
 ///
@@ -121,14 +120,14 @@ pub struct Revoke {
     pub reason: StatedReason,
 }
 
-word_enum! {
+caucus::words! {
     /// What happens to the earlier notes of a revoked key.
-    pub enum Earlier {
+    pub Earlier {
         /// The key was stolen. Current reports, second entries and reviews that it signed are withdrawn, and
         /// their units are put under review.
-        Doubt = "doubt",
+        Doubt "doubt",
         /// The key was lost. Its notes remain valid.
-        Stand = "stand",
+        Stand "stand",
     }
 }
 

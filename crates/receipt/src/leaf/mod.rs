@@ -43,51 +43,50 @@ pub use unknown::UnknownKind;
 pub use vouchers::Vouchers;
 
 use crate::lines::{Lines, Malformed, line_at};
-use crate::word_enum::word_enum;
 
 use manifest::Manifest;
 
-word_enum! {
+caucus::words! {
     /// The types of leaves.
-    pub enum LeafKind {
+    pub LeafKind {
         /// The people, nodes, keys and files of the election.
-        Manifest = "manifest",
+        Manifest "manifest",
         /// Allows a successor manifest to be recorded.
-        Activate = "activate",
+        Activate "activate",
         /// A unit's report.
-        Submission = "submission",
+        Submission "submission",
         /// A second record of a sheet.
-        Attest = "attest",
+        Attest "attest",
         /// A reviewer's decision.
-        Review = "review",
+        Review "review",
         /// Withdraws a unit's current report.
-        Void = "void",
+        Void "void",
         /// A campaign's claim that a figure is wrong.
-        Dispute = "dispute",
+        Dispute "dispute",
         /// Closes a dispute.
-        Answer = "answer",
+        Answer "answer",
         /// A new count by the party.
-        Recanvass = "recanvass",
+        Recanvass "recanvass",
         /// A new count that a campaign demanded.
-        Recount = "recount",
+        Recount "recount",
         /// Shows results.
-        Publish = "publish",
+        Publish "publish",
         /// Withholds results.
-        Hold = "hold",
+        Hold "hold",
         /// A new key.
-        Enrol = "enrol",
+        Enrol "enrol",
         /// Revokes a key.
-        Revoke = "revoke",
+        Revoke "revoke",
         /// An amendment of the roster.
-        Roster = "roster",
+        Roster "roster",
         /// Closes the night.
-        Close = "close",
+        Close "close",
         /// Derived totals, which are not signed.
-        Totals = "totals",
+        Totals "totals",
         /// The telephone codes of an added unit.
-        Vouchers = "vouchers",
+        Vouchers "vouchers",
         /// Corrects names, the title or the telephone number, or adds a group.
-        Amend = "amend",
+        Amend "amend",
     }
 }
 
@@ -108,7 +107,6 @@ impl LeafKind {
     }
 }
 
-/// One leaf's content.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Leaf {
     /// The people, nodes, keys and files of the election.
@@ -257,7 +255,6 @@ impl Leaf {
         })
     }
 
-    /// The manifest, if it is one.
     pub fn manifest(&self) -> Option<&Manifest> {
         if let Self::Manifest(manifest) = self {
             Some(manifest)
@@ -385,7 +382,6 @@ macro_rules! signed_leaves {
                 }
             }
 
-            /// The type of this leaf.
             pub const fn kind(&self) -> LeafKind {
                 match self {
                     $(Self::$kind(_) => LeafKind::$kind,)+

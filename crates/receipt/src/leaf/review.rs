@@ -12,7 +12,6 @@ use super::field::{Field, fields};
 use super::figures::{self, CELL_SHAPE};
 use super::header::{Answered, Header, StatedReason};
 use crate::lines::{self, Lines, Malformed};
-use crate::word_enum::word_enum;
 
 /// Maximum number of findings in one review.
 const MAX_FINDINGS: usize = 256;
@@ -54,17 +53,13 @@ pub enum Decision {
     Take(LeafHash),
 }
 
-word_enum! {
+caucus::words! {
     /// The word of a decision.
-    pub enum DecisionWord {
-        /// [`Decision::Accept`]
-        Accept = "accept",
-        /// [`Decision::Ask`]
-        Ask = "ask",
-        /// [`Decision::Hold`]
-        Hold = "hold",
-        /// [`Decision::Take`]
-        Take = "take",
+    pub DecisionWord {
+        Accept "accept",
+        Ask "ask",
+        Hold "hold",
+        Take "take",
     }
 }
 

@@ -23,7 +23,6 @@ pub struct RosterChange {
     pub reason: StatedReason,
 }
 
-/// The kinds of amendments.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 pub enum Amendment {
     /// A new precinct or satellite.

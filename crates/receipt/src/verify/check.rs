@@ -5,29 +5,27 @@ use alloc::string::String;
 use note::KeyName;
 
 use crate::lines::Malformed;
-use crate::word_enum::word_enum;
 
-word_enum! {
+caucus::words! {
     /// The checks, in the order in which they are made.
-    pub enum CheckName {
+    pub CheckName {
         /// The leaf's index is within the tree.
-        Place = "place",
+        Place "place",
         /// The log is the election's.
-        Origin = "origin",
+        Origin "origin",
         /// A node signed for the log.
-        LogSignature = "log signature",
+        LogSignature "log signature",
         /// Enough nodes cosigned.
-        Cosignatures = "cosignatures",
+        Cosignatures "cosignatures",
         /// The report is in the tree.
-        Inclusion = "inclusion",
+        Inclusion "inclusion",
         /// The report is of this election.
-        Entry = "report",
+        Entry "report",
         /// Who signed the report.
-        Author = "author",
+        Author "author",
     }
 }
 
-/// One check and its result.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Check {
     pub name: CheckName,
@@ -57,9 +55,7 @@ pub enum Reason {
     NoLogSignature,
     /// A line of a known key does not verify.
     #[error("the signature of `{name}` does not verify")]
-    BadLine {
-        name: KeyName,
-    },
+    BadLine { name: KeyName },
     /// Fewer nodes cosigned than receipt level requires.
     #[error("{got} nodes cosigned, {need} are needed")]
     TooFewNodes {
@@ -78,14 +74,10 @@ pub enum Reason {
     #[error("the report is of another election")]
     WrongElection,
     #[error("the report's signature by `{name}` does not verify")]
-    BadSignature {
-        name: KeyName,
-    },
+    BadSignature { name: KeyName },
     /// A known key signed a leaf that it may not sign.
     #[error("`{name}` may not sign this report")]
-    WrongSigner {
-        name: KeyName,
-    },
+    WrongSigner { name: KeyName },
     /// Fewer or more signatures than the report's type has.
     #[error("the report has {got} signatures, which is not as many as its type has")]
     WrongCount {

@@ -12,16 +12,15 @@ use crate::code::ShortCode;
 use crate::leaf::Leaf;
 use crate::leaf::manifest::{NodeId, Recovered};
 use crate::proof_file::UnverifiedReceipt;
-use crate::word_enum::word_enum;
 
-word_enum! {
+caucus::words! {
     /// How much a receipt proves.
-    pub enum ReceiptLevel {
+    pub ReceiptLevel {
         /// A majority of the nodes have stored the report.
-        Receipt = "receipt",
+        Receipt "receipt",
         /// The strong quorum and an outside witness have cosigned. No leader alone can have made a second,
         /// contradictory history.
-        Final = "final",
+        Final "final",
     }
 }
 
@@ -42,7 +41,6 @@ pub struct Receipt {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Unread {
     pub leaf: LeafHash,
-    /// Its index in the log.
     pub index: LeafIndex,
     /// How much the receipt proves.
     pub level: ReceiptLevel,
@@ -80,7 +78,6 @@ impl Receipt {
         self.unverified.entry()
     }
 
-    /// The content of the leaf.
     pub const fn leaf(&self) -> &Leaf {
         &self.leaf
     }

@@ -25,7 +25,7 @@ fn every_type_reads_back_what_it_writes() {
 fn every_row_of_the_table_is_there() {
     let leaves = every_leaf();
     for kind in LeafKind::ALL {
-        assert!(leaves.iter().any(|leaf| leaf.kind() == *kind), "{kind}");
+        assert!(leaves.iter().any(|leaf| leaf.kind() == kind), "{kind}");
     }
 }
 

@@ -108,7 +108,7 @@ fn every_role_has_as_many_keys_as_its_acts_need() {
             let position = manifest
                 .keys
                 .iter()
-                .position(|person| person.role == *role)
+                .position(|person| person.role == role)
                 .unwrap();
             let gone = manifest.keys.remove(position);
             manifest

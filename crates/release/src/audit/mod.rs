@@ -22,7 +22,6 @@ use crate::series::{Series, Step};
 use crate::sheets::Sheets;
 use crate::snapshot::Equivalents;
 
-/// The result of an audit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Audit {
     pub name: String,
@@ -43,7 +42,6 @@ pub struct Audit {
     pub unanswerable: BTreeMap<FindingCode, &'static str>,
 }
 
-/// A finding, with its place.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LocatedFinding {
     /// The place.
@@ -51,7 +49,6 @@ pub struct LocatedFinding {
     pub finding: Finding,
 }
 
-/// What a finding is about.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FindingSubject {
     Precinct(UnitId),

@@ -12,7 +12,6 @@ use crate::error::RefusedMessage;
 use crate::inbound::Inbound;
 use crate::interfaces::State;
 
-/// The result of a call.
 type Reply<T> = Result<Response<T>, Status>;
 
 /// The consensus service of one node.

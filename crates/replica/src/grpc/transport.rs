@@ -434,10 +434,7 @@ impl Peer for GrpcPeer {
     async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
         let channel = self.channels.channel(self.ordinal, &self.node, self.lane);
         let mut client = LinksClient::new(channel.map_err(PeerFailure::Unreachable)?);
-        match client.probe(self.headers.request(report)).await {
-            Err(status) if status.code() == Code::Unimplemented => Ok(raft::LinkReport::default()),
-            answer => self.check_answer(answer),
-        }
+        self.check_answer(client.probe(self.headers.request(report)).await)
     }
 
     async fn fetch_snapshot(

@@ -44,7 +44,6 @@ const MAX_BUFFERED_ROWS: usize = 8_192;
 /// The tables that a roster is read from.
 const ROSTER_TABLES: [Table; 2] = [Table::County, Table::Unit];
 
-/// The state of one node.
 #[derive(Debug)]
 pub struct RocksState {
     store: Arc<StateStore>,
@@ -54,7 +53,6 @@ pub struct RocksState {
     roster: RosterCache,
     /// Decoded files and leaves, by their hashes.
     decoded: Mutex<LruCache<Hash, Shared>>,
-    /// The folder for images.
     images_dir: PathBuf,
     next_image: AtomicU64,
     latest_image: Mutex<Option<RocksImage>>,

@@ -122,7 +122,6 @@ impl InProcessCluster {
     }
 }
 
-/// The transport of one node.
 pub(crate) struct InProcessTransport {
     from: u64,
     cluster: InProcessCluster,

@@ -21,7 +21,6 @@ const PURGED: &[u8] = b"purged";
 const OWNER: &[u8] = b"owner";
 const META_KEY_PREFIX: u8 = b'm';
 
-/// The open database.
 pub(super) struct LogDatabase {
     database: DB,
     path: PathBuf,

@@ -45,7 +45,6 @@ pub use mark::BootId;
 use queue::{Operation, SharedQueue};
 use writer::{WriteStep, Writer};
 
-/// A position in the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Position {
     /// The entry's index; the first is 0.

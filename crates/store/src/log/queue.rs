@@ -25,7 +25,6 @@ const OPERATION_BYTES: usize = 64;
 /// otherwise double the writes of a busy log.
 const LAZY_SAVE_DELAY: Duration = Duration::from_millis(10);
 
-/// One operation for the writer.
 pub(super) enum Operation {
     Append {
         entries: Vec<Entry>,

@@ -39,7 +39,6 @@ pub type RowVisitor<'a> = dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'a;
 pub struct CopiedFile {
     /// Its name inside the copy's folder.
     pub name: String,
-    /// Its size in bytes.
     pub bytes: u64,
 }
 

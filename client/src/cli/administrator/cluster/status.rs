@@ -235,7 +235,7 @@ impl ClusterSummary {
 }
 
 impl RuleLevel {
-    /// Whether the previous release can be installed again. Leaders of releases without rule levels do not report it.
+    /// Whether the previous release can be installed again. `None` without a leader.
     fn text(&self) -> Option<String> {
         let RuleLevel { level, known, .. } = self;
         if *known == 0 {

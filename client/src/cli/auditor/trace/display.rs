@@ -126,7 +126,6 @@ impl TracedUnit {
         format!("Figures of leaf {leaf} ({source}, report {number})")
     }
 
-    /// The sheet's figures.
     fn figures(&self, wording: &Wording) -> String {
         let unit = &self.unit;
         if unit.groups.is_empty() {

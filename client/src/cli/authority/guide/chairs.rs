@@ -138,7 +138,6 @@ fn secretary_in_english() -> Section {
     )
 }
 
-/// The same in Spanish.
 fn secretary_in_spanish() -> Section {
     steps_section(
         "El secretario",
@@ -180,7 +179,6 @@ fn answers_in_english() -> Section {
     )
 }
 
-/// The same in Spanish.
 fn answers_in_spanish() -> Section {
     answers_section(
         "Lo que responde la página",

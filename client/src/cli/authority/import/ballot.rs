@@ -89,7 +89,6 @@ impl BallotOptions {
         Err(Failure::usage(what).advise(advice))
     }
 
-    /// The ballot of a new election.
     pub(super) fn ballot(&self, night: Night, dialogue: Dialogue) -> Outcome<Ballot> {
         let title = dialogue.text(
             self.title.clone(),

@@ -61,7 +61,6 @@ pub(super) fn ask_candidates(dialogue: Dialogue) -> Outcome<Vec<String>> {
     }
 }
 
-/// Reads a title.
 pub(super) fn parse_title(text: &str) -> Result<String, String> {
     let title = caucus::parse_name(&text::normalize_name(text))
         .ok_or("write 1 to 120 letters on one line")?;

@@ -20,7 +20,6 @@ pub(super) const SETTINGS_FILE: &str = "rehearsal.toml";
 /// The step that gives empty nodes their election and makes the cards work.
 pub(super) const START_STEP: &str = "start";
 
-/// A rehearsal that has been made.
 #[derive(Debug, Clone)]
 pub(super) struct Rehearsal {
     pub(super) folder: Folder,

@@ -75,7 +75,6 @@ impl CardLayout {
         self.second_pages.addresses(url, election).map(Some)
     }
 
-    /// The PDF of these cards.
     pub(super) fn draw(&self, cards: &[Card]) -> Outcome<Vec<u8>> {
         pdf::cards(self.paper.into(), cards).or_fail(Exit::Failed, "cannot draw the cards")
     }

@@ -5,7 +5,6 @@ import { es } from "./es.ts";
 
 export const say = language === "es" ? es : en;
 
-/** Empty for a node of an earlier release, which sends no state. */
 export const stateName = (state: string | undefined): string => say.states[state ?? ""] ?? state ?? "";
 
 /** Whether the paper desk wrote this comment about a missing signature. */

@@ -23,11 +23,9 @@ export function Sheets({ desk, does }: { desk: Desk; does: Does }) {
   useEffect(() => leave, []);
   const change = (part: Partial<Filter>): void => setFilter((before) => ({ ...before, ...part }));
   const shown = useMemo(() => filtered(rows ?? [], filter, Date.now()), [rows, filter]);
-  // Nodes of an earlier release send no state of the paper.
-  const hasPaper = rows?.[0]?.paper !== undefined;
   // The page gets new data every two seconds. A long list is only rendered again if its rows have changed.
   const table = useMemo(() => (
-    <Sorted label={say.sheets.title} columns={columns((unit) => change({ sheet: unit }), hasPaper)} rows={shown} keyOf={({ unit }) => unit} sort={sortOf(filter)}
+    <Sorted label={say.sheets.title} columns={columns((unit) => change({ sheet: unit }))} rows={shown} keyOf={({ unit }) => unit} sort={sortOf(filter)}
       change={({ by, isDown }) => change({ by: String(by), down: isDown ? "1" : "" })} isUrgent={({ unit }) => unit === filter.sheet} />
   ), [shown]);
   if (rows === null) return <div class="view"><h1 tabIndex={-1}>{say.sheets.title}</h1><p role="status">{words.waitingForNode}</p></div>;
@@ -39,7 +37,7 @@ export function Sheets({ desk, does }: { desk: Desk; does: Does }) {
     ["channel", say.sheets.channel, CHANNELS.map((channel) => [channel, say.sheets.channels[channel]])],
     ["person", say.person, choices(({ people }) => people)],
   ];
-  if (hasPaper) selects.push(["paper", paper.tab, Object.entries(paper.states)]);
+  selects.push(["paper", paper.tab, Object.entries(paper.states)]);
   return (
     <div class={filter.sheet === "" ? "sheets" : "sheets open"}>
       <section>
@@ -75,7 +73,7 @@ export function Sheets({ desk, does }: { desk: Desk; does: Does }) {
 
 const PAPER: Column<SheetRow> = { head: paper.tab, value: (row) => Object.keys(paper.states).indexOf(row.paper), cell: (row) => stateName(row.paper) };
 
-function columns(open: (unit: string) => void, hasPaper: boolean): Column<SheetRow>[] {
+function columns(open: (unit: string) => void): Column<SheetRow>[] {
   const since = ({ since: at }: SheetRow): number | null => (at === null ? null : Date.now() / 1000 - at);
   const channel = (row: SheetRow): string => { const by = channelOf(row); return by in say.sheets.channels ? say.sheets.channels[by as keyof typeof say.sheets.channels] : by; };
   return [
@@ -86,6 +84,6 @@ function columns(open: (unit: string) => void, hasPaper: boolean): Column<SheetR
     { head: say.sheets.channel, value: channel, cell: channel },
     { head: say.person, value: ({ people }) => people[0] ?? null, cell: ({ people }) => people.join(", ") },
     { head: say.sheets.comments, value: ({ comments }) => comments, isNumber: true, cell: ({ comments }) => (comments === 0 ? "" : comments) },
-    ...(hasPaper ? [PAPER] : []),
+    PAPER,
   ];
 }

@@ -37,7 +37,6 @@ use tree::Tree;
 /// Maximum number of listed problems. A file with more of them cannot be fixed one by one.
 const MAX_PROBLEMS: usize = 1_000;
 
-/// One problem of a file.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 #[display("{kind}: {place}: {what}")]
 pub struct Problem {

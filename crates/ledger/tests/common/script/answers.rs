@@ -122,7 +122,9 @@ impl ScriptStage {
     /// The leaves that a unit's page lists, and the report whose code its chair gets.
     pub(super) fn unit_owns(&self, unit: &str) -> String {
         let (unit, view) = (UnitId::parse(unit).unwrap(), View::new(&self.night.state));
-        let own = view.own_trail(&unit).unwrap();
+        let own = view
+            .recent_own_trail(&unit, merkle::LeafIndex::new(u64::MAX), usize::MAX)
+            .unwrap();
         let leaves = own.iter().map(|change| change.leaf.index.to_string());
         let entered = view.entered_report(&unit).unwrap();
         let entered = entered.map(|(leaf, _)| format!("entered={}", leaf.index));

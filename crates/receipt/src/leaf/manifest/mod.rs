@@ -15,7 +15,6 @@ use note::{KeyName, Origin, SignedNote, UnixSeconds, VerifierKey};
 
 use super::Leaf;
 use super::header::{Header, Role};
-use crate::word_enum::word_enum;
 
 /// The largest ordinal. The short form of a receipt has six bits for a node.
 pub const MAX_ORDINAL: u64 = 63;
@@ -65,13 +64,13 @@ pub struct Manifest {
     pub rules: Hash,
 }
 
-word_enum! {
+caucus::words! {
     /// Whether a manifest is for the real election or a rehearsal.
-    pub enum ElectionKind {
+    pub ElectionKind {
         /// The real election.
-        Live = "live",
+        Live "live",
         /// A rehearsal. It has its own genesis, origin and keys, and every page says that it is a rehearsal.
-        Rehearsal = "rehearsal",
+        Rehearsal "rehearsal",
     }
 }
 
@@ -126,7 +125,6 @@ pub struct NodeLine {
     pub cosigner: VerifierKey,
 }
 
-/// An outside witness.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WitnessLine {
     /// Its name in policies.
@@ -180,13 +178,9 @@ pub enum NotEndorsed {
     },
     /// A signature line is not of an authority key.
     #[error("`{name}` is not a key of the authority")]
-    Stranger {
-        name: KeyName,
-    },
+    Stranger { name: KeyName },
     #[error("the signature of `{name}` does not verify")]
-    BadSignature {
-        name: KeyName,
-    },
+    BadSignature { name: KeyName },
 }
 
 impl Manifest {
