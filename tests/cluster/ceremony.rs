@@ -78,10 +78,9 @@ impl Desk {
         self.folder.path().join(name)
     }
 
-    /// Replaces the manual's addresses with those of this machine, and opens the night.
+    /// Replaces the manual's addresses with those of this machine.
     fn here(&self, text: &str) -> String {
-        // Reports from before the opening would be trials.
-        let mut text = text.replace("2028-01-31T19:00", "2026-01-31T19:00");
+        let mut text = text.to_owned();
         for (number, ports) in (1..).zip(&self.machines) {
             for (port, address) in (7100..).zip(ports) {
                 text = text.replace(&format!("n{number}.example:{port}"), &address.to_string());
@@ -185,6 +184,8 @@ async fn an_election_goes_as_its_manual_says_and_its_backup_outlives_it() {
     for step in steps {
         let typed = match step {
             Step::File { path, text } => {
+                // Reports from before the opening would be trials.
+                let text = text.replace("2028-01-31T19:00", "2026-01-31T19:00");
                 std::fs::write(desk.path(&path), text).unwrap();
                 continue;
             }

@@ -88,13 +88,16 @@ fn health_page_shows(monitor: &Machine, parts: &[&str]) {
     assert!(wait_until(ALERT, is_shown), "{}", page());
 }
 
-/// Follows the numbered steps of `by-hand.md`. A small election stands in for the key holders' work.
+/// Follows the numbered steps of `by-hand.md`. A small election stands in for the key holders' work. It opens
+/// so soon that reports are no trials.
 fn install_by_hand(party: &Party) -> usize {
     let election = format!("```sh desk\n{}```\n\n## 5.", include_str!("election.sh"));
     follow(
         &party.desk,
         "desk",
-        &BY_HAND.replace("## 5.", &election),
+        &BY_HAND
+            .replace("## 5.", &election)
+            .replace("7 days 19:00", "11 hours"),
         |section| section.starts_with(|first: char| first.is_ascii_digit()),
     )
 }

@@ -22,7 +22,7 @@ const COMMANDS: &[(&str, &[&str])] = &[
     ("drill plan", &[]),
     ("drill run", &[]),
     ("drill score", &[]),
-    ("election bundle", &["--out bundle"]),
+    ("election bundle", &["bundle"]),
     ("election new", &[]),
     ("election sheets", &["--out sheets.pdf"]),
     ("election show", &["--json"]),
