@@ -34,6 +34,7 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
     let people = [
         ("Olivia de la Cruz", Role::Operator),
         ("Reviewer 1", Role::Reviewer),
+        ("County Chair of Polk", Role::Reviewer),
     ];
     let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
@@ -73,6 +74,7 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
         "Dana called",
         "la hoja de la sede",
         "Reviewer 1 asks",
+        "the chair of the county checks it",
         "950-1020 on 2028-02-07",
         candidate,
     ] {

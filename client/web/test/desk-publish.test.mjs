@@ -128,7 +128,7 @@ test("one publisher withholds a county, the other sees what changes and signs, a
   ]) {
     await begin(paula, kind);
     if (kind === "publish") {
-      await paula.getByText(/^Still withheld/).waitFor();
+      await paula.getByText(/^Still left out/).waitFor();
       await hold(paula, "desk-publish-holds");
       await paula.getByRole("checkbox").check();
     }

@@ -9,8 +9,9 @@ use crate::chairs::phone_list::CHAIRS;
 use crate::queries::Headquarters;
 use crate::state::rows::PEOPLE;
 
-/// Parts of names that identify no person, and are common in other texts.
-const TITLES_AND_PARTICLES: &str = "da de del der dr el jr la las los mr mrs ms sr st the van von";
+/// Parts of names that identify no person, and are common in other texts. A list may say "Chair of Ward 3" for a name.
+const TITLES_AND_PARTICLES: &str = "and chair county da de del der dr el jr la las los mr mrs ms of precinct secretary sr \
+                                    st the van von";
 
 /// A number is recognised by its last digits, so that its area code may be missing.
 const LOCAL_DIGITS: usize = 7;
