@@ -25,7 +25,7 @@ const STATES_IN_FILES = {
 /** Each official status: in words, as `result_status`, and in NIST's file of a night with a missing precinct. */
 const OFFICIAL = {
   corrected: ["Corrected since certification", "corrected", "correction"],
-  withheld: ["Unofficial while results are withheld", "unofficial", "unofficial-partial"],
+  withheld: ["Unofficial while the totals are incomplete", "unofficial", "unofficial-partial"],
   unofficial: ["Unofficial", "unofficial", "unofficial-partial"],
   certified: ["Certified", "certified", "certified"],
 };

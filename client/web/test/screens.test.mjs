@@ -196,7 +196,7 @@ test("every screen agrees on one race, from its publication to a renaming after 
     await screens.published(withheld);
     await screens.recorded(certified);
     assert.match(night.tally("outlook"), /all recorded figures, published or not/);
-    await screens.certified(certified, 0, "Unofficial while results are withheld");
+    await screens.certified(certified, 0, "Unofficial while the totals are incomplete");
   });
   await step("published again", async () => {
     await screens.act({ ...certified, changesLeader: true }, "publish --unit P-2 --reason checked");

@@ -11,7 +11,7 @@ pub enum Official {
     #[display("Corrected since certification")]
     Corrected,
     /// The results are certified, but the figures of a precinct are not published.
-    #[display("Unofficial while results are withheld")]
+    #[display("Unofficial while the totals are incomplete")]
     Withheld,
 }
 

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use axum::extract::Query;
 use axum::http::request::Parts;
 
 use super::CallError;
@@ -25,14 +26,21 @@ pub(crate) enum Freshness {
     Local,
 }
 
+#[derive(serde::Deserialize)]
+struct LocalQuery {
+    #[serde(default)]
+    local: bool,
+}
+
 impl Freshness {
-    pub(super) fn from_request(request: &Parts) -> Self {
-        let mut query = request.uri.query().unwrap_or_default().split('&');
+    pub(super) fn from_request(request: &Parts) -> Result<Self, CallError> {
+        let Query(query) = Query::<LocalQuery>::try_from_uri(&request.uri)
+            .map_err(|_invalid| CallError::InvalidLocal)?;
         let header = request.headers.get(proto::LOCAL_HEADER);
-        if query.any(|pair| pair == "local=true") || header.is_some_and(|it| it == "true") {
-            Self::Local
+        if query.local || header.is_some_and(|it| it == "true") {
+            Ok(Self::Local)
         } else {
-            Self::Current
+            Ok(Self::Current)
         }
     }
 

@@ -247,7 +247,7 @@ impl Core {
             return Err(CallError::NoElection);
         }
         if policy.needs_current_state() {
-            let freshness = Freshness::from_request(&parts);
+            let freshness = Freshness::from_request(&parts)?;
             freshness.check(self).await?;
             parts.extensions.insert(freshness);
         }

@@ -107,6 +107,8 @@ pub(crate) enum CallError {
     Unreadable,
     /// No leader has confirmed this node's state lately.
     MayBeBehind,
+    /// The parameter `local` is neither true nor false.
+    InvalidLocal,
 }
 
 /// The identity that a call claims, before any signature is checked.

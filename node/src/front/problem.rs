@@ -145,6 +145,7 @@ impl From<CallError> for Problem {
             CallError::NoElection => {
                 Self::unavailable("this node has no election yet; run `tally cluster init`")
             }
+            CallError::InvalidLocal => Self::invalid("`local` is true or false"),
             CallError::MayBeBehind => Self::unavailable(
                 "this node may be behind; use another node, or add `local=true` for figures that may be old",
             ),

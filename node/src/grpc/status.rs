@@ -79,6 +79,7 @@ impl From<CallError> for Status {
             CallError::Embargoed(notice) => notice.to_status(),
             CallError::Unreadable => Self::data_loss("this node's state cannot be read"),
             CallError::NoElection => not_initialized(),
+            CallError::InvalidLocal => Self::invalid_argument("`local` is true or false"),
             CallError::MayBeBehind => with_pushback(
                 Self::unavailable("this node may be behind: no leader confirms its state"),
                 SHORT_RETRY,

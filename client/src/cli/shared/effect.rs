@@ -243,7 +243,7 @@ fn phase_text(night: &NightState, wording: &Wording) -> &'static str {
         // The night may not have opened yet.
         (false, _) => wording.screen_or_json("not closed", "open"),
         _ if Official::parse(&night.official) == Some(Official::Withheld) => {
-            "closed, and unofficial while results are withheld"
+            "closed, and unofficial while the totals are incomplete"
         }
         (true, "certified") => "closed and certified",
         (true, "corrected") => "closed, and corrected since certification",

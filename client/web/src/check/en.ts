@@ -42,7 +42,7 @@ export const en = {
       open: "It is the newest certification. But missing precincts, or signed figures that are not settled, could still change the outcome.",
       corrected: "Corrected since certification: the totals below are no longer the current ones, or a name or an outcome has changed.",
       revoked: "This certification has ended, because one of its keys was revoked as stolen.",
-      withheld: "Unofficial while results are left out: the totals below include precincts that are not published.",
+      withheld: "Unofficial while the totals are incomplete: those below include precincts that are not published.",
       replaced: "The publishers have certified the results again since. That certification replaces this one.",
     } as Record<string, string>,
     since: "See the current results",

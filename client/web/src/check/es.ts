@@ -39,7 +39,7 @@ export const es: CheckWords = {
       open: "Es la certificación más reciente. Pero precintos que faltan, o cifras firmadas sin resolver, aún podrían cambiar el desenlace.",
       corrected: "Corregido desde la certificación: los totales de abajo ya no son los actuales, o cambió un nombre o un desenlace.",
       revoked: "Esta certificación terminó, porque una de sus claves se revocó por robo.",
-      withheld: "No oficial mientras falten resultados: los totales de abajo incluyen precintos sin publicar.",
+      withheld: "No oficial mientras los totales estén incompletos: los de abajo incluyen precintos sin publicar.",
       replaced: "Los editores certificaron los resultados de nuevo después. Esa certificación sustituye a esta.",
     },
     since: "Ver los resultados actuales",

@@ -7,6 +7,7 @@ use export::page::{
     Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals,
 };
 use export::{Download, Format, Shown};
+use ledger::{Release, View};
 use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::Scope;
@@ -27,7 +28,10 @@ const ROSTER: &str = "precinct-tally/roster/v1\ncounty alder - - - Alder\ncounty
 fn night(secret: [u64; 3]) -> Vec<(&'static str, String)> {
     let mut poll = Poll::empty(Rules::parse(RULES).unwrap(), Roster::parse(ROSTER).unwrap());
     let mut documents = Vec::new();
-    let mut step = |poll: &Poll, name| documents.extend(public(poll).map(|text| (name, text)));
+    let mut step = |poll: &Poll, name| {
+        check_previews(poll);
+        documents.extend(public(poll).map(|text| (name, text)));
+    };
     let report =
         |poll: &mut Poll, unit, votes: [u64; 3]| poll.report(unit, votes.iter().sum(), votes);
     let alder = || Scope::County(CountyId::parse("alder").unwrap());
@@ -58,6 +62,20 @@ fn night(secret: [u64; 3]) -> Vec<(&'static str, String)> {
     poll.decide(Leaf::Hold, alder());
     step(&poll, "withheld");
     documents
+}
+
+/// The act of a preview is no leaf. A node that cannot read its state ends, so no preview may look for that leaf.
+fn check_previews(poll: &Poll) {
+    let county = Scope::County(CountyId::parse("birch").unwrap());
+    for scope in [Scope::All, county, Scope::Unit(id("depot"))] {
+        for release in [Release::Released, Release::Withheld] {
+            let state = ledger::as_if_decided(&poll.state, [&scope], release).unwrap();
+            let view = View::new(&state);
+            let mut totals = Totals::for_publishers(&view).unwrap().unwrap();
+            totals.add_reasons(&view).unwrap();
+            Precinct::read(&view, &id("depot")).unwrap();
+        }
+    }
 }
 
 /// Every document and file that needs no key, without its hashes.

@@ -84,7 +84,7 @@ impl<T: Tables> View<'_, T> {
     /// only reasons about published units, and that of the hold which has closed an open log.
     pub fn public_reason_of(&self, index: LeafIndex) -> Result<Option<StatedReason>, Fault> {
         let reason = self.reason_of(index)?;
-        if !self.is_embargoed()? || self.is_about_published_unit(index)? {
+        if reason.is_none() || !self.is_embargoed()? || self.is_about_published_unit(index)? {
             return Ok(reason);
         }
         let gate = rows::GATES.get(self.tables, &Scope::All)?;

@@ -289,7 +289,7 @@ impl<T: Tables> WarningList<'_, T> {
         }
         let [old, new] = [before, after].map(|it| Official::parse(&it.official));
         if release_decision(self.leaf).is_some() && old != new && new == Some(Official::Withheld) {
-            let text = "the results are certified, but the results page calls them unofficial while any are withheld";
+            let text = "the results are certified, but the results page calls them unofficial while any are left out";
             self.add(Code::HidesCertified, text);
         }
         if let Leaf::Roster(change) = self.leaf
