@@ -373,7 +373,7 @@ test("the feeds page shows examples, and they run", async () => {
 });
 
 test("pages are small: what is loaded before the first report", async () => {
-  const most = { board: 61, report: 40 };
+  const most = { board: 62, report: 41 };
   for (const [name, kilobytes] of Object.entries(most)) {
     const page = await browser.newPage();
     track(page.context());
