@@ -96,7 +96,12 @@ test("recount does not let a file call open delegates final, and reads a contest
 
 test("recount lists withheld precincts, and reports that do not count", () => {
   const uncounted = /says why:\n +leaf \d+ of precinct hall .*\n.* mill \(Old Mill\)\n.* shed .*\n–/;
-  check(run("caucus", [caucus("withheld")]), 0, /Not published, and in no sum:\n +precinct plant \(Plant\)\n–/, uncounted);
+  check(
+    run("caucus", [caucus("withheld")]),
+    0,
+    /Not published, and in no sum:\n +precinct plant \(Plant\)\n–/,
+    uncounted,
+  );
 });
 
 test("recount judges an older file by the log of its time, and names the precincts with newer records", () => {

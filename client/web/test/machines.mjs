@@ -93,7 +93,9 @@ export async function startMachines() {
   const nodes = NUMBERS.map((number) => `--node ${[7100, 7101, 7102].map((port) => `${addressOf(number)}:${port}`)}`);
   const units = Array.from({ length: 18 }, (_, index) => `unit P-${10 + index} precinct adair 5 Ward ${index}\n`);
   writeFileSync(join(folder, "roster.txt"), `precinct-tally/roster/v1\ncounty adair 90 3 - Adair\n${units.join("")}`);
-  tally(`election new --development night --election night --roster roster.txt --no-embargo --no-safeguards ${nodes.join(" ")}`);
+  tally(
+    `election new --development night --election night --roster roster.txt --no-embargo --no-safeguards ${nodes.join(" ")}`,
+  );
   tally("cert init ca --election night --plain");
   const machines = NUMBERS.map(startMachine);
   const [fingerprint] = readFileSync(join(folder, "night/fingerprint.txt"), "utf8").split("\n");

@@ -14,7 +14,8 @@ const PKCS8_HEAD = "302e020100300506032b657004220420";
 
 /** Runs in the page. A key cannot be read out, so the file gets the card's seed in its place. */
 async function readStorage(pkcs8) {
-  const finished = (request) => new Promise((resolve) => request.addEventListener("success", () => resolve(request.result)));
+  const finished = (request) =>
+    new Promise((resolve) => request.addEventListener("success", () => resolve(request.result)));
   const databases = {};
   for (const { name, version } of await indexedDB.databases()) {
     const database = await finished(indexedDB.open(name));

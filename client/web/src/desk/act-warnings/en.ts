@@ -21,7 +21,8 @@ export const en = {
       "A card cannot sign this. Only key holders certify, and only they decide afterwards. Tell a key holder what you wanted to do.",
     key_holders_certify: (_: Values) =>
       "After the close, ask two key holders to certify. They do that with their own key files, on the election's computer.",
-    embargoed: (_: Values) => "Under this election's embargo, this part cannot be shown alone. You can show everything.",
+    embargoed: (_: Values) =>
+      "Under this election's embargo, this part cannot be shown alone. You can show everything.",
     amendment_refused: ({ text }: Values) => `The nodes would refuse this amendment: ${text}.`,
     test_line_votes: (_: Values) =>
       "The totals in the log include votes of the test line. Two registrars void its report with “tally void”; then close the night again.",

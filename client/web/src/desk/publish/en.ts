@@ -187,7 +187,8 @@ export const en = {
       "Under embargo you can only show everything. If one county or precinct were shown, other figures might be worked out from it.",
     ended: "The embargo has ended. Anybody can read every report.",
     continues: "The embargo is in force: the public can read only what you show.",
-    holdsLater: "Once you show everything, anybody can read every report in the log, also those that are left out of the totals.",
+    holdsLater:
+      "Once you show everything, anybody can read every report in the log, also those that are left out of the totals.",
   },
 };
 

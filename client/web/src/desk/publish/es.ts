@@ -198,6 +198,7 @@ export const es: PublishWords = {
       "Bajo embargo solo se puede mostrar todo. Si se mostrara un condado o un precinto, podrían deducirse otras cifras.",
     ended: "El embargo terminó. Cualquiera puede leer todos los reportes.",
     continues: "El embargo está vigente: el público solo puede leer lo que usted muestre.",
-    holdsLater: "Cuando muestre todo, cualquiera podrá leer todos los reportes en el registro, también los que queden fuera de los totales.",
+    holdsLater:
+      "Cuando muestre todo, cualquiera podrá leer todos los reportes en el registro, también los que queden fuera de los totales.",
   },
 };
