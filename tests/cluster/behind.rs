@@ -128,7 +128,8 @@ async fn node_without_a_majority_gives_figures_only_to_callers_who_say_local() {
     let reader = Reader::of(&stage, leader);
     let streams = STREAMS.map(|route| reader.call(route, false).send());
     let streams = futures::future::try_join_all(streams).await.unwrap();
-    let others = Vec::from_iter(cluster.ordinals().into_iter().filter(|it| *it != leader));
+    let mut others = cluster.ordinals();
+    others.retain(|it| *it != leader);
     for other in &others {
         cluster.kill(*other).await.unwrap();
     }
@@ -166,7 +167,7 @@ async fn change_of_leader_refuses_no_reader() {
     cluster.settled(2).await.unwrap();
     let leader = cluster.leader().await.unwrap();
     let others = cluster.ordinals().into_iter().filter(|it| *it != leader);
-    let readers = Vec::from_iter(others.map(|it| Reader::of(&stage, it)));
+    let readers: Vec<_> = others.map(|it| Reader::of(&stage, it)).collect();
     for reader in &readers {
         reader.wait_for("/v1/results", StatusCode::OK).await;
     }

@@ -29,6 +29,7 @@ async fn hold(stage: &Stage, reason: &str, options: &[&str]) -> Answer {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[expect(clippy::too_many_lines, reason = "one night, step by step")]
 async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers() {
     let stage = Stage::open(4).await.unwrap();
     let people = [

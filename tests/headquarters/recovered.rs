@@ -86,6 +86,7 @@ async fn is_mailbox_unread(desks: &Desks) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[expect(clippy::too_many_lines, reason = "one night, step by step")]
 async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     let stage = Stage::open(4).await.unwrap();
     let people = [

@@ -58,6 +58,7 @@ async fn request(stage: &Stage, start: Start<'_>) -> v1::InitRequest {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[expect(clippy::too_many_lines, reason = "one night, step by step")]
 async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     let stage = Stage::prepare_night_of(night(), 3).unwrap();
     let stage = stage.run().await.unwrap();

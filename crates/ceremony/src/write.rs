@@ -164,7 +164,7 @@ fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathB
         .nodes
         .iter()
         .map(|it| format!("https://{}", it.api));
-    let addresses = Vec::from_iter(addresses).join("\n");
+    let addresses = addresses.collect::<Vec<_>>().join("\n");
     let pairs = made.plan.nodes.iter().zip(&made.nodes);
     pairs
         .map(|(plan, keys)| {

@@ -67,7 +67,9 @@ impl SignerKnowledge {
     fn about_stops<T: Tables>(self, tables: &T) -> Result<Self, Fault> {
         let is_blind =
             self.named_leaf.is_none() && RuleLevel::STOPS_NEED_NAMES.is_in_rule_file(tables)?;
-        let named_leaf = self.named_leaf.or(is_blind.then_some(LeafIndex::new(0)));
+        let named_leaf = self
+            .named_leaf
+            .or_else(|| is_blind.then_some(LeafIndex::new(0)));
         Ok(Self { named_leaf, ..self })
     }
 

@@ -72,7 +72,7 @@ fn opening_the_night_counts_the_newest_trials_of_that_day() {
     let now = night.header().time;
     let waiting = night.view().units_with_recent_trials(now).unwrap();
     assert_eq!(
-        Vec::from_iter(waiting.iter().map(|it| it.id.as_str())),
+        waiting.iter().map(|it| it.id.as_str()).collect::<Vec<_>>(),
         ["P-1"]
     );
 

@@ -115,7 +115,7 @@ pub(crate) fn confirmed_ms_ago(core: &Core) -> u64 {
     // A node that has just started may have been off for hours. Its state was current when its last entry was made.
     let logged = core.read_on_this_thread(|_, tables| View::new(tables).last_time());
     let now = core.clock.millis().get();
-    now.saturating_sub(logged.map_or(0, |time| time.get()))
+    now.saturating_sub(logged.map_or(0, ledger::UnixMillis::get))
 }
 
 /// The figures of a night as a message. With a summary it has the areas too.

@@ -6,6 +6,10 @@ use std::time::Duration;
 
 /// How a call is treated, from its headers to the last byte of its response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the independent columns of a table"
+)]
 pub(crate) struct Policy {
     /// The class whose permits the call uses.
     pub(crate) class: Class,

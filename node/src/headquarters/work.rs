@@ -3,11 +3,6 @@
 //! A command takes the same path as a note. It is forwarded once to the leader and stored by a majority, and then every
 //! node applies it (crate [`headquarters`]). Images are stored outside the log: [`images`](super::images).
 
-#![expect(
-    clippy::redundant_closure_for_method_calls,
-    reason = "a closure accepts any lifetime, but the path of a method only one"
-)]
-
 use std::sync::Arc;
 use std::time::Duration;
 

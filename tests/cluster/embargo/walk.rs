@@ -116,6 +116,7 @@ pub(super) async fn walk(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[expect(clippy::too_many_lines, reason = "one night, step by step")]
 async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
     let collector = Collector::start().unwrap();
     let stage = &stage_with_logs(&collector).await;

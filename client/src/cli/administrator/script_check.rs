@@ -77,7 +77,7 @@ pub(super) async fn compare_once(
     let check = to_check(&differences, must_match);
     match check.verdict {
         Verdict::Passed => Comparison::Same(format!("those of version {}", client_core::VERSION)),
-        Verdict::Failed => Comparison::Differs(check.message.clone()),
+        Verdict::Failed => Comparison::Differs(check.message),
         Verdict::Warning if files_differ => {
             Comparison::Unknown("the canary and the nodes do not all run one version".to_owned())
         }

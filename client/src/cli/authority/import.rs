@@ -352,7 +352,9 @@ impl ImportOptions {
         // The text of a question may speak of seats, and a caucus has none.
         let title = ballot.title.as_deref();
         let title = title.filter(|_| !is_question && !night.awards());
-        let mut winning = self.winning.merge(title, file_winning, seats_doubt)?;
+        let mut winning = self
+            .winning
+            .merge(title, file_winning, seats_doubt.as_deref())?;
         if is_question {
             let name = ballot.title.as_deref().unwrap_or("Yes or no");
             winning.needs = winning.needs.or_else(|| Winning::of_name(name).needs);

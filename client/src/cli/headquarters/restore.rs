@@ -117,7 +117,7 @@ impl RestoreData {
             let card = |word: &str| Some(people.get(&word.parse().ok()?)?.number);
             let lost = words.map(card).collect::<Option<Vec<_>>>();
             let lost = lost.filter(|it| !it.is_empty());
-            let lost = lost.or((text.trim() == "none").then(Vec::new));
+            let lost = lost.or_else(|| (text.trim() == "none").then(Vec::new));
             lost.ok_or("give numbers of cards in these lists, or `none`")
         };
         if let Some(text) = &self.lost {

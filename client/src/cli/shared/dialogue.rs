@@ -31,7 +31,7 @@ impl Dialogue {
         default: Option<&str>,
         parse: impl Fn(&str) -> Result<T, String>,
     ) -> Outcome<T> {
-        let is_skipped = default.map_or(!self.output.can_ask(), |_| self.takes_defaults);
+        let is_skipped = !self.output.can_ask() || default.is_some() && self.takes_defaults;
         let preset = preset.or_else(|| is_skipped.then(String::new));
         let default = default.unwrap_or_default();
         let question = match default {

@@ -259,7 +259,7 @@ fn election<'a>(
         other_type: "caucus",
         election_scope_id: STATE_ID,
         external_identifier: [other_identifier(ELECTION, publication.election.as_str())],
-        candidate: contests.iter().flat_map(|it| it.candidates()).collect(),
+        candidate: contests.iter().flat_map(Contest::candidates).collect(),
         ballot_counts: ballot_counts(publication, areas),
         contest: contests.iter().map(|it| it.to_output(areas)).collect(),
     }

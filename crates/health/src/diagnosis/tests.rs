@@ -321,7 +321,7 @@ fn health_does_not_repeat_a_cut_off_node_that_nothing_is_recorded() {
             &[2],
             Cause::NoMajority,
             "leader: no majority: nothing can be recorded",
-        )
+        );
     };
     check(
         cut_off,

@@ -62,6 +62,14 @@ impl NoteSources {
             .extend(folder.is_dir().then(|| folder.to_owned()));
     }
 
+    /// The oldest first.
+    fn read_logs(&self, election: &Election) -> Outcome<Vec<OtherLog<'_>>> {
+        let logs = self.logs.iter().map(|it| OtherLog::read(it, election));
+        let mut logs = logs.collect::<Outcome<Vec<_>>>()?;
+        logs.sort_by_key(|log| log.cosigned_at);
+        Ok(logs)
+    }
+
     /// The notes in order, each once. `current` are the leaves of the log, of which `recovered_len` come from the
     /// old one.
     pub(super) fn notes(
@@ -71,9 +79,7 @@ impl NoteSources {
         output: Output,
     ) -> Outcome<Vec<ParsedNote>> {
         let election = &*opened.election;
-        let logs = self.logs.iter().map(|it| OtherLog::read(it, election));
-        let mut logs = logs.collect::<Outcome<Vec<_>>>()?;
-        logs.sort_by_key(|log| log.cosigned_at);
+        let logs = self.read_logs(election)?;
         let mut receipts = list::read_receipts(&self.receipts, election, output)?;
         // `start` cannot restore an amendment that depends on another lost act, such as a void.
         receipts.extend(opened.bundle.lost_amendments(election));

@@ -69,7 +69,9 @@ impl ImportOptions {
             self.candidates(dialogue)?
         };
         let old = Winning::of_method(old_rules.method());
-        let new = self.winning.merge(None, file_winning, seats_doubt)?;
+        let new = self
+            .winning
+            .merge(None, file_winning, seats_doubt.as_deref())?;
         let keeps_seats = new.seats.or(new.marks).is_none();
         let winning = Winning {
             needs: new.needs.or(old.needs),

@@ -34,7 +34,7 @@ impl WinningOptions {
         &self,
         title: Option<&str>,
         from_file: Winning,
-        file_doubt: Option<String>,
+        file_doubt: Option<&str>,
     ) -> Outcome<Winning> {
         if let Some(warning) = title.and_then(other_method) {
             warn(&warning);
@@ -46,7 +46,7 @@ impl WinningOptions {
         let merged = merged.map_err(|why| Failure::usage(what).why(why))?;
         let title_doubt = seats_warning(title.map(|it| (it, merged)).into_iter());
         if !merged.has_seats()
-            && let Some(doubt) = file_doubt.as_ref().or(title_doubt.as_ref())
+            && let Some(doubt) = file_doubt.or(title_doubt.as_deref())
         {
             return Err(
                 Failure::usage("the number of seats is not clear; nothing was written")

@@ -17,17 +17,19 @@ const LIST_HASH_FILE: &str = ".list";
 const AMEND_HINT: &str = "once the cluster runs, `tally election amend` changes names, title and telephone number and adds \
                              a candidate, and `tally roster` changes precincts; the cards stay valid";
 
+/// The answers of an earlier run. Without them, the folder must be new and private.
+fn previous_answers(folder: &Folder) -> Outcome<Option<Answers>> {
+    if folder.has(ANSWERS_FILE) {
+        return folder.read_toml(ANSWERS_FILE).map(Some);
+    }
+    files::EmptyFolder::require(folder.root()).advise("give a new folder with --out DIR")?;
+    folder.expect_private()?;
+    Ok(None)
+}
+
 impl Setup {
     pub(super) fn resolve_answers(&self, output: Output, folder: &Folder) -> Outcome<Answers> {
-        let previous = folder
-            .has(ANSWERS_FILE)
-            .then(|| folder.read_toml(ANSWERS_FILE));
-        let previous: Option<Answers> = previous.transpose()?;
-        if previous.is_none() {
-            files::EmptyFolder::require(folder.root())
-                .advise("give a new folder with --out DIR")?;
-            folder.expect_private()?;
-        }
+        let previous = previous_answers(folder)?;
         let is_signed = manifest::is_signed(folder);
         if !is_signed {
             container::expect_lasting(folder.root())?;
