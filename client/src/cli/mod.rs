@@ -66,7 +66,7 @@ Environment:
   TALLY_SECOND_PAGES their second address, on other machines
   TALLY_STATE        folder in which this computer remembers the log's newest checkpoint
   An election's folder has them in the file tally.env. Source it in your shell.
-  TALLY_READ_KEY     under an embargo: the secret key that reads figures; not in tally.env
+  TALLY_READ_KEY     under an embargo: the secret key that reads figures; only in setup's tally.env
 
 Exit codes:
   0    done

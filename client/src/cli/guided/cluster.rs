@@ -127,6 +127,7 @@ tally_folder=$(CDPATH= cd -- "$(dirname -- "${{BASH_SOURCE:-$0}}")" && pwd)
 if grep -qsF -- "$TALLY_FINGERPRINT" "$tally_folder/tally.env"; then
   TALLY_CA="$tally_folder"/{} TALLY_BUNDLE="$tally_folder/bundle" TALLY_OUTBOX="$tally_folder/outbox"
   TALLY_STATE="$tally_folder/checkpoints"
+  if [ -e "$tally_folder/backup-reader.key" ]; then export TALLY_READ_KEY="$tally_folder/backup-reader.key"; fi
 fi
 "#,
             shell::path(ca)
