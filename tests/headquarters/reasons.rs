@@ -58,6 +58,7 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
     for reason in [
         "Dana Pena's sheet",
         "asked PENA, DANA",
+        "says Mrs. Cruz",
         "Olivia Cruz typed it",
         "see 555 2142",
         "dana@example.org",

@@ -14,7 +14,11 @@ test("parseRules accepts `embargo` once, and only below `first-results`", () => 
   const time = "first-results 2028-01-31T21:00-06:00";
   assert.ok(parse([time, "embargo"]));
   assert.ok(parse(["embargo"]));
-  for (const lines of [["embargo", time], [time, "embargo yes"], [time, "embargo", "embargo"]]) {
+  for (const lines of [
+    ["embargo", time],
+    [time, "embargo yes"],
+    [time, "embargo", "embargo"],
+  ]) {
     assert.throws(() => parse(lines), Malformed, lines.join());
   }
 });

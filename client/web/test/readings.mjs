@@ -48,7 +48,7 @@ export function expectedReading({ progress, official }, contest) {
     byId: paper.map(([id, , total]) => `${id} ${total}`),
     order: lines.map(([id]) => id),
     headline,
-    words: official === "withheld" ? ["The certified outcome is withheld"] : (stages[official] ?? soFar),
+    words: official === "withheld" ? ["The certified outcome is not shown here"] : (stages[official] ?? soFar),
     won,
     winners: official === "certified" && !["true", "false"].includes(won) ? won : "",
     // Each of these nights has a large precinct that never reports.

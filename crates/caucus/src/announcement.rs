@@ -416,7 +416,10 @@ impl Sentence {
     pub fn outcome_withheld() -> [Self; 2] {
         let text = "These figures leave out precincts that are not published";
         [
-            Self::plain("outcome_withheld", "The certified outcome is withheld"),
+            Self::plain(
+                "outcome_withheld",
+                "The certified outcome is not shown here",
+            ),
             Self::plain("leaves_out", text),
         ]
     }

@@ -16,6 +16,9 @@ use crate::tables::{Fault, Table, Tables};
 /// The first publish of everything. Only an embargo that can return has this row.
 pub(crate) const FIRST_OPENING: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "opened");
 
+/// The newest hold that has closed an open log. Its reason can quote only figures that were public.
+pub(crate) const CLOSING_HOLD: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closing-hold");
+
 /// Whether the rules have an embargo that follows each publish and hold.
 pub(crate) fn can_return<T: Tables>(tables: &T) -> Result<bool, Fault> {
     Ok(is_in_rules(tables)? && RuleLevel::EMBARGO_RETURNS.is_in_rule_file(tables)?)

@@ -60,7 +60,7 @@ pub(crate) fn put_in_force<T: Tables>(
     }
     trials::follow_manifest(txn, previous.as_ref(), manifest)?;
     if manifest.recovered.is_some() {
-        publish_gates::close_after_recovery(txn, leaf.index)?;
+        publish_gates::end_publications(txn, &receipt::leaf::Scope::All, leaf.index)?;
     }
     txn.set(rows::VERSION, manifest.version);
     let row = ManifestRow {

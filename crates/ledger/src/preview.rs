@@ -51,6 +51,9 @@ pub fn as_if_decided<'a, 's, T: Tables>(
         let old_row = rows::GATES.get(&txn, scope)?;
         let row = GateRow::after_act(old_row, release, next_index);
         txn.put(rows::GATES, scope, row);
+        if release == Release::Withheld {
+            crate::publish_gates::end_publications(&mut txn, scope, next_index)?;
+        }
     }
     Ok(txn)
 }

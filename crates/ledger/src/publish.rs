@@ -43,7 +43,14 @@ pub(crate) fn set_gate<T: Tables>(
     }
     let leaf = txn.append_act(act)?;
     let row = GateRow::after_act(old_row, release, leaf.index);
+    let was_open = !embargo::is_in_force(txn)?;
     txn.put(rows::GATES, scope, row);
+    if release == Release::Withheld {
+        publish_gates::end_publications(txn, scope, leaf.index)?;
+    }
+    if was_open && embargo::is_in_force(txn)? {
+        txn.set(embargo::CLOSING_HOLD, leaf.index);
+    }
     if (release, scope) == (Release::Released, &Scope::All)
         && embargo::can_return(txn)?
         && embargo::FIRST_OPENING.get(txn)?.is_none()

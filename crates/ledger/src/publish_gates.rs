@@ -4,17 +4,17 @@
 //! its county's, else the one about everything. So an act about everything writes one row, no matter how many units
 //! there are.
 
+use alloc::vec::Vec;
+
 use caucus::{CountyId, Kind, Unit};
 use merkle::LeafIndex;
 use receipt::leaf::Scope;
 
+use crate::View;
 use crate::rows::{self, GateRow, Release};
 use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
-
-/// If the rule file names this level, a recovered log starts with nothing published.
-const RECOVERY_CLOSES: RuleLevel = RuleLevel::new(5);
 
 /// The act that decides about a unit. `None` before the first publish or hold that concerns it.
 pub(crate) fn unit_gate<T: Tables>(tables: &T, unit: &Unit) -> Result<Option<GateRow>, Fault> {
@@ -53,28 +53,35 @@ pub(crate) fn was_shown<T: Tables>(
     }))
 }
 
-/// Ends every publication at the leaf of a recovery, because a later hold may be lost. Holds stay. A county or unit that
-/// was published by name follows its wider scope again, so that one publication of everything shows it.
-pub(crate) fn close_after_recovery<T: Tables>(
+/// Ends every publication within a scope, at the leaf of a hold. A recovery ends all, because a later hold may be lost.
+/// Holds stay. A county or unit that was published by name follows its wider scope again, so that one publication of
+/// that scope shows it.
+pub(crate) fn end_publications<T: Tables>(
     txn: &mut Transaction<'_, T>,
-    recovery: LeafIndex,
+    within: &Scope,
+    leaf: LeafIndex,
 ) -> Result<(), Fault> {
-    if !RECOVERY_CLOSES.is_in_rule_file(txn)? {
+    if !RuleLevel::PUBLICATIONS_END.is_in_rule_file(txn)? {
         return Ok(());
     }
-    let mut published = rows::GATES.all(txn)?;
-    published.retain(|(_, row)| row.release == Release::Released);
-    for (scope, _) in &published {
+    let mut published = Vec::new();
+    for (scope, row) in rows::GATES.all(txn)? {
+        let is_inside = *within == Scope::All || View::new(txn).is_within(&scope, within)?;
+        if row.release == Release::Released && is_inside {
+            published.push(scope);
+        }
+    }
+    for scope in &published {
         txn.delete(rows::GATES, scope);
     }
     // The gate that decides from now on remembers that figures were shown.
-    for (scope, _) in &published {
+    for scope in &published {
         let wider = deciding_scope(txn, scope)?;
         let hold = rows::GATES.get(txn, &wider)?;
         let row = GateRow {
             release: Release::Withheld,
-            leaf: hold.map_or(recovery, |hold| hold.leaf),
-            shown_until: Some(recovery),
+            leaf: hold.map_or(leaf, |hold| hold.leaf),
+            shown_until: Some(leaf),
         };
         txn.put(rows::GATES, &wider, row);
     }

@@ -93,6 +93,9 @@ impl RuleLevel {
     /// If the rule file names it: an act's time proves nothing about holds, barriers and recoveries.
     pub const STOPS_NEED_NAMES: Self = Self(5);
 
+    /// If the rule file names it: a hold ends the publications within its scope, and a recovery ends all.
+    pub(crate) const PUBLICATIONS_END: Self = Self(5);
+
     /// The highest level that this build supports. New clusters start with it.
     pub const NEWEST: Self = Self(5);
 

@@ -36,6 +36,21 @@ fn recovery_ends_every_publication_and_keeps_every_hold() {
 }
 
 #[test]
+fn hold_ends_the_publications_within_it_and_one_publication_brings_them_back() {
+    for (at, wider) in SCOPES.iter().enumerate() {
+        for narrower in &SCOPES[at..] {
+            let mut night = TimedNight::new(Live, 5);
+            night.report("P-1/a", &[50, 30, 20]);
+            night.gate("publish", narrower);
+            night.gate("hold", wider);
+            assert!(!is_published(&night, "P-1"), "{narrower} in {wider}");
+            night.gate("publish", wider);
+            assert!(is_published(&night, "P-1"), "{narrower} in {wider}");
+        }
+    }
+}
+
+#[test]
 fn recovery_keeps_the_certification_and_the_publication_of_older_elections() {
     for level in [4, 5] {
         let mut night = TimedNight::new(Live, level);

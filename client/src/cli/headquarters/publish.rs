@@ -43,8 +43,8 @@ known. The log stays open in an election with --no-embargo, or of version 1.3 or
 
 --county and --unit leave a part out of the totals. While the log is open, anybody can still read it.
 
-For each county or unit in its scope that was published by name, the command signs one more hold;
---sign-only writes them all into one file.
+A hold also ends earlier publications of counties and units in its scope. In an election of version 1.3
+or earlier it signs one more hold for each; --sign-only writes them all into one file.
 
 Examples:
   tally hold --all --reason 'a fault is being checked' --key publisher-1.key --key publisher-2.key

@@ -148,9 +148,15 @@ export class Night {
     if (type === "publish" || type === "hold") this.gates.set(field(record, "scope") ?? "", type === "publish");
     if (type === "publish" && field(record, "scope") === "all") this.firstOpening ??= record.index;
     if (type === "close") this.certify(record);
-    // A recovery ends every publication. Holds stay.
-    if (record.manifest?.recovered && this.hasLevel(5)) {
-      for (const [scope, isPublished] of this.gates) if (isPublished) this.gates.delete(scope);
+    if (type === "hold") this.endPublications(field(record, "scope") ?? "");
+    if (record.manifest?.recovered) this.endPublications("all");
+  }
+
+  /** From level 5, a hold ends the publications within its scope, and a recovery ends all. Holds stay. */
+  private endPublications(within: string): void {
+    for (const [scope, isPublished] of this.hasLevel(5) ? this.gates : []) {
+      const county = this.roster.units.get(scope.replace(/^unit /, ""))?.county;
+      if (isPublished && (within === "all" || within === `county ${county}`)) this.gates.delete(scope);
     }
   }
 

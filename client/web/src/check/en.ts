@@ -78,7 +78,7 @@ export const en = {
     verified: "Confirmed. These numbers count. A second record or a review confirms them.",
     held: "Under review. Headquarters is checking this report. Its numbers may change.",
   } as Record<string, string>,
-  notReleased: "Not published. These numbers are not in the public results now.",
+  notReleased: "Not in the totals. These numbers are not in the public results now.",
   replaced: (unit: string) => `Another report counts for ${unit} now.`,
   seeNewer: "Check the report that counts now",
   nothingCounts: (unit: string) => `No report counts for ${unit} now.`,

@@ -75,7 +75,7 @@ export const es: CheckWords = {
     verified: "Confirmado. Estos números cuentan. Los confirma un segundo registro o una revisión.",
     held: "En revisión. La sede está revisando este reporte. Sus números pueden cambiar.",
   },
-  notReleased: "Sin publicar. Estos números no están ahora en los resultados públicos.",
+  notReleased: "Fuera de los totales. Estos números no están ahora en los resultados públicos.",
   replaced: (unit) => `Ahora cuenta otro reporte de ${unit}.`,
   seeNewer: "Comprobar el reporte que cuenta ahora",
   nothingCounts: (unit) => `Ahora no cuenta ningún reporte de ${unit}.`,

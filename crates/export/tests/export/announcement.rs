@@ -246,7 +246,7 @@ fn hold_hides_the_certified_and_the_corrected_outcome() {
     for status in ["unofficial", "corrected"] {
         assert_eq!(
             words(&poll),
-            "The certified outcome is withheld. These figures leave out precincts that are not published."
+            "The certified outcome is not shown here. These figures leave out precincts that are not published."
         );
         assert_eq!(facts(&poll), json!([status, [], null, false, true]));
         poll.adopt("library", sheet(&poll, &[200, 0, 170, 30]));

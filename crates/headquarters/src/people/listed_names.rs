@@ -13,11 +13,15 @@ use crate::state::rows::PEOPLE;
 const TITLES_AND_PARTICLES: &str = "and chair county da de del der dr el jr la las los mr mrs ms of precinct secretary sr \
                                     st the van von";
 
+/// The next word is a name.
+const TITLES: &str = "dr miss mr mrs ms sr sra srta";
+
 /// A number is recognised by its last digits, so that its area code may be missing.
 const LOCAL_DIGITS: usize = 7;
 
 impl<T: Tables> Headquarters<'_, T> {
-    /// Whether the reason of a leaf has the telephone number of a listed person, or two parts of her name side by side.
+    /// Whether the reason of a leaf has the telephone number of a listed person, two parts of her name side by side,
+    /// or one after a title such as "Mr".
     /// Names that the election itself makes public do not count.
     pub fn is_listed_person_in(&self, leaf: &Leaf) -> Result<bool, Fault> {
         let Some(reason) = leaf.free_text() else {
@@ -40,6 +44,10 @@ impl<T: Tables> Headquarters<'_, T> {
         let words = name_words(&reason.replace("'s", ""));
         let mut pairs: Vec<&[String]> = words.windows(2).collect();
         let listed: Vec<_> = names.iter().map(|name| name_words(name)).collect();
+        let all_words = text::words(&reason.replace("'s", ""));
+        let titled = all_words.windows(2).filter_map(<[String]>::split_first);
+        let titled = titled.filter(|(title, _)| text::is_listed_word(title, TITLES));
+        pairs.extend(titled.map(|(_, name)| name));
         pairs.retain(|pair| listed.iter().any(|name| is_part_of(pair, name)));
         if !pairs.is_empty() {
             for name in self.public_names(leaf)?.iter().map(|name| name_words(name)) {
@@ -86,7 +94,7 @@ fn name_words(text: &str) -> Vec<String> {
 }
 
 fn is_part_of(pair: &[String], name: &[String]) -> bool {
-    pair.first() != pair.last()
+    (pair.len() == 1 || pair.first() != pair.last())
         && pair
             .iter()
             .all(|word| name.contains(word) && !text::is_digits(word))

@@ -87,8 +87,7 @@ impl<T: Tables> View<'_, T> {
         if reason.is_none() || !self.is_embargoed()? || self.is_about_published_unit(index)? {
             return Ok(reason);
         }
-        let gate = rows::GATES.get(self.tables, &Scope::All)?;
-        let closing_hold = gate.and_then(|gate| gate.shown_until);
+        let closing_hold = embargo::CLOSING_HOLD.get(self.tables)?;
         let closing_reason = closing_hold.map(|hold| self.reason_of(hold)).transpose()?;
         Ok(reason.filter(|reason| closing_reason.flatten().as_ref() == Some(reason)))
     }

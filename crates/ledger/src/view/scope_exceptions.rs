@@ -25,6 +25,11 @@ pub struct Exception {
 impl<T: Tables> View<'_, T> {
     /// The scopes within `scope` whose own act decides the opposite of `release`, in the order of these acts.
     pub fn exceptions(&self, scope: &Scope, release: Release) -> Result<Vec<Exception>, Fault> {
+        if release == Release::Withheld
+            && crate::RuleLevel::PUBLICATIONS_END.is_in_rule_file(self.tables)?
+        {
+            return Ok(Vec::new());
+        }
         let mut exceptions: BTreeMap<LeafIndex, Exception> = BTreeMap::new();
         for (narrower, row) in rows::GATES.all(self.tables)? {
             if row.release != release && self.is_within(&narrower, scope)? {
@@ -65,7 +70,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Units that have left the roster are within no scope, because their figures are never shown.
-    fn is_within(&self, narrower: &Scope, wider: &Scope) -> Result<bool, Fault> {
+    pub(crate) fn is_within(&self, narrower: &Scope, wider: &Scope) -> Result<bool, Fault> {
         Ok(match (narrower, wider) {
             (Scope::County(_), Scope::All) => true,
             (Scope::Unit(id), Scope::All) => rows::UNITS.has(self.tables, id)?,

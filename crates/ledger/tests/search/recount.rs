@@ -34,6 +34,15 @@ fn state_of(search: &Search<'_>) -> Value {
     })
 }
 
+/// A secretary corrects an entry from before the log has opened, and one from after.
+const CORRECTED_ENTRIES: [&[Act]; 2] = {
+    use Act::{ChairCorrects, PublishAll, SecretaryAgrees, SecretaryDiffers};
+    [
+        &[ChairCorrects, SecretaryDiffers, PublishAll, SecretaryAgrees],
+        &[ChairCorrects, PublishAll, SecretaryDiffers, SecretaryAgrees],
+    ]
+};
+
 /// Each election with its files and its states.
 fn elections() -> Vec<Value> {
     // A later manifest is in a bundle only with its receipt.
@@ -47,7 +56,8 @@ fn elections() -> Vec<Value> {
     ];
     let starts = all
         .into_iter()
-        .flat_map(|guards| STARTS.map(|start| (guards, start)));
+        .flat_map(|guards| STARTS.map(|start| (guards, start)))
+        .chain(CORRECTED_ENTRIES.map(|acts| (Guards::Default, (true, acts))));
     let election = |(number, (guards, (has_embargo, start))): (usize, (_, (_, &[Act])))| {
         let mut stage = SearchStage::new(guards, has_embargo, Ids::NameLeaves);
         stage.has_real_signatures = true;

@@ -77,6 +77,8 @@ pub(super) enum Ids {
 pub(super) enum Guards {
     Without,
     Safeguards(RuleLevel),
+    /// The safeguards of a new election, whose rule file names the level.
+    Default,
 }
 
 pub(super) struct SearchStage {
@@ -103,6 +105,7 @@ impl SearchStage {
         let (safeguards, level) = match guards {
             Guards::Without => ("", RuleLevel::NEWEST),
             Guards::Safeguards(level) => ("safeguards\n", level),
+            Guards::Default => ("safeguards\nlevel 5\n", RuleLevel::NEWEST),
         };
         let rules = format!("precinct-tally/rules/v1\ntitle Poll\n{embargo}{safeguards}{FORM}");
         let election = Election::with_rules("search", Rules::parse(&rules).unwrap(), ROSTER);

@@ -7,8 +7,8 @@ use super::{
 
 pub(super) fn pages(guide: &GuideInputs) -> [GuidePage; 2] {
     const EMBARGO_ADVICE: [&str; 2] = [
-        "Share no numbers and no receipt until the results page shows figures.",
-        "No comparta números ni recibos hasta que se publiquen los resultados.",
+        "Share no numbers and no receipt until the results page shows your precinct.",
+        "No comparta números ni recibos hasta que se publique su precinto.",
     ];
     const CONTESTS_ADVICE: [&str; 2] = [
         "Copy every contest on your paper sheet. Sign and send them together.",

@@ -6,8 +6,8 @@ use super::{
 
 pub(super) fn pages(guide: &GuideInputs) -> [GuidePage; 2] {
     const EMBARGO_ADVICE: [&str; 2] = [
-        "No figure leaves headquarters until the results page shows figures.",
-        "Ninguna cifra sale de la sede hasta que se publiquen los resultados.",
+        "No figure leaves headquarters until the results page shows it.",
+        "Ninguna cifra sale de la sede hasta que esté publicada.",
     ];
     const CONTESTS_ADVICE: [&str; 2] = [
         "Name each contest before its figures. One call reports all of them.",

@@ -135,7 +135,7 @@ impl AnswerOptions {
         let readers = preset(&self.readers, |it| it.readers.clone().unwrap_or_default());
         let cards: Vec<&String> = [&pages].into_iter().chain(&second_pages).collect();
         let question = format!(
-            "Address for the press and the public, which leads to all machines, such as results.example.org (leave empty for {})",
+            "Address for the press and the public; best is one that points to all machines, such as results.example.org (leave empty for one machine, {})",
             free_address(&machines, &cards).unwrap_or_default()
         );
         let readers = dialogue.text(readers, &question, Some(""), |text| {

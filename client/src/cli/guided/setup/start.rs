@@ -175,7 +175,11 @@ impl SetupRun<'_> {
         let files = [CHAIRS_CARDS, HEADQUARTERS_CARDS]
             .into_iter()
             .filter(|file| self.folder.has(file));
-        files.map(|file| format!("{} is secret, and the only copy of its cards. Print it, check the pages, then delete it.", self.folder.quoted(file)))
+        files.map(|file| {
+            let lacks_number = file == CHAIRS_CARDS && self.answers.report_telephone.is_none();
+            let number = if lacks_number { " Write the number for reports on each card that has none." } else { "" };
+            format!("{} is secret, and the only copy of its cards. Print it, check the pages, then delete it.{number}", self.folder.quoted(file))
+        })
     }
 
     fn manual_next_step(&self, cluster: &Cluster, state: &str) -> NextStep {

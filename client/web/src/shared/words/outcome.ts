@@ -108,7 +108,7 @@ export function outcomesInSpanish(parts: Parts): Record<string, string> {
     corrected: `${cause} da otro desenlace, que no está certificado`,
     outcome_stands: "Las correcciones desde la certificación no cambian este desenlace",
     certification_revoked: "La certificación quedó sin efecto, porque una de sus claves se revocó por robo",
-    outcome_withheld: "El desenlace certificado está retenido",
+    outcome_withheld: "El desenlace certificado no se muestra aquí",
     leaves_out: "Estas cifras omiten precintos que no están publicados",
     can_change: whatCanChange(further),
     could_still_change: whatCanChange(further),
