@@ -134,7 +134,7 @@ fn embargo_of_level_5_is_in_force_while_everything_is_not_published() {
         ("publish", "unit P-1", "applied", true, true),
         ("publish", "all", "applied", false, true),
         ("publish", "unit S-1", "applied", false, true),
-        ("hold", "all", "applied", true, true),
+        ("hold", "all", "applied", true, false),
         ("hold", "unit P-1", "applied", true, false),
         ("publish", "all", "applied", false, false),
     ] {

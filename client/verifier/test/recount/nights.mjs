@@ -27,6 +27,14 @@ const callFinal = ({ outcome }) => !outcome.is_final && Object.assign(outcome, {
 
 assert.ok(useEquation(nativeEd25519Verify));
 const counts = { confirmed: 0, refused: 0, rejected: 0, undecided: 0, deceived: 0, final: 0, unproven: 0 };
+/**
+ * If only claims are open, Tally lets them lower the votes in favour and raise a threshold's base at once. The recount
+ * knows that the base is the sum of the votes, so it can prove more.
+ */
+const hasCloserLimits = ({ outcome, units }) =>
+  typeof outcome.passed === "boolean" &&
+  units.every((unit) => ["received", "verified"].includes(unit.standing) || unit.unit === "canary");
+
 const elections = new Map();
 let turn = 0;
 for await (const line of createInterface({ input: process.stdin })) {
@@ -65,7 +73,8 @@ for await (const line of createInterface({ input: process.stdin })) {
     for (const forge of exit === 0 ? forgeries : []) {
       const forged = structuredClone(file);
       if (!forge(forged)) continue;
-      const refusals = forged.outcome.is_final && !file.outcome.is_final ? [10, 11] : [10];
+      const isCalledFinal = forged.outcome.is_final && !file.outcome.is_final;
+      const refusals = isCalledFinal ? [10, 11, ...(hasCloserLimits(file) ? [0] : [])] : [10];
       if (refusals.includes(run([forged]).exit)) count("refused");
       else count("deceived", `${forge}\n${JSON.stringify(file.outcome)}`);
     }

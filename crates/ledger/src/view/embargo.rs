@@ -3,7 +3,7 @@
 use caucus::{LocalTime, Slot, UnitId};
 use merkle::LeafIndex;
 use note::{SignedNote, UnixSeconds};
-use receipt::leaf::{KeyReference, Place, Role, Scope, StatedReason};
+use receipt::leaf::{KeyReference, Place, Role, StatedReason};
 use receipt::{Leaf, ReadRequest};
 
 use super::View;
