@@ -281,6 +281,7 @@ mod tests {
     fn a_silent_node_and_a_stopped_cosigner_are_named() {
         let stopped = NodeStatus {
             cosigning_stopped: "root mismatch".to_owned(),
+            checks: checks("cosigning_stopped", "failed", "cosigning: root mismatch"),
             ..status(2, 1)
         };
         let cluster = cluster([Ok(status(1, 1)), Ok(stopped), Err(Trouble::TimedOut)]);
