@@ -78,6 +78,8 @@ impl Surface {
                 names.extend(parts.iter().map(|part| format!("{kind} {owner}: {part}")));
             }
         }
+        // The nodes' own protocol is no promise. The tests of an upgrade guard it.
+        names.retain(|name| !name.starts_with("definition tally.raft."));
         names.extend(self.settings.iter().map(|name| format!("setting {name}")));
         names.extend(self.variables.iter().map(|name| format!("variable {name}")));
         names

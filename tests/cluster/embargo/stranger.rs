@@ -85,7 +85,7 @@ async fn stranger_reads_only_published_figures_of_a_default_election() {
     // The hold has ended the county's own publication, and has not named it.
     as_publishers(stage, "publish --all").await;
     let totals = run(stage, "results").stdout;
-    assert!(!totals.contains("not published"), "{totals}");
+    assert!(totals.contains(", 0 not published"), "{totals}");
     let _nodes = stranger.follow_recovery().await;
     stranger.finds_nothing(&all, "after a recovery").await;
 }

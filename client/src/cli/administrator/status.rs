@@ -285,7 +285,9 @@ mod tests {
             ..status(2, 1)
         };
         let cluster = cluster([Ok(status(1, 1)), Ok(stopped), Err(Trouble::TimedOut)]);
-        assert_eq!(cluster.problems().len(), 2, "{:?}", cluster.problems());
+        let problems = cluster.problems().join("\n");
+        assert!(problems.contains("does not respond"), "{problems}");
+        assert!(problems.contains("root mismatch"), "{problems}");
     }
 
     /// Problems that a node reports about itself are shown even if it is ready.
