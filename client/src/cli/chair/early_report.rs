@@ -16,7 +16,7 @@ pub(super) fn is_trial_time(election: &Election, time: UnixSeconds) -> bool {
     has_trials && time < Manifest::end_of_trials(version.manifest().opens)
 }
 
-/// Goes on if the report is a trial, if the election is open by the nodes' clocks, if no node answers, or if the person insists.
+/// Succeeds if the report is a trial, if the election is open by the nodes' clocks, if no node answers, or if the person insists.
 pub(super) async fn confirm_if_early(session: &SigningSession) -> Outcome<()> {
     let opens = session.election.latest().manifest().opens;
     let is_live = session.election.kind() == ElectionKind::Live;

@@ -1,5 +1,5 @@
 /**
- * Decides whether an outcome stands, whatever becomes of the precincts that are open. Each line gets its least and its
+ * Decides whether an outcome is final, for all figures that the open precincts can get. Each line gets its least and its
  * largest total. A lead, a threshold and a delegate each depend on two lines and on the sum of the others, so it is
  * enough to try the extremes of those. The limits are generous: an outcome that fails here may still be final.
  */

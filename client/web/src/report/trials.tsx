@@ -34,7 +34,7 @@ export function isTrial(card: OpenedCard, report: Report): boolean {
   return !counts && isTrialAt(card, 1000 * Number(valueIn(report.note, "time")));
 }
 
-/** Returns the newest trial. Once it is old, its figures leave the sheet, so that nobody sends them by mistake. */
+/** Returns the newest trial. Once it is old, its figures leave the sheet, so that the chair cannot send them again. */
 export function useTrial(card: OpenedCard, all: readonly Report[], room: Room, isTyping: boolean): Report | undefined {
   const trial = all.find((report) => isTrial(card, report));
   const isOld = trial !== undefined && Date.now() - trial.at > RECENT_MS;

@@ -76,7 +76,7 @@ impl Installer<'_> {
         Ok(readiness.with(self.cards_on_disk()?))
     }
 
-    /// From the eve on, a PDF of cards is a fault: whoever copies it can sign with every card in it.
+    /// From the eve on, a PDF of cards is a fault: a person who copies it can sign with every card in it.
     fn cards_on_disk(&self) -> Outcome<Option<Check>> {
         let folder = &self.setup.folder;
         let files = [CHAIRS_CARDS, HEADQUARTERS_CARDS]
