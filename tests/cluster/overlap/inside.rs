@@ -90,7 +90,21 @@ impl Inside {
     }
 
     /// Changes one bit of `value` wherever the process has it. Returns the number of places.
+    ///
+    /// The process runs meanwhile, and may copy the value to memory that a pass has left behind. So passes are repeated.
     pub(super) fn flip_bit(&self, value: &[u8; 32]) -> anyhow::Result<usize> {
+        const MAX_PASSES: usize = 10;
+        let mut places = 0;
+        for _ in 0..MAX_PASSES {
+            match self.flip_bit_once(value)? {
+                0 => break,
+                found => places += found,
+            }
+        }
+        Ok(places)
+    }
+
+    fn flip_bit_once(&self, value: &[u8; 32]) -> anyhow::Result<usize> {
         let mut options = File::options();
         let memory = options
             .read(true)
@@ -106,10 +120,9 @@ impl Inside {
             let mut bytes = vec![0; usize::try_from(u64::from_str_radix(end, 16)? - start)?];
             // A range may be freed at any time, so reads and writes may fail.
             drop(memory.read_exact_at(&mut bytes, start));
-            for (offset, window) in (start..).zip(bytes.windows(value.len())) {
-                if window[0] == value[0] && window == value {
-                    places += usize::from(memory.write_all_at(&[value[0] ^ 1], offset).is_ok());
-                }
+            for offset in memchr::memmem::find_iter(&bytes, value) {
+                let address = start + u64::try_from(offset)?;
+                places += usize::from(memory.write_all_at(&[value[0] ^ 1], address).is_ok());
             }
         }
         Ok(places)
