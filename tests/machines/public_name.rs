@@ -47,7 +47,11 @@ pub(crate) fn first_visit(
     let visit = visit
         .arg(crate::root().join("client/web/test/public-name.mjs"))
         .args([engine, "https://results.example", code])
-        .args(nodes.map(address_of));
+        .args(nodes.map(address_of))
+        .env(
+            "HOSTS",
+            party.internet.outside.run("grep example /etc/hosts"),
+        );
     let output = visit.output().unwrap();
     let [printed, complaint] =
         [output.stdout, output.stderr].map(|it| String::from_utf8(it).unwrap());

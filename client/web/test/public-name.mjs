@@ -11,11 +11,17 @@ import { openWebKit } from "./webkit.mjs";
 const LIMIT_MS = 150_000;
 const [engine, site, code, ...addresses] = process.argv.slice(2);
 
-/** Gives the site's addresses in their order. No other name has a record. */
+const otherNames = process.env.HOSTS.split("\n").map((line) => line.split(/\s+/));
+
+/** Gives the site's addresses in their order, and other names as the file `hosts` in HOSTS has them. */
 function answer(query) {
   const end = query.indexOf(0, 12) + 5;
-  const isSite = query.includes(new URL(site).hostname.split(".")[0]) && query.readUInt16BE(end - 4) === 1;
-  const records = isSite ? addresses.map((it) => [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 60, 0, 4, ...it.split(".")]) : [];
+  const labels = [];
+  for (let at = 12; query[at] > 0; at += query[at] + 1) labels.push(query.subarray(at + 1, at + 1 + query[at]));
+  const name = labels.join(".");
+  const listed = otherNames.filter(([, ...names]) => names.includes(name)).map(([address]) => address);
+  const found = query.readUInt16BE(end - 4) !== 1 ? [] : name === new URL(site).hostname ? addresses : listed;
+  const records = found.map((it) => [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 60, 0, 4, ...it.split(".")]);
   const header = [query[0], query[1], 0x81, 0x80, 0, 1, 0, records.length, 0, 0, 0, 0];
   return Buffer.from([...header, ...query.subarray(12, end), ...records.flat()]);
 }
