@@ -47,7 +47,8 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
         .unwrap_or_else(|| rules.title());
     let (second_unit, _) = stage.unit(1).unwrap();
     let chairs = [(&unit, "Dr. Dana Q. Peña"), (&second_unit, candidate)].map(|(unit, name)| {
-        let (name, phone) = (name.to_owned(), "(515) 555-2142".to_owned());
+        let name = name.to_owned();
+        let phone = "(515) 555-2142".to_owned();
         (unit, ChairContact { name, phone })
     });
     place
@@ -64,14 +65,18 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
         "dana@example.org",
     ] {
         for options in [&[][..], &["--sign-only", "half.note"], &["--dry-run"]] {
-            let said = hold(&stage, reason, options).await.exits(4).stderr;
+            let stderr = hold(&stage, reason, options).await.exits(4).stderr;
             assert!(
-                said.contains("nothing was signed") && said.contains("public for ever"),
-                "{said}"
+                stderr.contains("nothing was signed") && stderr.contains("public for ever"),
+                "{stderr}"
             );
         }
     }
     assert!(!stage.folder().join("half.note").exists());
+    for (reason, code) in [("Peña's sheet", 4), ("vale la pena", 0), ("Cruz checks", 0)] {
+        let words = ["hold", "--unit", unit.as_str(), "--reason", reason];
+        publishers(&stage, &words).await.exits(code);
+    }
     for reason in [
         "Dana called",
         "la hoja de la sede",

@@ -3,7 +3,7 @@
 
 use ledger::{Fault, Tables};
 use receipt::Leaf;
-use receipt::leaf::Role;
+use receipt::leaf::{Role, Scope};
 
 use crate::chairs::phone_list::CHAIRS;
 use crate::queries::Headquarters;
@@ -21,7 +21,7 @@ const LOCAL_DIGITS: usize = 7;
 
 impl<T: Tables> Headquarters<'_, T> {
     /// Whether the reason of a leaf has the telephone number of a listed person, two parts of her name side by side,
-    /// or one after a title such as "Mr".
+    /// or one after a title such as "Mr". In an act about a precinct, one capitalised part of its chair's name is enough.
     /// Names that the election itself makes public do not count.
     pub fn is_listed_person_in(&self, leaf: &Leaf) -> Result<bool, Fault> {
         let Some(reason) = leaf.free_text() else {
@@ -49,12 +49,36 @@ impl<T: Tables> Headquarters<'_, T> {
         let titled = titled.filter(|(title, _)| text::is_listed_word(title, TITLES));
         pairs.extend(titled.map(|(_, name)| name));
         pairs.retain(|pair| listed.iter().any(|name| is_part_of(pair, name)));
+        let own_names = self.own_chairs_in(leaf, reason)?;
+        pairs.extend(own_names.chunks(1));
         if !pairs.is_empty() {
             for name in self.public_names(leaf)?.iter().map(|name| name_words(name)) {
                 pairs.retain(|pair| !is_part_of(pair, &name));
             }
         }
         Ok(!pairs.is_empty())
+    }
+
+    /// The capitalised words of a reason that name a chair of the leaf's precinct.
+    fn own_chairs_in(&self, leaf: &Leaf, reason: &str) -> Result<Vec<String>, Fault> {
+        let unit = if let Leaf::Hold(gate) | Leaf::Publish(gate) = leaf
+            && let Scope::Unit(unit) = &gate.scope
+        {
+            unit
+        } else if let Some(unit) = leaf.unit() {
+            unit
+        } else {
+            return Ok(Vec::new());
+        };
+        let people = self.rows.chair(unit.as_str())?.people;
+        let names: Vec<_> = people.iter().flat_map(|it| name_words(&it.name)).collect();
+        let capitalised = reason
+            .split([' ', '\''])
+            .filter(|it| it.contains(char::is_uppercase));
+        Ok(capitalised
+            .flat_map(name_words)
+            .filter(|word| names.contains(word))
+            .collect())
     }
 
     /// The names of candidates, places and keys, with those that the leaf itself adds.
