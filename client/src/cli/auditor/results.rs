@@ -210,6 +210,13 @@ impl Snapshot {
         let wire = &self.wire;
         let ranking = wire.summary.as_ref();
         let ranking = ranking.and_then(|it| it.ranking.as_ref().zip(headline(it)));
+        let progress = progress(wire);
+        // Zeros would look like a count.
+        if progress.not_published > 0
+            && progress.not_published == wire.units_total.saturating_sub(progress.not_reported)
+        {
+            return self.heading(wording);
+        }
         let mut sections = vec![
             self.heading(wording),
             ranked_table(ranking, [&wire.statewide, &wire.recomputed, &wire.verified]),
