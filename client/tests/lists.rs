@@ -68,15 +68,18 @@ fn import_says_whether_there_is_a_map_and_where_telephone_numbers_go() {
     let folder = Folder::new();
     let list =
         "County,FIPS,Precinct,Chair's phone\nAdair,19001,Hill,5155550100\nUnion,19175,Dale,\n";
-    let said = folder.import(list, "names", VOTE).unwrap();
+    let output = folder.import(list, "names", VOTE).unwrap();
     assert!(
-        said.contains("map: none, because Iowa and Kentucky"),
-        "{said}"
+        output.contains("map: none, because Iowa and Kentucky"),
+        "{output}"
     );
-    assert!(said.contains("tally headquarters chairs list"), "{said}");
+    assert!(
+        output.contains("tally headquarters chairs list"),
+        "{output}"
+    );
     let advice = format!("{VOTE} --column county=County+FIPS");
-    let said = folder.import(list, "codes", &advice).unwrap();
-    assert!(said.contains("show the counties of Iowa"), "{said}");
+    let output = folder.import(list, "codes", &advice).unwrap();
+    assert!(output.contains("show the counties of Iowa"), "{output}");
 }
 
 #[test]
@@ -92,7 +95,7 @@ fn import_reads_or_refuses_each_list() {
             .map(|_| folder.units("out"));
         match (read, expected.split_once(' ').unwrap()) {
             (Ok(units), ("=", expected)) if units == expected => {}
-            (Err(said), ("!", words)) if said.contains(words) => {}
+            (Err(output), ("!", words)) if output.contains(words) => {}
             (Ok(other) | Err(other), _) => wrong.push(format!("{head}\n{other}")),
         }
     }
@@ -102,7 +105,8 @@ fn import_reads_or_refuses_each_list() {
 #[test]
 fn import_reads_precincts_and_candidates_from_one_workbook() {
     let book = include_bytes!("../../crates/spreadsheet/tests/files/workbooks/party.xlsx");
-    let (folder, options) = (Folder::new(), "--night vote --candidates list");
+    let folder = Folder::new();
+    let options = "--night vote --candidates list";
     folder.import(book, "out", options).unwrap();
     assert_eq!(
         folder.units("out"),
@@ -113,24 +117,27 @@ fn import_reads_precincts_and_candidates_from_one_workbook() {
             .text("out/rules.txt")
             .contains("ballots\ngroup 01-ruiz Ana Ruiz\ngroup 02-park Jo Park\n")
     );
-    let said = folder
+    let output = folder
         .import(book, "other", &format!("{options} --sheet Damaged"))
         .unwrap_err();
-    assert!(said.contains("line 2: `2026-03-02` is a date"), "{said}");
+    assert!(
+        output.contains("line 2: `2026-03-02` is a date"),
+        "{output}"
+    );
 }
 
 #[test]
 fn import_names_what_it_left_out_and_what_it_doubts() {
     let list =
         "Precinct,Voters,Where\nHill,0,Hall\nOAK TOWNSHIP,,\nPond,,\nDale,5,Barn\n東京,6,Shed\n";
-    let said = Folder::new().import(list, "out", VOTE).unwrap();
+    let output = Folder::new().import(list, "out", VOTE).unwrap();
     for words in [
         "left out as headings or notes: line 3 (OAK TOWNSHIP)",
         "have only a name: line 4 (Pond)",
         "0 voters for 1 precinct, such as Hill",
         "font lacks letters of 1 name, such as `東京`",
     ] {
-        assert!(said.contains(words), "{words}: {said}");
+        assert!(output.contains(words), "{words}: {output}");
     }
 }
 
@@ -138,10 +145,10 @@ fn import_names_what_it_left_out_and_what_it_doubts() {
 fn import_counts_the_voters_of_joined_rows_once() {
     let list = "Precinct,Split,Candidate,Voters\nHill,a,Ann,10\nHill,a,Bob,10\nHill,b,Ann,20\nHill,b,Bob,20\n";
     let options = format!("{VOTE} --join-rows add");
-    let said = Folder::new().import(list, "out", &options).unwrap();
+    let output = Folder::new().import(list, "out", &options).unwrap();
     assert!(
-        said.contains("precincts: 1; counties: 1; voters: 30"),
-        "{said}"
+        output.contains("precincts: 1; counties: 1; voters: 30"),
+        "{output}"
     );
 }
 
@@ -149,13 +156,13 @@ fn import_counts_the_voters_of_joined_rows_once() {
 fn import_keeps_the_ids_of_an_earlier_list_or_warns() {
     let folder = Folder::new();
     let list = |rows: &str| format!("County,No.,Precinct\n{}", rows.replace(' ', "\n"));
-    let said = folder
+    let output = folder
         .import(list("A,1,North A,2,Suoth B,3,Lake"), "first", VOTE)
         .unwrap();
-    assert!(!said.contains("warning"), "{said}");
+    assert!(!output.contains("warning"), "{output}");
     let grown = "C,1,Mill A,1,North A,2,South B,3,Lake";
-    let said = folder.import(list(grown), "unkept", VOTE).unwrap();
-    assert!(said.contains("--keep-ids"), "{said}");
+    let output = folder.import(list(grown), "unkept", VOTE).unwrap();
+    assert!(output.contains("--keep-ids"), "{output}");
     for (out, rows, expected, warning) in [
         (
             "grown",
@@ -176,19 +183,21 @@ fn import_keeps_the_ids_of_an_earlier_list_or_warns() {
             "no longer in the list: Suoth (`2`), Lake",
         ),
     ] {
-        let said = folder
+        let output = folder
             .import(list(rows), out, &format!("{VOTE} --keep-ids first"))
             .unwrap();
         assert_eq!(folder.units(out), expected);
-        assert!(said.contains(warning), "{said}");
+        assert!(output.contains(warning), "{output}");
     }
 }
 
 #[test]
 fn import_protects_an_election_unless_an_option_or_the_earlier_import_waives_it() {
-    let (folder, list) = (Folder::new(), "Precinct\nNorth\nSouth\n");
+    let folder = Folder::new();
+    let list = "Precinct\nNorth\nSouth\n";
     let time = "first-results 2099-01-31T21:00-06:00";
-    let (open, all) = ("safeguards,level 5", "embargo,safeguards,level 5");
+    let open = "safeguards,level 5";
+    let all = "embargo,safeguards,level 5";
     for (out, options, expected) in [
         ("plain", "", all),
         ("timed", &format!("--{time}"), &format!("{time},{all}")),
@@ -203,7 +212,7 @@ fn import_protects_an_election_unless_an_option_or_the_earlier_import_waives_it(
         ("older", "--no-embargo --no-safeguards", ""),
         ("raised", "--keep-ids older", all),
     ] {
-        let said = folder
+        let output = folder
             .import(list, out, &format!("{VOTE} {options}"))
             .unwrap();
         let rules = folder.text(&format!("{out}/rules.txt"));
@@ -213,9 +222,9 @@ fn import_protects_an_election_unless_an_option_or_the_earlier_import_waives_it(
             .take_while(|it| !it.starts_with("room"));
         assert_eq!(lines.collect::<Vec<_>>().join(","), expected, "{options}");
         assert_eq!(
-            said.contains("list --no-embargo"),
+            output.contains("list --no-embargo"),
             !expected.contains("embargo"),
-            "{said}"
+            "{output}"
         );
     }
 }
@@ -247,12 +256,13 @@ fn import_refuses_to_guess_between_columns_that_decide_the_outcome() {
             "district=Congressional 2020",
         ),
     ] {
-        let (folder, list) = (Folder::new(), format!("Precinct,{header}\nHill,4,2,2\n"));
-        let said = folder.import(&list, "out", options).unwrap_err();
+        let folder = Folder::new();
+        let list = format!("Precinct,{header}\nHill,4,2,2\n");
+        let output = folder.import(&list, "out", options).unwrap_err();
         let (kind, column) = choice.split_once('=').unwrap();
         assert!(
-            said.contains(&format!("--column {kind}=")) && said.contains(column),
-            "{said}"
+            output.contains(&format!("--column {kind}=")) && output.contains(column),
+            "{output}"
         );
         folder
             .import(&list, "out", &format!("{options} --column '{choice}'"))
@@ -262,7 +272,8 @@ fn import_refuses_to_guess_between_columns_that_decide_the_outcome() {
 
 #[test]
 fn import_adds_what_the_options_choose() {
-    let (folder, list) = (Folder::new(), "Precinct,Delegates\nNorth,4\n");
+    let folder = Folder::new();
+    let list = "Precinct,Delegates\nNorth,4\n";
     let names = "--candidate Write-in --candidate Young --candidate Ash";
     let all = format!("{names} --title Poll --canary --blank-ballots --write-ins --order given");
     folder
@@ -285,7 +296,7 @@ group 02-ash Ash
 group write-ins Write-in
 ";
     assert_eq!(folder.text("vote/rules.txt"), rules);
-    let said = folder
+    let output = folder
         .import(
             list,
             "plain",
@@ -293,13 +304,13 @@ group write-ins Write-in
         )
         .unwrap();
     assert!(
-        said.contains("“Write-in” stands for several people"),
-        "{said}"
+        output.contains("“Write-in” stands for several people"),
+        "{output}"
     );
-    let said = folder
+    let output = folder
         .import(list, "caucus", &format!("--night nevada-2020 {all}"))
         .unwrap_err();
-    assert!(said.contains("has no ballots"), "{said}");
+    assert!(output.contains("has no ballots"), "{output}");
     folder
         .import(
             list,
@@ -375,8 +386,8 @@ fn headquarters_chairs_refuses_a_list_without_people() {
         .unwrap();
         let command =
             "headquarters chairs list --key none --bundle night/bundle --time-zone UTC --yes";
-        let said = folder.tally(command).unwrap_err();
-        assert!(said.contains("has no people"), "{said}");
+        let output = folder.tally(command).unwrap_err();
+        assert!(output.contains("has no people"), "{output}");
     }
 }
 
@@ -425,14 +436,14 @@ const TWO_DISTRICTS: &str =
 fn import_shows_the_delegate_plan_and_applies_most_votes() {
     let folder = Folder::new();
     let plan = format!("{VOTE} --delegates '5 at large, 3 in each district'");
-    let said = folder
+    let output = folder
         .import(
             TWO_DISTRICTS,
             "shares",
             &format!("{plan} --delegate-threshold 3.33%"),
         )
         .unwrap();
-    let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
+    let output = output.split_whitespace().collect::<Vec<_>>().join(" ");
     for words in [
         "district 1 2 1750 3 district 2 1 70 3 in no district 1 30 0 at large 4 1850 5 total 4 1850 11",
         "at least 3.33% of the votes there",
@@ -440,7 +451,7 @@ fn import_shows_the_delegate_plan_and_applies_most_votes() {
         "district 2 is far smaller",
         "Tally cannot apply",
     ] {
-        assert!(said.contains(words), "{words}: {said}");
+        assert!(output.contains(words), "{words}: {output}");
     }
     for (answer, line) in [
         ("plurality", "most-votes"),
@@ -481,10 +492,10 @@ fn import_proposes_what_a_line_means_and_the_organiser_decides() {
     let folder = Folder::new();
     let ballot =
         format!("{VOTE} {BARE_SHEET} --candidate 'All others' --candidate 'None of the above'");
-    let said = folder.import(TWO_DISTRICTS, "proposed", &ballot).unwrap();
+    let output = folder.import(TWO_DISTRICTS, "proposed", &ballot).unwrap();
     assert!(
-        said.contains("give --line 'All others=candidate'"),
-        "{said}"
+        output.contains("give --line 'All others=candidate'"),
+        "{output}"
     );
     assert!(
         folder

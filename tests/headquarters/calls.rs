@@ -7,7 +7,7 @@ use tests::desks::Headquarters;
 use tests::stage::Stage;
 
 /// Asks a node about the call of the first unit, with a question signed by this key or without a signature.
-async fn asked(stage: &Stage, key: Option<&SignerKey>) -> (u16, Option<Value>) {
+async fn ask_about_call(stage: &Stage, key: Option<&SignerKey>) -> (u16, Option<Value>) {
     let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
     let client = reqwest::Client::builder()
         .tls_certs_only([reqwest::Certificate::from_pem(&authority).unwrap()])
@@ -15,22 +15,22 @@ async fn asked(stage: &Stage, key: Option<&SignerKey>) -> (u16, Option<Value>) {
         .unwrap();
     let unit = stage.unit(0).unwrap().0;
     let node = stage.cluster.made.plan.nodes[0].api;
-    let mut question = client.get(format!("https://{node}/v1/units/{unit}/call"));
+    let mut request = client.get(format!("https://{node}/v1/units/{unit}/call"));
     if let Some(key) = key {
         let election = &stage.cluster.election;
-        let asked = headquarters::CallQuestion {
+        let question = headquarters::CallQuestion {
             election: election.id().to_string(),
             genesis: note::b64::encode_hash(election.genesis()),
             unit: unit.to_string(),
         };
-        let note = desk_client::sign_note(&asked, key).unwrap();
+        let note = desk_client::sign_note(&question, key).unwrap();
         let signed = format!("Note {}", note::b64::encode(note));
-        question = question.header("authorization", signed);
+        request = request.header("authorization", signed);
     }
-    let answer = question.send().await.unwrap();
+    let answer = request.send().await.unwrap();
     let status = answer.status().as_u16();
-    let said = answer.bytes().await.unwrap();
-    (status, serde_json::from_slice(&said).ok())
+    let body = answer.bytes().await.unwrap();
+    (status, serde_json::from_slice(&body).ok())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -40,14 +40,14 @@ async fn only_the_chair_is_told_of_her_call_and_the_operator_has_her_word() {
     let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let [unit, other] = [0, 1].map(|n| stage.unit(n).unwrap().0);
     let [chair, neighbour] = [&unit, &other].map(|unit| stage.chair(unit).unwrap());
-    let nothing = asked(&stage, None).await;
+    let nothing = ask_about_call(&stage, None).await;
     let call = Wish::Call {
         phone: "515 555 0100".to_owned(),
         caller: "the chair".to_owned(),
     };
     place.chair_asks(&stage.cluster, &unit, call).await.unwrap();
 
-    let (status, hers) = asked(&stage, Some(chair)).await;
+    let (status, hers) = ask_about_call(&stage, Some(chair)).await;
     assert_eq!(status, 200);
     let hers = hers.unwrap();
     assert_eq!(hers["waits"], true);
@@ -55,9 +55,9 @@ async fn only_the_chair_is_told_of_her_call_and_the_operator_has_her_word() {
     let word = standing.word.expect("no word");
 
     // Pages of earlier releases sign no question. They get the same answer as if no call were waiting.
-    assert_eq!(asked(&stage, None).await, nothing);
+    assert_eq!(ask_about_call(&stage, None).await, nothing);
     assert_eq!(nothing.1.unwrap()["waits"], false);
-    assert_eq!(asked(&stage, Some(neighbour)).await.0, 403);
+    assert_eq!(ask_about_call(&stage, Some(neighbour)).await.0, 403);
 
     let ana = place.sign_in(1, "desk 1").await.unwrap();
     let desk = ana.next(Queue::Calls).await.unwrap();

@@ -49,7 +49,7 @@ async fn nodes_of_another_election_are_refused_by_every_connection() {
             .run_async()
     });
     for (words, answer) in commands.iter().zip(futures::future::join_all(runs).await) {
-        let said = answer.exits(10).stderr;
-        assert!(said.contains("another election"), "{words}: {said}");
+        let stderr = answer.exits(10).stderr;
+        assert!(stderr.contains("another election"), "{words}: {stderr}");
     }
 }

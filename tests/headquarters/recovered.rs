@@ -125,7 +125,8 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
         .words(["headquarters", "restore", "--lists", &lists]);
     let unasked = unasked.run_async().await.exits(2);
     assert!(unasked.stderr.contains("Ben"), "{unasked:?}");
-    let (ben, lost) = (&place.cards[2].code, place.cards[2].number.0.to_string());
+    let ben = &place.cards[2].code;
+    let lost = place.cards[2].number.0.to_string();
     for _ in 0..2 {
         headquarters(
             &stage,

@@ -62,7 +62,8 @@ async fn request(stage: &Stage, start: Start<'_>) -> v1::InitRequest {
 async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     let stage = Stage::prepare_night_of(night(), 3).unwrap();
     let stage = stage.run().await.unwrap();
-    let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
+    let folders = Folders::of(&stage);
+    let laptop = laptop(&stage);
     let submit = |n, flags: &[&str], exit| {
         let (path, key) = sheet(&stage, n, stage.folder());
         let words = [
@@ -107,10 +108,8 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
         election,
         key,
     };
-    let (manifest, clock) = (
-        election.versions().last().unwrap().manifest(),
-        SystemClock::start(),
-    );
+    let manifest = election.versions().last().unwrap().manifest();
+    let clock = SystemClock::start();
     wait_for(&stage, connections, |_| true).await;
     let lost = [merkle::leaf_hash(b"a lost note")];
     start.accept_only(manifest, &lost, &clock).await.unwrap();
@@ -182,7 +181,8 @@ async fn init_starts_at_the_newest_level_if_the_cluster_was_founded_before() {
     for ordinal in cluster.ordinals() {
         cluster.start_node(ordinal).unwrap();
     }
-    let (connections, key) = (&cluster.connections, cluster.administrator().unwrap());
+    let connections = &cluster.connections;
+    let key = cluster.administrator().unwrap();
     let start = Start {
         connections,
         bundle: &cluster.made.bundle,

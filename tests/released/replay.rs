@@ -49,7 +49,8 @@ async fn check_node(data: &Path) -> anyhow::Result<()> {
 
     let mut row_count = 0;
     for table in Table::ALL {
-        let (before, now) = (rows(&stored, *table)?, rows(&replayed, *table)?);
+        let before = rows(&stored, *table)?;
+        let now = rows(&replayed, *table)?;
         for key in before.keys().chain(now.keys()) {
             let [before, now] = [&before, &now].map(|rows| rows.get(key));
             ensure!(

@@ -219,14 +219,14 @@ fn live_keys_are_not_written_into_a_container() {
 fn signers_read_that_there_is_no_embargo() {
     let stage = stage(&["here/ana", "here/ben", "here/machines"]);
     let tally = env!("CARGO_BIN_EXE_tally");
-    let said = shell(&stage, &format!("'{tally}' {FIRST} --no-embargo 2>&1"));
-    let (before, proofread) = said.split_once("Proofread what").unwrap();
+    let output = shell(&stage, &format!("'{tally}' {FIRST} --no-embargo 2>&1"));
+    let (before, proofread) = output.split_once("Proofread what").unwrap();
     let (proofread, _) = proofread.split_once("Technical details").unwrap();
     assert!(!before.contains("quorum") && !proofread.contains("quorum"));
-    assert!(proofread.contains("(America/Chicago)"), "{said}");
+    assert!(proofread.contains("(America/Chicago)"), "{output}");
     assert!(
         proofread.contains("none, and it cannot be added later"),
-        "{said}"
+        "{output}"
     );
 }
 

@@ -90,8 +90,11 @@ pub(crate) fn finish<T: Tables>(
 }
 
 const fn outcome(leaf: LeafRef) -> Outcome {
-    let (effect, head) = (Effect::Trial, None);
-    Outcome::Recorded { effect, leaf, head }
+    Outcome::Recorded {
+        effect: Effect::Trial,
+        leaf,
+        head: None,
+    }
 }
 
 /// Tells the sender of a note that is a leaf already whether it still is a trial.

@@ -100,7 +100,8 @@ impl InitialMembers {
         core: &Arc<Core>,
         required: RuleLevel,
     ) -> Result<RuleLevel, Status> {
-        let (hash, is_founded) = (self.hash(), core.is_initialized());
+        let hash = self.hash();
+        let is_founded = core.is_initialized();
         if !is_founded {
             let agreed = core.disk.membership.agree(hash);
             agreed.map_err(|error| to_status(core, &error))?;

@@ -32,21 +32,21 @@ async fn of_two_administrators_one_is_told_to_look_again() {
         peer_address: format!("127.0.0.1:{ordinal}"),
         api_address: format!("127.0.0.1:1{ordinal}"),
     };
-    let seen = leader.status.membership_index;
+    let known_index = leader.status.membership_index;
     let (first, second) = tokio::join!(
-        one.order(leader, seen, add(4)),
-        two.order(leader, seen, add(5))
+        one.order(leader, known_index, add(4)),
+        two.order(leader, known_index, add(5))
     );
     let (done, refused) = match (first, second) {
         (Ok(done), Err(refused)) | (Err(refused), Ok(done)) => (done, refused),
         both => panic!("one of them decides: {both:?}"),
     };
     assert_eq!(code(&refused), "overtaken");
-    let said = refused.to_string();
+    let message = refused.to_string();
     let joined = view::voters(View::fetch(&connections).await.leader().unwrap().status);
     assert_eq!(joined, [1, 2, 3].into());
-    assert!(said.contains("follow without a vote"), "{said}");
-    assert!(done.membership_index > seen);
+    assert!(message.contains("follow without a vote"), "{message}");
+    assert!(done.membership_index > known_index);
 }
 
 /// An order is refused if its signer is no administrator, if it has expired or is valid for too long, or if it was used

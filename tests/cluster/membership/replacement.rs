@@ -47,7 +47,7 @@ async fn a_dead_node_is_replaced_under_load() {
         successors,
         reason: StatedReason::parse("its disk is gone").unwrap(),
     };
-    let ((took, steps), seen) = under_load(&stage, CHAIRS, async |_| {
+    let ((took, steps), load) = under_load(&stage, CHAIRS, async |_| {
         replace(&stage, &connections, &replacement).await
     })
     .await;
@@ -70,7 +70,7 @@ async fn a_dead_node_is_replaced_under_load() {
     anstream::println!(
         "figures {{\"scenario\":\"replace a dead node\",\"units\":{night},\"replaced_ms\":{},\"receipts_meanwhile\":{}}} {steps:?}",
         took.as_millis(),
-        seen.receipts.len()
+        load.receipts.len()
     );
 }
 
@@ -89,8 +89,8 @@ async fn the_next_leader_finishes_a_replacement() {
     spares.kill(4).await.unwrap();
     let missed = async || {
         let view = View::fetch(&connections).await;
-        let says = view.leader().ok()?.status;
-        (!view::answers(says, view::member(says, 4)?)).then_some(())
+        let status = view.leader().ok()?.status;
+        (!view::answers(status, view::member(status, 4)?)).then_some(())
     };
     let patience = Duration::from_secs(30);
     let waited = stage
@@ -113,8 +113,8 @@ async fn the_next_leader_finishes_a_replacement() {
     let named: BTreeSet<u64> = lines.iter().map(|line| line.ordinal).collect();
     let moved = async || {
         let view = View::fetch(&connections).await;
-        let says = view.leader().ok()?.status;
-        (!says.joint && view::voters(says) == named).then_some(())
+        let status = view.leader().ok()?.status;
+        (!status.joint && view::voters(status) == named).then_some(())
     };
     let waited = stage.cluster.wait("the spare to vote", patience, moved);
     waited.await.unwrap();

@@ -171,9 +171,8 @@ impl Checkup {
 
     pub(crate) fn json(&self) -> Value {
         let check = |it: &Check| {
-            let (check, verdict, message) = (it.check, it.verdict, &it.message);
             without_nulls(
-                json!({ "check": check, "verdict": verdict, "says": message, "mend": remedy(it) }),
+                json!({ "check": it.check, "verdict": it.verdict, "says": it.message, "mend": remedy(it) }),
             )
         };
         json!({

@@ -144,7 +144,7 @@ impl StartRecovery {
             Some(_) => {
                 "results are published as in the copy; if publishers have withheld any since, they must run `tally hold` again now"
             }
-            None => "no node says what is published; look at the results page now",
+            None => "no node reports which figures are published; look at the results page now",
         };
         // The photographs that are named by reports in the log.
         let photographs = images_of(&leaves).len();

@@ -161,9 +161,9 @@ impl ReportSession {
             let Some((note, submission)) = self.own_report(&entry.note) else {
                 continue;
             };
-            let (signed, now) = (submission.header.time, self.session.header().time);
+            let signed = submission.header.time;
             if early_report::is_trial_time(&self.session.election, signed)
-                && signed < Manifest::end_of_trials(now)
+                && signed < Manifest::end_of_trials(self.session.header().time)
             {
                 continue;
             }

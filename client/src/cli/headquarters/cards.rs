@@ -344,7 +344,7 @@ fn printed_card(election: &Election, card: &Card, addresses: Option<&CardAddress
     let code = card.code.to_string();
     let advice = [
         "With this card you sign in at headquarters; no phone is needed. Open the page, scan the code or type it, and choose \
-         a PIN. Keep the card: you need it again after you have signed out. Show the code to nobody. If the card \
+         a PIN. Keep the card: you need it again after you have signed out. Keep the code secret. If the card \
          is lost, tell a supervisor at once.",
         "Con esta tarjeta se entra en la sede; no hace falta un teléfono. Abra la página, escanee el código o escríbalo, y \
          elija un PIN. Guarde la tarjeta: la necesita de nuevo después de salir. No muestre el código a nadie. Si \

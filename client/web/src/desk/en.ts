@@ -43,7 +43,7 @@ export const en = {
   ended: (name: string) =>
     `The session of ${name} has ended. Type the code on the card and the PIN to go on; nothing is lost.`,
   writeDownCard: (number: number) =>
-    `Write this code down, and show it to nobody. It is your card, number ${number}. You need it after you have signed out.`,
+    `Write this code down, and keep it secret. It is your card, number ${number}. You need it after you have signed out.`,
   writtenDown: "I have written it down",
   saveAsComment: "Save this text as a private comment",
   savedAsComment: "The text is saved as a comment that only headquarters can read. Now change the reason.",

@@ -20,9 +20,9 @@ impl Controls<'_> {
         if node.status.ordinal == ordinal {
             return Ok(node);
         }
-        let (address, claimed) = (node.address, node.status.ordinal);
         Err(Error::FalseNode(format!(
-            "the node at {address} says that it is `{id}` with ordinal {claimed}; the manifest gives `{id}` ordinal {ordinal}"
+            "the node at {} says that it is `{id}` with ordinal {}; the manifest gives `{id}` ordinal {ordinal}",
+            node.address, node.status.ordinal
         )))
     }
 

@@ -80,7 +80,8 @@ fn check_previews(poll: &Poll) {
 
 /// Every document and file that needs no key, without its hashes.
 fn public(poll: &Poll) -> impl Iterator<Item = String> {
-    let (view, mut colours) = (poll.view(), Colours::default());
+    let view = poll.view();
+    let mut colours = Colours::default();
     colours.read(&view).unwrap();
     let size = view.tree_size().unwrap().get();
     let mut corrections = CorrectionLog::default();

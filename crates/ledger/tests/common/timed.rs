@@ -116,7 +116,8 @@ impl TimedNight {
     pub(crate) fn recover(&mut self) {
         let header = self.header();
         let view = self.view();
-        let (size, root) = (view.tree_size().unwrap(), view.root().unwrap());
+        let size = view.tree_size().unwrap();
+        let root = view.root().unwrap();
         let mut manifest = view.manifest_at(size).unwrap().unwrap();
         manifest.previous = Some(sha256(manifest.text().as_bytes()));
         (manifest.version, manifest.header) = (manifest.version + 1, header);

@@ -246,10 +246,8 @@ impl RefillSummary {
         newer: Option<&[ParsedNote]>,
         election: &Election,
     ) {
-        let (name, is_new) = (
-            name_of(lost),
-            !matches!(effect, Effect::AlreadyRecorded | Effect::Trial),
-        );
+        let name = name_of(lost);
+        let is_new = !matches!(effect, Effect::AlreadyRecorded | Effect::Trial);
         let is_counted = is_new || lost.follows_recovered || lost.index.is_none();
         self.sent = self.sent.saturating_add(is_counted.into());
         if is_new {

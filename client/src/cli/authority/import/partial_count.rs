@@ -94,7 +94,7 @@ fn ask(rules: Rules, dialogue: Dialogue) -> Outcome<Rules> {
     let contests: Vec<_> = rules.parts().filter_map(Rules::contest).cloned().collect();
     let names: Vec<&str> = contests.iter().map(|it| it.name.as_str()).collect();
     let indices = dialogue.select_many(
-        "The contests that these precincts do NOT decide (Space marks or unmarks one, Enter goes on)",
+        "The contests that these precincts do NOT decide (Space marks or unmarks one, Enter continues)",
         &names,
     )?;
     let marked: Vec<_> = indices.iter().map(|index| contests.get(*index)).collect();

@@ -173,13 +173,12 @@ impl SetupRun<'_> {
         self.rename_machines()?;
         self.folder.run_if_changed("print", "", || {
             Stage::Cards.announce(self.output);
-            let (card_addresses, paper) = (self.answers.addresses(), self.answers.paper);
             print::cards_and_guides(
                 self.output,
                 &self.folder,
                 CHAIRS_KEYS,
-                &card_addresses,
-                paper,
+                &self.answers.addresses(),
+                self.answers.paper,
             )?;
             self.keep_canary_key()
         })?;
@@ -201,7 +200,8 @@ impl SetupRun<'_> {
         if !folder.has(print::SHEETS_PDF) {
             folder.mark_undone("sheets")?;
         }
-        let (card_addresses, paper) = (self.answers.addresses(), self.answers.paper);
+        let card_addresses = self.answers.addresses();
+        let paper = self.answers.paper;
         let inputs =
             folder.list("bundle").join(" ") + card_addresses.readers.as_deref().unwrap_or_default();
         folder.run_if_changed("sheets", &inputs, || {

@@ -61,7 +61,7 @@ pub(super) struct AnswerOptions {
     /// registrar, publisher, reviewer, operator and observer [default: all but observer].
     #[arg(long = "holder", value_name = "NAME")]
     holders: Vec<Holder>,
-    /// Accept two holders for a role. If one of them forgets the passphrase, nobody can act in that role.
+    /// Accept two holders for a role. If one of them forgets the passphrase, no act of that role can be signed.
     #[arg(long)]
     two_holders: bool,
     /// The paper size [default: letter].

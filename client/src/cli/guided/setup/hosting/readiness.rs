@@ -97,10 +97,8 @@ impl Installer<'_> {
     }
 
     fn is_eve(&self) -> Outcome<bool> {
-        let (opens, now) = (
-            opening_time(&self.setup.answers)?.0,
-            SystemClock::start().unix(),
-        );
+        let (opens, _) = opening_time(&self.setup.answers)?;
+        let now = SystemClock::start().unix();
         Ok(opens.get().saturating_sub(now.get()) <= EVE_SECONDS)
     }
 
