@@ -46,7 +46,11 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
         .find(|name| name.contains(' '))
         .unwrap_or_else(|| rules.title());
     let (second_unit, _) = stage.unit(1).unwrap();
-    let chairs = [(&unit, "Dr. Dana Q. Peña"), (&second_unit, candidate)].map(|(unit, name)| {
+    let chairs = [
+        (&unit, "Dr. Dana Q. Peña O’Brien"),
+        (&second_unit, candidate),
+    ]
+    .map(|(unit, name)| {
         let name = name.to_owned();
         let phone = "(515) 555-2142".to_owned();
         (unit, ChairContact { name, phone })
@@ -73,7 +77,13 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
         }
     }
     assert!(!stage.folder().join("half.note").exists());
-    for (reason, code) in [("Peña's sheet", 4), ("vale la pena", 0), ("Cruz checks", 0)] {
+    for (reason, code) in [
+        ("Pena's sheet", 4),
+        ("Penas sheet", 4),
+        ("O'Brien said so", 4),
+        ("vale la pena", 0),
+        ("Cruz checks", 0),
+    ] {
         let words = ["hold", "--unit", unit.as_str(), "--reason", reason];
         publishers(&stage, &words).await.exits(code);
     }

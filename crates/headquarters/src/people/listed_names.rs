@@ -59,7 +59,7 @@ impl<T: Tables> Headquarters<'_, T> {
         Ok(!pairs.is_empty())
     }
 
-    /// The capitalised words of a reason that name a chair of the leaf's precinct.
+    /// The names of the precinct's chairs that a reason has as a capitalised word, also in the possessive.
     fn own_chairs_in(&self, leaf: &Leaf, reason: &str) -> Result<Vec<String>, Fault> {
         let unit = if let Leaf::Hold(gate) | Leaf::Publish(gate) = leaf
             && let Scope::Unit(unit) = &gate.scope
@@ -71,14 +71,13 @@ impl<T: Tables> Headquarters<'_, T> {
             return Ok(Vec::new());
         };
         let people = self.rows.chair(unit.as_str())?.people;
-        let names: Vec<_> = people.iter().flat_map(|it| name_words(&it.name)).collect();
-        let capitalised = reason
-            .split([' ', '\''])
+        let names = people.iter().flat_map(|it| name_words(&it.name));
+        let words = reason
+            .split(' ')
             .filter(|it| it.contains(char::is_uppercase));
-        Ok(capitalised
-            .flat_map(name_words)
-            .filter(|word| names.contains(word))
-            .collect())
+        let words: Vec<_> = words.flat_map(name_words).collect();
+        let is_named = |name: &String| words.contains(name) || words.contains(&format!("{name}s"));
+        Ok(names.filter(is_named).collect())
     }
 
     /// The names of candidates, places and keys, with those that the leaf itself adds.
