@@ -408,6 +408,7 @@ fn leaf_facts(leaf: &Leaf) -> Facts {
 }
 
 pub(crate) fn parse_reason(text: &str) -> Result<StatedReason, String> {
-    StatedReason::parse(text)
-        .ok_or_else(|| "a reason is 1 to 200 printable characters on one line".to_owned())
+    StatedReason::parse(text).ok_or_else(|| {
+        "a reason has 1 to 200 ASCII characters on one line, and no accents".to_owned()
+    })
 }

@@ -182,8 +182,8 @@ fn save_bundle(bundle: &Bundle, fingerprint: &Fingerprint, outbox: &Path) {
 
 const OTHER_ELECTION_ADVICE: &str =
     "check the addresses and the fingerprint; if both are right, tell headquarters";
-const NOT_STARTED: &str = "the cluster has not been started";
-const START_ADVICE: &str = "an administrator must run `tally cluster init --key FILE`";
+const NOT_STARTED: &str = "the nodes that were asked have no election";
+const START_ADVICE: &str = "if the election has begun, ask another node; before that, an administrator must run `tally cluster init --key FILE`";
 
 /// Whether every node has answered that it has no election.
 fn awaits_init(error: &connection::Error) -> bool {
