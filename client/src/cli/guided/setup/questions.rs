@@ -142,7 +142,6 @@ impl AnswerOptions {
             further_address(text, &cards)
         })?;
         let spare = preset(&self.spare, |it| it.spare.clone().unwrap_or_default());
-        let spare = spare.or_else(|| self.machines.is_some().then(String::new));
         let question =
             "Host name for a spare machine, which need not exist yet (leave empty for none)";
         let spare = dialogue.text(spare, question, Some(""), |text| {
@@ -167,16 +166,13 @@ impl AnswerOptions {
         })
     }
 
-    /// A script that names the machines is not asked.
     fn report_telephone(
         &self,
         dialogue: Dialogue,
         previous: Option<&Answers>,
     ) -> Outcome<Option<String>> {
-        let is_settled = previous.is_some() || self.machines.is_some();
-        let preset = (self.report_telephone.clone())
-            .or_else(|| previous?.report_telephone.clone())
-            .or_else(|| is_settled.then(String::new));
+        let earlier = previous.map(|it| it.report_telephone.clone().unwrap_or_default());
+        let preset = self.report_telephone.clone().or(earlier);
         let question = "Telephone number for reports, which stands only on the chairs' cards (leave empty for none)";
         dialogue.text(preset, question, Some(""), |text| {
             let number = (!text.is_empty()).then(|| args::parse_telephone(text));
