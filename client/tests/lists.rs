@@ -58,7 +58,7 @@ impl Folder {
         let units = roster
             .units()
             .filter(|it| !it.id.is_canary())
-            .map(|it| format!("{}/{}/{}", it.kind.area(), it.id, it.name));
+            .map(|it| format!("{}/{}/{}", roster.area_of(it), it.id, it.name));
         units.collect::<Vec<_>>().join(", ")
     }
 }

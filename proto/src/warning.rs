@@ -160,6 +160,12 @@ codes! {
     KeyHoldersCertify = "key_holders_certify", Note;
     /// The log stays open, so the hold keeps nothing secret.
     HoldNotSecret = "hold_not_secret", Note;
+    /// The act settles the open records in `names`.
+    Settles = "settles", Note;
+    /// The open records in `names` still differ afterwards.
+    StaysOpen = "stays_open", Note;
+    /// The figures are still those of a call without a code afterwards.
+    StaysCall = "stays_call", Note;
     /// A review takes a record with the figures that count already. That settles no finding.
     TakesSameFigures = "takes_same_figures", Confirm;
 }

@@ -49,7 +49,7 @@ pub fn with_more(sheet: Worksheet, people: u64) -> Worksheet {
 pub fn with_canary(roster: &Roster) -> Result<Roster, String> {
     let county = County::parse_line("county canary 1 0 - Test line")?;
     let unit = Unit::parse_line("unit canary precinct canary 1 Test line, where nobody comes")?;
-    let counties = roster.counties().cloned().chain([county]);
+    let counties = roster.sections().cloned().chain([county]);
     Roster::new(counties, roster.units().cloned().chain([unit]))
 }
 

@@ -74,7 +74,7 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     pub(super) fn county_of(&self, unit: &UnitId) -> Option<CountyId> {
-        self.roster.unit(unit)?.county().cloned()
+        self.roster.unit(unit)?.section().cloned()
     }
 
     pub(super) fn sheet(&self, unit: &UnitId) -> Result<caucus::Worksheet, Error> {

@@ -10,15 +10,17 @@ use ledger::{
     Visit,
 };
 use merkle::{Hash, LeafHash, sha256};
-use note::{KeyName, SignatureLine, SignedNote, SignerKey, VerifierKey, b64};
-use receipt::Leaf;
+use note::{CosignerKey, KeyName, Origin, SignatureLine, SignedNote, SignerKey, VerifierKey, b64};
 use receipt::leaf::{Place, Role};
+use receipt::{Leaf, Policy, Recovered};
 
 use super::steps::CeremonyStage;
 
-const SETUP: &str = "election setup list.csv --night vote --candidate Ash --candidate Elm --election poll \
+const SETUP: &str = "election setup list.csv --night vote --contests contests.csv --election poll \
     --time-zone UTC --opens 2099-01-31T19:00 --pages report.example --machines 127.0.9.1,127.0.9.2,127.0.9.3 \
     --holder Ana --holder Ben --holder Cleo --passphrases here --yes";
+const CONTESTS: &str =
+    "contest,name,candidate\ngov,Governor,Ash\ngov,Governor,Elm\nlevy,Levy,Yes\nlevy,Levy,No\n";
 const UNIT: &str = "alder-north";
 const DEPTH: usize = 4;
 
@@ -68,6 +70,16 @@ fn written(hash: LeafHash) -> String {
     b64::encode_hash(hash.as_hash())
 }
 
+/// `None` without a key.
+fn signed(text: &str, keys: &[&VerifierKey]) -> Option<SignedNote> {
+    let lines = keys.iter().map(|key| SignatureLine {
+        name: key.name().clone(),
+        id: key.id(),
+        body: vec![0; 64],
+    });
+    SignedNote::assemble(text, lines.collect()).ok()
+}
+
 impl Night {
     fn begin(manifest: String, files: Vec<Vec<u8>>) -> Self {
         let (mut state, start) = (
@@ -98,16 +110,30 @@ impl Night {
         }
     }
 
+    /// The lines of a sheet of 100 ballots, on which Ash has these votes and the levy has 70.
+    fn sheet(&self, ash: u64) -> String {
+        let rules = View::new(self).rules().unwrap().unwrap();
+        let lines = rules.cells().map(|cell| {
+            let name = cell.to_string();
+            let votes = [
+                ("ballots -", 100),
+                ("gov.ash", ash),
+                ("gov.elm", 100 - ash),
+                ("levy.yes", 70),
+                ("levy.no", 30),
+            ];
+            let votes = votes.iter().find(|(end, _)| name.ends_with(end));
+            format!("cell {name} {}\n", votes.map_or(0, |it| it.1))
+        });
+        lines.collect()
+    }
+
     /// The acts that can be written in this state, each with a name, its kind and its lines.
     #[expect(clippy::too_many_lines, reason = "one table of all acts")]
     fn acts(&self) -> Vec<(&'static str, &'static str, String)> {
         let view = View::new(self);
         let precinct = view.unit(&unit()).unwrap().unwrap();
-        let cells = |ash: u64, elm: u64| {
-            let room = format!("cell ballots - {}\ncell rejected - 0\n", ash + elm);
-            format!("{room}cell votes ash {ash}\ncell votes elm {elm}\ncell votes write-ins 0\n")
-        };
-        let (true_cells, false_cells) = (cells(60, 40), cells(10, 90));
+        let (true_cells, false_cells) = (self.sheet(60), self.sheet(10));
         let head = view.head(&unit()).unwrap();
         let (seq, before) =
             head.map_or_else(|| (1, "-".to_owned()), |it| (it.seq + 1, written(it.hash)));
@@ -130,23 +156,46 @@ impl Night {
                 "recanvass",
                 format!("unit {UNIT}\n{false_cells}adopt yes\nreason test\n"),
             ),
+            (
+                "recount",
+                "recount",
+                format!("unit {UNIT}\n{false_cells}adopt no\nreason test\n"),
+            ),
+            (
+                "adopt a recount",
+                "recount",
+                format!("unit {UNIT}\n{false_cells}adopt yes\nreason test\n"),
+            ),
             ("publish", "publish", "scope all\nreason test\n".to_owned()),
             ("withhold", "hold", "scope all\nreason test\n".to_owned()),
             ("close", "close", "reason test\n".to_owned()),
             (
                 "withdraw",
                 "roster",
-                "withdraw ash\nreason test\n".to_owned(),
+                "withdraw gov.ash\nreason test\n".to_owned(),
             ),
             (
                 "rename",
                 "amend",
-                "edit group ash Oak\nreason test\n".to_owned(),
+                "edit group gov.ash Oak\nreason test\n".to_owned(),
             ),
         ];
         if head.is_some() {
             acts.push(("hold", "review", about("decision hold\n")));
             acts.push(("void", "void", about("")));
+            acts.push(("dispute", "dispute", about("cell votes gov.ash 10\n")));
+            let cells = format!("was votes gov.ash 60\nwas votes gov.elm 40\n{false_cells}");
+            acts.push(("correct", "correction", about(&cells)));
+        }
+        for dispute in precinct.disputes.iter().filter(|it| it.answer.is_none()) {
+            let hash = written(dispute.leaf.hash);
+            for word in ["yes", "no"] {
+                acts.push((
+                    "answer",
+                    "answer",
+                    format!("to {hash}\nupheld {word}\nreason test\n"),
+                ));
+            }
         }
         let findings: BTreeSet<_> = precinct
             .held_for
@@ -195,23 +244,76 @@ impl Night {
 
     /// The state after an act, if it is recorded.
     fn after(&self, leaf: &Leaf, keys: &[&VerifierKey]) -> Option<Self> {
-        let line = |key: &&VerifierKey| SignatureLine {
-            name: key.name().clone(),
-            id: key.id(),
-            body: vec![0; 64],
-        };
-        let note = SignedNote::assemble(&leaf.text(), keys.iter().map(line).collect()).unwrap();
+        let note = signed(&leaf.text(), keys)?;
         let time = UnixMillis::new(1_000 * leaf.header().unwrap().time.get());
-        let (outcome, changes) = ledger::apply(self, &Command::note(time, note.bytes())).unwrap();
+        self.apply(&Command::note(time, note.bytes()))
+    }
+
+    fn apply(&self, command: &Command) -> Option<Self> {
+        let (outcome, changes) = ledger::apply(self, command).unwrap();
         outcome.leaf()?;
         let mut next = self.clone();
         next.state.absorb(changes);
         Some(next)
     }
 
+    /// The state after a recovery on new machines, if these keys can sign it.
+    fn recovered(&self, keys: &Keys) -> Option<Self> {
+        let view = View::new(self);
+        let size = view.tree_size().unwrap();
+        let mut manifest = view.manifest_at(size).unwrap().unwrap();
+        manifest.previous = Some(sha256(manifest.text().as_bytes()));
+        manifest.version += 1;
+        manifest.header = self
+            .leaf("close", "reason test\n")
+            .header()
+            .unwrap()
+            .clone();
+        let new_origin =
+            Origin::parse_election(&format!("tally.example/poll/r{}", manifest.version)).unwrap();
+        manifest.recovered = Some(Recovered {
+            origin: std::mem::replace(&mut manifest.origin, new_origin),
+            size,
+            root: view.root().unwrap(),
+        });
+        manifest.spares.clear();
+        for node in &mut manifest.nodes {
+            let seed = |use_of_key| {
+                *sha256(format!("{} {} {use_of_key}", manifest.version, node.id).as_bytes())
+                    .as_bytes()
+            };
+            let cosigner = manifest.origin.cosigner(node.id.as_str()).unwrap();
+            let log = SignerKey::from_seed(manifest.origin.key_name().clone(), seed("log"));
+            node.cosigner = CosignerKey::from_seed(cosigner, seed("cosigner"))
+                .verifier()
+                .clone();
+            node.log = log.verifier().clone();
+        }
+        let policies = [
+            Policy::receipt_for(&manifest).to_string(),
+            Policy::final_file(&manifest),
+        ];
+        [manifest.receipt_policy, manifest.final_policy] =
+            policies.each_ref().map(|text| sha256(text.as_bytes()));
+        let authority = keys
+            .iter()
+            .filter(|it| it.0 == Place::Role(Role::Authority));
+        let authority: Vec<_> = authority.map(|(_, key)| key).collect();
+        let note = signed(&manifest.text(), &authority)?;
+        let files = policies.map(String::into_bytes).into();
+        self.apply(&Command::manifest(
+            UnixMillis::new(1_000 * manifest.header.time.get()),
+            note.bytes(),
+            files,
+        ))
+    }
+
     /// The states after each act with this name, signed with any one or two of these keys.
     fn successors(&self, keys: &Keys, name: Option<&str>) -> Vec<Self> {
         let mut states = Vec::new();
+        if name.is_none_or(|name| name == "recover") {
+            states.extend(self.recovered(keys));
+        }
         for (_, kind, lines) in self
             .acts()
             .into_iter()
@@ -239,7 +341,9 @@ impl Night {
     /// Tells the states apart that allow different acts.
     fn likeness(&self) -> String {
         let precinct = View::new(self).unit(&unit()).unwrap().unwrap();
-        let records = [precinct.rivals.len(), precinct.attests.len()].map(|count| count.min(1));
+        let records = View::new(self).open_records_of(&precinct.unit).unwrap();
+        let records: BTreeSet<_> = records.iter().map(|it| it.kind.to_string()).collect();
+        let entries = [precinct.rivals.len(), precinct.attests.len()].map(|count| count.min(1));
         let seen = PublicState {
             certification: self
                 .public_state()
@@ -247,7 +351,7 @@ impl Night {
                 .map(|(_, is_corrected)| (0, is_corrected)),
             ..self.public_state()
         };
-        format!("{seen:?} {:?} {records:?}", precinct.held_for)
+        format!("{seen:?} {:?} {records:?} {entries:?}", precinct.held_for)
     }
 }
 
@@ -257,12 +361,14 @@ struct Election {
     holders: [Keys; 3],
     cards: Keys,
     canary: Keys,
+    observer: Keys,
 }
 
 impl Election {
     fn by_setup() -> Self {
         let stage = CeremonyStage::new();
         stage.write("list.csv", "County,Precinct\nAlder,North\nAlder,South\n");
+        stage.write("contests.csv", CONTESTS);
         fs::create_dir(stage.path("here")).unwrap();
         for owner in ["ana", "ben", "cleo", "machines"] {
             stage.write(&format!("here/{owner}"), &format!("the words of {owner}\n"));
@@ -312,8 +418,15 @@ impl Election {
             night = night.after(&enrolment, &registrars).unwrap();
             cards.push((Place::Role(role), key));
         }
+        let name = KeyName::parse("poll/campaign").unwrap();
+        let observer = SignerKey::from_seed(name, [7; 32]).verifier().clone();
+        let enrolment = night.leaf(
+            "enrol",
+            &format!("role observer\nvkey {observer}\nreason test\n"),
+        );
         Self {
-            night,
+            night: night.after(&enrolment, &registrars).unwrap(),
+            observer: vec![(Place::Role(Role::Observer), observer)],
             holders,
             cards,
             canary,
@@ -344,8 +457,28 @@ impl Election {
             ),
             (self.night.clone(), "report for a precinct"),
             (reported, "replace a report"),
+            (
+                confirmed.then(&two_holders, "recover"),
+                "replace confirmed figures",
+            ),
+            (
+                confirmed.then(&two_holders, "recount"),
+                "replace confirmed figures",
+            ),
             (confirmed, "replace confirmed figures"),
             (published, "replace confirmed figures"),
+            (
+                certified.then(&two_holders, "recover"),
+                "change a certified result",
+            ),
+            (
+                certified.then(&self.observer, "dispute"),
+                "change a certified result",
+            ),
+            (
+                certified.then(&two_holders, "recount"),
+                "change a certified result",
+            ),
             (certified, "change a certified result"),
         ];
         starts
@@ -418,6 +551,7 @@ fn no_person_changes_a_certified_result_and_the_manual_names_all_else() {
         assert!(powers.is_disjoint(&certified), "{person}: {powers:?}");
         assert_eq!(powers, stated_powers(person), "{person}");
     }
+    assert_eq!(election.powers_of(&election.observer), BTreeSet::new());
     let both = election.powers_of(&[&organiser[..], holder].concat());
     assert!(
         both.is_disjoint(&certified),

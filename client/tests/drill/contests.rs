@@ -19,7 +19,7 @@ pub(super) fn night() -> Night {
             unit
         })
     });
-    night.roster = Roster::new(night.roster.counties().cloned(), copies).unwrap();
+    night.roster = Roster::new(night.roster.sections().cloned(), copies).unwrap();
     night.reports.clear();
     night
 }

@@ -180,7 +180,7 @@ fn both_verifiers_read_names_as_people_write_them() {
         name: names.next().unwrap().to_owned(),
         ..unit.clone()
     });
-    let roster = Roster::new(roster.counties().cloned(), units).unwrap();
+    let roster = Roster::new(roster.sections().cloned(), units).unwrap();
     let mut night = night_with(7, roster, rules);
     let note = night.report(0, 20);
     let receipt = night.record(&note, &[0, 1]).to_bytes();

@@ -27,8 +27,8 @@ export function readFigures(lines: Lines, dashAllowed: boolean): Figures {
 }
 
 /** Reads `cell` lines. They are used in disputes, and in reports of all forms except that of Iowa 2020. */
-export function readCells(lines: Lines, count: Count): Cell[] {
-  return lines.list("cell", (text) => {
+export function readCells(lines: Lines, count: Count, keyword = "cell"): Cell[] {
+  return lines.list(keyword, (text) => {
     const [id = "", group = "", said = ""] = fields(text, 3) ?? [];
     const [column, read] = [columnId(id), count(said)];
     return column === null || token(group) === null || read === null ? null : { column, group, count: read };

@@ -141,6 +141,14 @@ const countAgain: Reader = (lines, leaf) => {
   leaf.signers = by("reviewer", 2);
 };
 
+const correction: Reader = (lines, leaf) => {
+  ofHead(lines, leaf);
+  if (readCells(lines, number, "was").length === 0) throw lines.fault("expected `was …`");
+  leaf.figures = readFigures(lines, false);
+  reason(lines);
+  leaf.signers = by("reviewer", 2);
+};
+
 const review: Reader = (lines, leaf) => {
   ofHead(lines, leaf);
   const decision = lines.value("decision", oneOf("accept", "ask", "hold", "take"));
@@ -252,7 +260,7 @@ const amend: Reader = (lines, leaf) => {
 };
 
 const ACTS: Record<string, Reader | undefined> = Object.assign(Object.create(null), {
-  submission, attest, review, dispute, answer, close, activate, enrol, revoke, roster, amend, vouchers,
+  submission, attest, review, dispute, answer, close, activate, enrol, revoke, roster, amend, vouchers, correction,
   void: voided, recanvass: countAgain, recount: countAgain, publish: gate, hold: gate,
 });
 

@@ -119,11 +119,11 @@ fn increment(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("increment");
     for size in SIZES {
         let night = InventedNight::of(size);
-        let scale = Scale::of(night.roster.counties());
+        let scale = Scale::of(night.roster.sections());
         let totals = Basis::ALL
             .map(|basis| Totals::of(basis, &night.rules, &night.roster, night.sheets()).unwrap());
         let (unit, sheet, _) = &night.sheets[1];
-        let county = night.roster.counties().next().unwrap();
+        let county = night.roster.sections().next().unwrap();
         let district = county.district.clone().unwrap();
         group.bench_function(BenchmarkId::from_parameter(size), |bencher| {
             let mut rows: Vec<_> = totals

@@ -27,6 +27,9 @@ const COLUMN_MIN_GROUPS: usize = 4;
 const SHEET_MIN_CELLS: usize = 6;
 const MANY_VOTES: u64 = 100;
 
+/// From this level of the rule file on, the copy of a [rare](is_rare) sheet is found in every kind of contest.
+const RARE_SHEETS_LEVEL: u32 = 5;
+
 /// The initial capacity of a print in bytes, which is enough for most columns.
 const PRINT_CAPACITY: usize = 192;
 
@@ -43,6 +46,7 @@ const REPORTED_DENOM: u64 = 4;
 pub struct Prints {
     /// All columns of people or votes together, where there are several and more than 10 people were counted:
     /// [`FindingCode::DuplicateRow`]. With contests it covers all of them, and the first must have that many votes.
+    /// From level 5 every sheet with large counts has it.
     pub all: Option<String>,
     /// Each of these columns that has more than 20 people in at least 4 groups: [`FindingCode::DuplicateHalf`].
     pub columns: Vec<(ColumnId, String)>,
@@ -71,7 +75,8 @@ impl Prints {
         } else {
             columns.len() > 1 && first_people.is_some_and(|people| people > CHANCE_SHEET_PEOPLE)
         };
-        prints.all = Some(all_text).filter(|_| is_distinct);
+        let is_rare = rules.level() >= RARE_SHEETS_LEVEL && is_rare(&columns, worksheet);
+        prints.all = Some(all_text).filter(|_| is_distinct || is_rare);
         prints
     }
 }
@@ -82,6 +87,22 @@ fn compared_columns(rules: &Rules) -> Vec<ColumnId> {
     let result = rules.award().and(first_result);
     let columns = rules.form().columns().iter().map(|column| column.id);
     columns.filter(|column| Some(*column) != result).collect()
+}
+
+/// Whether there are so many sheets with no larger counts that no two precincts have this one by chance. Few counts
+/// vary less, so they must be larger. `docs/findings.md` says what these limits find on real nights.
+fn is_rare(columns: &[ColumnId], worksheet: &Worksheet) -> bool {
+    let cells = columns.iter().flat_map(|column| worksheet.column(*column));
+    let counts = cells.map(|(_, count)| *count).filter(|count| *count > 0);
+    let least: u64 = match counts.clone().count() {
+        0 | 1 => return false,
+        2 => 10_000_000,
+        3 => 1_000_000,
+        _ => 100_000,
+    };
+    counts.fold(1_u64, |sheets, count| {
+        sheets.saturating_mul(count.saturating_add(1))
+    }) >= least
 }
 
 /// Whether a sheet with contests has enough votes that another precinct hardly has the same by chance.

@@ -120,7 +120,7 @@ pub use recomputed_award::{Recomputed, recomputed};
 pub use refusal::{ReadValue, Refusal, RefusalClass, WriteValue};
 pub use results::{ResultRow, Results, unit_sdes};
 pub use roll::{Roll, RollEntry, RollKind, Slot};
-pub use roster::{County, CountyWorth, Kind, Roster, Unit};
+pub use roster::{County, CountyWorth, Kind, NO_COUNTY, Roster, Unit};
 pub use rounded_sde::RoundedSde;
 pub use rules::{
     AwardRules, Base, ContestHeading, DelegateRounding, DelegateRule, Group, Half, MAX_ALL_GROUPS,

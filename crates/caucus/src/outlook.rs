@@ -197,9 +197,9 @@ pub fn outlook<'a>(
         let worksheet = state.worksheet?;
         Some((state.unit, worksheet, state.standing))
     });
-    let scale = Scale::of(roster.counties());
+    let scale = Scale::of(roster.sections());
     let totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
-    let results = totals.results(Basis::Reported, roster.counties(), rules, &scale)?;
+    let results = totals.results(Basis::Reported, roster.sections(), rules, &scale)?;
     let results = results.counted(roster);
     let input = OutlookInput::new((rules, roster, &scale), &totals, &results, (&units, claims));
     let districts = input.districts();
@@ -247,7 +247,7 @@ impl<'a> OutlookInput<'a> {
         results: &'a Results,
         (units, claims): (&[UnitState<'a>], &ClaimsByUnit),
     ) -> Self {
-        let counties = roster.counties();
+        let counties = roster.sections();
         let mut counties: BTreeMap<_, _> = counties
             .map(|county| (&county.id, (county, scale.ratio(county), Vec::new())))
             .collect();

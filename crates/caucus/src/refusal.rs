@@ -59,7 +59,7 @@ macro_rules! refusals {
 
         impl Refusal {
             /// Every code, in the order in which refusals are decided. Stored refusals are numbered by it.
-            pub const ALL_CODES: [&'static str; 30] = [$($code,)+];
+            pub const ALL_CODES: [&'static str; 38] = [$($code,)+];
 
             /// The refusal's name on the wire and in metrics; it never changes.
             pub const fn code(&self) -> &'static str {
@@ -253,6 +253,38 @@ refusals! {
     PrivateData, Unfit, "private_data",
         "the reason would be public for ever, and has a telephone number, a mail address or the name of a chair or volunteer",
         "leave that out, and write for example \"called the chair\"; a comment on the precinct at /desk stays private";
+    /// A correction does not name exactly the cells in which it differs from the current figures.
+    WrongCells, Unfit, "wrong_cells",
+        "the correction does not name exactly the figures that it changes",
+        "look at the precinct's current figures, and sign the correction again";
+    /// The note has lines that only another kind of election has.
+    NotInElection { what: String, }, Invalid, "not_in_election",
+        "this election cannot have such a note: {what}",
+        "fetch the election's files again, and make the note from them";
+    /// The kind of note starts at a rule level that the cluster has not reached.
+    NeedsUpgrade { level: u32, }, Unfit, "needs_upgrade",
+        "this act needs rule level {level}",
+        "finish the upgrade of all nodes; `tally cluster status` shows when the level starts";
+    /// The key to enrol belongs to another person or precinct.
+    KeyInUse, Invalid, "key_in_use",
+        "the key has another place already",
+        "make a new key with `tally key new`, and enrol that";
+    /// A person's second key has the kind of name with which it would count as another person.
+    SecondKey { name: String, }, Invalid, "second_key",
+        "this person has a key already; another must be named `{name}`",
+        "let the person sign in at /desk again, which makes such a key";
+    /// The sums would not fit into 64 bits, or into a leaf.
+    SumTooLarge, Invalid, "sum_too_large",
+        "the totals would be too large to record",
+        "look for a figure with too many digits, in this note or in the reports so far";
+    /// A report or second entry has more than one signature.
+    TooManySigners, Unfit, "too_many_signers",
+        "this note takes only one signature",
+        "sign it with one key, and let the other person send her own";
+    /// A card of headquarters has signed what only key holders may sign.
+    KeyFilesOnly, Unfit, "key_files_only",
+        "only key holders certify, and only they decide afterwards",
+        "let two key holders sign it with the command and their key files";
 }
 
 #[cfg(test)]

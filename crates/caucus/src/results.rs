@@ -48,7 +48,7 @@ pub struct Results {
     pub statewide: Vec<ResultRow>,
     /// By district: its precincts and the pools that count for it, only those with a counted unit.
     pub districts: BTreeMap<DistrictId, Vec<ResultRow>>,
-    /// By county, only those with a counted precinct.
+    /// By section, or after [`Self::counted`] by county. Only those with a counted precinct.
     pub counties: BTreeMap<CountyId, Vec<ResultRow>>,
     /// By pool, only those with a counted site.
     pub pools: BTreeMap<PoolId, Vec<ResultRow>>,
@@ -61,16 +61,16 @@ impl Results {
         roster: &Roster,
         sheets: impl IntoIterator<Item = (&'s Unit, &'s Worksheet, Standing)>,
     ) -> Result<Self, TotalsError> {
-        let scale = Scale::of(roster.counties());
+        let scale = Scale::of(roster.sections());
         let totals = Totals::of(basis, rules, roster, sheets)?;
-        totals.results(basis, roster.counties(), rules, &scale)
+        totals.results(basis, roster.sections(), rules, &scale)
     }
 
-    /// These results as people read them: the numbers of the state and of districts without the test line. Its own rows
+    /// These results as people read them: whole counties, and the state and districts without the test line. Its own rows
     /// stay, so call this once. Totals leaves and results files have the raw numbers.
     #[must_use]
     pub fn counted(mut self, roster: &Roster) -> Self {
-        for county in roster.counties().filter(|it| roster.is_test_county(it)) {
+        for county in roster.sections().filter(|it| roster.is_test_county(it)) {
             let district = county.district.as_ref();
             let district = district.and_then(|id| self.districts.get_mut(id));
             let sums = district.into_iter().flatten().chain(&mut self.statewide);
@@ -86,24 +86,27 @@ impl Results {
                 }
             }
         }
-        self
-    }
-
-    /// The rows of several counties added up. `None` if none of them has a counted precinct.
-    pub fn sum_of_counties<'c>(
-        &self,
-        ids: impl Iterator<Item = &'c CountyId>,
-    ) -> Option<Vec<ResultRow>> {
-        let mut counties = ids.filter_map(|id| self.counties.get(id));
-        let mut sums = counties.next()?.clone();
-        for row in counties.flatten() {
-            let sum = sums.iter_mut().find(|it| it.group == row.group)?;
-            sum.sde = sum.sde.plus(&row.sde);
-            for (sum, number) in sum.numbers.iter_mut().zip(&row.numbers) {
-                *sum = sum.saturating_add(*number);
+        for (id, rows) in core::mem::take(&mut self.counties) {
+            let id = roster.county(&id).map_or(id, |county| county.id.clone());
+            let Some(sums) = self.counties.get_mut(&id) else {
+                self.counties.insert(id, rows);
+                continue;
+            };
+            for row in rows {
+                match sums.iter_mut().find(|sum| sum.group == row.group) {
+                    Some(sum) => {
+                        sum.sde = sum.sde.plus(&row.sde);
+                        for (sum, number) in sum.numbers.iter_mut().zip(row.numbers) {
+                            *sum = sum.saturating_add(number);
+                        }
+                    }
+                    None => sums.push(row),
+                }
             }
+            // Two sections may have different contests. The room comes last.
+            sums.sort_by_key(|row| (row.group.is_none(), row.group.clone()));
         }
-        Some(sums)
+        self
     }
 
     /// The rows of several contests in one list for each area, with the ids of reports and without the room. An area
@@ -142,7 +145,7 @@ impl Results {
 
 impl Totals {
     /// The published rows. The sums must be those of `basis`, over the `scale` of `counties`, which are those of
-    /// [`Roster::counties`]. An unknown county or pool is worth nothing. The only error is [`TotalsError::TooLarge`].
+    /// [`Roster::sections`]. An unknown county or pool is worth nothing. The only error is [`TotalsError::TooLarge`].
     pub fn results<'c>(
         &self,
         basis: Basis,
@@ -265,7 +268,7 @@ pub fn unit_sdes(
     let attendees = rules.attendees(worksheet);
     let worth = |result| match &unit.kind {
         Kind::Precinct { county, .. } => roster
-            .county(county)
+            .section(county)
             .map_or_else(Sde::zero, |county| county.worth_of(result)),
         Kind::Satellite { pool: id } => {
             let worth = rules.pool(id).map_or(Delegates::ZERO, |pool| pool.worth);

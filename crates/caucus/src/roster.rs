@@ -17,9 +17,13 @@
 //! County lines come first, then unit lines; both ascend strictly by id. Every precinct's county is listed. In an award
 //! a county has at least one convention delegate. [`Roster::check`] checks that a roster fits the rules and that the
 //! pools of its satellites exist.
+//!
+//! A county in several districts has one line for each, with the same name. Each line is a *section*. A precinct names
+//! its section, and the sums are kept by section. People see only counties, each with the id of its first section.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 use core::fmt;
 
 use crate::count::{Delegates, MAX_DELEGATES, parse_number};
@@ -30,29 +34,35 @@ use crate::sde::Sde;
 
 const HEADING: &str = "precinct-tally/roster/v1";
 
+/// The id and the name on the county lines of a list without counties.
+pub const NO_COUNTY: (&str, &str) = ("all", "All precincts");
+
 /// All counties and units of one election.
 ///
-/// INVARIANT: every precinct's county is in `counties`.
+/// INVARIANT: every precinct's section is in `sections`, and `counties` has the county of every section.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Roster {
+    sections: BTreeMap<CountyId, County>,
+    /// By the id of each section.
     counties: BTreeMap<CountyId, County>,
     units: BTreeMap<UnitId, Unit>,
 }
 
+/// A county, or one of its sections.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct County {
     pub id: CountyId,
     /// The worth of its precincts' results.
     pub worth: CountyWorth,
-    /// The congressional district that it counts for, if there is one.
+    /// The congressional district that all its precincts count for, if there is one.
     pub district: Option<DistrictId>,
     /// Its name for people.
     pub name: String,
 }
 
 impl County {
-    /// Its name without the district, which an import adds if the county lies in several.
-    pub fn whole_name(&self) -> &str {
+    /// The name of a section's county. Moves, and the imports of 1.2 and 1.3, write the district behind it.
+    fn whole_name(&self) -> &str {
         self.name.split(" (district ").next().unwrap_or_default()
     }
 }
@@ -88,6 +98,7 @@ pub struct Unit {
 pub enum Kind {
     /// A precinct of a county.
     Precinct {
+        /// The section of its county.
         county: CountyId,
         /// In an award the delegates that it sends to the county convention, 1 to [`MAX_DELEGATES`]. In a count the
         /// number of people who may vote there, or `None` if that is not known.
@@ -107,14 +118,6 @@ impl Kind {
             Self::Satellite { .. } => "satellite",
         }
     }
-
-    /// The id of its county or pool.
-    pub fn area(&self) -> &str {
-        match self {
-            Self::Precinct { county, .. } => county.as_str(),
-            Self::Satellite { pool } => pool.as_str(),
-        }
-    }
 }
 
 impl Roster {
@@ -123,6 +126,7 @@ impl Roster {
         let mut lines = Lines::new(text)?;
         lines.expect_line(HEADING)?;
         let mut roster = Self {
+            sections: BTreeMap::new(),
             counties: BTreeMap::new(),
             units: BTreeMap::new(),
         };
@@ -143,29 +147,59 @@ impl Roster {
         if roster.units.is_empty() {
             return Err(lines.error("expected at least one `unit …`"));
         }
+        roster.join_sections();
         Ok(roster)
     }
 
-    /// A roster of these counties and units, given in any order. The error describes what does not fit.
+    /// A roster of these sections and units, given in any order. The error describes what does not fit.
     pub fn new(
-        counties: impl IntoIterator<Item = County>,
+        sections: impl IntoIterator<Item = County>,
         units: impl IntoIterator<Item = Unit>,
     ) -> Result<Self, String> {
-        let counties = counties.into_iter().map(|it| (it.id.clone(), it)).collect();
-        let units = units.into_iter().map(|it| (it.id.clone(), it)).collect();
-        let roster = Self { counties, units };
+        let mut roster = Self {
+            sections: sections.into_iter().map(|it| (it.id.clone(), it)).collect(),
+            counties: BTreeMap::new(),
+            units: units.into_iter().map(|it| (it.id.clone(), it)).collect(),
+        };
         for unit in roster.units() {
             roster.check_county(unit)?;
         }
+        roster.join_sections();
         Ok(roster)
     }
 
+    /// Lines of one name are one county, unless two of them have the same district.
+    fn join_sections(&mut self) {
+        let mut by_name: BTreeMap<&str, Vec<&County>> = BTreeMap::new();
+        for section in self.sections.values() {
+            by_name
+                .entry(section.whole_name())
+                .or_default()
+                .push(section);
+        }
+        self.counties.clone_from(&self.sections);
+        for (name, sections) in by_name {
+            let districts: BTreeSet<_> = sections.iter().map(|it| &it.district).collect();
+            if let [first, _, ..] = sections[..]
+                && districts.len() == sections.len()
+            {
+                let county = County {
+                    name: name.into(),
+                    district: None,
+                    ..first.clone()
+                };
+                self.counties
+                    .extend(sections.iter().map(|it| (it.id.clone(), county.clone())));
+            }
+        }
+    }
+
     fn add_county(&mut self, county: County) -> Result<(), String> {
-        let last = self.counties.last_key_value();
+        let last = self.sections.last_key_value();
         if last.is_some_and(|(last, _)| *last >= county.id) {
             return Err("county lines must ascend, each once".to_string());
         }
-        self.counties.insert(county.id.clone(), county);
+        self.sections.insert(county.id.clone(), county);
         Ok(())
     }
 
@@ -181,7 +215,7 @@ impl Roster {
 
     fn check_county(&self, unit: &Unit) -> Result<(), String> {
         match &unit.kind {
-            Kind::Precinct { county, .. } if !self.counties.contains_key(county) => {
+            Kind::Precinct { county, .. } if !self.sections.contains_key(county) => {
                 Err(alloc::format!("county `{county}` is not listed"))
             }
             Kind::Precinct { .. } | Kind::Satellite { .. } => Ok(()),
@@ -190,9 +224,11 @@ impl Roster {
 
     /// Returns the name before.
     pub(crate) fn rename_county(&mut self, id: &CountyId, name: &str) -> Result<String, String> {
-        let county = self.counties.get_mut(id);
+        let county = self.sections.get_mut(id);
         let county = county.ok_or_else(|| alloc::format!("there is no county `{id}`"))?;
-        Ok(core::mem::replace(&mut county.name, name.into()))
+        let old_name = core::mem::replace(&mut county.name, name.into());
+        self.join_sections();
+        Ok(old_name)
     }
 
     /// Returns the name before.
@@ -202,8 +238,8 @@ impl Roster {
         Ok(core::mem::replace(&mut unit.name, name.into()))
     }
 
-    /// Puts a precinct into its county's part in another district, and returns the district before. If the county has no
-    /// such part, it gets one with the id `COUNTY.DISTRICT`. Both parts get their district behind their names, if it fits.
+    /// Puts a precinct into its county's section in another district, and returns the district before. A new section
+    /// gets the id `SECTION.DISTRICT`. Both lines get their district behind their names, if it fits.
     pub(crate) fn move_unit(
         &mut self,
         id: &UnitId,
@@ -212,12 +248,12 @@ impl Roster {
         let old = self
             .unit(id)
             .filter(|it| !self.is_test_line(it))
-            .and_then(|it| self.county(it.county()?));
+            .and_then(|it| self.section(it.section()?));
         let old = old
             .ok_or_else(|| alloc::format!("there is no precinct `{id}`"))?
             .clone();
         let parts = || {
-            self.counties()
+            self.sections()
                 .filter(|it| it.district.as_ref() == Some(district))
         };
         if parts().next().is_none() || old.district.as_ref() == Some(district) {
@@ -236,7 +272,7 @@ impl Roster {
             let name = district
                 .and_then(|it| parse_name(&alloc::format!("{} (district {it})", old.whole_name())));
             let county = self
-                .counties
+                .sections
                 .entry(id.clone())
                 .or_insert_with(|| old.clone());
             (county.id, county.district) = (id.clone(), district.cloned());
@@ -249,6 +285,7 @@ impl Roster {
         {
             *county = part;
         }
+        self.join_sections();
         Ok(old.district.map(|it| it.to_string()))
     }
 
@@ -261,10 +298,28 @@ impl Roster {
         let units = self.units.iter();
         let units = units.filter(|(_, unit)| rules.of_unit(unit).part(contest.id).is_some());
         let units: BTreeMap<_, _> = units.map(|(id, unit)| (id.clone(), unit.clone())).collect();
-        let areas: BTreeSet<&str> = units.values().map(|unit| unit.kind.area()).collect();
+        let used: BTreeSet<&CountyId> = units.values().filter_map(Unit::section).collect();
+        let mut sections = self.sections.clone();
         let mut counties = self.counties.clone();
-        counties.retain(|id, _| areas.contains(id.as_str()));
-        Self { counties, units }
+        sections.retain(|id, _| used.contains(id));
+        counties.retain(|id, _| used.contains(id));
+        // A county keeps its id, also if the contest lacks its first section.
+        let first_ids: Vec<County> = counties.values().cloned().collect();
+        counties.extend(first_ids.into_iter().map(|it| (it.id.clone(), it)));
+        Self {
+            sections,
+            counties,
+            units,
+        }
+    }
+
+    #[must_use]
+    pub fn without_test_line(&self) -> Self {
+        let mut roster = self.clone();
+        roster.units.retain(|_, unit| !self.is_test_line(unit));
+        roster.sections.retain(|_, it| !self.is_test_county(it));
+        roster.counties.retain(|_, it| !self.is_test_county(it));
+        roster
     }
 
     /// The units, ascending by id.
@@ -279,7 +334,7 @@ impl Roster {
 
     /// Whether a unit is in a [test county](Self::is_test_county).
     pub fn is_test_line(&self, unit: &Unit) -> bool {
-        let county = unit.county().and_then(|id| self.county(id));
+        let county = unit.section().and_then(|id| self.section(id));
         county.is_some_and(|it| self.is_test_county(it))
     }
 
@@ -298,26 +353,80 @@ impl Roster {
         self.units.get(id)
     }
 
-    /// The counties, ascending by id.
+    /// The counties as people know them, ascending by id.
     pub fn counties(&self) -> impl Iterator<Item = &County> {
-        self.counties.values()
+        let firsts = self
+            .counties
+            .iter()
+            .filter(|(id, county)| **id == county.id);
+        firsts.map(|(_, county)| county)
     }
 
+    /// The county with this id, or the county of the section with this id.
     pub fn county(&self, id: &CountyId) -> Option<&County> {
         self.counties.get(id)
+    }
+
+    /// A precinct's county. A satellite has none, and neither has a precinct of a list without counties.
+    pub fn county_of(&self, unit: &Unit) -> Option<&County> {
+        self.county(unit.section()?)
+            .filter(|it| !it.is_placeholder())
+    }
+
+    /// The id of a unit's county or pool.
+    pub fn area_of<'a>(&'a self, unit: &'a Unit) -> &'a str {
+        match &unit.kind {
+            Kind::Precinct { county, .. } => {
+                self.county(county).map_or(county, |it| &it.id).as_str()
+            }
+            Kind::Satellite { pool } => pool.as_str(),
+        }
+    }
+
+    /// Whether a unit lies in the county with this id, or in that of the section with this id.
+    pub fn is_in_county(&self, unit: &Unit, id: &CountyId) -> bool {
+        let county_id = |id| self.county(id).map(|it| &it.id);
+        unit.section()
+            .is_some_and(|own| own == id || county_id(own) == county_id(id))
+    }
+
+    /// The county lines, ascending by id.
+    pub fn sections(&self) -> impl Iterator<Item = &County> {
+        self.sections.values()
+    }
+
+    pub fn section(&self, id: &CountyId) -> Option<&County> {
+        self.sections.get(id)
+    }
+
+    /// All sections of the county that [`Self::county`] finds.
+    pub fn sections_of(&self, id: &CountyId) -> impl Iterator<Item = &County> {
+        let county = self.county(id).map(|it| &it.id);
+        let own = self
+            .counties
+            .iter()
+            .filter(move |(_, it)| Some(&it.id) == county);
+        own.filter_map(|(id, _)| self.section(id))
     }
 
     /// The district that a unit counts for: that of its county or its pool.
     pub fn district_of<'a>(&'a self, rules: &'a Rules, unit: &Unit) -> Option<&'a DistrictId> {
         match &unit.kind {
-            Kind::Precinct { county, .. } => self.county(county)?.district.as_ref(),
+            Kind::Precinct { county, .. } => self.section(county)?.district.as_ref(),
             Kind::Satellite { pool } => rules.pool(pool)?.district.as_ref(),
         }
     }
 
+    /// The district of a precinct whose county lies in several.
+    pub fn own_district_of(&self, unit: &Unit) -> Option<&DistrictId> {
+        let id = unit.section()?;
+        let is_split = self.county(id)?.district.is_none();
+        self.section(id)?.district.as_ref().filter(|_| is_split)
+    }
+
     /// Checks that these counties and units fit the rules. The error names what does not, and what it should be.
     pub fn check(&self, rules: &Rules) -> Result<(), String> {
-        for county in self.counties() {
+        for county in self.sections() {
             let fits = match county.worth {
                 CountyWorth::Delegates { .. } => rules.award().is_some(),
                 CountyWorth::Votes | CountyWorth::Nothing => rules.award().is_none(),
@@ -348,6 +457,11 @@ impl Roster {
 }
 
 impl County {
+    /// Whether it only stands for all precincts of a list without counties.
+    pub fn is_placeholder(&self) -> bool {
+        self.name == NO_COUNTY.1
+    }
+
     /// Whether it is worth nothing and is there for tests. In an award a real county may send no delegate, so only that
     /// of the unit `canary` is a test.
     pub fn is_for_tests(&self, canary: Option<&Unit>) -> bool {
@@ -355,7 +469,7 @@ impl County {
             CountyWorth::Nothing => true,
             CountyWorth::Votes => false,
             CountyWorth::Delegates { state, .. } => {
-                state == Delegates::ZERO && canary.and_then(Unit::county) == Some(&self.id)
+                state == Delegates::ZERO && canary.and_then(Unit::section) == Some(&self.id)
             }
         }
     }
@@ -454,8 +568,8 @@ impl Unit {
         Ok(Self { id, kind, name })
     }
 
-    /// The county of a precinct. A satellite has none.
-    pub const fn county(&self) -> Option<&CountyId> {
+    /// The section that a precinct's line names. A satellite has none.
+    pub const fn section(&self) -> Option<&CountyId> {
         match &self.kind {
             Kind::Precinct { county, .. } => Some(county),
             Kind::Satellite { .. } => None,
@@ -531,7 +645,7 @@ impl Rules {
 impl fmt::Display for Roster {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{HEADING}")?;
-        for county in self.counties() {
+        for county in self.sections() {
             writeln!(f, "{}", county.to_line())?;
         }
         for unit in self.units() {
@@ -558,10 +672,26 @@ unit sat-1111 satellite OOS Tucson, AZ - Flowing Wells Library
     fn a_roster_has_one_text() {
         let roster = Roster::parse(TEXT).unwrap();
         assert_eq!(roster.to_string(), TEXT);
-        let again = Roster::new(roster.counties().cloned(), roster.units().cloned()).unwrap();
+        let again = Roster::new(roster.sections().cloned(), roster.units().cloned()).unwrap();
         assert_eq!(again, roster);
         assert_eq!(roster.unit_count(), 3);
         assert!(roster.unknown_pool(&Rules::iowa_2020()).is_none());
+    }
+
+    #[test]
+    fn sections_of_one_name_are_one_county() {
+        let lines = "county a - - 1 Ash\ncounty a-2 - - 2 Ash\ncounty b-1 - - 1 Birch (district 1)\n\
+            county b-2 - - 2 Birch (district 2)\ncounty c - - 1 Cedar\ncounty d - - 1 Cedar\nunit u precinct b-2 - U";
+        let roster = Roster::parse(&alloc::format!("{HEADING}\n{lines}\n")).unwrap();
+        let counties: Vec<String> = roster.counties().map(County::to_line).collect();
+        let expected = [
+            "county a - - - Ash",
+            "county b-1 - - - Birch",
+            "county c - - 1 Cedar",
+            "county d - - 1 Cedar",
+        ];
+        assert_eq!(counties, expected);
+        assert_eq!(roster.area_of(roster.units().next().unwrap()), "b-1");
     }
 
     #[test]

@@ -212,7 +212,7 @@ impl Totals {
         for (id, total) in &mut pools {
             total.attendees = attendance.get(id).copied().unwrap_or(total.attendees);
         }
-        let scale = Scale::of(roster.counties());
+        let scale = Scale::of(roster.sections());
         Self::of_areas(counties, pools, (rules, roster, &scale))
     }
 
@@ -228,7 +228,7 @@ impl Totals {
             ..Self::default()
         };
         for (id, total) in &totals.counties {
-            let county = roster.county(id).ok_or(TotalsError::UnknownCounty)?;
+            let county = roster.section(id).ok_or(TotalsError::UnknownCounty)?;
             let ratio = scale.ratio(county).ok_or(TotalsError::UnknownCounty)?;
             if let Some(district) = &county.district {
                 let sums = totals.districts.entry(district.clone()).or_default();
@@ -276,7 +276,7 @@ impl Totals {
                 total.change(sheet, rules, sign)?;
             }
             Kind::Precinct { county, .. } => {
-                let county = roster.county(county).ok_or(TotalsError::UnknownCounty)?;
+                let county = roster.section(county).ok_or(TotalsError::UnknownCounty)?;
                 let ratio = scale.ratio(county).ok_or(TotalsError::UnknownCounty)?;
                 let total = self.counties.entry(county.id.clone()).or_default();
                 total.change(sheet, sign)?;

@@ -164,7 +164,7 @@ fn part_is_an_ordinary_count_of_its_own_precincts() {
 
     let roster = Roster::parse(ROSTER).unwrap().part(&rules, dues);
     assert_eq!(roster.units().collect::<Vec<_>>(), [&alder()]);
-    assert_eq!(roster.counties().count(), 1);
+    assert_eq!(roster.sections().count(), 1);
 }
 
 #[test]

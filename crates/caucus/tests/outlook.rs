@@ -329,3 +329,24 @@ fn outlook_does_not_call_a_reversible_lead_decided() {
     assert_ne!(after.leader, before.leader);
     assert_eq!(after.decision, Decision::Decided);
 }
+
+#[test]
+fn a_dispute_that_lowers_either_of_two_tied_groups_can_end_the_tie() {
+    let rules = Rules::iowa_2020();
+    let sheet_with = |given: [u64; 3]| sheet(&rules, 20, &[10, 10, 0], &given);
+    let night = [Told {
+        sheet: Some(sheet_with([2, 2, 0])),
+        dispute: Dispute::Open,
+        ..told("unit P-1 precinct A 4 One", None, Standing::Verified)
+    }];
+    for (lowest, can_change) in [([2, 2, 0], false), ([1, 2, 0], true), ([2, 1, 0], true)] {
+        let claims = caucus::Claims {
+            lowest: sheet_with(lowest),
+            highest: sheet_with([2, 2, 0]),
+            is_complete: true,
+        };
+        let claims = [(night[0].unit.id.clone(), claims)].into();
+        let outlooks = outlook(&rules, &roster(&night), states(&night), &claims).unwrap();
+        assert_eq!(outlooks[0].can_change, can_change, "{lowest:?}");
+    }
+}

@@ -216,8 +216,8 @@ proptest! {
         let rules = Rules::iowa_2020();
         let roster = roster(&sheets);
         let totals = added(&rules, sheets.iter());
-        let scale = Scale::of(roster.counties());
-        let results = totals.results(Basis::Reported, roster.counties(), &rules, &scale).unwrap();
+        let scale = Scale::of(roster.sections());
+        let results = totals.results(Basis::Reported, roster.sections(), &rules, &scale).unwrap();
         let mut by_group = BTreeMap::new();
         for (unit, sheet) in &sheets {
             for (group, sde) in unit_sdes(unit, sheet, &totals, &roster, &rules) {
@@ -347,7 +347,7 @@ fn added<'a>(rules: &Rules, sheets: impl Iterator<Item = &'a (Unit, Worksheet)>)
 
 fn put_in(totals: &mut Totals, rules: &Rules, roster: &Roster, unit: &Unit, sheet: &Worksheet) {
     let sheet = Basis::Reported.sheet(rules, unit, sheet, Standing::Received);
-    let scale = Scale::of(roster.counties());
+    let scale = Scale::of(roster.sections());
     totals
         .add(unit, &sheet.unwrap(), rules, roster, &scale)
         .unwrap();
@@ -355,7 +355,7 @@ fn put_in(totals: &mut Totals, rules: &Rules, roster: &Roster, unit: &Unit, shee
 
 fn take_away(totals: &mut Totals, rules: &Rules, roster: &Roster, unit: &Unit, sheet: &Worksheet) {
     let sheet = Basis::Reported.sheet(rules, unit, sheet, Standing::Received);
-    let scale = Scale::of(roster.counties());
+    let scale = Scale::of(roster.sections());
     totals
         .remove(unit, &sheet.unwrap(), rules, roster, &scale)
         .unwrap();

@@ -146,8 +146,8 @@ fn totals<'s>(
         pool.attendees = People::new(pool.attendees.get().saturating_add(withheld))
             .ok_or(TotalsError::TooLarge)?;
     }
-    let scale = Scale::of(roster.counties());
-    let results = totals.results(Basis::Reported, roster.counties(), rules, &scale)?;
+    let scale = Scale::of(roster.sections());
+    let results = totals.results(Basis::Reported, roster.sections(), rules, &scale)?;
     Ok((totals, results.counted(roster)))
 }
 

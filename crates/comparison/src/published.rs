@@ -71,7 +71,7 @@ impl PublishedSheets {
         Ok(Self {
             withheld_attendance: withheld_attendance.collect(),
             rules: rules.clone(),
-            roster: Roster::new(roster.counties().cloned(), units.into_values())?,
+            roster: Roster::new(roster.sections().cloned(), units.into_values())?,
             sheets,
             withheld,
             under_review,

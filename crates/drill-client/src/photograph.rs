@@ -7,7 +7,6 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use caucus::{Cell, Unit, UnitId, Worksheet};
-use lists::import::WHOLE;
 use merkle::sha256;
 use pdf::{Paper, ReportingSheet};
 use pdf_writer::{Content, Name, Pdf, Rect, Ref};
@@ -66,10 +65,9 @@ pub fn photograph(
     blot: Option<&Cell>,
     degrees: i16,
 ) -> io::Result<Vec<Vec<u8>>> {
-    let area = unit.map(|it| it.kind.area()).filter(|it| *it != WHOLE.0);
     let sheet = ReportingSheet {
         unit,
-        county: area.and_then(|area| election.latest().roster().county(&area.parse().ok()?)),
+        county: unit.and_then(|it| election.latest().roster().county_of(it)),
         figures: Some(figures),
         blot,
         site_url: None,

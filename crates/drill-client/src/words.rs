@@ -5,7 +5,6 @@ use std::time::Duration;
 use caucus::{Roster, Unit};
 use drill::Mistake;
 use drill::score::Task;
-use lists::import::WHOLE;
 
 /// The drill's clock as minutes and seconds, such as `7:05`.
 pub fn format_clock(time: Duration) -> String {
@@ -14,9 +13,7 @@ pub fn format_clock(time: Duration) -> String {
 
 /// A unit's name with that of its county, because many precincts share a name.
 pub(crate) fn unit_label(roster: &Roster, unit: &Unit) -> String {
-    let mut counties = roster.counties();
-    let county = counties.find(|county| county.id.as_str() == unit.kind.area());
-    match county.filter(|county| county.id.as_str() != WHOLE.0) {
+    match roster.county_of(unit) {
         Some(county) => format!("{}, {}", unit.name, county.name),
         None => unit.name.clone(),
     }

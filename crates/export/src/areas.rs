@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use caucus::{Basis, CountyId, DistrictId, PoolId, ResultRow, Results, Standing, Unit};
 use serde::Serialize;
 
-use crate::place::{Level, PlaceId, county_or_pool_of};
+use crate::place::{Level, PlaceId};
 use crate::publication::{Publication, Published, UnitRow};
 
 /// How many units of an area are in each state. Percent reporting and percent verified are different numbers,
@@ -123,7 +123,7 @@ fn empty_area<'a>(place: PlaceId<'a>, name: &'a str, district: Option<&'a Distri
 }
 
 fn districts(publication: &Publication) -> BTreeSet<&DistrictId> {
-    let counties = publication.roster.counties();
+    let counties = publication.roster.sections();
     let counties = counties.filter_map(|county| county.district.as_ref());
     let pools = publication.rules.pools().iter();
     counties
@@ -138,7 +138,7 @@ pub(crate) fn areas_of<'a>(publication: &'a Publication, unit: &'a Unit) -> Vec<
     let places = [
         Some(PlaceId::STATE),
         district,
-        Some(county_or_pool_of(unit)),
+        Some(publication.county_or_pool_of(unit)),
     ];
     places.into_iter().flatten().collect()
 }

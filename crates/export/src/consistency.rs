@@ -92,7 +92,12 @@ fn sums(publication: &Publication) -> Sums<'_> {
                 };
                 if is_counted {
                     let rules = publication.rules.of_unit(unit);
-                    add_figures(rules, &mut sums, place, basis, figures);
+                    let is_parent = [
+                        Some(publication.county_or_pool_of(unit)),
+                        publication.own_district_of(unit),
+                    ]
+                    .contains(&Some(place));
+                    add_figures(rules, &mut sums, (place, is_parent), basis, figures);
                 }
             }
         }
@@ -103,7 +108,7 @@ fn sums(publication: &Publication) -> Sums<'_> {
 fn add_figures<'a>(
     rules: &'a Rules,
     sums: &mut Sums<'a>,
-    place: PlaceId<'a>,
+    (place, is_parent): (PlaceId<'a>, bool),
     basis: Basis,
     figures: &Figures,
 ) {
@@ -118,11 +123,9 @@ fn add_figures<'a>(
             Basis::Reported | Basis::Verified => &figures.sde,
             Basis::Recomputed => &figures.recomputed_sde,
         };
-        // The equivalents of the state and of a district are summed from its counties and pools. Most cells
-        // are 0.
-        let is_county_or_pool = matches!(place.level, Level::County | Level::Pool);
+        // An area that has the unit's whole county or pool takes the equivalents from there. Most cells are 0.
         let sde = group.and_then(|group| sde.get(group));
-        if let Some(sde) = sde.filter(|sde| is_county_or_pool && **sde != Sde::zero()) {
+        if let Some(sde) = sde.filter(|sde| is_parent && **sde != Sde::zero()) {
             sum.sde = sum.sde.plus(sde);
         }
     }
@@ -156,11 +159,10 @@ fn check_area_sum(
         let children = areas.iter().filter(|child| child.is_child_of(place));
         let children = children.filter_map(|child| area_rows(publication, basis, child.place));
         let group_rows = children.flatten().filter(|row| row.group.as_ref() == group);
-        let summed_sde: Sde = if matches!(place.level, Level::State | Level::District) {
-            group_rows.map(|row| row.sde.clone()).sum()
-        } else {
-            sum.map(|sum| sum.sde.clone()).unwrap_or_default()
-        };
+        let sdes = group_rows
+            .map(|row| &row.sde)
+            .chain(sum.map(|sum| &sum.sde));
+        let summed_sde: Sde = sdes.cloned().sum();
         let zero = Sum::default();
         let sum = sum.unwrap_or(&zero);
         let name = group.map_or("", GroupId::as_str);

@@ -8,12 +8,12 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use caucus::{Basis, ColumnId, GroupId, Kind, Rules, Sde, Unit, words};
+use caucus::{Basis, ColumnId, GroupId, Rules, Sde, Unit, words};
 
 use crate::Format;
 use crate::areas::{Area, area_rows, areas};
 use crate::fault::{Difference, ExportFault};
-use crate::place::{Level, PlaceId, county_or_pool_of};
+use crate::place::{Level, PlaceId};
 use crate::publication::{Figures, Publication, UnitRow};
 
 words! {
@@ -57,6 +57,8 @@ words! {
         Level "level",
         /// The county or pool of a unit, the district of a county or pool.
         Within "within",
+        /// The district of a precinct whose county lies in several.
+        WithinDistrict "within_district",
         /// What is shown of the unit.
         Published "published",
         /// The unit's standing.
@@ -198,10 +200,13 @@ impl<'a> ExpectedValues<'a> {
         expected.add_outcomes(&publication.rules);
         for (unit, row) in publication.unit_rows() {
             let place = Level::Unit.with_id(row.unit.as_str());
-            expected.add_unit(unit, row);
+            expected.add_unit(unit, publication.roster.area_of(unit), row);
+            if let Some(district) = publication.own_district_of(unit) {
+                expected.add_field(place, Field::WithinDistrict, district.id);
+            }
             if format != Format::Json {
                 let is_test_line = publication.roster.is_test_line(unit);
-                expected.add_location(place, county_or_pool_of(unit), is_test_line);
+                expected.add_location(place, publication.county_or_pool_of(unit), is_test_line);
             }
             if let Some(figures) = row.report.figures() {
                 expected.add_figures(place, publication.rules.of_unit(unit), figures);
@@ -323,14 +328,10 @@ impl<'a> ExpectedValues<'a> {
         }
     }
 
-    fn add_unit(&mut self, unit: &'a Unit, row: &'a UnitRow) {
+    fn add_unit(&mut self, unit: &'a Unit, within: &'a str, row: &'a UnitRow) {
         let place = Level::Unit.with_id(row.unit.as_str());
-        let (level, within) = match &unit.kind {
-            Kind::Precinct { county, .. } => ("precinct", county.as_str()),
-            Kind::Satellite { pool } => ("satellite", pool.as_str()),
-        };
         self.add_field(place, Field::Name, unit.name.as_str());
-        self.add_field(place, Field::Level, level);
+        self.add_field(place, Field::Level, unit.kind.as_str());
         self.add_field(place, Field::Within, within);
         self.add_field(place, Field::Published, row.report.published().as_str());
         self.add_field(place, Field::Standing, row.standing.as_str());
@@ -532,7 +533,10 @@ fn format_has_value(format: Format, place: PlaceId<'_>, column: Column<'_>) -> b
 /// outcome in some.
 fn is_in_tables(place: PlaceId<'_>, column: Column<'_>) -> bool {
     match (place.level, column) {
-        (Level::Group, _) | (_, Column::Fraction(..) | Column::Total(_)) => false,
+        (Level::Group, _)
+        | (_, Column::Fraction(..) | Column::Total(_) | Column::Field(Field::WithinDistrict)) => {
+            false
+        }
         (_, Column::Cell(..)) => true,
         (Level::Document, Column::Field(field)) => {
             field.is_in_every_row() || field.is_outcome_or_fips()

@@ -193,7 +193,7 @@ impl<'a> Page<'a> {
             changes: row.changes.iter().map(change).collect(),
             now: row.now.and_then(|now| {
                 let unit = roster.unit(&now.unit)?;
-                Some(json::unit_json(rules, unit, now))
+                Some(json::unit_json(rules, roster, unit, now))
             }),
         });
         PageJson {

@@ -164,6 +164,7 @@ fn scope_changes(change: &LeafChange, roster: &Roster, leaf: LeafIndex) -> Vec<L
         | LeafKind::Answer
         | LeafKind::Recanvass
         | LeafKind::Recount
+        | LeafKind::Correction
         | LeafKind::Enrol
         | LeafKind::Revoke
         | LeafKind::Vouchers
@@ -174,7 +175,7 @@ fn scope_changes(change: &LeafChange, roster: &Roster, leaf: LeafIndex) -> Vec<L
     };
     let is_in_scope = |unit: &&Unit| match &change.scope {
         Some(Scope::All) => true,
-        Some(Scope::County(county)) => unit.county() == Some(county),
+        Some(Scope::County(county)) => roster.is_in_county(unit, county),
         // If the scope is one unit, the ledger lists the change with that unit.
         Some(Scope::Unit(_)) | None => false,
     };
@@ -215,7 +216,7 @@ fn kind_of(event: UnitEvent) -> Option<ChangeKind> {
         UnitEvent::Answered => Some(ChangeKind::Answered),
         UnitEvent::Recanvassed => Some(ChangeKind::Recanvassed),
         UnitEvent::Recounted => Some(ChangeKind::Recounted),
-        UnitEvent::Adopted => Some(ChangeKind::Adopt),
+        UnitEvent::Adopted | UnitEvent::CellsCorrected => Some(ChangeKind::Adopt),
         UnitEvent::Released => Some(ChangeKind::Released),
         UnitEvent::Withheld => Some(ChangeKind::Withheld),
         UnitEvent::Added | UnitEvent::Closed | UnitEvent::Merged | UnitEvent::Joined => {
@@ -224,6 +225,7 @@ fn kind_of(event: UnitEvent) -> Option<ChangeKind> {
         UnitEvent::Superseded
         | UnitEvent::Stray
         | UnitEvent::Trial
+        | UnitEvent::Repeated
         | UnitEvent::Attested
         | UnitEvent::Accepted
         | UnitEvent::Asked

@@ -141,7 +141,7 @@ fn part_for_format(
 ) -> Result<Cow<'_, Publication>, ExportFault> {
     Ok(match format {
         Format::CsvTidy | Format::CsvWide | Format::Json => Cow::Borrowed(publication),
-        Format::Nist => Cow::Owned(nist::subset(publication)?),
+        Format::Nist => Cow::Owned(nist::subset(publication)),
     })
 }
 

@@ -63,24 +63,17 @@ pub enum NoMap {
     /// The names of these states.
     #[error("{} each have counties of these names", .0.join(" and "))]
     SeveralStates(Vec<&'static str>),
-    /// No map fails for this any more: the parts of a county share its code.
-    #[error("{0} is only a part of a county, and the map has whole counties")]
-    Divided(String),
 }
 
 impl Map {
     /// The map for the counties that have precincts.
     pub fn of(roster: &Roster) -> Result<Self, NoMap> {
-        let county_ids: BTreeSet<&CountyId> =
-            roster.precincts().filter_map(|it| it.county()).collect();
-        let counties: Vec<&County> = county_ids
-            .iter()
-            .filter_map(|id| roster.county(id))
+        let areas: BTreeSet<&str> = roster.precincts().map(|it| roster.area_of(it)).collect();
+        let counties: Vec<&County> = roster
+            .counties()
+            .filter(|it| areas.contains(it.id.as_str()))
             .collect();
-        if counties
-            .iter()
-            .all(|it| Some(it.whole_name()) == counties.first().map(|it| it.whole_name()))
-        {
+        if counties.len() <= 1 {
             return Err(NoMap::OneCounty);
         }
         let keys: Vec<CountyKey> = counties.iter().map(|it| CountyKey::new(it)).collect();
@@ -133,7 +126,7 @@ enum CountyKey {
 
 impl CountyKey {
     fn new(county: &County) -> Self {
-        let name = county.whole_name();
+        let name = &county.name;
         let is_fips = |word: &&str| {
             // Spreadsheets drop the leading zero.
             (4..=5).contains(&word.len()) && word.bytes().all(|it| it.is_ascii_digit())

@@ -2,10 +2,10 @@
 
 use caucus::{Kind, Roster, Rules, Unit};
 
-/// The name of a unit's county or pool.
+/// The name of a unit's county or pool. Empty if it has neither.
 pub fn area_name<'a>(roster: &'a Roster, rules: &'a Rules, unit: &Unit) -> &'a str {
     let name = match &unit.kind {
-        Kind::Precinct { county, .. } => roster.county(county).map(|county| &county.name),
+        Kind::Precinct { .. } => roster.county_of(unit).map(|county| &county.name),
         Kind::Satellite { pool } => rules.pool(pool).map(|pool| &pool.name),
     };
     name.map_or("", String::as_str)

@@ -35,8 +35,8 @@ pub struct Night {
     pub released_verified: u64,
     /// The sums without the test line, one entry for each basis.
     pub results: Vec<Results>,
-    /// How much of each county has reported and is released.
-    pub counties: BTreeMap<CountyId, Coverage>,
+    /// How much of each section of a county has reported and is released.
+    pub sections: BTreeMap<CountyId, Coverage>,
     /// Why the publishers withhold counties.
     pub withheld: BTreeMap<CountyId, StatedReason>,
     /// How much of each pool has reported and is released.
@@ -120,7 +120,7 @@ impl Night {
             certification: view.certification()?,
             withheld,
             results,
-            counties,
+            sections: counties,
             pools,
             units,
             roster,
@@ -135,7 +135,7 @@ impl Night {
 
     /// How many units are released.
     pub fn released(&self) -> u64 {
-        let areas = self.counties.values().chain(self.pools.values());
+        let areas = self.sections.values().chain(self.pools.values());
         areas.map(|area| area.released).sum()
     }
 }

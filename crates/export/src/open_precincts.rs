@@ -59,7 +59,7 @@ impl OpenPrecincts {
         };
         for (unit, reason) in open_units.chain(view.unsettled_units()?) {
             if unit
-                .county()
+                .section()
                 .is_some_and(|id| open.roster.county(id).is_none())
             {
                 open.roster = view

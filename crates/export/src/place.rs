@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use caucus::{Kind, Unit, words};
+use caucus::words;
 
 words! {
     /// The kind of a place.
@@ -53,13 +53,6 @@ impl fmt::Display for PlaceId<'_> {
             "" => write!(f, "the {}", self.level),
             id => write!(f, "{} {id}", self.level),
         }
-    }
-}
-
-pub(crate) fn county_or_pool_of(unit: &Unit) -> PlaceId<'_> {
-    match &unit.kind {
-        Kind::Precinct { county, .. } => Level::County.with_id(county.as_str()),
-        Kind::Satellite { pool } => Level::Pool.with_id(pool.as_str()),
     }
 }
 

@@ -18,7 +18,7 @@ use caucus::{Basis, Column, ColumnId, Group, GroupId, NationalDelegates, Rules, 
 use crate::areas::{area_rows, percent_rounded_down};
 use crate::expected::sde_decimal;
 use crate::names::{area_name, as_name, as_text};
-use crate::place::{Level, PlaceId, county_or_pool_of};
+use crate::place::{Level, PlaceId};
 use crate::publication::{Mode, Publication, Report, UnitRow};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
@@ -90,7 +90,7 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let units: Vec<UnitWithRow<'_>> = publication.precincts().collect();
     let mut areas: BTreeMap<(&str, PlaceId<'_>), Vec<UnitWithRow<'_>>> = BTreeMap::new();
     for (unit, row) in &units {
-        let place = county_or_pool_of(unit);
+        let place = publication.county_or_pool_of(unit);
         let name = area_name(&publication.roster, &publication.rules, unit);
         areas.entry((name, place)).or_default().push((unit, row));
     }
@@ -105,7 +105,7 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     };
     let total_row = area_row(publication, &columns, ("", PlaceId::STATE), &units);
     write_row(total_row, PlaceId::STATE, &units)?;
-    for (area, units) in &areas {
+    for (area, units) in areas.iter().filter(|((name, _), _)| !name.is_empty()) {
         write_row(area_row(publication, &columns, *area, units), area.1, units)?;
     }
     for ((name, place), units) in &areas {

@@ -298,6 +298,17 @@ impl Publication {
         .collect()
     }
 
+    pub(crate) fn county_or_pool_of<'a>(&'a self, unit: &'a Unit) -> PlaceId<'a> {
+        let level = unit.section().map_or(Level::Pool, |_| Level::County);
+        level.with_id(self.roster.area_of(unit))
+    }
+
+    /// The district of a precinct whose county lies in several.
+    pub(crate) fn own_district_of(&self, unit: &Unit) -> Option<PlaceId<'_>> {
+        let district = self.roster.own_district_of(unit)?;
+        Some(Level::District.with_id(district.as_str()))
+    }
+
     pub(crate) fn fips(&self, place: PlaceId<'_>) -> Option<&'static str> {
         let county = CountyId::parse(place.id)
             .ok()

@@ -143,16 +143,17 @@ impl Summary {
     }
 
     pub fn of_county(&self, id: &CountyId) -> Option<Ranking> {
-        let is_inside = |unit: &Unit| is_in_area(unit, "precinct", id.as_str());
+        let is_inside = |unit: &Unit| self.roster.is_in_county(unit, id);
         self.rank(self.results()?.counties.get(id), is_inside)
     }
 
     pub fn of_pool(&self, id: &PoolId) -> Option<Ranking> {
-        let is_inside = |unit: &Unit| is_in_area(unit, "satellite", id.as_str());
+        let is_inside =
+            |unit: &Unit| matches!(&unit.kind, caucus::Kind::Satellite { pool } if pool == id);
         self.rank(self.results()?.pools.get(id), is_inside)
     }
 
-    pub(crate) fn rank(
+    fn rank(
         &self,
         rows: Option<&Vec<ResultRow>>,
         is_inside: impl Fn(&Unit) -> bool,
@@ -181,10 +182,6 @@ pub fn precincts<'r, T: Tables>(
     let mut units = view.unit_summaries(roster)?;
     units.retain(|summary| !roster.is_test_line(summary.unit));
     Ok(units)
-}
-
-fn is_in_area(unit: &Unit, kind: &str, area: &str) -> bool {
-    (unit.kind.as_str(), unit.kind.area()) == (kind, area)
 }
 
 /// The worth of a unit's current report.

@@ -29,7 +29,7 @@ use crate::areas::{Area, area_rows, areas};
 use crate::cells::{Cell, area_cells, unit_group_cells};
 use crate::expected::{certified_at, join_words};
 use crate::names::as_text;
-use crate::place::{PlaceId, county_or_pool_of};
+use crate::place::PlaceId;
 use crate::publication::{Figures, Publication};
 
 /// A row; its fields are the columns, in their order.
@@ -111,7 +111,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         let head = unit_row.report.head();
         let row = CsvRow {
             name: as_text(&unit.name),
-            within: unit.kind.area(),
+            within: publication.roster.area_of(unit),
             published: unit_row.report.published().as_str(),
             standing: unit_row.standing.as_str(),
             marks: join_words(&unit_row.marks),
@@ -120,7 +120,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
             leaf: head.map(|head| head.leaf.get()),
             leaf_hash: head.map(|head| head.hash.to_hex()).unwrap_or_default(),
             test_line: publication.roster.is_test_line(unit).then_some(true),
-            fips_code: publication.fips(county_or_pool_of(unit)),
+            fips_code: publication.fips(publication.county_or_pool_of(unit)),
             ..base_row(unit.kind.as_str(), unit.id.as_str())
         };
         let figures = unit_row.report.figures();

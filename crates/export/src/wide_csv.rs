@@ -18,7 +18,6 @@ use caucus::{Column, Rules, Unit};
 use crate::cells::unit_group_cells;
 use crate::expected::{Field, certified_at, join_words};
 use crate::names::as_text;
-use crate::place::county_or_pool_of;
 use crate::publication::{Figures, Publication, UnitRow};
 
 const HEADER: [&str; 14] = [
@@ -59,8 +58,11 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
             .into_iter()
             .chain(figures);
         let test_line = publication.roster.is_test_line(unit).then_some("true");
-        let location = [test_line, publication.fips(county_or_pool_of(unit))]
-            .map(|it| it.unwrap_or_default().to_owned());
+        let location = [
+            test_line,
+            publication.fips(publication.county_or_pool_of(unit)),
+        ]
+        .map(|it| it.unwrap_or_default().to_owned());
         let cells = cells.chain(status.clone()).chain(location);
         table.write_record(cells.chain(outcome.clone()))?;
     }
@@ -108,7 +110,7 @@ fn unit_description_cells(publication: &Publication, unit: &Unit, row: &UnitRow)
         row.unit.to_string(),
         unit.kind.as_str().to_owned(),
         as_text(&unit.name),
-        unit.kind.area().to_owned(),
+        publication.roster.area_of(unit).to_owned(),
         row.report.published().to_string(),
         row.standing.to_string(),
         join_words(&row.marks),

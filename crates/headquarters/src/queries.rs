@@ -258,6 +258,11 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         Ok(changes.map(|changes| format!("{leaves}.{changes}")))
     }
 
+    /// The precincts in which reviewers must decide about a count that was not adopted.
+    pub fn units_with_open_counts(&self) -> Result<Vec<caucus::UnitId>, Fault> {
+        self.rows.units_with_open_counts()
+    }
+
     /// The names of the precincts that have a dispute without an answer, by their ids.
     pub fn disputed_names(&self) -> Result<BTreeMap<String, String>, Fault> {
         let units = self.rows.disputed_units()?.into_iter();

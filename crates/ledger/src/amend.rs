@@ -8,8 +8,8 @@ use alloc::format;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use caucus::{Edit, EditSubject, Refusal, Roster, Rules};
-use receipt::leaf::{Amend, Leaf};
+use caucus::{Edit, EditSubject, Refusal, Roster, Rules, Unit, UnitId};
+use receipt::leaf::{Amend, Leaf, Scope};
 
 use crate::added_groups::is_canary_report;
 use crate::apply_error::ApplyError;
@@ -18,8 +18,10 @@ use crate::codec::RawBytes;
 use crate::examined::Examined;
 use crate::intake::{self, Admission, AuthenticAct};
 use crate::outcome::Outcome;
+use crate::publish_gates::release_of;
 use crate::roster::{adjust_unit_count, bad_amendment};
-use crate::rows;
+use crate::rows::{self, GateRow};
+use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
 use crate::view::View;
@@ -46,7 +48,9 @@ pub(crate) fn record<T: Tables>(
         old_texts.push(applied_edit.before.clone());
         edits.push(applied_edit);
     }
+    let mut new_gates = Vec::new();
     for id in amend.edits.iter().filter_map(Edit::moved_unit) {
+        new_gates.extend(gate_after_move(txn, id, &roster)?);
         if rows::FIRST_CLOSE.get(txn)?.is_some() {
             return Err(bad_amendment(
                 "the night is closed, so no precinct can move",
@@ -70,9 +74,39 @@ pub(crate) fn record<T: Tables>(
     for edit in &amend.edits {
         write_edited_rows(txn, &roster, edit)?;
     }
+    for (scope, row) in new_gates {
+        txn.put(rows::GATES, &scope, row);
+    }
     amendments.push((leaf.index, old_texts));
     txn.set(rows::AMENDMENTS, amendments);
     txn.finish_act(act, leaf)
+}
+
+/// The gate that a moved precinct takes along into a new section. In an older election each section has its own acts,
+/// so a move that would show or hide the precinct is refused.
+fn gate_after_move<T: Tables>(
+    tables: &T,
+    id: &UnitId,
+    roster: &Roster,
+) -> Result<Option<(Scope, GateRow)>, ApplyError> {
+    let (Some(before), Some(after)) = (rows::UNITS.get(tables, id)?, roster.unit(id)) else {
+        return Ok(None);
+    };
+    let scope = |unit: &Unit| unit.section().cloned().map(Scope::County);
+    if RuleLevel::WHOLE_COUNTIES.is_in_rule_file(tables)? {
+        let gate = scope(&before)
+            .map(|it| rows::GATES.get(tables, &it))
+            .transpose()?;
+        return Ok(scope(after).zip(gate.flatten()));
+    }
+    if RuleLevel::WHOLE_COUNTIES.holds(tables)?
+        && release_of(tables, &before)? != release_of(tables, after)?
+    {
+        return Err(bad_amendment(format!(
+            "the move would change whether `{id}` is published; first publish or hold that precinct by its name"
+        )));
+    }
+    Ok(None)
 }
 
 /// Records the amendments among the files of a recovering manifest, directly after it. A report between the two could
@@ -101,7 +135,7 @@ fn write_edited_rows<T: Tables>(
     edit: &Edit,
 ) -> Result<(), Fault> {
     if let EditSubject::County(id) = edit.subject()
-        && let Some(county) = roster.county(id)
+        && let Some(county) = roster.section(id)
     {
         txn.put(rows::COUNTIES, id, county.clone());
     }
@@ -110,11 +144,11 @@ fn write_edited_rows<T: Tables>(
     {
         if let Some(before) = rows::UNITS
             .get(txn, id)?
-            .filter(|it| it.county() != unit.county())
+            .filter(|it| it.section() != unit.section())
         {
             for county in [&before, unit]
                 .into_iter()
-                .filter_map(|it| roster.county(it.county()?))
+                .filter_map(|it| roster.section(it.section()?))
             {
                 txn.put(rows::COUNTIES, &county.id, county.clone());
             }

@@ -12,11 +12,12 @@ use crate::examined::Examined;
 use crate::intake::{self, Admission, AuthenticAct};
 use crate::outcome::Outcome;
 use crate::rows::{self, CountKind, Release};
+use crate::rule_level::known_refusal;
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{
-    amend, attest, close, dispute, keys, manifest, publish, recount, review, roster, side_state,
-    staleness, submit, trials,
+    amend, attest, close, correction, dispute, keys, manifest, publish, recount, review, roster,
+    side_state, staleness, submit, trials,
 };
 
 /// Applies a command to the state in `tables`.
@@ -68,6 +69,7 @@ pub fn apply_examined<T: Tables>(
             Err(ApplyError::Refused(refusal)) => {
                 // Drop everything that the refused act has written so far.
                 txn = Transaction::new(tables);
+                let refusal = known_refusal(tables, refusal)?;
                 side_state::record_refusal(&mut txn, time, &act, &refusal)?;
                 Outcome::Refused {
                     refusal,
@@ -103,6 +105,7 @@ pub(crate) fn dispatch<T: Tables>(
         Leaf::Answer(answer) => dispute::answer(txn, act, answer),
         Leaf::Recanvass(count) => recount::record(txn, act, count, CountKind::Recanvass),
         Leaf::Recount(count) => recount::record(txn, act, count, CountKind::Recount),
+        Leaf::Correction(correction) => correction::record(txn, act, correction),
         Leaf::Publish(gate) => publish::set_gate(txn, act, gate, Release::Released),
         Leaf::Hold(gate) => {
             trials::open_night(txn, gate)?;

@@ -18,6 +18,7 @@ use merkle::{Hash, LeafIndex};
 
 use crate::added_groups;
 use crate::apply_error::ApplyError;
+use crate::correction::CorrectedCells;
 use crate::count_hashes::{self, CountHashes};
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, Counts, HeadRow, RecordSet, RivalStanding, Signer, StatusRow};
@@ -189,6 +190,7 @@ fn reassess<T: Tables>(
         unit,
         head,
         worksheet,
+        corrected: CorrectedCells::of_head(txn, Some(head))?,
         reasons,
         confirmations: Vec::new(),
     };
@@ -242,6 +244,7 @@ struct Comparison<'s> {
     unit: &'s Unit,
     head: &'s HeadRow,
     worksheet: &'s Worksheet,
+    corrected: CorrectedCells,
     reasons: ReviewReasons,
     confirmations: Vec<LeafIndex>,
 }
@@ -250,7 +253,14 @@ impl Comparison<'_> {
     fn compare_rivals<T: Tables>(&mut self, txn: &mut Transaction<'_, T>) -> Result<(), Fault> {
         for (index, mut rival) in rows::rivals(txn, &self.unit.id)? {
             if rival.standing == RivalStanding::Agrees
-                && !second_entry::same_cells(&rows::leaf_figures(txn, index)?, self.worksheet)
+                && !second_entry::same_cells(
+                    &self.corrected.applied_to(
+                        index,
+                        rows::leaf_figures(txn, index)?,
+                        self.worksheet,
+                    ),
+                    self.worksheet,
+                )
             {
                 rival.standing = RivalStanding::Differs;
                 let key = (RecordSet::Rivals(self.unit.id.clone()), index);
@@ -259,7 +269,10 @@ impl Comparison<'_> {
             match rival.standing {
                 RivalStanding::Agrees => self.add_confirmation(txn, index, &rival.signers)?,
                 RivalStanding::Differs => self.reasons.raise(FindingCode::RivalDiffers, index),
-                RivalStanding::Superseded | RivalStanding::Voided | RivalStanding::Stray => {}
+                RivalStanding::Superseded
+                | RivalStanding::Repeat
+                | RivalStanding::Voided
+                | RivalStanding::Stray => {}
             }
         }
         Ok(())
@@ -274,8 +287,8 @@ impl Comparison<'_> {
             let entries =
                 second_entry::compared_entries(txn, rules, &self.unit.id, (&signer, index))?;
             let mut newest_first = entries.iter().rev();
-            let mismatch =
-                newest_first.find(|(_, it)| second_entry::differs_from(it, self.worksheet));
+            let mismatch = newest_first
+                .find(|(leaf, it)| self.corrected.entry_differs(*leaf, it, self.worksheet));
             if let Some((leaf, _)) = mismatch {
                 self.reasons.raise(FindingCode::AttestDiffers, *leaf);
             } else if let Some((_, newest)) = entries.last()

@@ -2,7 +2,8 @@
 //!
 //! ```text
 //! a review, answer, count, void,   ends with a certification
-//! roster change or amendment
+//! correction, roster change
+//! or amendment
 //! a publication                    ends with a hold of any scope, also once that is lifted
 //! a certification                  ends with both, and with every leaf that can change what its first signer has read
 //! ```
@@ -25,6 +26,7 @@ pub(crate) fn newest<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafInd
         | Leaf::Answer(_)
         | Leaf::Recanvass(_)
         | Leaf::Recount(_)
+        | Leaf::Correction(_)
         | Leaf::Void(_)
         | Leaf::Roster(_)
         | Leaf::Amend(_) => certification(),
@@ -94,5 +96,6 @@ fn ends_certification(leaf: &Leaf) -> bool {
                 | Leaf::Void(_)
                 | Leaf::Recanvass(_)
                 | Leaf::Recount(_)
+                | Leaf::Correction(_)
         )
 }

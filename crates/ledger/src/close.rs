@@ -74,8 +74,7 @@ pub(crate) fn derive_totals<T: Tables>(
     let text = text.as_bytes();
     // A receipt for a leaf outside the grammar would not verify, and no page could show it.
     if Leaf::parse_entry(text).is_err() {
-        let what = "the totals are longer than a leaf may be".into();
-        return Err(Refusal::Malformed { line: 1, what }.into());
+        return Err(Refusal::SumTooLarge.into());
     }
     let leaf = txn.append_leaf(text, merkle::leaf_hash(text), &merkle::sha256(text))?;
     Ok(txn.finish_leaf(leaf.index)?)

@@ -67,8 +67,7 @@ pub(crate) fn reader_role_refusal<T: Tables>(
         matches!(leaf, Leaf::Enrol(enrol) if enrol.place == Place::Role(Role::Reader));
     let is_misplaced = (listed_key.is_some() || enrols_reader)
         && rows::rules(tables)?.is_some_and(|it| !it.has_embargo());
-    Ok(is_misplaced.then(|| Refusal::Malformed {
-        line: 1,
+    Ok(is_misplaced.then(|| Refusal::NotInElection {
         what: "only an election with an embargo has readers".into(),
     }))
 }

@@ -77,13 +77,15 @@ impl<'c> HeadChange<'c> {
             &self.old_status.head,
         ) {
             _ if self.rules.level() < RuleLevel::DECISIONS_SETTLE.get() => false,
-            (Some(HeadOrigin::Adopted), _) => true,
+            (Some(HeadOrigin::Adopted | HeadOrigin::ChangedCall), _) => true,
             (Some(HeadOrigin::Taken), Some(old_head)) => {
                 let old_figures = rows::head_figures(tables, old_head)?;
                 self.figures
                     .is_some_and(|it| !second_entry::same_cells(it, &old_figures))
             }
-            (Some(HeadOrigin::Submitted | HeadOrigin::Taken) | None, _) => false,
+            (Some(HeadOrigin::Submitted | HeadOrigin::Taken | HeadOrigin::Corrected) | None, _) => {
+                false
+            }
         };
         Ok(self.figures.filter(|_| decides))
     }

@@ -2,12 +2,12 @@
 //! authentic, and refused notes are kept.
 //!
 //! ```text
-//! 1  too_large, malformed
+//! 1  too_large, malformed, not_in_election, needs_upgrade
 //! 2  its text is a leaf already: the outcome names that leaf, even if the key was revoked since
 //!    private_data: refused before step 7, so that no node keeps the note
 //! 3  wrong_election (before the first manifest: no_manifest)
 //! 4  unknown_unit
-//! 5  unknown_key, wrong_role, too_few_signers, revoked_key
+//! 5  unknown_key, wrong_role, too_many_signers, key_files_only, too_few_signers, revoked_key
 //! 6  bad_signature
 //! 7  id_reuse
 //! ```
@@ -30,7 +30,7 @@ use crate::embargo::reader_role_refusal;
 use crate::examined::{Examined, KnownKeys, ParsedNote};
 use crate::outcome::{Effect, Outcome};
 use crate::rows::{self, Signer};
-use crate::rule_level::{RuleLevel, premature};
+use crate::rule_level::{RuleLevel, known_refusal, premature};
 use crate::signers;
 use crate::tables::{Fault, Tables};
 
@@ -60,7 +60,10 @@ pub(crate) enum Admission {
 
 /// Runs the checks that all types of notes share.
 pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admission, Fault> {
-    let refuse = |refusal, head| Ok(Admission::Decided(Outcome::Refused { refusal, head }));
+    let refuse = |refusal, head| {
+        let refusal = known_refusal(tables, refusal)?;
+        Ok(Admission::Decided(Outcome::Refused { refusal, head }))
+    };
     let parsed = match examined.into_content() {
         Ok(parsed) => *parsed,
         Err(unreadable) => return refuse(unreadable.refusal, None),
@@ -68,7 +71,7 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
     if let Some(what) = unsupported_syntax(tables, &parsed.leaf)? {
         // Nodes of earlier releases cannot read this note, so no node may record anything about it.
         let what = what.into();
-        return refuse(Refusal::Malformed { line: 1, what }, None);
+        return refuse(Refusal::NotInElection { what }, None);
     }
     if let Some(refusal) = premature(tables, parsed.note.bytes())?
         && rows::rule_level(tables)? != RuleLevel::FIRST.get()

@@ -198,7 +198,7 @@ fn check_sums<T: Tables>(
     roster: &Roster,
     counted_heads: &[(&Unit, Worksheet, Standing)],
 ) -> Result<(), Broken> {
-    let scale = Scale::of(roster.counties());
+    let scale = Scale::of(roster.sections());
     if rows::WORTH_SCALE.get(tables)?.as_ref() != Some(&scale) {
         let what = "the scale does not match the counties";
         return Err(violation(Table::Meta, what));
@@ -274,15 +274,26 @@ fn checked_figures<T: Tables>(
             (HeadOrigin::Submitted, Leaf::Submission(submission)) => {
                 submission.seq == row.leaf.seq && row.figures_leaf == row.leaf.index
             }
-            (HeadOrigin::Adopted, Leaf::Recanvass(count) | Leaf::Recount(count)) => {
-                count.adopt == Answered::Yes && row.figures_leaf == row.leaf.index
+            (HeadOrigin::Corrected | HeadOrigin::ChangedCall, Leaf::Correction(_)) => {
+                row.figures_leaf == row.leaf.index
             }
+            (
+                HeadOrigin::Adopted | HeadOrigin::ChangedCall,
+                Leaf::Recanvass(count) | Leaf::Recount(count),
+            ) => count.adopt == Answered::Yes && row.figures_leaf == row.leaf.index,
             (HeadOrigin::Taken, Leaf::Review(review)) => {
                 let taken_leaf = rows::leaf(tables, row.figures_leaf)?.unwrap_or_default();
                 is_for_unit(&*rows::parsed_leaf(tables, row.figures_leaf)?)
                     && review.decision == Decision::Take(merkle::leaf_hash(&taken_leaf))
             }
-            (HeadOrigin::Submitted | HeadOrigin::Taken | HeadOrigin::Adopted, _) => false,
+            (
+                HeadOrigin::Submitted
+                | HeadOrigin::Taken
+                | HeadOrigin::Adopted
+                | HeadOrigin::Corrected
+                | HeadOrigin::ChangedCall,
+                _,
+            ) => false,
         };
     if !is_valid {
         let what = "a head does not match its leaf";

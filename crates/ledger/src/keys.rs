@@ -36,12 +36,7 @@ pub(crate) fn enrol<T: Tables>(
         return Err(Refusal::RevokedKey.into());
     }
     if has_other_identity(txn, &enrol.key, &place)? {
-        let line = match &enrol.place {
-            Place::Slot { .. } => 8,
-            Place::Role(_) => 7,
-        };
-        let what = "the key has another place already".to_string();
-        return Err(Refusal::Malformed { line, what }.into());
+        return Err(Refusal::KeyInUse.into());
     }
     person_keys::check_enrolment(txn, enrol)?;
     let old_key = match &enrol.replaces {

@@ -291,8 +291,8 @@ fn create_election<T: Tables>(
     txn.set(rows::GENESIS, act.text_hash);
     txn.set(rows::RULES, manifest.rules);
     // Roster acts of the night change units and their delegates, never a county's numbers.
-    txn.set(rows::WORTH_SCALE, Scale::of(files.roster.counties()));
-    for county in files.roster.counties() {
+    txn.set(rows::WORTH_SCALE, Scale::of(files.roster.sections()));
+    for county in files.roster.sections() {
         txn.put(rows::COUNTIES, &county.id, county.clone());
     }
     let mut units = BTreeMap::new();

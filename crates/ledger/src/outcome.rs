@@ -55,10 +55,12 @@ pub enum Effect {
     /// A report or second entry was signed long before the night. It is recorded, and does not count. That is also the
     /// answer if it is sent again.
     Trial,
+    /// The chair has sent the report that counts once more, in another note.
+    Repeated,
 }
 
 impl Effect {
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Recorded,
         Self::Corrected,
         Self::Rival,
@@ -67,6 +69,7 @@ impl Effect {
         Self::AlreadyRecorded,
         Self::Applied,
         Self::Trial,
+        Self::Repeated,
     ];
 
     /// Its name, from a closed set, so that it can label a metric.
@@ -80,6 +83,7 @@ impl Effect {
             Self::AlreadyRecorded => "already_recorded",
             Self::Applied => "applied",
             Self::Trial => "trial",
+            Self::Repeated => "repeated",
         }
     }
 }

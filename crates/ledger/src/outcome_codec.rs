@@ -36,6 +36,7 @@ fn wire_form(effect: Effect) -> (u8, HeadForm) {
         Effect::Applied => (6, HeadForm::Optional),
         Effect::Stray => (8, HeadForm::None),
         Effect::Trial => (9, HeadForm::None),
+        Effect::Repeated => (10, HeadForm::Required),
     }
 }
 
@@ -169,6 +170,14 @@ mod tests {
             },
             Refusal::Embargoed,
             Refusal::PrivateData,
+            Refusal::WrongCells,
+            Refusal::NotInElection { what: "x".into() },
+            Refusal::NeedsUpgrade { level: 5 },
+            Refusal::KeyInUse,
+            Refusal::SecondKey { name: "x".into() },
+            Refusal::SumTooLarge,
+            Refusal::TooManySigners,
+            Refusal::KeyFilesOnly,
         ]
     }
 

@@ -112,12 +112,8 @@ pub(crate) fn check_enrolment<T: Tables>(tables: &T, enrol: &Enrol) -> Result<()
     if RuleLevel::ONE_PERSON_ONE_SIGNER.holds(tables)?
         && same_name.any(|(old_key, _)| old_key != key)
     {
-        let what = alloc::format!(
-            "this person has a key already; another must be named `{}/person/{}`",
-            person.election,
-            person.number
-        );
-        return Err(Refusal::Malformed { line: 7, what }.into());
+        let name = alloc::format!("{}/person/{}", person.election, person.number);
+        return Err(Refusal::SecondKey { name }.into());
     }
     Ok(())
 }

@@ -6,7 +6,7 @@ use receipt::leaf::Scope;
 
 use crate::apply_error::ApplyError;
 use crate::overlay::Overlay;
-use crate::rows::{self, GateRow, Release};
+use crate::rows::{self, Release};
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{apply, intake};
@@ -49,11 +49,7 @@ pub fn as_if_decided<'a, 's, T: Tables>(
     let next_index = rows::next_index(&txn)?;
     for scope in scopes {
         let old_row = rows::GATES.get(&txn, scope)?;
-        let row = GateRow::after_act(old_row, release, next_index);
-        txn.put(rows::GATES, scope, row);
-        if release == Release::Withheld {
-            crate::publish_gates::end_publications(&mut txn, scope, next_index)?;
-        }
+        crate::publish_gates::decide(&mut txn, scope, old_row, (release, next_index))?;
     }
     Ok(txn)
 }

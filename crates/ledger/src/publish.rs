@@ -11,7 +11,7 @@ use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::publish_gates;
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, GateRow, Release};
+use crate::rows::{self, Release};
 use crate::tables::Tables;
 use crate::transaction::Transaction;
 
@@ -42,12 +42,8 @@ pub(crate) fn set_gate<T: Tables>(
         return Err(Refusal::Embargoed.into());
     }
     let leaf = txn.append_act(act)?;
-    let row = GateRow::after_act(old_row, release, leaf.index);
     let was_open = !embargo::is_in_force(txn)?;
-    txn.put(rows::GATES, scope, row);
-    if release == Release::Withheld {
-        publish_gates::end_publications(txn, scope, leaf.index)?;
-    }
+    publish_gates::decide(txn, scope, old_row, (release, leaf.index))?;
     if was_open && embargo::is_in_force(txn)? {
         txn.set(embargo::CLOSING_HOLD, leaf.index);
     }

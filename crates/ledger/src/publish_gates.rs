@@ -37,6 +37,40 @@ pub(crate) fn county_gate<T: Tables>(
     }
 }
 
+/// The scopes whose gates an act sets. With level 5 in the rule file, an act about a county sets those of all its sections.
+pub(crate) fn gates_of<T: Tables>(tables: &T, scope: &Scope) -> Result<Vec<Scope>, Fault> {
+    if let Scope::County(id) = scope
+        && RuleLevel::WHOLE_COUNTIES.is_in_rule_file(tables)?
+        && let Some(roster) = View::new(tables).shared_roster()?
+    {
+        return Ok(roster
+            .sections_of(id)
+            .map(|it| Scope::County(it.id.clone()))
+            .collect());
+    }
+    Ok(alloc::vec![scope.clone()])
+}
+
+/// Publishes or withholds a scope. `old_row` is the gate that has decided about it so far.
+pub(crate) fn decide<T: Tables>(
+    txn: &mut Transaction<'_, T>,
+    scope: &Scope,
+    old_row: Option<GateRow>,
+    (release, leaf): (Release, LeafIndex),
+) -> Result<(), Fault> {
+    for gate in gates_of(txn, scope)? {
+        txn.put(
+            rows::GATES,
+            &gate,
+            GateRow::after_act(old_row, release, leaf),
+        );
+    }
+    if release == Release::Withheld {
+        end_publications(txn, scope, leaf)?;
+    }
+    Ok(())
+}
+
 /// Whether the result pages may show a unit.
 pub(crate) fn release_of<T: Tables>(tables: &T, unit: &Unit) -> Result<Release, Fault> {
     Ok(unit_gate(tables, unit)?.map_or(Release::Withheld, |row| row.release))

@@ -13,9 +13,10 @@ use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, CountKind, HeadOrigin, HeadRow, RecountRow};
-use crate::stray_notes;
+use crate::rule_level::RuleLevel;
 use crate::tables::Tables;
 use crate::transaction::Transaction;
+use crate::{call_without_code, stray_notes};
 
 /// Records a recanvass or recount. The unit needs no head: a unit without a report gets its head here if the count is
 /// adopted.
@@ -54,6 +55,9 @@ pub(crate) fn record<T: Tables>(
     txn.add_event(&unit.id, event);
     if count.adopt == Answered::Yes {
         let old_seq = old_status.head().map_or(0, |head| head.seq);
+        let stays_call = kind == CountKind::Recanvass
+            && RuleLevel::CALLS_NEED_PAPER.is_in_rule_file(txn)?
+            && call_without_code::outlasts(txn, &unit.id, &old_status, &count.figures)?;
         txn.add_event(&unit.id, UnitEvent::Adopted);
         let change = HeadChange {
             unit: &unit,
@@ -62,7 +66,11 @@ pub(crate) fn record<T: Tables>(
             head: Some(HeadRow {
                 leaf: leaf.to_head(old_seq.saturating_add(1)),
                 figures_leaf: leaf.index,
-                origin: HeadOrigin::Adopted,
+                origin: if stays_call {
+                    HeadOrigin::ChangedCall
+                } else {
+                    HeadOrigin::Adopted
+                },
                 signers: act.signers.clone(),
             }),
             figures: Some(&count.figures.worksheet),

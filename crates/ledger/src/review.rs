@@ -231,7 +231,7 @@ fn promote<T: Tables>(
 }
 
 /// The unit whose head is the leaf `head_hash`. An act about another leaf is stale.
-fn require_unit_head<T: Tables>(
+pub(crate) fn require_unit_head<T: Tables>(
     txn: &Transaction<'_, T>,
     unit: &UnitId,
     head_hash: LeafHash,

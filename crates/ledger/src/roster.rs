@@ -128,9 +128,13 @@ fn merge<T: Tables>(
     delegates: Delegates,
 ) -> Result<Outcome, ApplyError> {
     require_no_head(txn, &from.id)?;
-    let county = match (from.county(), into.county()) {
+    let county = match (from.section(), into.section()) {
         (Some(one), Some(other)) if one == other => one.clone(),
-        (Some(_), Some(_)) => return Err(bad_amendment("the two units are in different counties")),
+        (Some(_), Some(_)) => {
+            return Err(bad_amendment(
+                "the two units are in different counties or districts",
+            ));
+        }
         (None, _) | (_, None) => return Err(bad_amendment("a satellite cannot be merged")),
     };
     if from.sheet() != into.sheet() {

@@ -7,8 +7,10 @@
 //! The level is not in the tree, and auditors replay the leaves at level 0. So a change may refuse notes that were
 //! accepted before, but must not give a leaf another meaning, unless the election's rule file names the level.
 
+use alloc::string::ToString as _;
+
 use caucus::Refusal;
-use receipt::leaf::{Amend, Vouchers};
+use receipt::leaf::{Amend, Correction, Vouchers};
 
 use crate::rows;
 use crate::tables::{Fault, Tables};
@@ -96,6 +98,28 @@ impl RuleLevel {
     /// If the rule file names it: a hold ends the publications within its scope, and a recovery ends all.
     pub(crate) const PUBLICATIONS_END: Self = Self(5);
 
+    /// Reviewers change single cells with leaves of the kind `correction`.
+    pub const CORRECTIONS: Self = Self(5);
+
+    /// A later record also overtakes a call without a code, an answer, and the refusal of a report.
+    pub(crate) const DECISIONS_AGE: Self = Self(5);
+
+    /// Refusals have their own codes, instead of `malformed` and `wrong_role`.
+    const OWN_REFUSALS: Self = Self(5);
+
+    /// Headquarters: a count that was not adopted is a task.
+    pub const COUNTS_ARE_TASKS: Self = Self(5);
+
+    /// No move changes what is shown, and a message goes to a whole county. If the rule file names it: so does a
+    /// publication or hold.
+    pub const WHOLE_COUNTIES: Self = Self(5);
+
+    /// If the rule file names it: only with the paper does a recanvass confirm the figures of a call without a code.
+    pub(crate) const CALLS_NEED_PAPER: Self = Self(5);
+
+    /// If the rule file names it: a chair's repeat of her own figures is no rival.
+    pub(crate) const REPEATS: Self = Self(5);
+
     /// The highest level that this build supports. New clusters start with it.
     pub const NEWEST: Self = Self(5);
 
@@ -123,17 +147,36 @@ impl RuleLevel {
     }
 }
 
-/// The refusal of a note whose kind starts at a higher level. Earlier releases also refuse it as malformed.
+/// The refusal of a note whose kind starts at a higher level.
 ///
 /// At [`RuleLevel::FIRST`], [`apply()`](crate::apply()) accepts every kind, because auditors and recoveries replay
 /// leaves at that level. So a node must ask this before it proposes a new note.
 pub fn premature<T: Tables>(tables: &T, note: &[u8]) -> Result<Option<Refusal>, Fault> {
-    let is_early = Amend::begins(note) && !RuleLevel::AMENDMENTS.holds(tables)?
-        || Vouchers::begins(note) && !RuleLevel::ADDED_VOUCHERS.holds(tables)?;
-    Ok(is_early.then(|| Refusal::Malformed {
-        line: 1,
-        what: "this act needs rule level 2; finish the upgrade of all nodes first".into(),
-    }))
+    let level = if Amend::begins(note) {
+        RuleLevel::AMENDMENTS
+    } else if Vouchers::begins(note) {
+        RuleLevel::ADDED_VOUCHERS
+    } else if Correction::begins(note) {
+        RuleLevel::CORRECTIONS
+    } else {
+        return Ok(None);
+    };
+    Ok((!level.holds(tables)?).then_some(Refusal::NeedsUpgrade { level: level.0 }))
+}
+
+/// A refusal as all nodes at the current level know it. Its code is a part of the state that they compare.
+pub(crate) fn known_refusal<T: Tables>(tables: &T, refusal: Refusal) -> Result<Refusal, Fault> {
+    Ok(match refusal.code() {
+        _ if RuleLevel::OWN_REFUSALS.holds(tables)? => refusal,
+        "too_many_signers" | "key_files_only" => Refusal::WrongRole,
+        "not_in_election" | "needs_upgrade" | "key_in_use" | "second_key" | "sum_too_large" => {
+            Refusal::Malformed {
+                line: 1,
+                what: refusal.to_string(),
+            }
+        }
+        _ => refusal,
+    })
 }
 
 #[cfg(test)]

@@ -47,6 +47,13 @@ pub(crate) fn last_theft_revocation<'k, T: Tables>(
     Ok(last)
 }
 
+pub(crate) fn is_signed_by_stolen_key<T: Tables>(
+    tables: &T,
+    leaf: LeafIndex,
+) -> Result<bool, Fault> {
+    Ok(last_theft_revocation(tables, &signers_of_leaf(tables, leaf)?)?.is_some())
+}
+
 pub(crate) fn keys_of(signers: &[Signer]) -> impl Iterator<Item = &KeyReference> {
     signers.iter().map(|signer| &signer.key)
 }

@@ -47,12 +47,12 @@ pub(crate) fn check<T: Tables>(
         grants.push(best_grant(row, required, leaf).ok_or(Refusal::WrongRole)?);
     }
     if keys.len() > required.most() {
-        return Err(Refusal::WrongRole.into());
+        return Err(Refusal::TooManySigners.into());
     }
     let references = || keys.iter().map(|(key, _)| key);
     let has_card = references().any(|key| person_keys::card_number(key).is_some());
     if has_card && needs_key_files(tables, leaf)? {
-        return Err(Refusal::WrongRole.into());
+        return Err(Refusal::KeyFilesOnly.into());
     }
     let got = to_u32(person_keys::count_people(tables, leaf, references())?);
     let need = if got == 1 && override_limits::reviews_own_entry(tables, leaf, references())? {

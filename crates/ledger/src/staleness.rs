@@ -8,7 +8,9 @@
 //! a publish                        is overtaken by a hold in force, and by a recovery
 //! a certification                  is overtaken by a recovery
 //! accept, take, void, adopt,       are overtaken by a record of the unit: a report, a second entry,
-//! and the publish of one unit      a review, a void or a count
+//! correct, the publish of a unit   a review, a void, a correction or a count
+//! a call without a code, an        are too, from level 5
+//! answer, a report's refusal
 //! ```
 //! From [`RuleLevel::BARRIERS`] on, an act's [barrier](crate::barriers) overtakes it too. A dispute is no record, so that
 //! an observer cannot delay a decision.
@@ -95,7 +97,7 @@ impl SignerKnowledge {
 /// safeguards only a recovery overtakes.
 pub(crate) fn check<T: Tables>(tables: &T, act: &Leaf) -> Result<(), ApplyError> {
     // Reports are the most frequent notes, and nothing overtakes them.
-    let is_stale = if matches!(act, Leaf::Submission(_)) {
+    let is_stale = if matches!(act, Leaf::Submission(it) if !it.is_call_without_code()) {
         false
     } else if rows::has_safeguards(tables)? {
         overtaking_leaf(tables, act)?.is_some() || is_dated_early(tables, act)?
@@ -166,7 +168,7 @@ pub(crate) fn overtaking_leaf<T: Tables>(
             }
         }
     }
-    if let Some(unit) = decided_unit(act) {
+    if let Some(unit) = &decided_unit(tables, act)? {
         let mut newest_seen = knowledge.named_leaf;
         for hash in quoted_leaves(act) {
             newest_seen = newest_seen.max(rows::LEAF_HASHES.get(tables, &hash)?);
@@ -187,7 +189,8 @@ pub(crate) fn leaf_to_name<T: Tables>(
     other_scopes: &[Scope],
 ) -> Result<LeafIndex, Fault> {
     let mut newest = newest_recovery(tables)?.max(barriers::newest(tables, act)?);
-    let mut units: Vec<&UnitId> = decided_unit(act).into_iter().collect();
+    let decided = decided_unit(tables, act)?;
+    let mut units: Vec<&UnitId> = decided.iter().collect();
     if let Leaf::Publish(_) | Leaf::Hold(_) = act {
         let gates = rows::GATES.all(tables)?.into_iter();
         newest = newest.max(gates.map(|(_, row)| row.leaf).max());
@@ -202,17 +205,41 @@ pub(crate) fn leaf_to_name<T: Tables>(
 }
 
 /// The unit whose records an act settles or vouches for.
-fn decided_unit(act: &Leaf) -> Option<&UnitId> {
-    let decides = if let Leaf::Review(review) = act {
-        is_decisive(review)
-    } else if let Leaf::Recanvass(count) | Leaf::Recount(count) = act {
-        count.adopt == Answered::Yes
-    } else if let Leaf::Publish(gate) = act {
-        return unit_of(&gate.scope);
-    } else {
-        matches!(act, Leaf::Void(_))
+fn decided_unit<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<UnitId>, Fault> {
+    let checks_all = RuleLevel::DECISIONS_AGE.holds(tables)?;
+    let decides = match act {
+        Leaf::Review(review) => is_decisive(review),
+        // If no figures count, a count that is not adopted refuses the records so far.
+        Leaf::Recanvass(count) | Leaf::Recount(count) => {
+            count.adopt == Answered::Yes
+                || checks_all && rows::status(tables, &count.unit)?.head.is_none()
+        }
+        Leaf::Submission(report) => checks_all && report.is_call_without_code(),
+        Leaf::Void(_) | Leaf::Correction(_) => true,
+        Leaf::Publish(gate) => return Ok(unit_of(&gate.scope).cloned()),
+        Leaf::Answer(answer) => {
+            let dispute = rows::LEAF_HASHES
+                .get(tables, &answer.to)?
+                .filter(|_| checks_all);
+            let dispute = dispute
+                .map(|index| rows::parsed_leaf(tables, index))
+                .transpose()?;
+            return Ok(dispute.and_then(|it| it.unit().cloned()));
+        }
+        Leaf::Manifest(_)
+        | Leaf::Activate(_)
+        | Leaf::Attest(_)
+        | Leaf::Dispute(_)
+        | Leaf::Hold(_)
+        | Leaf::Enrol(_)
+        | Leaf::Revoke(_)
+        | Leaf::Vouchers(_)
+        | Leaf::Roster(_)
+        | Leaf::Close(_)
+        | Leaf::Totals(_)
+        | Leaf::Amend(_) => false,
     };
-    act.unit().filter(|_| decides)
+    Ok(act.unit().filter(|_| decides).cloned())
 }
 
 const fn unit_of(scope: &Scope) -> Option<&UnitId> {
@@ -227,6 +254,10 @@ fn quoted_leaves(act: &Leaf) -> Vec<LeafHash> {
     let mut hashes = Vec::new();
     if let Leaf::Void(void) = act {
         hashes.push(void.of);
+    } else if let Leaf::Correction(correction) = act {
+        hashes.push(correction.of);
+    } else if let Leaf::Submission(call) = act {
+        hashes.extend(call.supersedes);
     } else if let Leaf::Review(review) = act {
         hashes.push(review.of);
         if let Decision::Take(taken) = review.decision {

@@ -10,13 +10,14 @@ use receipt::leaf::{Channel, Leaf, Submission};
 use crate::added_groups;
 use crate::apply_error::ApplyError;
 use crate::assess;
-use crate::call_without_code::has_proper_report;
+use crate::call_without_code::{self, has_proper_report};
 use crate::certification;
 use crate::head_change::{HeadChange, RivalsToReset};
 use crate::intake::AuthenticAct;
 use crate::keys;
 use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::publish_gates;
+use crate::repeat;
 use crate::rows::history::UnitEvent;
 use crate::rows::{
     self, HeadOrigin, HeadRow, MAX_RIVALS, OtherRecordRow, RecordSet, Release, RivalStanding,
@@ -37,6 +38,8 @@ enum ChainPosition {
     Extends,
     /// The head's own chain names it.
     Superseded,
+    /// It [repeats](repeat) a report of its chair, with this effect.
+    Repeats(Effect),
     /// None of these, or [`next_report_needs_review`]: it waits for reviewers.
     Rival,
 }
@@ -64,12 +67,17 @@ pub(crate) fn record<T: Tables>(
     };
 
     let voucher = check_voucher(txn, submission)?;
-    if submission.is_call_without_code() && has_proper_report(txn, &status)? {
-        return Err(Refusal::Stale.into());
+    if submission.is_call_without_code() {
+        call_without_code::check_age(txn, submission, &status)?;
     }
     match position {
         Some(ChainPosition::Rival) => check_rival_limit(txn, act, &submission.unit)?,
-        Some(ChainPosition::First | ChainPosition::Extends | ChainPosition::Superseded) => {}
+        Some(
+            ChainPosition::First
+            | ChainPosition::Extends
+            | ChainPosition::Superseded
+            | ChainPosition::Repeats(_),
+        ) => {}
         None => stray_notes::check_limit(txn, act, &submission.unit)?,
     }
     added_groups::check_cells(txn, &rules, &submission.unit, worksheet)?;
@@ -119,6 +127,25 @@ fn classify<T: Tables>(
     if rows::AWAITED_LEAVES.has(txn, &(submission.unit.clone(), hash))? {
         return Ok(ChainPosition::Superseded);
     }
+    let position = position_in_chain(txn, signers, submission, unit, status)?;
+    let Some(head) = status
+        .head
+        .as_ref()
+        .filter(|_| position == ChainPosition::Rival)
+    else {
+        return Ok(position);
+    };
+    let effect = repeat::effect_of(txn, submission, signers, head)?;
+    Ok(effect.map_or(position, ChainPosition::Repeats))
+}
+
+fn position_in_chain<T: Tables>(
+    txn: &Transaction<'_, T>,
+    signers: &[Signer],
+    submission: &Submission,
+    unit: &Unit,
+    status: &StatusRow,
+) -> Result<ChainPosition, Fault> {
     for signer in signers {
         if keys::is_suspended(txn, &submission.unit, signer)? {
             return Ok(ChainPosition::Rival);
@@ -128,15 +155,20 @@ fn classify<T: Tables>(
         return Ok(ChainPosition::Rival);
     }
     let has_report = has_proper_report(txn, status)?;
-    let Some(head) = status.head().filter(|_| has_report) else {
+    let Some(head) = status.head.as_ref().filter(|_| has_report) else {
         return Ok(ChainPosition::First);
     };
-    let is_next = head.seq.checked_add(1) == Some(submission.seq);
-    Ok(if is_next && submission.supersedes == Some(head.hash) {
-        ChainPosition::Extends
-    } else {
-        ChainPosition::Rival
-    })
+    let names_head = match &submission.supersedes {
+        Some(hash) => *hash == head.leaf.hash || repeat::is_of_head(txn, submission, hash, head)?,
+        None => false,
+    };
+    Ok(
+        if names_head && head.leaf.seq.checked_add(1) == Some(submission.seq) {
+            ChainPosition::Extends
+        } else {
+            ChainPosition::Rival
+        },
+    )
 }
 
 /// A chair alone cannot replace figures that come from a review, recanvass or recount, or that are both verified and
@@ -159,9 +191,11 @@ pub(crate) fn next_report_needs_review<T: Tables>(
     let Some(row) = &status.head else {
         return Ok(false);
     };
-    Ok(row.origin != HeadOrigin::Submitted
-        || status.standing() == Standing::Verified
-            && publish_gates::release_of(tables, unit)? == Release::Released)
+    Ok(
+        !matches!(row.origin, HeadOrigin::Submitted | HeadOrigin::ChangedCall)
+            || status.standing() == Standing::Verified
+                && publish_gates::release_of(tables, unit)? == Release::Released,
+    )
 }
 
 /// Whether the current report was confirmed once. The secretary may have replaced her entry since, by mistake.
@@ -255,6 +289,16 @@ impl Report<'_> {
                 self.become_head(txn, status, position)
             }
             ChainPosition::Superseded => self.record_as_predecessor(txn),
+            ChainPosition::Repeats(effect) => {
+                let (standing, event) = if effect == Effect::Repeated {
+                    (RivalStanding::Repeat, UnitEvent::Repeated)
+                } else {
+                    (RivalStanding::Superseded, UnitEvent::Superseded)
+                };
+                self.put_other_record(txn, standing);
+                txn.add_event(&self.unit.id, event);
+                self.update_unit(txn, effect)
+            }
             ChainPosition::Rival => self.become_rival(txn),
         }
     }
@@ -269,6 +313,9 @@ impl Report<'_> {
         let head = self.leaf.to_head(self.submission.seq);
         if is_first && let Some(predecessor) = self.submission.supersedes {
             link_predecessor(txn, &self.unit.id, predecessor)?;
+        }
+        if is_first {
+            call_without_code::note_replacement(txn, self.submission, &old_status)?;
         }
         let leaf = self.leaf;
         // A first report that replaces a call without a code is a correction for the public, but not for its chair.

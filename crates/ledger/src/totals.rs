@@ -107,10 +107,7 @@ pub(crate) fn held_units<T: Tables>(
 /// instead.
 pub(crate) fn to_apply_error(table: Table, error: TotalsError) -> ApplyError {
     match error {
-        TotalsError::TooLarge => {
-            let what = "its figures and those recorded add up to more than 64 bits".into();
-            Refusal::Malformed { line: 1, what }.into()
-        }
+        TotalsError::TooLarge => Refusal::SumTooLarge.into(),
         TotalsError::NotCounted => corrupt(table, "a head is missing from its sum").into(),
         TotalsError::UnknownCounty => corrupt(table, "a precinct's county is missing").into(),
     }

@@ -1,6 +1,6 @@
 //! The authority's amendments. `CheckedNight` replays the leaves and checks all sums after every command.
 
-use caucus::{Cell, FindingCode, GroupId, Standing, UnitId};
+use caucus::{Cell, FindingCode, GroupId, Refusal, Standing, UnitId};
 use ledger::{Memory, Outcome, Preview, RuleLevel, UnitView, View, as_if_signed, premature};
 use receipt::leaf::{Attest, Channel, Leaf, StatedReason, Submission};
 
@@ -143,8 +143,8 @@ fn amend_starts_at_its_rule_level_and_is_replayed_at_the_first() {
         let mut stage = AmendmentStage::at(RuleLevel::new(level));
         let (leaf, state) = (stage.leaf("amend", ADD), &stage.night.state);
         assert_eq!(
-            premature(state, leaf.text().as_bytes()).unwrap().is_some(),
-            is_early
+            premature(state, leaf.text().as_bytes()).unwrap(),
+            is_early.then_some(Refusal::NeedsUpgrade { level: 2 })
         );
         assert_eq!(
             matches!(as_if_signed(state, &leaf), Ok(Preview::Refused(_))),

@@ -260,7 +260,7 @@ fn roster_add_with_a_sheet_leaves_no_trace_in_an_election_without_contests() {
     let mut stage = ContestsStage::of(rules, &ROSTER.replace("/s12", "").replace("/s13", ""));
     assert_eq!(
         stage.act("roster", "add unit P-5 precinct C1/s12 - Five"),
-        "malformed"
+        "not_in_election"
     );
     assert_eq!(stage.view("").refused_counts().unwrap(), []);
 }

@@ -7,6 +7,7 @@ mod common;
 #[cfg(test)]
 mod contests;
 #[cfg(test)]
+mod corrections;
 mod embargo;
 mod examined;
 mod extremes;

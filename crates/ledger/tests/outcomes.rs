@@ -11,23 +11,21 @@ mod acts;
 mod checks;
 mod contests;
 mod night;
+mod one_act;
 mod outputs;
+mod settled;
+mod variants;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write as _;
 
 use checks::{Check, Memory};
 use night::RandomNight;
-use receipt::LeafKind;
 
 use crate::common::recount::{self, ROOT};
 
 /// The acts that are drawn after the first reports.
 const DRAWN_ACTS: usize = 24;
-
-/// The seed, the number and the election of a night that has found a fault: a dispute ended a caucus's tie by lowering its second line.
-/// Other acts or elections give these another night.
-const FOUND: [(usize, usize, usize); 1] = [(42, 458, 8)];
 
 fn variable(name: &str) -> Option<usize> {
     std::env::var(name).ok().map(|it| it.parse().unwrap())
@@ -45,27 +43,28 @@ fn random_nights_have_one_outcome_in_every_output() {
     let mut broken: BTreeMap<Check, (usize, String)> = BTreeMap::new();
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     let mut kinds = BTreeSet::new();
-    for (seed, number, election) in (0..nights)
-        .map(|it| (seed, it, it % elections.len()))
-        .chain(FOUND)
-    {
-        let election = &elections[election];
+    for number in 0..nights {
+        let election = &elections[number % elections.len()];
         let mut night = RandomNight::new(election, &format!("{seed} {number}"));
         let (mut memory, mut files) = (Memory::default(), Vec::new());
         let mut failed = BTreeSet::new();
-        let calls = [Some(acts::Act::Call); 2]
-            .into_iter()
-            .filter(|_| number % 2 == 1);
+        let before_reports = night.before_reports();
         let is_live = election.manifest.kind == receipt::ElectionKind::Live;
         let trials = acts::TRIALS.map(Some).into_iter().filter(|_| is_live);
-        let opening = calls.chain(trials).chain(acts::OPENING.map(Some));
+        let opening = before_reports
+            .into_iter()
+            .map(Some)
+            .chain(trials)
+            .chain(acts::OPENING.map(Some));
         for act in opening.chain([None; DRAWN_ACTS]) {
-            let Some(kind) = night.play(act) else {
+            let Some(note) = night.play(act) else {
                 continue;
             };
-            kinds.insert(kind.as_str());
+            kinds.extend(variants::of(&note));
             let outputs = outputs::read(&night.view());
-            for (check, detail) in memory.check(&night, &outputs, &mut counts) {
+            let mut failures = memory.check(&night, &outputs, &mut counts);
+            failures.extend(night.check_newest_act());
+            for (check, detail) in failures {
                 let example = format!("night {number}: {}\n{detail}", night.story.join(", "));
                 broken.entry(check).or_insert((0, example)).0 += usize::from(failed.insert(check));
             }
@@ -88,7 +87,6 @@ fn random_nights_have_one_outcome_in_every_output() {
     assert!(broken.is_empty() && recount.success());
 
     // An act that is never recorded, or a state that is never reached, would check nothing.
-    let signed_kinds = LeafKind::ALL.iter().filter(|it| **it != LeafKind::Totals);
-    assert_eq!(kinds, signed_kinds.map(|it| it.as_str()).collect());
+    assert_eq!(kinds, variants::all());
     assert_eq!(counts.keys().copied().collect::<Vec<_>>(), checks::STATES);
 }

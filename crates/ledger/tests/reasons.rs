@@ -29,6 +29,10 @@ fn act(election: &Election, kind: LeafKind, reason: &str) -> Option<Leaf> {
             let figures = election.submission("a", "P-1", &[50, 30, 20]).figures;
             format!("unit P-1\n{figures}adopt no\n")
         }
+        LeafKind::Correction => {
+            let figures = election.submission("a", "P-1", &[50, 30, 20]).figures;
+            format!("unit P-1\nof {hash}\nwas attendees - 7\n{figures}")
+        }
         LeafKind::Publish | LeafKind::Hold => "scope all\n".to_owned(),
         LeafKind::Enrol => format!("role operator\nvkey {key}\n"),
         LeafKind::Revoke => format!("key {} {}\nearlier stand\n", key.name(), key.id()),

@@ -14,6 +14,7 @@ mod tests {
 
     use crate::common::CheckedNight;
     use crate::common::election::{Election, command, node_line, photograph, voucher};
+    use crate::common::timed::TimedNight;
 
     fn refusal(outcome: Outcome) -> Refusal {
         match outcome {
@@ -344,6 +345,21 @@ mod tests {
         let mut lines = note.signatures().to_vec();
         lines[0].body[20] ^= 1;
         SignedNote::assemble(note.text(), lines).unwrap()
+    }
+
+    #[test]
+    fn cards_of_publishers_close_the_night_but_do_not_certify() {
+        let cards = ["person/1/x", "person/2/x"];
+        let mut night = TimedNight::new(receipt::ElectionKind::Live, 5);
+        for card in cards {
+            let key = night.election.key(card).verifier().clone();
+            let lines = format!("role publisher\nvkey {key}\nreason test");
+            night.act("enrol", &lines, &["registrar1", "registrar2"]);
+        }
+        assert_eq!(night.act("close", "reason test", &cards), "applied");
+        let totals = night.view().newest_totals().unwrap().unwrap();
+        let reason = format!("reason {}", totals.reason());
+        assert_eq!(night.act("close", &reason, &cards), "key_files_only");
     }
 
     proptest! {

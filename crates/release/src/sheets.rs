@@ -52,7 +52,7 @@ impl Sheets {
     fn add(&mut self, rules: &Rules, roster: &Roster, unit: &Unit, published: &PublishedUnit) {
         let report = match &unit.kind {
             Kind::Precinct { county, .. } => roster
-                .county(county)
+                .section(county)
                 .map(|county| infer_precinct(county, published)),
             Kind::Satellite { pool } => rules.pool(pool).map(|pool| {
                 let pool_attendance = self.pools.get(&pool.id).copied().unwrap_or_default();

@@ -180,9 +180,10 @@ fn unsettled_text(source: &Source<'_>, record: &ContraryRecord) -> Result<String
         RecordKind::OfClosedPrecinct => {
             "It came after the precinct was closed or merged, and does not count."
         }
-        RecordKind::Report | RecordKind::Paper | RecordKind::SecondEntry => {
-            "Reviewers have not decided."
-        }
+        RecordKind::Report
+        | RecordKind::Paper
+        | RecordKind::SecondEntry
+        | RecordKind::Correction => "Reviewers have not decided.",
     };
     let reason = source.view.reason_of(record.leaf)?;
     let reason = reason.map(|it| format!(" Its reason: “{it}”"));
@@ -196,7 +197,20 @@ fn describe_settlement(
     index: LeafIndex,
 ) -> Result<String, Fault> {
     let leaf = source.leaf(index)?;
+    let unit_view = source.view.unit(&record.unit.id)?;
+    let disputes = unit_view
+        .iter()
+        .flat_map(|it| it.disputes_answered_by(index));
+    let disputes: Vec<String> = disputes
+        .map(|it| format!("the dispute in entry {it}"))
+        .collect();
+    let upholding = format!(
+        "Reviewers upheld {}, and made a correction",
+        caucus::listed(&disputes, "and")
+    );
     let act = match (&leaf, leaf.kind()) {
+        (Leaf::Correction(_), _) if disputes.is_empty() => "Reviewers made a correction",
+        (Leaf::Correction(_), _) => &upholding,
         (Leaf::Review(it), _) if it.decision == Decision::Accept => {
             "A review kept the figures that count"
         }

@@ -232,6 +232,8 @@ fn describe_change(change: &UnitChange, unit_name: &str) -> String {
         format!("The report of {unit_name} was voided.")
     } else if has_event(UnitEvent::Recounted) {
         format!("{unit_name} was recounted.")
+    } else if has_event(UnitEvent::CellsCorrected) {
+        format!("Reviewers corrected single figures of {unit_name}.")
     } else if has_event(UnitEvent::Recanvassed) || has_event(UnitEvent::Taken) {
         let adjective = change.before.head.map_or("first", |_| "other");
         format!("Reviewers gave {unit_name} {adjective} figures.")

@@ -72,7 +72,11 @@ impl<'v> Source<'v> {
                 });
             }
         }
-        let areas: Vec<&str> = night.roster.precincts().map(|it| it.kind.area()).collect();
+        let areas: Vec<&str> = night
+            .roster
+            .precincts()
+            .map(|it| night.roster.area_of(it))
+            .collect();
         let is_multi_area = areas.iter().any(|it| Some(it) != areas.first());
         Ok(Some(Self {
             view,

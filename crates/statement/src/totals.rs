@@ -357,7 +357,7 @@ fn counties(roster: &Roster, summary: &Summary) -> Vec<NamedSums> {
     let Some(results) = summary.results() else {
         return Vec::new();
     };
-    let has_unit = |area: &str| roster.precincts().any(|it| it.kind.area() == area);
+    let has_unit = |area: &str| roster.precincts().any(|it| roster.area_of(it) == area);
     let counties = roster.counties().filter(|it| has_unit(it.id.as_str()));
     let counties = counties.map(|it| (it.name.clone(), results.counties.get(&it.id)));
     let pools = summary.rules().pools().iter();

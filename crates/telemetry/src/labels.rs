@@ -44,6 +44,8 @@ label! {
         Stray = "stray",
         /// Signed long before the night, and recorded as a trial.
         Trial = "trial",
+        /// A chair's repeat of the report that counts.
+        Repeated = "repeated",
         /// The same text was recorded before.
         AlreadyRecorded = "already_recorded",
         /// An act other than a report took effect.

@@ -241,7 +241,7 @@ mod tests {
         let night = Night::generate(1, &Scale::iowa_2020());
         assert_eq!(night.reports.len(), 1765);
         assert_eq!(night.roster.unit_count(), 1765);
-        assert_eq!(night.roster.counties().count(), 99);
+        assert_eq!(night.roster.sections().count(), 99);
         assert!(night.roster.unknown_pool(&night.rules).is_none());
         let mut elects: Vec<u64> = night
             .roster
@@ -266,7 +266,7 @@ mod tests {
         let pools: Vec<u64> = pools.into_values().collect();
         assert_eq!(pools, [12, 17, 20, 11, 27]);
         // Ratios times ten thousand; 2020 spanned 300 to 4,395.
-        let ratios = night.roster.counties().map(|county| {
+        let ratios = night.roster.sections().map(|county| {
             let (state, convention) = county.ratio();
             10_000 * state / convention
         });

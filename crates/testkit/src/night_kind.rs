@@ -74,7 +74,7 @@ impl NightKind {
     pub(crate) fn roster(self, geography: &Geography, random: &mut Random) -> Roster {
         let Geography { roster, attendance } = geography;
         let (mut counties, mut units): (Vec<County>, Vec<Unit>) = (
-            roster.counties().cloned().collect(),
+            roster.sections().cloned().collect(),
             roster.units().cloned().collect(),
         );
         match self {

@@ -115,7 +115,7 @@ impl Audit {
             found.push((report.unit.clone(), published_empty(row)));
             match &self.night.unit(report).kind {
                 Kind::Precinct { county, .. } => {
-                    let county = self.night.roster.county(county).unwrap();
+                    let county = self.night.roster.section(county).unwrap();
                     let given = published_precinct(county, row);
                     if let Ok(given) = &given {
                         assert_eq!(*given, read.reported, "{}", report.unit);

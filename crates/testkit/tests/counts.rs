@@ -65,7 +65,7 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
             }
         };
         add("", &results.statewide);
-        for county in night.roster.counties() {
+        for county in night.roster.sections() {
             add(
                 &county.name,
                 results.counties.get(&county.id).map_or(&[], Vec::as_slice),
@@ -112,7 +112,7 @@ fn a_generated_count_and_nevada_obey_their_rules_but_for_the_slips() {
 fn a_county_in_two_districts_is_two_lines() {
     let night = Night::generate_of_kind(NightKind::Nevada2020, 5, &Scale::units(200));
     let mut districts: BTreeMap<&str, Vec<&CountyId>> = BTreeMap::new();
-    for county in night.roster.counties() {
+    for county in night.roster.sections() {
         districts.entry(&county.name).or_default().push(&county.id);
     }
     let split = districts.values().find(|lines| lines.len() == 2).unwrap();

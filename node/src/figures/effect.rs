@@ -173,7 +173,14 @@ fn plan_acts<T: Tables>(
     let mut extra_scopes = Vec::new();
     if let Some((gate, release)) = release_decision(&leaf) {
         let roster = view.shared_roster()?;
-        for exception in view.exceptions(&gate.scope, release)? {
+        let mut exceptions = view.exceptions(&gate.scope, release)?;
+        if query.is_unsigned {
+            extra_scopes = view.other_sections(&gate.scope)?;
+        }
+        for section in &extra_scopes {
+            exceptions.extend(view.exceptions(section, release)?);
+        }
+        for exception in exceptions {
             effect.exceptions.push(Exception {
                 name: scope_name(roster.as_deref(), &exception.scope),
                 scope: exception.scope.to_string(),
@@ -225,6 +232,7 @@ fn preview<T: Tables>(
             if let Leaf::Review(_)
             | Leaf::Recanvass(_)
             | Leaf::Recount(_)
+            | Leaf::Correction(_)
             | Leaf::Void(_)
             | Leaf::Submission(_) = leaf
                 && let Some(unit) = leaf.unit()
@@ -340,6 +348,8 @@ fn leaf_at_risk<T: Tables>(
 fn settled_unit(leaf: &Leaf) -> Option<&UnitId> {
     if let Leaf::Recanvass(recount) | Leaf::Recount(recount) = leaf {
         (recount.adopt == Answered::Yes).then_some(&recount.unit)
+    } else if let Leaf::Correction(correction) = leaf {
+        Some(&correction.unit)
     } else if let Leaf::Review(review) = leaf {
         matches!(review.decision, Decision::Accept | Decision::Take(_)).then_some(&review.unit)
     } else {

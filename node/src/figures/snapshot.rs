@@ -93,7 +93,9 @@ fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSu
         };
         let district = night.roster.district_of(&night.rules, unit_summary.unit);
         let district = district.map(DistrictId::as_str);
-        let own_areas = areas.iter_mut().filter(|area| area.id == kind.area());
+        let own_areas = areas
+            .iter_mut()
+            .filter(|area| area.id == night.roster.area_of(unit_summary.unit));
         let districts = snapshot.districts.iter_mut();
         for area in own_areas.chain(districts.filter(|area| Some(area.id.as_str()) == district)) {
             area.units_held += held;
@@ -206,16 +208,16 @@ fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
     let mut districts: BTreeMap<&DistrictId, Coverage> = BTreeMap::new();
     let mut add_coverage = |district, coverage: Coverage| {
         if let Some(district) = district {
-            let sum = districts.entry(district).or_default();
-            sum.units = sum.units.saturating_add(coverage.units);
-            sum.reported = sum.reported.saturating_add(coverage.reported);
-            sum.verified = sum.verified.saturating_add(coverage.verified);
-            sum.released = sum.released.saturating_add(coverage.released);
+            districts.entry(district).or_default().add(coverage);
         }
     };
     for county in night.roster.counties() {
-        let coverage = night.counties.get(&county.id).copied().unwrap_or_default();
-        add_coverage(county.district.as_ref(), coverage);
+        let mut coverage = Coverage::default();
+        for section in night.roster.sections_of(&county.id) {
+            let own = night.sections.get(&section.id).copied().unwrap_or_default();
+            add_coverage(section.district.as_ref(), own);
+            coverage.add(own);
+        }
         let label = (county.id.as_str(), county.name.as_str());
         let ranking = summary.of_county(&county.id);
         let area = encode_area(night, label, coverage, ranking, |results| {

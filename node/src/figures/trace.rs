@@ -87,7 +87,7 @@ fn build<T: Tables>(
     let size = view.tree_size()?;
     let active = core.manifests.at(view, size)?;
     let unit = &unit_view.unit;
-    let area = unit.kind.area().to_owned();
+    let area = valuation.roster.area_of(unit).to_owned();
     let (county, pool) = match unit.kind {
         Kind::Precinct { .. } => (area, String::new()),
         Kind::Satellite { .. } => (String::new(), area),
@@ -118,6 +118,8 @@ fn build<T: Tables>(
             HeadOrigin::Submitted => "submitted",
             HeadOrigin::Taken => "taken",
             HeadOrigin::Adopted => "adopted",
+            HeadOrigin::Corrected => "corrected",
+            HeadOrigin::ChangedCall => "changed_call",
         });
         trace.figures_leaf = source.figures.get();
     }
@@ -244,6 +246,7 @@ pub(crate) fn rivals(unit_view: &UnitView) -> impl Iterator<Item = v1::Beside> {
             RivalStanding::Agrees => "agrees",
             RivalStanding::Differs => "differs",
             RivalStanding::Superseded => "superseded",
+            RivalStanding::Repeat => "repeated",
             RivalStanding::Voided => "voided",
             RivalStanding::Stray => "stray",
         }
@@ -271,6 +274,27 @@ fn other_reports<T: Tables>(
             }
             .to_owned(),
         });
+    }
+    if unit_view
+        .counts_again
+        .iter()
+        .any(|it| it.adopted == Answered::No)
+    {
+        let open_records = view.open_records_of(&unit_view.unit)?;
+        let is_open = |leaf| {
+            open_records
+                .iter()
+                .any(|it| it.leaf == leaf && it.is_count())
+        };
+        let counts = unit_view
+            .counts_again
+            .iter()
+            .filter(|it| is_open(it.leaf.index));
+        reports.extend(counts.map(|count| v1::Beside {
+            leaf_index: count.leaf.index.get(),
+            leaf_hash: count.leaf.hash.as_bytes().to_vec().into(),
+            standing: "count, not adopted".to_owned(),
+        }));
     }
     reports.sort_by_key(|report| report.leaf_index);
     Ok(reports)

@@ -69,6 +69,6 @@ impl UnitRow {
 
 /// The name of a unit's county; empty for a satellite.
 pub(crate) fn county_name(roster: &Roster, unit: &Unit) -> String {
-    let county = unit.county().and_then(|id| roster.county(id));
+    let county = roster.county_of(unit);
     county.map(|county| county.name.clone()).unwrap_or_default()
 }

@@ -47,9 +47,10 @@ pub(super) async fn list(
             return Ok(Vec::new());
         };
         let matches = roster.units().filter_map(|unit| {
-            let id = unit.county().map_or("", CountyId::as_str);
             let county = county_name(&roster, unit);
-            let is_in_county = county_id.as_ref().is_none_or(|it| it == id);
+            let is_in_county = county_id.as_ref().is_none_or(|id| {
+                CountyId::parse(id).is_ok_and(|id| roster.is_in_county(unit, &id))
+            });
             let rank = match &search {
                 Some(search) => search.match_rank(&unit.name, &format!("{} {county}", unit.id)),
                 None => Some(0),

@@ -159,6 +159,7 @@ fn metric_label(outcome: &Outcome) -> SubmissionOutcome {
         Some(Effect::Stray) => SubmissionOutcome::Stray,
         Some(Effect::AlreadyRecorded) => SubmissionOutcome::AlreadyRecorded,
         Some(Effect::Trial) => SubmissionOutcome::Trial,
+        Some(Effect::Repeated) => SubmissionOutcome::Repeated,
         Some(Effect::Applied) => SubmissionOutcome::Applied,
         None => SubmissionOutcome::Refused,
     }

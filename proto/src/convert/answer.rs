@@ -111,6 +111,7 @@ impl From<Effect> for v1::Effect {
             Effect::AlreadyRecorded => Self::AlreadyRecorded,
             Effect::Stray => Self::Stray,
             Effect::Trial => Self::Trial,
+            Effect::Repeated => Self::Repeated,
         }
     }
 }

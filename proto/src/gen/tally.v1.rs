@@ -94,6 +94,7 @@ pub enum Effect {
     Stray = 6,
     /// Signed more than twelve hours before a live election opens. It is recorded, and does not count.
     Trial = 7,
+    Repeated = 8,
 }
 impl Effect {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -110,6 +111,7 @@ impl Effect {
             Self::AlreadyRecorded => "EFFECT_ALREADY_RECORDED",
             Self::Stray => "EFFECT_STRAY",
             Self::Trial => "EFFECT_TRIAL",
+            Self::Repeated => "EFFECT_REPEATED",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -123,6 +125,7 @@ impl Effect {
             "EFFECT_ALREADY_RECORDED" => Some(Self::AlreadyRecorded),
             "EFFECT_STRAY" => Some(Self::Stray),
             "EFFECT_TRIAL" => Some(Self::Trial),
+            "EFFECT_REPEATED" => Some(Self::Repeated),
             _ => None,
         }
     }

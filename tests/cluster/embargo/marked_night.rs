@@ -29,7 +29,7 @@ pub(super) fn night_with_satellites() -> Night {
     let satellites = ["S-1", "S-2"]
         .map(|id| caucus::Unit::parse_line(&format!("unit {id} satellite CD1 Site {id}")).unwrap());
     let units = night.roster.units().cloned().chain(satellites);
-    night.roster = caucus::Roster::new(night.roster.counties().cloned(), units).unwrap();
+    night.roster = caucus::Roster::new(night.roster.sections().cloned(), units).unwrap();
     night
 }
 
@@ -91,7 +91,7 @@ pub(super) async fn marked_night(stage: &Stage) -> (Vec<Receipt>, Marks) {
         current,
         report(stage, &other, sheet(stage, SATELLITE), None).await,
     ];
-    let county = stage.night.roster.unit(secret).unwrap().kind.area();
+    let county = stage.night.roster.unit(secret).unwrap().section().unwrap();
     for (role, kind, lines) in [
         (
             Role::Observer,

@@ -109,10 +109,10 @@ fn two_precincts(stage: &Stage) -> (String, UnitId, UnitId) {
         .filter(|it| matches!(it.kind, Kind::Precinct { .. }) && !roster.is_test_line(it));
     let shown = precincts.next().unwrap();
     let hidden = precincts
-        .find(|it| it.kind.area() != shown.kind.area())
+        .find(|it| roster.area_of(it) != roster.area_of(shown))
         .unwrap();
     (
-        shown.kind.area().to_owned(),
+        roster.area_of(shown).to_owned(),
         shown.id.clone(),
         hidden.id.clone(),
     )

@@ -126,6 +126,7 @@ fn has_log_entries(text: &str) -> bool {
         "dispute",
         "recanvass",
         "recount",
+        "correction",
         "totals",
     ];
     let has_note = |kind: &&str| text.contains(&format!("precinct-tally/{kind}/"));

@@ -112,7 +112,14 @@ impl AmendElection {
         for Renaming { old, new } in &self.rename_county {
             let choices = roster.counties().map(|it| (&it.id, &it.name));
             let id = find_id("county", old, choices)?;
-            edits.push(new_edit(EditSubject::County(id), new)?);
+            if roster.counties().any(|it| it.id != id && it.name == *new) {
+                return Err(Failure::usage(format!(
+                    "another county has the name `{new}`"
+                )));
+            }
+            for section in roster.sections_of(&id) {
+                edits.push(new_edit(EditSubject::County(section.id.clone()), new)?);
+            }
         }
         edits.extend(self.additions(rules, contest)?);
         if let Some(title) = &self.title {
@@ -253,7 +260,7 @@ async fn find_precinct(session: &SigningSession, input: &str) -> Outcome<UnitId>
 }
 
 fn find_district(roster: &Roster, input: &str) -> Outcome<DistrictId> {
-    let districts = roster.counties().filter_map(|it| it.district.as_ref());
+    let districts = roster.sections().filter_map(|it| it.district.as_ref());
     let districts = Vec::from_iter(districts.collect::<BTreeSet<_>>());
     let word = input.split_whitespace().next_back().unwrap_or_default();
     let ids: Vec<&str> = districts.iter().map(|it| it.as_str()).collect();

@@ -5,7 +5,6 @@ use std::path::PathBuf;
 
 use caucus::{CountyId, Roster, Rules, Unit, UnitId};
 use clap::Args;
-use lists::import::WHOLE;
 use pdf::ReportingSheet;
 use receipt::{Election, Leaf};
 
@@ -127,20 +126,16 @@ impl PrintSheets {
             .map(|it| publish::require_county_in(roster, it));
         let counties = counties.collect::<Outcome<Vec<_>>>()?;
         let ids = unit_name::unit_ids(roster, &self.unit)?;
-        Self::check_selection(units, &ids, &counties)?;
+        Self::check_selection(roster, units, &ids, &counties)?;
         let is_all = counties.is_empty() && self.unit.is_empty() && self.blank.is_none();
         let selected = units.iter().filter(|unit| {
             is_all && !unit.id.is_canary()
                 || ids.contains(&unit.id)
-                || unit.county().is_some_and(|id| counties.contains(id))
+                || counties.iter().any(|id| roster.is_in_county(unit, id))
         });
         let unit_sheets = selected.map(|unit| ReportingSheet {
             unit: Some(unit),
-            county: unit
-                .county()
-                // A list without counties has this placeholder.
-                .filter(|id| id.as_str() != WHOLE.0)
-                .and_then(|id| roster.county(id)),
+            county: roster.county_of(unit),
             ..ReportingSheet::default()
         });
         let spares =
@@ -148,12 +143,17 @@ impl PrintSheets {
         Ok(unit_sheets.chain(spares).collect())
     }
 
-    fn check_selection(units: &[Unit], ids: &[UnitId], counties: &[CountyId]) -> Outcome<()> {
+    fn check_selection(
+        roster: &Roster,
+        units: &[Unit],
+        ids: &[UnitId],
+        counties: &[CountyId],
+    ) -> Outcome<()> {
         let is_unknown = |id: &&UnitId| units.iter().all(|unit| unit.id != **id);
         let unknown_units = ids.iter().filter(is_unknown);
         let empty_counties = counties
             .iter()
-            .filter(|id| units.iter().all(|unit| unit.county() != Some(id)));
+            .filter(|id| units.iter().all(|unit| !roster.is_in_county(unit, id)));
         let causes: Vec<String> = unknown_units
             .map(|id| format!("unit `{id}` is not on the roster, or was closed or merged"))
             .chain(empty_counties.map(|id| format!("no precinct of county `{id}` meets")))

@@ -58,7 +58,7 @@ pub(super) fn roster_and_rules(output: Output, folder: &Folder) -> Outcome<(Rost
         ));
     }
     let units = roster.units().chain(&added).cloned();
-    let roster = Roster::new(roster.counties().cloned(), units)
+    let roster = Roster::new(roster.sections().cloned(), units)
         .map_err(|why| Failure::usage("the rehearsal's roster cannot be used").why(why))?;
     Ok((roster, rules.clone()))
 }

@@ -1,6 +1,6 @@
 //! `tally dispute` and `tally answer`: a campaign disputes figures, and a reviewer answers.
 
-use caucus::{Cell, Column, ColumnId, GroupId, Rules, parse_number};
+use caucus::{Cell, Column, ColumnId, GroupId, Rules, UnitId, parse_number};
 use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{Answered, ClaimedCell};
@@ -32,7 +32,7 @@ pub(crate) struct Dispute {
     why: ReasonFlag,
 }
 
-/// Answer a dispute; one reviewer signs. Change figures with `tally review`.
+/// Answer a dispute; one reviewer signs. Change figures with `tally review --correct`.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -52,22 +52,8 @@ pub(crate) struct AnswerDispute {
 impl Act for Dispute {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let unit = session.unit_id(&self.unit).await?;
-        let rules = session.rules();
-        let rows = self.cells.iter().filter_map(|it| it.cell.group.as_ref());
-        for group in rows.filter(|row| rules.row_name(row).is_none()) {
-            session.check_group(group)?;
-        }
-        let listed = session.election.latest().roster().unit(&unit);
-        let rules = listed.map_or(rules, |unit| rules.of_unit(unit));
-        if let Some(claim) = self.cells.iter().find(|claim| !rules.has(&claim.cell)) {
-            return Err(unknown_cell(rules, &claim.cell));
-        }
         let (report_hash, current) = self.report.find(session, &unit).await?;
-        if let Some(current) = &current {
-            check_claims(current, &self.cells)?;
-        }
-        let mut cells = self.cells;
-        cells.sort_by(|a, b| a.cell.cmp(&b.cell));
+        let cells = checked_cells(session, &unit, self.cells, current.as_ref())?;
         Ok(Leaf::Dispute(receipt::leaf::Dispute {
             header: session.header(),
             unit,
@@ -101,6 +87,28 @@ impl Act for AnswerDispute {
             reason: self.why.reason,
         }))
     }
+}
+
+/// The cells in ascending order, if the unit's sheet has each, and each differs from the current report.
+pub(super) fn checked_cells(
+    session: &SigningSession,
+    unit: &UnitId,
+    mut cells: Vec<ClaimedCell>,
+    current: Option<&CurrentReport>,
+) -> Outcome<Vec<ClaimedCell>> {
+    let rules = session.rules();
+    let rows = cells.iter().filter_map(|it| it.cell.group.as_ref());
+    for group in rows.filter(|row| rules.row_name(row).is_none()) {
+        session.check_group(group)?;
+    }
+    let listed = session.election.latest().roster().unit(unit);
+    let rules = listed.map_or(rules, |unit| rules.of_unit(unit));
+    if let Some(claim) = cells.iter().find(|claim| !rules.has(&claim.cell)) {
+        return Err(unknown_cell(rules, &claim.cell));
+    }
+    current.map(|it| check_claims(it, &cells)).transpose()?;
+    cells.sort_by(|a, b| a.cell.cmp(&b.cell));
+    Ok(cells)
 }
 
 /// The failure for a cell that the unit's sheet does not have.
@@ -140,7 +148,7 @@ fn check_claims(current: &CurrentReport, cells: &[ClaimedCell]) -> Outcome<()> {
 }
 
 /// Parses `biden final 12` or `attendees 90`.
-fn parse_cell(text: &str) -> Result<ClaimedCell, String> {
+pub(super) fn parse_cell(text: &str) -> Result<ClaimedCell, String> {
     let syntax_error = || {
         format!(
             "`{text}` is not a cell: write a group, a column and a number, such as `biden final 12`, or `attendees 90`"

@@ -153,7 +153,10 @@ fn find_county(roster: &Roster, name: &str) -> Option<CountyId> {
     let name = normalise(name);
     let has_id = |county: &&County| normalise(county.id.as_str()) == name;
     let has_name = |county: &&County| normalise(&county.name) == name;
-    let by_id = roster.counties().find(has_id);
+    let by_id = roster
+        .sections()
+        .find(has_id)
+        .and_then(|it| roster.county(&it.id));
     let county = by_id.or_else(|| roster.counties().find(has_name))?;
     Some(county.id.clone())
 }

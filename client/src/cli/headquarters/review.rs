@@ -3,8 +3,9 @@
 use caucus::{FindingCode, UnitId};
 use clap::{ArgGroup, Args};
 use receipt::Leaf;
-use receipt::leaf::{Decision, FindingName};
+use receipt::leaf::{ClaimedCell, Correction, Decision, Figures, FindingName};
 
+use super::dispute::{checked_cells, parse_cell};
 use crate::cli::shared::chosen_report::ChosenReport;
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::leaf_name::{FoundLeaf, LeafName, parse_leaf_name};
@@ -13,7 +14,7 @@ use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, desc
 /// Decide about a unit under review; one or two reviewers sign.
 #[derive(Debug, Args)]
 #[command(
-    group = ArgGroup::new("decision").required(true).args(["accept", "take", "ask", "hold"]),
+    group = ArgGroup::new("decision").required(true).args(["accept", "take", "correct", "ask", "hold"]),
     after_help = "\
 The command first fetches and shows the current report, and the decision names it. If the unit's
 figures change before the decision arrives, it is refused as stale.
@@ -23,6 +24,7 @@ ever published, or the election has an embargo or a certification.
 
   --accept  settles findings for the current figures; `tally trace UNIT` shows their codes
   --take    the figures of another report or record become the unit's
+  --correct two reviewers change single figures; that upholds a dispute which claims them
   --ask     the unit stays under review, and the reason is the question to its chair
   --hold    the unit stays under review
 
@@ -30,6 +32,7 @@ Examples:
   tally review P-0001 --accept E_final_gt_first --reason 'paper says the same' --key reviewer-1.key
   tally review P-0001 --take 214 --reason 'photo shows 35, not 28' --key reviewer-1.key
   tally review P-0001 --take rival.receipt --reason 'the chair was called' --key reviewer-1.key
+  tally review P-0001 --correct 'biden final 12' --reason 'the paper says 12' --key=reviewer-{1,2}.key
   tally review P-0001 --ask --reason 'is Warren 23 or 28 at the end?' --key reviewer-1.key"
 )]
 pub(crate) struct Review {
@@ -41,6 +44,9 @@ pub(crate) struct Review {
     /// Use the figures of this leaf: its number, its hash, or its receipt.
     #[arg(long, value_name = "LEAF|RECEIPT", value_parser = parse_leaf_name)]
     take: Option<LeafName>,
+    /// A cell with its correct number, as in `tally dispute`. Repeat it for each cell.
+    #[arg(long, value_name = "CELL", value_parser = parse_cell, conflicts_with = "about")]
+    correct: Vec<ClaimedCell>,
     /// Ask the chair; the reason is the question.
     #[arg(long)]
     ask: bool,
@@ -60,6 +66,31 @@ impl Act for Review {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let unit = session.unit_id(&self.unit).await?;
         let (report_hash, current) = self.report.find(session, &unit).await?;
+        if !self.correct.is_empty() {
+            let current = current.ok_or_else(|| {
+                Failure::usage("a correction needs the current report")
+                    .advise("give --nodes, and leave out --of")
+            })?;
+            let cells = checked_cells(session, &unit, self.correct, Some(&current))?;
+            let worksheet = current.worksheet;
+            let was = cells.iter().map(|it| {
+                (
+                    it.cell.clone(),
+                    worksheet.get(&it.cell).copied().unwrap_or(0),
+                )
+            });
+            return Ok(Leaf::Correction(Box::new(Correction {
+                header: session.header(),
+                unit,
+                of: report_hash,
+                was: was.collect(),
+                figures: Figures {
+                    worksheet: worksheet.with(cells.into_iter().map(|it| (it.cell, it.claimed))),
+                    evidence: Vec::new(),
+                },
+                reason: self.why.reason,
+            })));
+        }
         let mut findings = self.accept;
         let decision = if !findings.is_empty() {
             Decision::Accept

@@ -1,6 +1,9 @@
 //! `tally roster`: changes the roster on the night.
 
-use caucus::{Delegates, GroupId, Kind, MAX_DELEGATES, PoolId, SheetId, Unit, UnitId};
+use caucus::{
+    County, CountyId, Delegates, DistrictId, GroupId, Kind, MAX_DELEGATES, PoolId, Roster, SheetId,
+    Unit, UnitId,
+};
 use clap::{Args, Subcommand};
 use receipt::Leaf;
 use receipt::leaf::{Amendment, RosterChange};
@@ -46,6 +49,9 @@ pub(crate) struct AddUnit {
     /// The county of a precinct, by its id or name.
     #[arg(long, value_name = "ID", conflicts_with = "pool")]
     county: Option<String>,
+    /// The district of a precinct whose county lies in several.
+    #[arg(long, value_name = "ID", requires = "county")]
+    district: Option<DistrictId>,
     /// The delegates that a precinct elects.
     #[arg(long, value_name = "NUMBER", value_parser = parse_delegates, requires = "county")]
     delegates: Option<Delegates>,
@@ -172,10 +178,32 @@ impl AddUnit {
             .advise("give --sheet with the one of these that has the precinct's contests"))
     }
 
+    /// The line of the roster that has this county in the precinct's district.
+    fn section(&self, roster: &Roster, name: &str) -> Outcome<CountyId> {
+        let county = super::publish::require_county_in(roster, name)?;
+        let sections: Vec<_> = roster.sections_of(&county).collect();
+        let is_only = sections.len() == 1 && self.district.is_none();
+        let is_named = |it: &&&County| match &self.district {
+            Some(_) => it.district == self.district,
+            None => is_only || it.district.is_none() || it.id != county && it.id.as_str() == name,
+        };
+        sections
+            .iter()
+            .find(is_named)
+            .map(|it| it.id.clone())
+            .ok_or_else(|| {
+                let districts = sections.iter().filter_map(|it| it.district.as_ref());
+                Failure::usage(format!(
+                    "the precinct needs one of the districts of `{name}`"
+                ))
+                .why_each(districts.map(|it| format!("--district {it}")))
+            })
+    }
+
     fn checked_unit(&self, session: &SigningSession) -> Outcome<Unit> {
         let kind = match (&self.county, self.pool.clone()) {
             (Some(county), _) => Kind::Precinct {
-                county: super::publish::require_county(session, county)?,
+                county: self.section(session.election.latest().roster(), county)?,
                 size: precinct_size(session, self.delegates, self.voters)?,
                 sheet: self.checked_sheet(session)?,
             },

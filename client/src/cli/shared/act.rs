@@ -78,15 +78,14 @@ impl<A: Act> ActCommand<A> {
                 is_new: true,
                 ..GetEffectRequest::default()
             };
-            let mut overrides_narrower = scopes == NarrowerScopes::Override;
+            let overrides_narrower = scopes == NarrowerScopes::Override;
             let mut answer = session
                 .preview_effect(&leaf, request(overrides_narrower))
                 .await?;
             if scopes == NarrowerScopes::Ask && ask_to_override(&session, answer.as_ref())? {
-                overrides_narrower = true;
                 answer = session.preview_effect(&leaf, request(true)).await?;
             }
-            let mut acts = pending_acts(&session, leaf, answer.as_ref(), overrides_narrower);
+            let mut acts = pending_acts(&session, leaf, answer.as_ref());
             acts.may_be_early = may_be_early;
             session
                 .confirm_and_send(A::QUESTION, &acts, answer.as_ref())
@@ -108,12 +107,7 @@ fn ask_to_override(session: &SigningSession, answer: Option<&ActEffect>) -> Outc
 }
 
 /// The acts that the nodes have listed. Each names the leaf that its effect was computed with.
-fn pending_acts(
-    session: &SigningSession,
-    leaf: Leaf,
-    answer: Option<&ActEffect>,
-    overrides_narrower: bool,
-) -> Acts {
+fn pending_acts(session: &SigningSession, leaf: Leaf, answer: Option<&ActEffect>) -> Acts {
     let listed_acts = answer.into_iter().flat_map(|it| it.acts.iter().skip(1));
     let base_leaf = answer.and_then(|it| Hash::from_hex(&it.acts.first()?.leaf));
     // Nothing overtakes the other acts, so they keep a random id.
@@ -125,6 +119,7 @@ fn pending_acts(
                 | Leaf::Void(_)
                 | Leaf::Recanvass(_)
                 | Leaf::Recount(_)
+                | Leaf::Correction(_)
                 | Leaf::Roster(_)
                 | Leaf::Amend(_)
                 | Leaf::Close(_)
@@ -133,8 +128,7 @@ fn pending_acts(
         Some(base_leaf) => PendingAct::from(leaf.naming(&LeafHash::from_hash(base_leaf))),
         None => leaf.into(),
     };
-    let narrower = listed_acts.filter(|_| overrides_narrower);
-    let narrower = narrower.filter_map(|act| act_for_scope(session, &leaf, &act.scope));
+    let narrower = listed_acts.filter_map(|act| act_for_scope(session, &leaf, &act.scope));
     Acts {
         narrower: narrower.map(pending).collect(),
         first: pending(leaf),

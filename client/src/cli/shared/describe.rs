@@ -243,6 +243,7 @@ impl Describer<'_> {
                     row("dispute", leaf_code(&answer.to)),
                 ]
             }
+            Leaf::Correction(correction) => self.correction(correction),
             Leaf::Recanvass(recount) => self.recount("Recanvass", recount),
             Leaf::Recount(recount) => self.recount("Recount", recount),
             Leaf::Publish(publish) => vec![format!(
@@ -387,6 +388,20 @@ impl Describer<'_> {
         };
         let heading = format!("{kind} of {}: {adopt}", self.unit(&recount.unit));
         self.with_sheet(vec![heading], &recount.figures.attested())
+    }
+
+    fn correction(&self, correction: &receipt::leaf::Correction) -> Vec<String> {
+        let after = &correction.figures.worksheet;
+        let before = after.clone().with(correction.was.iter().cloned());
+        let changes = super::current_report::changes(self.rules(), &before, after);
+        let heading = format!(
+            "Correct these figures of {}; all others stay",
+            self.unit(&correction.unit)
+        );
+        [heading]
+            .into_iter()
+            .chain(changes.iter().map(|change| row("change", change)))
+            .collect()
     }
 
     /// These lines, followed by a whole sheet with its evidence.

@@ -87,6 +87,11 @@ pub(crate) async fn fetch_status(
         (Effect::AlreadyRecorded, None) => return Some(RivalStatus::NotCounted),
         (Effect::AlreadyRecorded, Some(head)) if head.hash == own_hash => return None,
         (Effect::AlreadyRecorded | Effect::Rival, _) => {}
+        (Effect::Repeated, head) => {
+            return head.map(|it| RivalStatus::SameFigures {
+                current_leaf: it.index.get(),
+            });
+        }
     }
     let lookup = current_report::find(client.connections(), &report.unit).await;
     // The current report could not be fetched. The client then assumes that the two differ.
@@ -102,7 +107,7 @@ pub(crate) async fn fetch_status(
         RivalStatus::SameFigures {
             current_leaf: current.leaf_index,
         }
-    } else if current.leaf_had_effect(index, &["reported", "corrected", "superseded"]) {
+    } else if current.leaf_had_effect(index, &["reported", "corrected", "superseded", "repeated"]) {
         RivalStatus::Replaced
     } else {
         RivalStatus::Rival

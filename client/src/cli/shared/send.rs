@@ -231,7 +231,9 @@ fn verdict(effect: Effect, has_unit: bool) -> (Exit, String) {
         (Effect::Recorded, true) => (Exit::Done, "Received."),
         (Effect::Recorded, false) | (Effect::Applied, _) => (Exit::Done, "Recorded."),
         (Effect::Corrected, _) => (Exit::Done, "Received: it replaces the previous report."),
-        (Effect::AlreadyRecorded, _) => (Exit::Done, "Received before: this is the same report."),
+        (Effect::AlreadyRecorded | Effect::Repeated, _) => {
+            (Exit::Done, "Received before: this is the same report.")
+        }
         (Effect::Superseded, _) => (
             Exit::Done,
             "Received late: a correction has already replaced it.",

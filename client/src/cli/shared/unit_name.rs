@@ -21,11 +21,8 @@ pub(crate) fn unit_id(roster: &Roster, input: &str) -> Outcome<UnitId> {
     };
     let input_words = words(input);
     let is_named = |unit: &&Unit| {
-        let county = unit.county().and_then(|id| roster.county(id));
-        let (name, county) = (
-            words(&unit.name),
-            words(county.map_or("", |it| it.whole_name())),
-        );
+        let name = words(&unit.name);
+        let county = words(roster.county_of(unit).map_or("", |it| &it.name));
         !is_guessed_id(unit)
             && [
                 [&name[..], &county].concat(),

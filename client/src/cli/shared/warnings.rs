@@ -109,6 +109,9 @@ const fn remedy(code: Code) -> &'static str {
         Code::ContraryRecords => {
             "the statement will list them; reviewers settle one with `tally recanvass`, as \"Contrary records\" in docs/results.md says"
         }
+        Code::Settles => "the statement will say so",
+        Code::StaysOpen => "`tally trace` shows them",
+        Code::StaysCall => "to confirm them, type the paper sheet first",
         Code::Withheld => {
             "the results page says \"certified\" only once `tally publish` shows them"
         }

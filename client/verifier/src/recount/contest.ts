@@ -13,7 +13,7 @@ import { label, type Night, type Part, rowOf } from "./night.js";
 import { decidedDelegates, soundAmong, type Winners, winnersOf } from "./outcome.js";
 import type { Precincts } from "./precincts.js";
 import { type Json, list, object, type Published, shown } from "./published.js";
-import { type Area, areasOf, columnsOf, delegateWorthByUnit, type Row, rowsOf, sumOf } from "./sums.js";
+import { type Area, areasOf, columnsOf, delegateWorthByUnit, type Row, rowsOf, sumOf, withWholeCounties } from "./sums.js";
 
 /** The rows of a published unit on each basis on which it counts. */
 interface Counted {
@@ -48,8 +48,15 @@ export class ContestRecount {
     const { night } = precincts;
     this.night = night;
     this.compareNames();
-    this.compareUnits();
-    const areas = this.differences.pairs(file.json.areas, areasOf(night, part), {
+    // The files of 1.3 and before have a county once for each of its districts.
+    const sections = areasOf(night, part);
+    const wholes = withWholeCounties(night, sections);
+    const isWhole = ({ level, place, name }: Json): boolean =>
+      level !== "county" || wholes.some((one) => one.id === place && one.name === name);
+    const expected = list(file.json.areas).every(isWhole) ? wholes : sections;
+    const counties = expected.filter(({ level }) => level === "county");
+    this.compareUnits(new Map(counties.flatMap(({ id, units }) => units.map((unit) => [unit, id]))));
+    const areas = this.differences.pairs(file.json.areas, expected, {
       ofItem: ({ level, id }) => `${level} ${id}`,
       ofEntry: ({ level, place }) => `${shown(level)} ${shown(place)}`,
       where: (key) => key.trim(),
@@ -134,7 +141,7 @@ export class ContestRecount {
     }
   }
 
-  private compareUnits(): void {
+  private compareUnits(countyIds: Map<Unit, string>): void {
     const { night, differences } = this;
     const units = differences.pairs(this.file.json.units, night.unitsOf(this.part), {
       ofItem: ({ id }) => id,
@@ -153,7 +160,7 @@ export class ContestRecount {
       differences.members(label(unit), entry, {
         name: unit.name,
         level: unit.pool === null ? "precinct" : "satellite",
-        within: unit.county ?? unit.pool,
+        within: countyIds.get(unit) ?? unit.pool,
         published: isShown ? "released" : head === undefined ? "silent" : "withheld",
       });
       if (isShown) this.compareFigures(unit, entry, head, ratioOf(unit));

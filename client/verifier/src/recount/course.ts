@@ -1,6 +1,6 @@
 /** Follows a precinct through its records, and derives which one counts and whether it is confirmed. */
 import { field, type LogRecord, type Signer } from "./records.js";
-import { areOthers, differsFrom, findingsOf, printOf } from "./sheets.js";
+import { areOthers, changedIn, differingIn, findingsOf, printOf } from "./sheets.js";
 
 /** The record that counts, and the record with its figures. They differ if reviewers took another record. */
 export interface Head {
@@ -8,6 +8,8 @@ export interface Head {
   source: LogRecord;
   seq: bigint;
   signers: Signer[];
+  /** Whether its figures are those of a call without a code. Nothing confirms them, and every other report replaces them. */
+  isCall: boolean;
 }
 
 /** What the rest of the log says about a precinct, at the record that is being followed. */
@@ -16,6 +18,8 @@ export interface Surroundings {
   isGuarded: boolean;
   /** Whether figures that reviewers choose settle the records before them. */
   decisionsSettle: boolean;
+  /** Whether the rule file names level 5. */
+  isLevel5: boolean;
   isCertified: boolean;
   isPublished: boolean;
   withHash(hash: string | null): LogRecord | undefined;
@@ -24,15 +28,26 @@ export interface Surroundings {
   isSuspended(signer: Signer): boolean;
   /** The errors of a head's figures, each with the last leaf that has raised it. */
   errorsOf(head: Head): [code: string, leaf: number][];
+  /** The errors that a sheet has after a correction, but only in contests that it has not changed. */
+  errorsElsewhere(correction: LogRecord): string[];
   /** Whether a second entry states enough to confirm a report. */
   isWhole(entry: LogRecord): boolean;
   /** Those of a signer's entries that are compared with the head. */
   compared(entries: LogRecord[]): LogRecord[];
 }
 
-/** Such a report is never confirmed, and every other report replaces it. */
-const isCallWithoutCode = ({ record }: Head): boolean =>
-  field(record, "channel") === "phone" && field(record, "voucher") === null;
+/** The nodes record only so many repeats and late predecessors beside a head. */
+const MOST_REPEATS = 16;
+
+/** The findings whose acceptance outlasts a correction, because they are not about the figures. */
+const ABOUT_RECORDS = ["E_asked", "E_attest_differs", "E_held_by_review", "E_key_doubted", "E_rival_differs"];
+
+function headOf(record: LogRecord, seq: bigint): Head {
+  const isCall = field(record, "channel") === "phone" && field(record, "voucher") === null;
+  return { record, source: record, seq, signers: record.signedBy, isCall };
+}
+
+const tiesOf = ({ text }: LogRecord): string => (text.match(/^tie .*/gm) ?? []).join();
 
 export class Course {
   head: Head | null = null;
@@ -40,6 +55,12 @@ export class Course {
   private rivals = new Map<LogRecord, boolean>();
   /** The hashes of corrected reports that have not arrived. */
   private awaited = new Set<string>();
+  private reports: LogRecord[] = [];
+  /** The reports that repeat the head, and the number of all reports that stand aside. */
+  private repeats = new Set<string>();
+  private aside = 0;
+  /** The corrections since a whole sheet last became the head. */
+  private corrections: LogRecord[] = [];
   private entries = new Map<string, LogRecord[]>();
   /** For each code of a finding, the last review of this head that has accepted it. */
   private settled = new Map<string, LogRecord>();
@@ -55,6 +76,7 @@ export class Course {
     if (record.type === "submission") this.report(record, around);
     if (record.type === "attest") this.enter(record);
     if (record.type === "review") this.review(record, around);
+    if (record.type === "correction") this.correct(record, around);
     if (record.type === "void") this.void(record, around);
     if (field(record, "adopt") === "yes") this.decide(record, record, record.signedBy, around);
     return true;
@@ -63,24 +85,81 @@ export class Course {
   /** The standing, as a results file writes it. */
   standing(around: Surroundings): string {
     if (this.head === null) return "silent";
-    const { isHeld, isAgreed } = this.judge(this.head, around);
-    return isHeld ? "held" : isAgreed ? "verified" : "received";
+    const { open, isAgreed } = this.judge(this.head, around);
+    return open.length > 0 ? "held" : isAgreed ? "verified" : "received";
+  }
+
+  /** The findings of the current figures that reviewers have accepted. */
+  accepted(around: Surroundings): string[] {
+    return [...this.settled].flatMap(([code, { signedBy }]) => (around.doubtedBy(signedBy) < 0 ? code : []));
   }
 
   private report(record: LogRecord, around: Surroundings): void {
     const { seq = 0n, supersedes = "" } = record.report ?? {};
     const { head } = this;
-    const isFirst = head === null || isCallWithoutCode(head);
-    const follows = isFirst || (seq === head.seq + 1n && supersedes === head.record.hash);
+    const isFirst = head === null || head.isCall;
+    const namesHead = supersedes === head?.record.hash || this.repeats.has(supersedes);
+    const follows = isFirst || (seq === head.seq + 1n && namesHead);
     if (this.awaited.delete(record.hash)) {
+      this.aside += 1;
       this.supersede(supersedes, around);
     } else if (!follows || record.signedBy.some(around.isSuspended) || this.isSettled(around)) {
-      this.rivals.set(record, false);
+      if (!around.isLevel5 || !this.takesAsRepeat(record)) this.rivals.set(record, false);
     } else {
       if (isFirst) this.supersede(supersedes, around);
-      const seen = this.settled.get("E_rival_differs")?.index ?? -1;
-      this.replace({ record, source: record, seq, signers: record.signedBy }, seen);
+      this.replace(headOf(record, seq), this.settled.get("E_rival_differs")?.index ?? -1);
     }
+    this.reports.push(record);
+  }
+
+  /** A chair's repeat of the head is no rival. Neither is that of an earlier report, if it is older than the head. */
+  private takesAsRepeat(record: LogRecord): boolean {
+    const head = this.head?.record;
+    if (head === undefined || field(record, "channel") !== null || this.aside >= MOST_REPEATS) return false;
+    const isOlder = BigInt(field(record, "time") ?? 0) <= BigInt(field(head, "time") ?? 0);
+    const same = this.reports.filter(
+      (one) =>
+        one.signedBy[0]?.key === record.signedBy[0]?.key &&
+        printOf(one) + tiesOf(one) === printOf(record) + tiesOf(record),
+    );
+    if (same.includes(head)) this.repeats.add(record.hash);
+    else if (!isOlder || !same.some(({ index }) => index < head.index)) return false;
+    this.aside += 1;
+    return true;
+  }
+
+  /** A correction changes its cells, and keeps all that was decided about the others. */
+  private correct(record: LogRecord, around: Surroundings): void {
+    const { head } = this;
+    if (head === null) return;
+    const { open } = this.judge(head, around);
+    const accepted = this.accepted(around);
+    const kept = around.errorsElsewhere(record).filter((code) => accepted.includes(code) && !open.includes(code));
+    for (const code of this.settled.keys()) if (!ABOUT_RECORDS.includes(code)) this.settled.delete(code);
+    for (const code of kept) this.settled.set(code, record);
+    const wasAccepted = open.length === 0 && accepted.length > 0 && !head.isCall;
+    if (wasAccepted && this.settled.size === 0) this.settled.set("E_rival_differs", record);
+    for (const rival of this.rivals.keys()) {
+      if (differingIn(rival, head.source).some((name) => changedIn(record).includes(name))) this.rivals.set(rival, false);
+    }
+    const signers = [...head.signers, ...record.signedBy];
+    this.head = { record, source: record, seq: head.seq + 1n, signers, isCall: this.staysCall(record) };
+    this.corrections.push(record);
+    this.repeats.clear();
+    this.wasConfirmed = false;
+  }
+
+  /** Reviewers who change a call's figures prove no more, unless they have the paper. */
+  private staysCall(record: LogRecord): boolean {
+    const hasPaper = [...this.entries.values()].some((all) => all.slice(-1).some((one) => field(one, "channel") === "paper"));
+    return this.head?.isCall === true && field(record, "evidence") === null && !hasPaper;
+  }
+
+  /** Whether a record differs from the head in a cell that no later correction has changed. */
+  private differs(record: LogRecord, head: Head, around: Surroundings): boolean {
+    const later = this.corrections.filter(({ index, signedBy }) => index > record.index && around.doubtedBy(signedBy) < 0);
+    const overruled = later.flatMap(changedIn);
+    return differingIn(record, head.source).some((name) => !overruled.includes(name));
   }
 
   /** Whether a new report waits for reviewers. */
@@ -88,7 +167,7 @@ export class Course {
     const { head } = this;
     if (around.isGuarded && around.isCertified) return true;
     if (head === null) return false;
-    if (head.record.type !== "submission") return true;
+    if (head.record.type !== "submission" && !head.isCall) return true;
     if (!around.isGuarded) return around.isPublished && this.standing(around) === "verified";
     return this.wasConfirmed || this.judge(head, around).isAgreed;
   }
@@ -97,7 +176,10 @@ export class Course {
   private supersede(hash: string, around: Surroundings): void {
     const earlier = around.withHash(hash);
     if (hash !== "" && earlier === undefined) this.awaited.add(hash);
-    if (earlier !== undefined && this.rivals.delete(earlier)) this.supersede(earlier.report?.supersedes ?? "", around);
+    if (earlier !== undefined && this.rivals.delete(earlier)) {
+      this.aside += 1;
+      this.supersede(earlier.report?.supersedes ?? "", around);
+    }
   }
 
   private enter(entry: LogRecord): void {
@@ -115,7 +197,8 @@ export class Course {
 
   private decide(record: LogRecord, source: LogRecord, signers: Signer[], around: Surroundings): void {
     const isNew = record === source || printOf(source) !== (this.head && printOf(this.head.source));
-    this.replace({ record, source, seq: (this.head?.seq ?? 0n) + 1n, signers }, record.index);
+    const isCall = around.isLevel5 && record.type === "recanvass" && this.staysCall(record);
+    this.replace({ record, source, seq: (this.head?.seq ?? 0n) + 1n, signers, isCall }, record.index);
     if (isNew && around.decisionsSettle) this.settled.set("E_rival_differs", record).set("E_attest_differs", record);
   }
 
@@ -126,7 +209,7 @@ export class Course {
       this.rivals.delete(record);
       this.supersede(record.report.supersedes, around);
     }
-    const head = record?.report && { record, source: record, seq: record.report.seq, signers: record.signedBy };
+    const head = record?.report && headOf(record, record.report.seq);
     this.replace(head ?? null, index);
   }
 
@@ -135,18 +218,22 @@ export class Course {
     for (const rival of this.rivals.keys()) if (rival.index < seen) this.rivals.set(rival, false);
     if ((this.settled.get("E_held_by_review")?.index ?? -1) > this.kept) this.kept = -1;
     [this.head, this.settled, this.asked, this.wasConfirmed] = [head, new Map(), -1, false];
+    this.corrections = [];
+    this.repeats.clear();
   }
 
   /** Call it after each leaf that can change the standing. */
   compare(around: Surroundings): void {
     if (this.head === null) return;
-    for (const rival of this.rivals.keys())
-      if (printOf(rival) !== printOf(this.head.source)) this.rivals.set(rival, true);
+    for (const rival of this.rivals.keys()) {
+      const lacksRows = rival.figures?.cells.length !== this.head.source.figures?.cells.length;
+      if (lacksRows || this.differs(rival, this.head, around)) this.rivals.set(rival, true);
+    }
     this.wasConfirmed ||= this.standing(around) === "verified";
   }
 
-  /** Whether the records keep the precinct under review, and whether another person has agreed with its head. */
-  private judge(head: Head, around: Surroundings): { isHeld: boolean; isAgreed: boolean } {
+  /** The findings that keep the precinct under review, and whether another person has agreed with its head. */
+  private judge(head: Head, around: Surroundings): { open: string[]; isAgreed: boolean } {
     const raised: [string, number][] = [
       ...around.errorsOf(head),
       ["E_key_doubted", around.doubtedBy(head.signers)],
@@ -159,7 +246,7 @@ export class Course {
       else agreeing.push(rival);
     }
     for (const entries of this.entries.values()) {
-      const differing = around.compared(entries).filter((entry) => differsFrom(entry, head.source));
+      const differing = around.compared(entries).filter((entry) => this.differs(entry, head, around));
       raised.push(["E_attest_differs", differing.at(-1)?.index ?? -1]);
       if (differing.length === 0) agreeing.push(...entries.slice(-1).filter(around.isWhole));
     }
@@ -172,7 +259,7 @@ export class Course {
       return by > (isTrusted(review) ? review.index : -1);
     };
     const witnesses = agreeing.filter(({ signedBy }) => areOthers(head.signers, signedBy));
-    const isAgreed = !isCallWithoutCode(head) && [...witnesses, ...reviews].some(isTrusted);
-    return { isHeld: raised.some(isOpen), isAgreed };
+    const isAgreed = !head.isCall && [...witnesses, ...reviews].some(isTrusted);
+    return { open: raised.filter(isOpen).map(([code]) => code), isAgreed };
   }
 }

@@ -145,11 +145,25 @@ export class Night {
     if (unit !== undefined) this.addToHistory(unit, record);
     for (const edit of record.edits) this.amend(edit);
     if (type === "roster") this.changeRoster(record);
-    if (type === "publish" || type === "hold") this.gates.set(field(record, "scope") ?? "", type === "publish");
+    const scopes = type === "publish" || type === "hold" ? this.gatesOf(field(record, "scope") ?? "") : [];
+    for (const scope of scopes) this.gates.set(scope, type === "publish");
     if (type === "publish" && field(record, "scope") === "all") this.firstOpening ??= record.index;
     if (type === "close") this.certify(record);
-    if (type === "hold") this.endPublications(field(record, "scope") ?? "");
+    for (const scope of type === "hold" ? scopes : []) this.endPublications(scope);
     if (record.manifest?.recovered) this.endPublications("all");
+  }
+
+  /** The lines of a county, ascending by id. They have one name, and each has another district. */
+  sectionsOf(section: County): County[] {
+    const same = [...this.roster.counties.values()].filter((one) => wholeName(one) === wholeName(section));
+    return new Set(same.map(({ district }) => district)).size === same.length ? same.sort(byId) : [section];
+  }
+
+  /** From level 5, an act about a county concerns all its lines. */
+  private gatesOf(scope: string): string[] {
+    const section = this.roster.counties.get(scope.startsWith("county ") ? scope.slice("county ".length) : "");
+    if (section === undefined || !this.hasLevel(5)) return [scope];
+    return this.sectionsOf(section).map(({ id }) => `county ${id}`);
   }
 
   /** From level 5, a hold ends the publications within its scope, and a recovery ends all. Holds stay. */
@@ -190,15 +204,16 @@ export class Night {
   private move(unit: Unit | undefined, district: string): void {
     const old = unit && this.countyOf(unit);
     if (unit === undefined || old === undefined) return;
-    const whole = ({ name }: County): string | undefined => name.split(" (district ")[0];
     const counties = [...this.roster.counties.values()].sort(byId);
     const added = { ...old, id: `${old.id}.${district}`, district };
-    const part = counties.find((one) => one.district === district && whole(one) === whole(old)) ?? added;
+    const part = counties.find((one) => one.district === district && wholeName(one) === wholeName(old)) ?? added;
     for (const one of [part, old].filter(({ district: own }) => own !== "-")) {
-      one.name = placeName(`${whole(old)} (district ${one.district})`) ?? old.name;
+      one.name = placeName(`${wholeName(old)} (district ${one.district})`) ?? old.name;
     }
     this.roster.counties.set(part.id, part);
     unit.county = part.id;
+    const gate = this.gates.get(`county ${old.id}`);
+    if (gate !== undefined && this.hasLevel(5)) this.gates.set(`county ${part.id}`, gate);
   }
 
   /** The ids of the lines that the rule file marks so. */
@@ -225,6 +240,8 @@ export class Night {
     }
   }
 }
+
+export const wholeName = ({ name }: County): string => name.split(" (district ")[0] ?? "";
 
 /** The row of a contest's candidate in reports. */
 export const rowOf = (part: Part, group: string): string => (part.id === null ? group : `${part.id}.${group}`);

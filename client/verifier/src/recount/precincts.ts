@@ -3,10 +3,10 @@ import type { Cell } from "../figures.js";
 import type { Unit } from "../files.js";
 import { errorsOf } from "./arithmetic.js";
 import { Course, type Head, type Surroundings } from "./course.js";
-import { label, Night, rowOf } from "./night.js";
+import { label, Night, type Part, rowOf } from "./night.js";
 import { EXIT, Problem } from "./problem.js";
 import { field, type LogRecord, type Records } from "./records.js";
-import { findingsOf, hasVotes, statedIn } from "./sheets.js";
+import { changedIn, findingsOf, hasVotes, statedIn } from "./sheets.js";
 import { columnsOf } from "./sums.js";
 import { Trials } from "./trials.js";
 
@@ -55,12 +55,7 @@ export class Precincts {
 
   /** The findings of a precinct's current figures that reviewers have accepted. */
   accepted(unit: Unit): string[] {
-    const of = this.head(unit)?.record.hash;
-    const reviews = this.night
-      .history(unit)
-      .filter((one) => field(one, "decision") === "accept" && field(one, "of") === of);
-    const trusted = reviews.filter((review) => !this.isStolen(review));
-    return trusted.flatMap(findingsOf);
+    return this.courses.get(unit.id)?.accepted(this.around(unit)) ?? [];
   }
 
   /** The figures that count, by the ids of their precincts. */
@@ -106,12 +101,14 @@ export class Precincts {
     return {
       isGuarded: night.has("safeguards") && !night.isTestLine(unit),
       decisionsSettle: night.hasLevel(4),
+      isLevel5: night.hasLevel(5),
       isCertified: night.certification !== null,
       isPublished: night.isPublished(unit),
       withHash: (hash) => [night.records.withHash(hash)].find((record) => record && record.index < night.size),
       doubtedBy: (signers) => Math.max(-1, ...signers.map(({ key }) => this.doubted.get(key) ?? -1)),
       isSuspended: ({ slot, since }) => slot === "a" && since < (this.suspended.get(unit.id) ?? -1),
       errorsOf: (head) => this.errorsOf(unit, head),
+      errorsElsewhere: (correction) => this.errorsElsewhere(unit, correction),
       isWhole: (entry) => {
         const stated = statedIn(entry);
         const needed = entry.figures?.cells.filter(({ group }) => group !== "-" || unit.pool !== null) ?? [];
@@ -151,6 +148,17 @@ export class Precincts {
     ];
   }
 
+  private errorsElsewhere(unit: Unit, correction: LogRecord): string[] {
+    const { night } = this;
+    const parts = night.partsOf(unit);
+    const rows = changedIn(correction).map((name) => name.split(" ")[1] ?? "");
+    const isChanged = ({ id }: Part): boolean => id === null || rows.some((row) => row === "-" || row.split(".")[0] === id);
+    const errors = (some: Part[]): string[] =>
+      some.flatMap((part) => errorsOf(night, unit, part, correction.figures?.cells ?? []));
+    const ofChanged = errors(parts.filter(isChanged));
+    return errors(parts).filter((code) => !ofChanged.includes(code));
+  }
+
   /** The precincts whose heads have the counts of this one's. Few or small counts are equal by chance, and have none. */
   private duplicatesOf(unit: Unit): Set<Unit> {
     const { rules, parts } = this.night;
@@ -163,7 +171,10 @@ export class Precincts {
       parts.length > 1 ? result.includes(column) && group.startsWith(`${first?.id}.`) : column === columns[0];
     const people = filled.filter(isOfFirst).reduce((sum, { count }) => sum + count, 0n);
     const isLarge = parts.length === 1 || filled.length >= 6 || people > 100n;
-    if (people <= 10n || !isLarge || (second === undefined && columns.length === 1)) return new Set();
+    const hasSeveralColumns = second !== undefined || columns.length > 1;
+    const smallerSheets = filled.reduce((product, { count }) => product * (count + 1n), 1n);
+    const isRare = this.night.hasLevel(5) && filled.length > 1 && smallerSheets >= 10n ** BigInt(9 - Math.min(filled.length, 4));
+    if (!isRare && !(people > 10n && isLarge && hasSeveralColumns)) return new Set();
     const print = filled.map(({ column, group, count }) => `${column} ${group} ${count}`).join();
     return this.alike.set(print, this.alike.get(print) ?? new Set()).get(print) ?? new Set();
   }

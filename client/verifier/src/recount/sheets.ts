@@ -20,10 +20,14 @@ export function statedIn(entry: LogRecord): Cell[] {
   return cellsOf(entry).filter((_, at) => !lines[at]?.endsWith(" -"));
 }
 
-/** A sheet that is older than an added candidate has 0 for her. */
-export function differsFrom(entry: LogRecord, sheet: LogRecord): boolean {
+/** The names of the cells that a correction changes. */
+export const changedIn = ({ text }: LogRecord): string[] =>
+  [...text.matchAll(/^was (\S+ \S+)/gm)].map(([, name = ""]) => name);
+
+/** The names of the cells in which a record differs. A sheet that is older than an added candidate has 0 for her. */
+export function differingIn(entry: LogRecord, sheet: LogRecord): string[] {
   const counts = new Map(cellsOf(sheet).map((cell) => [nameOf(cell), cell.count]));
-  return statedIn(entry).some((cell) => cell.count !== (counts.get(nameOf(cell)) ?? 0n));
+  return statedIn(entry).flatMap((cell) => (cell.count === (counts.get(nameOf(cell)) ?? 0n) ? [] : nameOf(cell)));
 }
 
 /** Whether two records have no person in common. The secretary may have the envelope with the chair's spare key. */

@@ -2,7 +2,7 @@
 import type { Unit } from "../files.js";
 import type { Rules } from "../rules.js";
 import { type Fraction, fraction, plus, times, ZERO } from "./fraction.js";
-import { type Night, type Part, rowOf } from "./night.js";
+import { byId, type Night, type Part, rowOf, wholeName } from "./night.js";
 import type { LogRecord } from "./records.js";
 
 /** The record with the figures that count, by the id of its unit. */
@@ -87,7 +87,7 @@ export function areasOf(night: Night, part: Part): Area[] {
     district: district === "-" ? null : district,
     units: units.filter((unit) => unit[level] === id),
   });
-  const counties = [...night.roster.counties.values()].map((county) => area("county", county));
+  const counties = [...night.roster.counties.values()].sort(byId).map((county) => area("county", county));
   const pools = [...night.rules.pools.values()].map((pool) => area("pool", pool));
   const places = [...counties.filter((county) => part.id === null || county.units.length > 0), ...pools];
   const districts = [...new Set(places.flatMap(({ district }) => district ?? []))].sort().map(
@@ -100,4 +100,17 @@ export function areasOf(night: Night, part: Part): Area[] {
     }),
   );
   return [{ level: "state", id: "", name: null, district: null, units }, ...districts, ...places];
+}
+
+/** The same areas with one for each county, however many districts it lies in. */
+export function withWholeCounties(night: Night, areas: Area[]): Area[] {
+  const joined = new Map<string, Area>();
+  for (const area of areas) {
+    const section = area.level === "county" ? night.roster.counties.get(area.id) : undefined;
+    const [first, second] = section === undefined ? [] : night.sectionsOf(section);
+    const whole = first && second ? { ...area, id: first.id, name: wholeName(first), district: null } : area;
+    const key = `${whole.level} ${whole.id}`;
+    joined.set(key, { ...whole, units: [...(joined.get(key)?.units ?? []), ...area.units] });
+  }
+  return [...joined.values()];
 }

@@ -33,8 +33,7 @@ interface RankedArea {
   look: Look;
 }
 
-export function MapOfCounties({ totals, map, counties: { counties, whole_counties: wholes = [] }, set }: Props) {
-  const areas = [...counties.filter((part) => wholes.every(({ outline }) => outline !== part.outline)), ...wholes];
+export function MapOfCounties({ totals, map, counties: { counties: areas }, set }: Props) {
   const [selected, select] = useState<string | null>(null);
   const question = set.at === 0 ? questionOf(totals) : null;
   const ranked = areas.map((area): RankedArea => {

@@ -275,7 +275,8 @@ export const en = {
     "attest phone": "Second phone entry",
     "attest paper": "Paper sheet",
     "attest room": "Secretary's record",
-    recanvass: "Corrected figures",
+    correction: "Corrected figures",
+    recanvass: "Recanvass",
     recount: "Recount",
   } as Partial<Record<string, string>>,
   recordSays: {
@@ -285,7 +286,8 @@ export const en = {
     "attest photo": (figure: string) => `the photograph says ${figure}`,
     "attest paper": (figure: string) => `the paper sheet says ${figure}`,
     "attest room": (figure: string) => `the secretary's record says ${figure}`,
-    recanvass: (figure: string) => `the corrected figures say ${figure}`,
+    recanvass: (figure: string) => `the recanvass says ${figure}`,
+    correction: (figure: string) => `the corrected figures say ${figure}`,
     recount: (figure: string) => `the recount says ${figure}`,
   } as Partial<Record<string, (figure: string) => string>>,
   otherSays: (figure: string) => `another record says ${figure}`,
@@ -309,6 +311,7 @@ export const en = {
     hold: "Hold the precinct under review.",
     ask: "Ask the chair.",
     correct: "Correct the figures.",
+    count: "Count these figures as the whole sheet.",
     decline: "Leave this report uncounted",
     phone: "Figures by telephone, without a code",
   } as Partial<Record<string, string>>,
@@ -467,6 +470,9 @@ export const en = {
     "Decisions that need a second signature come first, then requested reviews. What you have left comes last.",
   reviewLede:
     "Decisions that need a second signature come first, then requested reviews, then the largest effect on the lead. What you have left comes last.",
+  openCount: "a new count was not adopted",
+  callReplaced: (name: string): string => `${name}: a report with other figures has replaced the call without a code.`,
+  lookAtCall: "Look at it",
   /** In the order of the list. */
   reviewStates: {
     second: "needs a second signature",

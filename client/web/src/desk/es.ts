@@ -273,7 +273,8 @@ export const es: DeskWords = {
     "attest phone": "Segunda toma por teléfono",
     "attest paper": "Hoja de papel",
     "attest room": "Registro del secretario",
-    recanvass: "Cifras corregidas",
+    correction: "Cifras corregidas",
+    recanvass: "Nueva lectura",
     recount: "Recuento",
   },
   recordSays: {
@@ -283,7 +284,8 @@ export const es: DeskWords = {
     "attest photo": (figure) => `la foto dice ${figure}`,
     "attest paper": (figure) => `la hoja de papel dice ${figure}`,
     "attest room": (figure) => `el registro del secretario dice ${figure}`,
-    recanvass: (figure) => `las cifras corregidas dicen ${figure}`,
+    recanvass: (figure) => `la nueva lectura dice ${figure}`,
+    correction: (figure) => `las cifras corregidas dicen ${figure}`,
     recount: (figure) => `el recuento dice ${figure}`,
   },
   otherSays: (figure) => `otro registro dice ${figure}`,
@@ -307,6 +309,7 @@ export const es: DeskWords = {
     hold: "Dejar el precinto en revisión.",
     ask: "Preguntar al presidente.",
     correct: "Corregir las cifras.",
+    count: "Contar estas cifras como la hoja completa.",
     decline: "Dejar este reporte sin contar",
     phone: "Cifras por teléfono, sin código",
   },
@@ -464,6 +467,9 @@ export const es: DeskWords = {
     "Primero van las decisiones que necesitan una segunda firma, luego las revisiones solicitadas. Lo que usted ha dejado va al final.",
   reviewLede:
     "Primero las decisiones que necesitan una segunda firma; después, las revisiones pedidas y el mayor efecto sobre la ventaja. Lo que usted dejó va al final.",
+  openCount: "un nuevo conteo no se adoptó",
+  callReplaced: (name) => `${name}: un reporte con otras cifras sustituyó la llamada sin código.`,
+  lookAtCall: "Verlo",
   reviewStates: {
     second: "necesita una segunda firma",
     open: "",

@@ -1,9 +1,9 @@
 /** The texts that people at headquarters sign. The head of crate `receipt` defines their format. */
 import { base64 } from "../../../verifier/src/bytes.ts";
 import { type SheetOfUnit, type Unit, hexOf } from "../shared/api.ts";
-import type { Rules, Sheet } from "../shared/caucus/rules.ts";
+import type { Cell, Rules, Sheet } from "../shared/caucus/rules.ts";
 import { bytesOfHex } from "../shared/hex.ts";
-import { entryText, figureLines, headerLines as header, text } from "../shared/report/note.ts";
+import { entryText, headerLines as header, text } from "../shared/report/note.ts";
 import { linesNamed, valueIn } from "../shared/lines.ts";
 
 export type Figures = Record<string, string>;
@@ -49,9 +49,18 @@ export const reportText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, taken:
 export const recordText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, images: string[]): string =>
   entryText({ ...unit, rules, sheet }, "photo", images);
 
-/** Figures with which two reviewers replace the current ones, or which they leave uncounted, after they have looked at the sheet. */
-export const recanvassText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, images: string[], reason: string, adopt: "yes" | "no"): string =>
-  ["precinct-tally/recanvass/v1", ...header(unit), `unit ${unit.unit}`, ...figureLines(rules, sheet), ...images, `adopt ${adopt}`, `reason ${plain(reason)}`, ""].join("\n");
+/** A whole sheet with which two reviewers replace the current figures, or which they leave uncounted. */
+export const countText = (kind: string, unit: SheetOfUnit, figures: string[], reason: string, adopt: "yes" | "no"): string =>
+  [`precinct-tally/${kind}/v1`, ...header(unit), `unit ${unit.unit}`, ...figures, `adopt ${adopt}`, `reason ${plain(reason)}`, ""].join("\n");
+
+/** A change of single cells. `was` has each of them with its number before, and `figures` the sheet afterwards. */
+export function correctionText(unit: Unit, genesis: string, was: [Cell, string][], figures: string[], reason: string): string {
+  const cells = was.map(([{ column, group }, number]) => `was ${column} ${group ?? "-"} ${number}`).sort();
+  return [
+    "precinct-tally/correction/v1", ...header({ election: unit.election, genesis }), `unit ${unit.result.unit}`,
+    `of ${base64OfHex(unit.head?.leaf_hash ?? "")}`, ...cells, ...figures, `reason ${plain(reason)}`, "",
+  ].join("\n");
+}
 
 export type Decision = "accept" | "ask" | "hold" | { take: string };
 

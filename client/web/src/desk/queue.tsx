@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { ageOfOldest } from "./bar.tsx";
 import { ActButton } from "./button.tsx";
 import type { Does } from "./current-item.ts";
-import { nextReview, ReviewList } from "./review/list.tsx";
+import { nextReview, ReplacedCalls, ReviewList } from "./review/list.tsx";
 import type { Desk, Queue } from "./session.ts";
 import { say } from "./words.ts";
 
@@ -45,6 +45,7 @@ export function Waiting({ desk, queue, does }: { desk: Desk; queue: Queue; does:
           </ActButton>
         )}
       </div>
+      {queue === "review" && <ReplacedCalls desk={desk} does={does} />}
       {queue === "review" && <ReviewList desk={desk} does={does} waiting={waiting} tell={setListEmpty} />}
     </div>
   );

@@ -9,7 +9,7 @@ import { nameOf } from "../shared/caucus/rules.ts";
 import { kept } from "../shared/kept.ts";
 import { signaturesIn } from "../shared/lines.ts";
 import { type Content, figureLines } from "../shared/report/note.ts";
-import { isCallWithoutCode, type Reported } from "../shared/report/reported.ts";
+import type { Reported } from "../shared/report/reported.ts";
 import { type Held, PHOTOGRAPHS, type Report } from "../shared/report/storage.ts";
 import { ChangedNumbers, Reason } from "../shared/story/events.tsx";
 import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
@@ -115,7 +115,7 @@ export function Recorded({ reported, card, room, moved, instead, entered, childr
   const code = entered === null && changed === null ? proof?.code : undefined;
   const marks = changed?.cells.map(({ column, group }) => nameOf({ column, group: group || null })) ?? review.marks;
   const next = state === "review" ? words.report.states.review[1] : say.recordedNext;
-  const call = reported !== null && isCallWithoutCode(reported.note) && (
+  const call = reported?.isCall === true && (
     <Panel look={LOOK.replaced} title={say.withoutCode[0] ?? ""}>
       <p>{say.withoutCode[1]}</p>
       <Begin room={room} look="button">

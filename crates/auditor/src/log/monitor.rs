@@ -380,8 +380,13 @@ impl Monitor {
         let Some(id) = unit else {
             return false;
         };
-        let county = || self.election.latest().roster().unit(id)?.county();
-        units.contains(id) || county().is_some_and(|county| counties.contains(county))
+        let roster = self.election.latest().roster();
+        let is_in = |county| {
+            roster
+                .unit(id)
+                .is_some_and(|it| roster.is_in_county(it, county))
+        };
+        units.contains(id) || counties.iter().any(is_in)
     }
 }
 

@@ -28,12 +28,12 @@ pub(super) fn can_change(
     // A satellite changes the worth of its whole pool.
     if open
         .iter()
-        .any(|it| it.is_unbounded() || it.unit.county().is_none())
+        .any(|it| it.is_unbounded() || it.unit.section().is_none())
     {
         return true;
     }
     let worth = |unit: &OpenUnit<'_>, number| {
-        let county = unit.unit.county().and_then(|id| roster.county(id));
+        let county = unit.unit.section().and_then(|id| roster.section(id));
         county.map_or_else(
             || Sde::of_number(number),
             |it| it.worth_of(Delegates::of_sum(number)),

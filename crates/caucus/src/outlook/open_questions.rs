@@ -36,7 +36,7 @@ impl Claims {
         let keeps_award = rules.award().is_none_or(|it| {
             let mut people = [&it.reads().attendees, &it.reads().last].into_iter();
             people.all(|sum| self.lowest.total(sum) == self.highest.total(sum))
-                && unit.county().is_some()
+                && unit.section().is_some()
                 && tie_ranges(rules, unit, &self.lowest).is_none()
         });
         self.is_complete && keeps_award

@@ -38,7 +38,7 @@ pub fn lead_and_delegates_can_change(
     let sheets = units.iter();
     let sheets = sheets.filter_map(|it| Some((it.unit, it.worksheet?, it.standing)));
     let totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
-    let scale = Scale::of(roster.counties());
+    let scale = Scale::of(roster.sections());
     let input = OutlookInput::new((rules, roster, &scale), &totals, results, (units, claims));
     let can_overtake = input.can_overtake(&OutlookArea::Statewide, ranking);
     Ok((

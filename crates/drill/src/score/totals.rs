@@ -89,7 +89,10 @@ fn sum_reports(records: &Records, part: &Rules) -> (usize, Sums) {
             }
             let group = cell.group.as_ref().map_or("", GroupId::as_str);
             let state = is_precinct.then_some(("state", ""));
-            for (level, area) in state.into_iter().chain([(level, unit.kind.area())]) {
+            for (level, area) in state
+                .into_iter()
+                .chain([(level, records.roster.area_of(unit))])
+            {
                 let key = [level, area, group, cell.column.as_str()].map(str::to_owned);
                 *sums.entry(key).or_default() += u128::from(*number);
             }

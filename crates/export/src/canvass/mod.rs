@@ -169,7 +169,7 @@ impl UnitRecords {
         Ok(CanvassUnit {
             unit: unit.id.to_string(),
             name: unit.name.clone(),
-            area: unit.kind.area().to_owned(),
+            area: roster.area_of(unit).to_owned(),
             county: area_name(roster, rules, unit).to_owned(),
             paper: self.paper.state,
             entry: self.paper.record.map(merkle::LeafIndex::get),
@@ -207,9 +207,9 @@ fn areas(roster: &Roster, rules: &Rules, units: &[UnitRecords]) -> Vec<CanvassAr
     let mut areas = BTreeMap::new();
     for records in units {
         let unit = &records.unit_view.unit;
-        let area = areas.entry((unit.kind.as_str(), unit.kind.area()));
+        let area = areas.entry((unit.kind.as_str(), roster.area_of(unit)));
         let area = area.or_insert_with(|| CanvassArea {
-            id: unit.kind.area().to_owned(),
+            id: roster.area_of(unit).to_owned(),
             name: area_name(roster, rules, unit).to_owned(),
             counts: PaperCounts::default(),
         });

@@ -21,6 +21,7 @@
 //! national      { reported | recomputed | verified: [{ part, group, delegates }] }
 //! national_open only in a count with delegates: those that no group has, on the reported basis
 //! units         [{ unit, level, name, within, published, standing, marks, findings,
+//!                  within_district (only if its county lies in several districts),
 //!                  head: { seq, leaf, leaf_hash } | null,
 //!                  figures: { <column of the room>…, undecided, groups: [row and recomputed] } | null }]
 //!

@@ -158,6 +158,9 @@ pub(crate) struct Unit<'a> {
     name: &'a str,
     /// The id of its county or pool.
     within: &'a str,
+    /// The id of its district. Absent unless its county lies in several.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    within_district: Option<&'a str>,
     /// `silent` without a report; otherwise `released` or `withheld`.
     published: &'static str,
     /// `silent`, `received`, `verified`, or `held` for a unit under review.
@@ -200,7 +203,9 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         (basis.as_str(), rows.collect())
     });
     let units = publication.unit_rows();
-    let units = units.map(|(roster_unit, row)| unit_json(&publication.rules, roster_unit, row));
+    let units = units.map(|(roster_unit, row)| {
+        unit_json(&publication.rules, &publication.roster, roster_unit, row)
+    });
     let document = SnapshotFile {
         schema: match publication.rules.form().column(ColumnId::ATTENDEES) {
             Some(_) => SCHEMA,
@@ -300,6 +305,7 @@ fn sum_row<'a>(rules: &Rules, row: &'a ResultRow) -> GroupRow<'a> {
 /// A unit in the document and the feed.
 pub(crate) fn unit_json<'a>(
     rules: &'a Rules,
+    roster: &'a caucus::Roster,
     unit: &'a caucus::Unit,
     row: &'a UnitRow,
 ) -> Unit<'a> {
@@ -308,7 +314,8 @@ pub(crate) fn unit_json<'a>(
         unit: row.unit.as_str(),
         level: unit.kind.as_str(),
         name: &unit.name,
-        within: unit.kind.area(),
+        within: roster.area_of(unit),
+        within_district: roster.own_district_of(unit).map(caucus::DistrictId::as_str),
         published: row.report.published().as_str(),
         standing: row.standing.as_str(),
         marks: row.marks.iter().map(|mark| mark.as_str()).collect(),

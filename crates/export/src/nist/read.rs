@@ -99,9 +99,14 @@ impl ValueChecker<'_, '_> {
         };
         self.check(place, Field::Level, level)?;
         for child in &gp_unit.composing_gp_unit_ids {
-            // The state has no id that its parts could refer to.
-            if place != PlaceId::STATE {
-                self.check(parse_gp_id(child)?, Field::Within, place.id)?;
+            let child = parse_gp_id(child)?;
+            match (place.level, child.level) {
+                // The state has no id that its parts could refer to.
+                (Level::State, _) => {}
+                (Level::District, Level::Unit) => {
+                    self.check(child, Field::WithinDistrict, place.id)?
+                }
+                _ => self.check(child, Field::Within, place.id)?,
             }
         }
         if place.level == Level::Unit {

@@ -1,20 +1,12 @@
 //! The part of a publication that the document has.
 
-use caucus::Roster;
-
-use crate::Format;
-use crate::fault::{Difference, ExportFault};
 use crate::publication::Publication;
 
 /// The publication without the test line, which a consumer would take for a county with precincts. Withdrawn answers
 /// lose their mark, because the standard has it only for candidates.
-pub(crate) fn subset(publication: &Publication) -> Result<Publication, ExportFault> {
-    let (full_roster, mut subset) = (&publication.roster, publication.clone());
-    let counties = full_roster
-        .counties()
-        .filter(|it| !full_roster.is_test_county(it));
-    let roster = Roster::new(counties.cloned(), full_roster.precincts().cloned())
-        .map_err(|what| ExportFault::of_file(Format::Nist, Difference::Broken(what)))?;
+pub(crate) fn subset(publication: &Publication) -> Publication {
+    let mut subset = publication.clone();
+    let roster = publication.roster.without_test_line();
     subset.units.retain(|row| roster.unit(&row.unit).is_some());
     for results in subset.results.values_mut() {
         results.counties.retain(|id, _| roster.county(id).is_some());
@@ -24,5 +16,5 @@ pub(crate) fn subset(publication: &Publication) -> Result<Publication, ExportFau
         withdrawn
             .retain(|id| publication.rules.has_contests() && question.part_group(id).is_none());
     }
-    Ok(Publication { roster, ..subset })
+    Publication { roster, ..subset }
 }

@@ -19,7 +19,7 @@ use super::{
 };
 use crate::Official;
 use crate::areas::{Area, areas, areas_of};
-use crate::place::{Level, PlaceId, county_or_pool_of};
+use crate::place::{Level, PlaceId};
 use crate::publication::{Mark, Mode, Publication, Published, UnitRow};
 
 /// The document's bytes.
@@ -161,7 +161,10 @@ fn area_gp_unit<'a>(
     };
     let children = areas.iter().filter(|child| child.is_child_of(place));
     let units = publication.roster.units();
-    let units = units.filter(|unit| county_or_pool_of(unit) == place);
+    let units = units.filter(|unit| {
+        publication.county_or_pool_of(unit) == place
+            || publication.own_district_of(unit) == Some(place)
+    });
     let children = children
         .map(|child| child.place)
         .chain(units.map(|unit| Level::Unit.with_id(unit.id.as_str())))

@@ -214,7 +214,7 @@ impl RecordedChange {
             None => view.unit(&self.unit)?.map(|it| it.unit),
         };
         let unit = roster.unit(&self.unit).or(removed_unit.as_ref());
-        let county = unit.and_then(|unit| roster.county(unit.county()?));
+        let county = unit.and_then(|unit| roster.county_of(unit));
         let is_released = view.released(&self.unit)? == Some(Release::Released);
         // A reason may contain figures. The reason for withholding figures is always shown.
         let reason =

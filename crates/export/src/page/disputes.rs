@@ -135,7 +135,7 @@ pub struct DisputedCell {
 }
 
 /// The events that are listed as reviews.
-const DECISIONS: [(UnitEvent, &str); 7] = [
+const DECISIONS: [(UnitEvent, &str); 8] = [
     (UnitEvent::Accepted, "accept"),
     (UnitEvent::Asked, "ask"),
     (UnitEvent::HeldByReview, "hold"),
@@ -143,6 +143,7 @@ const DECISIONS: [(UnitEvent, &str); 7] = [
     (UnitEvent::Recanvassed, "recanvass"),
     (UnitEvent::Recounted, "recount"),
     (UnitEvent::Voided, "void"),
+    (UnitEvent::CellsCorrected, "correction"),
 ];
 
 impl DisputeLog {

@@ -162,7 +162,7 @@ impl Precincts {
             units.push(ListedUnit {
                 id: unit.id.to_string(),
                 name: unit.name.clone(),
-                area: unit.kind.area().to_owned(),
+                area: roster.area_of(unit).to_owned(),
                 state: state_word(summary.standing, summary.release),
                 impossible: summary.is_impossible && is_published,
                 lead: sheet.and_then(|sheet| Lead::new(&rules, &sheet)),
@@ -234,7 +234,7 @@ impl Precinct {
             tree_size: view.tree_size()?.get(),
             id: id.to_string(),
             name: unit.name.clone(),
-            area: unit.kind.area().to_owned(),
+            area: sde_calculator.roster.area_of(unit).to_owned(),
             area_name: area_name(&sde_calculator.roster, &sde_calculator.rules, unit).to_owned(),
             contests: contests.map(|it| it.name.clone()).collect(),
             state: state_word(unit_view.standing, unit_view.release),

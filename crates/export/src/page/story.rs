@@ -47,6 +47,9 @@ pub struct StoryEvent {
     pub cells: Vec<StoryCell>,
     /// The cells in which the figures that count now differ from its own.
     pub outdated: Vec<StoryCell>,
+    /// The leaves of the disputes whose figures it has made count; absent if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub upholds: Vec<u64>,
 }
 
 /// Two figures of one cell.
@@ -73,6 +76,10 @@ impl Story {
             Some(rules) => events(view, rules.of_unit(&unit_view.unit), &trail)?,
             None => Vec::new(),
         };
+        for event in events.iter_mut().filter(|it| it.kind == "cells_corrected") {
+            let upheld = unit_view.disputes_answered_by(LeafIndex::new(event.leaf_index));
+            event.upholds = upheld.map(LeafIndex::get).collect();
+        }
         events.drain(..events.len().saturating_sub(MAX_EVENTS));
         Ok(Self {
             events,
@@ -174,6 +181,7 @@ impl StoryEvent {
             reason: leaf.reason().map(ToString::to_string).unwrap_or_default(),
             cells: Vec::new(),
             outdated: Vec::new(),
+            upholds: Vec::new(),
         }
     }
 }
@@ -232,6 +240,8 @@ fn kind_of(change: &LeafChange, leaf: &Leaf, is_equal: Option<bool>) -> Option<&
             (UnitEvent::Recounted, _) if is_adopted => "recounted",
             (UnitEvent::Recanvassed, _) if is_adopted => "changed",
             (UnitEvent::Taken, _) => "changed",
+            (UnitEvent::CellsCorrected, _) => "cells_corrected",
+            (UnitEvent::Repeated, _) => "repeated",
             (UnitEvent::Recanvassed | UnitEvent::Recounted, _) => "not_adopted",
             (UnitEvent::Asked, _) => "asked",
             (UnitEvent::HeldByReview, _) => "held",
@@ -271,7 +281,11 @@ fn author_of(leaf: &Leaf) -> &'static str {
         }
     } else if matches!(
         leaf,
-        Leaf::Review(_) | Leaf::Answer(_) | Leaf::Recanvass(_) | Leaf::Recount(_)
+        Leaf::Review(_)
+            | Leaf::Answer(_)
+            | Leaf::Recanvass(_)
+            | Leaf::Recount(_)
+            | Leaf::Correction(_)
     ) {
         "reviewers"
     } else {

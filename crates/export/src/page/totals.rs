@@ -3,9 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 
-use caucus::{
-    ColumnId, County, DelegateRule, Ranking, ResultRow, Results, Roster, Rules, Standing, Unit,
-};
+use caucus::{ColumnId, DelegateRule, Ranking, ResultRow, Results, Roster, Rules, Standing, Unit};
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 use merkle::LeafIndex;
 use receipt::ElectionKind;
@@ -109,9 +107,6 @@ pub struct Counties {
     #[serde(rename = "counties")]
     areas: Vec<Area>,
     pools: Vec<Area>,
-    /// For the map: the sum of each county that is listed in parts, with the id of its first part; absent if none is.
-    #[serde(rename = "whole_counties", skip_serializing_if = "Vec::is_empty")]
-    wholes: Vec<Area>,
     /// The districts that have national delegates; absent if there are none, and while nothing is published.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     districts: Vec<District>,
@@ -292,8 +287,10 @@ impl Counties {
             return Ok(None);
         };
         for unit_summary in &unit_summaries {
-            let kind = &unit_summary.unit.kind;
-            let area = units.entry((kind.as_str(), kind.area())).or_default();
+            let unit = unit_summary.unit;
+            let area = units
+                .entry((unit.kind.as_str(), roster.area_of(unit)))
+                .or_default();
             area.push(unit_summary);
         }
         let area = |kind, id: &str, name: &str, rows| {
@@ -339,7 +336,6 @@ impl Counties {
             not_met: not_met.collect(),
             tree_size: view.tree_size()?.get(),
             areas: counties.collect(),
-            wholes: whole_counties(&summary, &roster, map.as_ref(), &unit_summaries),
             pools: pools.collect(),
         }))
     }
@@ -347,47 +343,9 @@ impl Counties {
 
 fn name_with_area(roster: &Roster, rules: &Rules, unit: &Unit) -> String {
     match super::area_name(roster, rules, unit) {
-        area if area == unit.name => unit.name.clone(),
+        area if area.is_empty() || area == unit.name => unit.name.clone(),
         area => format!("{area}: {}", unit.name),
     }
-}
-
-/// The counties that lie in several districts, each as one area.
-fn whole_counties(
-    summary: &Summary,
-    roster: &Roster,
-    map: Option<&Map>,
-    units: &[UnitSummary<'_>],
-) -> Vec<Area> {
-    let mut parts: BTreeMap<&'static str, Vec<&County>> = BTreeMap::new();
-    for (outline, county) in roster
-        .counties()
-        .filter_map(|it| Some((map?.outline(&it.id)?, it)))
-    {
-        parts.entry(outline).or_default().push(county);
-    }
-    let areas = parts.into_iter().filter_map(|(outline, parts)| {
-        let first = parts.first().filter(|_| parts.len() > 1)?;
-        let is_inside = |unit: &Unit| parts.iter().any(|it| unit.county() == Some(&it.id));
-        let rows = summary
-            .results()
-            .and_then(|it| it.sum_of_counties(parts.iter().map(|it| &it.id)));
-        let ranked_rows = rows.as_ref().zip(summary.rank(rows.as_ref(), is_inside));
-        let units = units.iter().filter(|it| is_inside(it.unit));
-        Some(Area {
-            outline: Some(outline),
-            support: rows
-                .as_ref()
-                .and_then(|rows| CountySupport::new(summary.rules(), rows)),
-            ..Area::new(
-                summary.rules(),
-                (first.id.as_str(), first.whole_name()),
-                units,
-                ranked_rows,
-            )
-        })
-    });
-    areas.collect()
 }
 
 impl Area {
@@ -504,12 +462,16 @@ fn active_holds<T: Tables>(
     let mut withheld_units = BTreeMap::new();
     for (unit, is_counted) in units.filter(|(it, _)| it.release == Release::Withheld) {
         if let Some((scope, leaf)) = &unit.decided_by {
-            let (_, units) = withheld_units.entry(*leaf).or_insert((scope, 0));
+            let (_, units) = withheld_units
+                .entry(scope.of_whole_county(&roster))
+                .or_insert((*leaf, 0));
             *units += u64::from(is_counted);
         }
     }
-    let holds = withheld_units.into_iter().map(|(leaf, (scope, units))| {
-        let name = match scope {
+    let mut withheld_units = Vec::from_iter(withheld_units);
+    withheld_units.sort_by_key(|(_, (leaf, _))| *leaf);
+    let holds = withheld_units.into_iter().map(|(scope, (leaf, units))| {
+        let name = match &scope {
             Scope::All => None,
             Scope::County(id) => roster.county(id).map(|county| &county.name),
             Scope::Unit(id) => roster.unit(id).map(|unit| &unit.name),

@@ -74,9 +74,9 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> Stage) -> Publ
         }
     });
     let units = units.collect();
-    let scale = Scale::of(night.roster.counties());
+    let scale = Scale::of(night.roster.sections());
     let results = totals.iter().map(|(basis, totals)| {
-        let results = totals.results(*basis, night.roster.counties(), &night.rules, &scale);
+        let results = totals.results(*basis, night.roster.sections(), &night.rules, &scale);
         (*basis, results.unwrap())
     });
     let results: BTreeMap<Basis, _> = results.collect();

@@ -252,10 +252,21 @@ impl<T: Tables> Rows<'_, T> {
     fn addressed_units(&self, to: &Addressees) -> Result<BTreeSet<String>, Failure> {
         let ledger = self.ledger();
         let mut units = BTreeSet::new();
+        let roster = ledger.shared_roster()?;
+        let is_by_county = self.has_rule_level(RuleLevel::WHOLE_COUNTIES)?;
         for unit in ledger.units()? {
             let is_addressed = match to {
                 Addressees::All => true,
-                Addressees::County(county) => unit.kind.area() == county,
+                Addressees::County(county) => roster.as_ref().is_some_and(|roster| {
+                    // Before level 5 a message went to one section of a county.
+                    if is_by_county {
+                        roster.area_of(&unit) == county
+                    } else {
+                        unit.section()
+                            .map_or_else(|| roster.area_of(&unit), caucus::CountyId::as_str)
+                            == county
+                    }
+                }),
                 Addressees::NotReported => {
                     let current_report = ledger.head(&unit.id)?;
                     current_report.is_none()

@@ -29,7 +29,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let mut views = Vec::new();
         for unit in roster.precincts() {
             let mut view = self.rows.chair_view(&unit.id)?;
-            let area_id = unit.kind.area();
+            let area_id = roster.area_of(unit);
             view.name.clone_from(&unit.name);
             area_id.clone_into(&mut view.county_id);
             let pools = rules.iter().flat_map(|rules| rules.pools());

@@ -96,7 +96,17 @@ impl<T: Tables> Rows<'_, T> {
             (is_undecided, Reverse(open_unit.unit.size()))
         };
         let next = waiting_units.min_by_key(priority);
-        Ok(next.map(|open_unit| open_unit.unit.id.to_string()))
+        let mut recounted = self.units_with_open_counts()?.into_iter();
+        let next = next.map(|open_unit| open_unit.unit.id);
+        let next = next.or_else(|| recounted.find(|unit| !units_with_item.contains(unit.as_str())));
+        Ok(next.map(|unit| unit.to_string()))
+    }
+
+    pub(crate) fn units_with_open_counts(&self) -> Result<Vec<UnitId>, Fault> {
+        if !self.has_rule_level(RuleLevel::COUNTS_ARE_TASKS)? {
+            return Ok(Vec::new());
+        }
+        self.ledger().units_with_open_counts()
     }
 
     /// How many units wait for reviewers and have no item yet.
@@ -111,6 +121,11 @@ impl<T: Tables> Rows<'_, T> {
             let disputed = self.disputed_units()?.into_iter();
             let disputed = disputed.filter(|open_unit| open_unit.standing != Standing::Held);
             other_units.extend(disputed.map(|open_unit| open_unit.unit.id));
+        }
+        for unit in self.units_with_open_counts()? {
+            if ledger.standing(&unit)? != Standing::Held {
+                other_units.insert(unit);
+            }
         }
         other_units.retain(|unit| !units_with_item.contains(unit.as_str()));
         let under_review = ledger.counts()?.held;
@@ -150,6 +165,7 @@ impl<T: Tables> Rows<'_, T> {
             let attachments = match Leaf::parse_entry(&entry) {
                 Ok((Leaf::Submission(submission), _)) => submission.figures.evidence,
                 Ok((Leaf::Attest(attest), _)) => attest.figures.evidence,
+                Ok((Leaf::Correction(correction), _)) => correction.figures.evidence,
                 Ok(_) | Err(_) => Vec::new(),
             };
             for evidence in attachments {

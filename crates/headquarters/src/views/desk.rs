@@ -67,6 +67,13 @@ pub struct Desk {
     /// For the same people: the names of the precincts that have a dispute without an answer.
     #[serde(default)]
     pub disputed: std::collections::BTreeMap<String, String>,
+    /// For the same people: the names of the precincts with a recanvass or recount that was not adopted, and is open.
+    #[serde(default)]
+    pub recounted: std::collections::BTreeMap<String, String>,
+    /// For the same people: the names of the precincts in which a report has replaced the figures of a call without a
+    /// code by others.
+    #[serde(default)]
+    pub replaced_calls: std::collections::BTreeMap<String, String>,
     /// For signed-in people: a text that changes whenever the log or headquarters' work does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,

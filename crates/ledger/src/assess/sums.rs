@@ -332,7 +332,7 @@ mod tests {
         let mut txn = Transaction::new(&state);
         let refused = replace_unit(&mut txn, &rules, None, Some(received(&unit, &sheet(11))));
         assert!(
-            matches!(refused, Err(ApplyError::Refused(Refusal::Malformed { .. }))),
+            matches!(refused, Err(ApplyError::Refused(Refusal::SumTooLarge))),
             "{refused:?}"
         );
         assert!(txn.into_changes().is_empty());

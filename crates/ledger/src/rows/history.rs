@@ -92,6 +92,10 @@ unit_events! {
     Compared = 27, "compared";
     /// A report or second entry was recorded as a trial. Its trail has that leaf only once it counts.
     Trial = 28, "trial";
+    /// Reviewers changed single cells of its head.
+    CellsCorrected = 29, "cells_corrected";
+    /// Its chair sent the figures of its head again.
+    Repeated = 30, "repeated";
 }
 
 /// A unit's head and standing.

@@ -168,7 +168,7 @@ pub(crate) fn has_safeguards<T: Tables>(tables: &T) -> Result<bool, Fault> {
 
 /// Whether a unit is in a county that is there for tests.
 pub(crate) fn is_test_line<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, Fault> {
-    let county = unit.county().map(|id| COUNTIES.get_shared(tables, id));
+    let county = unit.section().map(|id| COUNTIES.get_shared(tables, id));
     let Some(county) = county.transpose()?.flatten() else {
         return Ok(false);
     };

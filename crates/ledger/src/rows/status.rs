@@ -34,6 +34,10 @@ pub enum HeadOrigin {
     Taken,
     /// A recanvass or recount was adopted: its leaf is the head.
     Adopted,
+    /// A correction changed single cells: its leaf is the head.
+    Corrected,
+    /// A correction or recanvass changed the figures of a call without a code, and they still count only as such.
+    ChangedCall,
 }
 
 /// A voucher of the roll, and the leaf that used it.
@@ -88,6 +92,8 @@ pub enum RivalStanding {
     Voided,
     /// It was sent for a closed or merged unit.
     Stray,
+    /// It repeats the report that counted when it came.
+    Repeat,
 }
 
 /// A signer's newest attestation.
@@ -98,10 +104,10 @@ pub(crate) struct AttestRow {
 }
 
 impl_codec!(struct HeadRow { leaf, figures_leaf, origin, signers });
-impl_codec!(enum HeadOrigin { 0 => Submitted, 1 => Taken, 2 => Adopted });
+impl_codec!(enum HeadOrigin { 0 => Submitted, 1 => Taken, 2 => Adopted, 3 => Corrected, 4 => ChangedCall });
 impl_codec!(enum VoucherRow { 0 => Unused, 1 => Used(leaf) });
 impl_codec!(struct OtherRecordRow { hash, standing, signers });
-impl_codec!(enum RivalStanding { 0 => Agrees, 1 => Differs, 2 => Superseded, 3 => Voided, 4 => Stray });
+impl_codec!(enum RivalStanding { 0 => Agrees, 1 => Differs, 2 => Superseded, 3 => Voided, 4 => Stray, 5 => Repeat });
 impl_codec!(struct AttestRow { leaf, slot });
 impl_codec!(struct StatusRow {
     head,
@@ -120,7 +126,7 @@ impl_codec!(struct StatusRow {
 pub(crate) enum RecordSet {
     /// Reports that compete with the head. [`MAX_RIVALS`] limits their number.
     Rivals(UnitId),
-    /// Reports that the head's chain names as predecessors, but that never were the head.
+    /// Reports that never were the head: predecessors that its chain names, and [repeats](crate::repeat).
     Superseded(UnitId),
     /// Voided heads and strays.
     VoidedOrStray(UnitId),
@@ -133,7 +139,7 @@ impl RecordSet {
     pub(crate) fn for_standing(standing: RivalStanding, unit: &UnitId) -> Self {
         match standing {
             RivalStanding::Agrees | RivalStanding::Differs => Self::Rivals(unit.clone()),
-            RivalStanding::Superseded => Self::Superseded(unit.clone()),
+            RivalStanding::Superseded | RivalStanding::Repeat => Self::Superseded(unit.clone()),
             RivalStanding::Voided | RivalStanding::Stray => Self::VoidedOrStray(unit.clone()),
         }
     }

@@ -6,6 +6,7 @@
 //! figures that counted       the leaf that replaced them
 //! a report or second entry   a review that accepts other figures; its signer's next entry
 //! a dispute                  its rejection
+//! all but an open dispute    corrections of every cell in which it differs
 //! an upheld dispute, a       a new count by reviewers, or a review that changes a cell in which it differed;
 //! count that was not adopted a void cancels both
 //! a record where no figures  a count by reviewers that is not adopted
@@ -40,6 +41,7 @@ pub enum RecordKind {
     UpheldDispute,
     Recanvass,
     Recount,
+    Correction,
 }
 
 impl core::fmt::Display for RecordKind {
@@ -53,6 +55,7 @@ impl core::fmt::Display for RecordKind {
             Self::UpheldDispute => "upheld dispute",
             Self::Recanvass => "recanvass",
             Self::Recount => "recount",
+            Self::Correction => "correction",
         })
     }
 }
@@ -65,7 +68,7 @@ pub struct ContraryRecord {
     pub leaf: LeafIndex,
     /// What it is.
     pub kind: RecordKind,
-    /// The cells that differ, with the numbers that it states.
+    /// The cells that differ, with the numbers that it states. An open record lacks those that were corrected since.
     pub cells: Vec<(Cell, u64)>,
     /// The precinct's whole sheet that counts, if there is one.
     pub counted: Option<Worksheet>,
@@ -74,6 +77,11 @@ pub struct ContraryRecord {
 }
 
 impl ContraryRecord {
+    /// Whether it is a recanvass or recount that contradicts figures which count.
+    pub const fn is_count(&self) -> bool {
+        matches!(self.kind, RecordKind::Recanvass | RecordKind::Recount) && self.counted.is_some()
+    }
+
     /// The precinct's whole sheet if this record were right. `rules` are those of the whole election.
     pub fn sheet_if_correct(&self, rules: &Rules) -> Worksheet {
         let zeros = rules.of_unit(&self.unit).cells().map(|it| (it, 0));
@@ -169,6 +177,38 @@ impl<T: Tables> View<'_, T> {
         Ok(unsettled_units)
     }
 
+    /// The precincts whose figures an open recanvass or recount contradicts, ascending by id.
+    pub fn units_with_open_counts(&self) -> Result<Vec<UnitId>, Fault> {
+        let mut units: Vec<UnitId> = Vec::new();
+        for ((id, _), row) in rows::RECOUNTS.all(self.tables)? {
+            if row.adopted == Answered::No
+                && units.last() != Some(&id)
+                && let Some(unit) = rows::UNITS.get(self.tables, &id)?
+                && self
+                    .open_records_of(&unit)?
+                    .iter()
+                    .any(ContraryRecord::is_count)
+            {
+                units.push(id);
+            }
+        }
+        Ok(units)
+    }
+
+    /// The corrections that have changed every cell in which a record differs from the `current` figures: their newest.
+    pub(super) fn overruling_correction(
+        &self,
+        unit: &UnitId,
+        (index, record): (LeafIndex, &Leaf),
+        current: Option<&Worksheet>,
+    ) -> Result<Option<LeafIndex>, Fault> {
+        let (_, mut cells) = stated_cells(record).unwrap_or((RecordKind::Report, Vec::new()));
+        cells.retain(|(cell, number)| current.and_then(|it| it.get(cell)) != Some(number));
+        Ok(self
+            .corrected_cells(unit)?
+            .overruling_all(index, cells.iter().map(|(cell, _)| cell)))
+    }
+
     /// Those of [`Self::contrary_records_of`] that nothing has settled.
     pub fn open_records_of(&self, unit: &Unit) -> Result<Vec<ContraryRecord>, Fault> {
         let mut records = self.contrary_records_of(unit)?;
@@ -210,7 +250,7 @@ impl<T: Tables> View<'_, T> {
                     counted: counted.clone(),
                     settled_by: None,
                 };
-                self.find_settlement(&mut record, &claims, &steps)?;
+                self.find_settlement(&mut record, &claims, &steps, &rules)?;
                 records.push(record);
             }
         }
@@ -248,6 +288,7 @@ impl<T: Tables> View<'_, T> {
         record: &mut ContraryRecord,
         claims: &[(Cell, u64)],
         steps: &[Step],
+        rules: &Rules,
     ) -> Result<(), Fault> {
         let (leaf, unit) = (record.leaf, &record.unit.id);
         let (earlier, later) = steps.split_at(steps.partition_point(|it| it.index <= leaf));
@@ -264,7 +305,22 @@ impl<T: Tables> View<'_, T> {
         };
         let since_void = later.rsplit(|it| matches!(*it.leaf, Leaf::Void(_))).next();
         let decision = first(since_void.unwrap_or_default(), &|it| it.decides(claims))?;
-        let next_change = later.iter().find(|it| it.changes_head).map(|it| it.index);
+        let corrected = self.corrected_cells(unit)?;
+        let cells = record
+            .cells
+            .iter()
+            .map(|(cell, _)| cell)
+            .filter(|it| rules.part_cell(it).is_some());
+        let correction = corrected.overruling_all(leaf, cells);
+        let decision = [decision, correction].into_iter().flatten().min();
+        let replaces = |step: &&Step| {
+            let is_own = |cell: &Cell| {
+                record.cells.iter().any(|it| it.0 == *cell) && rules.part_cell(cell).is_some()
+            };
+            let is_elsewhere = matches!(&*step.leaf, Leaf::Correction(it) if !it.was.iter().any(|(cell, _)| is_own(cell)));
+            step.changes_head && !is_elsewhere
+        };
+        let next_change = later.iter().find(replaces).map(|it| it.index);
         let answer = rows::DISPUTES.get(self.tables, &(unit.clone(), leaf))?;
         let refusal = match record.counted {
             None => first(later, &Step::is_refusal)?,
@@ -291,19 +347,25 @@ impl<T: Tables> View<'_, T> {
                     answer => answer.map(|it| it.0),
                 }
             }
+            RecordKind::Correction => next_change,
             RecordKind::Recanvass | RecordKind::Recount if own.changes_head => next_change,
             RecordKind::Recanvass | RecordKind::Recount => decision,
             RecordKind::Report
             | RecordKind::Paper
             | RecordKind::SecondEntry
             | RecordKind::OfClosedPrecinct => {
-                self.settlement_of_entry(record, later, next_change)?
+                self.settlement_of_entry(record, later, next_change, correction)?
             }
         };
         let removal = rows::REMOVED_UNITS.get(self.tables, &record.unit.id)?;
         let removal = removal.map(|it| it.leaf).filter(|it| *it > leaf);
         let theft = self.theft_revocation_of_leaf(leaf)?;
         record.settled_by = theft.or(settled_by).or(refusal).or(removal);
+        if record.settled_by.is_none() && record.kind != RecordKind::Dispute {
+            record
+                .cells
+                .retain(|(cell, _)| corrected.overruling(leaf, cell).is_none());
+        }
         Ok(())
     }
 
@@ -313,6 +375,7 @@ impl<T: Tables> View<'_, T> {
         record: &ContraryRecord,
         later: &[Step],
         next_change: Option<LeafIndex>,
+        correction: Option<LeafIndex>,
     ) -> Result<Option<LeafIndex>, Fault> {
         let (leaf, unit) = (record.leaf, &record.unit.id);
         let status = rows::status(self.tables, unit)?;
@@ -326,7 +389,9 @@ impl<T: Tables> View<'_, T> {
         let newest_entries = rows::attests(self.tables, unit)?.into_iter().map(|it| it.1);
         if rivals.chain(newest_entries).any(|it| it == leaf) {
             let accepted = self.acceptance_after(&status, code, leaf)?;
-            return Ok(accepted.or_else(|| head.filter(|_| !status.open_codes.contains(&code))));
+            return Ok(accepted
+                .or(correction)
+                .or_else(|| head.filter(|_| !status.open_codes.contains(&code))));
         }
         let signers = second_entry::signers_of_leaf(self.tables, leaf)?;
         for entry in later
@@ -348,6 +413,14 @@ fn stated_cells(leaf: &Leaf) -> Option<(RecordKind, Vec<(Cell, u64)>)> {
     if let Leaf::Dispute(dispute) = leaf {
         let cells = dispute.cells.iter().map(|it| (it.cell.clone(), it.claimed));
         return Some((RecordKind::Dispute, cells.collect()));
+    }
+    if let Leaf::Correction(correction) = leaf {
+        let sheet = &correction.figures.worksheet;
+        let cells = correction
+            .was
+            .iter()
+            .filter_map(|(cell, _)| Some((cell.clone(), *sheet.get(cell)?)));
+        return Some((RecordKind::Correction, cells.collect()));
     }
     if let Leaf::Attest(attest) = leaf {
         let kind = if attest.channel == Channel::Paper {

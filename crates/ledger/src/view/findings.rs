@@ -18,6 +18,7 @@ use receipt::leaf::KeyReference;
 use super::membership::Membership;
 use super::{UnitView, View};
 use crate::added_groups;
+use crate::correction::CorrectedCells;
 use crate::count_hashes::{self, CountHashes};
 use crate::rows::{self, Area, HeadOrigin, HeadRow, RivalStanding, StatusRow};
 use crate::second_entry;
@@ -70,6 +71,10 @@ impl ComparedFinding {
 }
 
 impl<T: Tables> View<'_, T> {
+    pub(super) fn corrected_cells(&self, unit: &UnitId) -> Result<CorrectedCells, Fault> {
+        CorrectedCells::of_head(self.tables, rows::status(self.tables, unit)?.head.as_ref())
+    }
+
     /// Those of a unit's findings that come from comparisons, with their data.
     pub fn compared_findings(&self, unit_view: &UnitView) -> Result<Vec<ComparedFinding>, Fault> {
         let (unit, rules) = (&unit_view.unit, self.shared_rules()?);
@@ -213,31 +218,43 @@ impl<T: Tables> View<'_, T> {
         (figures_leaf, current_sheet): (LeafIndex, &Worksheet),
     ) -> Result<Vec<ComparedFinding>, Fault> {
         let mut findings = Vec::new();
+        let corrected = self.corrected_cells(&unit.id)?;
         for (index, rival) in rows::rivals(self.tables, &unit.id)? {
             match rival.standing {
                 // A rival that reviewers have taken is the source of the figures, and no repetition.
                 RivalStanding::Agrees if index == figures_leaf => {}
+                // It agrees only because a correction has overruled it.
+                RivalStanding::Agrees
+                    if !second_entry::same_cells(
+                        &rows::leaf_figures(self.tables, index)?.completed(rules),
+                        &current_sheet.clone().completed(rules),
+                    ) => {}
                 RivalStanding::Agrees => {
                     let finding = Finding::reported_twice(index.get());
                     findings.push(ComparedFinding::with_units(finding, Vec::new()));
                 }
                 RivalStanding::Differs => {
                     let figures = rows::leaf_figures(self.tables, index)?.completed(rules);
+                    let figures = corrected.applied_to(index, figures, current_sheet);
                     let differences = caucus::differences(rules, current_sheet, &figures);
                     let finding = Finding::rival_differs(differences.clone());
                     findings.push(ComparedFinding::with_differences(finding, differences));
                 }
-                RivalStanding::Superseded | RivalStanding::Voided | RivalStanding::Stray => {}
+                RivalStanding::Superseded
+                | RivalStanding::Repeat
+                | RivalStanding::Voided
+                | RivalStanding::Stray => {}
             }
         }
         for (signer, index) in rows::attests(self.tables, &unit.id)? {
             let entries =
                 second_entry::compared_entries(self.tables, rules, &unit.id, (&signer, index))?;
-            let mut newest_first = entries.iter().rev().map(|(_, entry)| entry);
-            if let Some(entry) =
-                newest_first.find(|it| second_entry::differs_from(it, current_sheet))
+            let mut newest_first = entries.into_iter().rev();
+            if let Some((leaf, entry)) =
+                newest_first.find(|(leaf, it)| corrected.entry_differs(*leaf, it, current_sheet))
             {
-                let differences = caucus::differences(rules, current_sheet, &entry.worksheet);
+                let entry = corrected.applied_to(leaf, entry.worksheet, current_sheet);
+                let differences = caucus::differences(rules, current_sheet, &entry);
                 let finding = Finding::attest_differs(differences.clone());
                 findings.push(ComparedFinding::with_differences(finding, differences));
             }
@@ -279,7 +296,17 @@ impl<T: Tables> View<'_, T> {
             return Ok(None);
         };
         Ok(match row.origin {
-            HeadOrigin::Adopted => None,
+            HeadOrigin::Adopted | HeadOrigin::ChangedCall => None,
+            HeadOrigin::Corrected => {
+                let report = CorrectedCells::of_head(self.tables, Some(row))?.sheet;
+                let close = rows::FIRST_CLOSE
+                    .get(self.tables)?
+                    .filter(|close| report > Some(*close));
+                let leaf = report
+                    .map(|index| rows::parsed_leaf(self.tables, index))
+                    .transpose()?;
+                close.filter(|_| matches!(leaf.as_deref(), Some(Leaf::Submission(_))))
+            }
             HeadOrigin::Submitted | HeadOrigin::Taken => rows::FIRST_CLOSE
                 .get(self.tables)?
                 .filter(|close| row.figures_leaf > *close),

@@ -94,7 +94,9 @@ impl<T: Tables> View<'_, T> {
         };
         let mut leaves = rows::trail(self.tables, &Scope::All)?;
         if let Kind::Precinct { county, .. } = unit.kind {
-            leaves.extend(rows::trail(self.tables, &Scope::County(county))?);
+            for scope in crate::publish_gates::gates_of(self.tables, &Scope::County(county))? {
+                leaves.extend(rows::trail(self.tables, &scope)?);
+            }
         }
         leaves.retain(|index| *index < end);
         let (mut older, mut left) = (rows::unit_trail_backwards(self.tables, id, end)?, limit);
@@ -175,6 +177,13 @@ impl<T: Tables> View<'_, T> {
     /// Whether a report was taken by telephone without a code.
     pub fn is_call_without_code(&self, report: &Head) -> Result<bool, Fault> {
         call_without_code::is_one(self.tables, report)
+    }
+
+    /// The units in which a report has replaced the figures of such a call by others.
+    pub fn replaced_calls(&self) -> Result<Vec<UnitId>, Fault> {
+        Ok(call_without_code::REPLACED
+            .get(self.tables)?
+            .unwrap_or_default())
     }
 
     fn leaf_change(&self, index: LeafIndex) -> Result<LeafChange, Fault> {

@@ -21,7 +21,7 @@ caucus::words! {
     pub PaperState {
         /// A paper record differs from the current figures, and no reviewer has decided.
         Differs "differs",
-        /// A paper record differs, and a reviewer has accepted the current figures. If another paper record had agreed
+        /// A paper record differs, and reviewers have accepted or corrected these figures since. If another paper record had agreed
         /// with them by then, the sheet was only mistyped, and the state is `Agrees`.
         Overruled "overruled",
         /// A complete paper record equals the current figures.
@@ -92,7 +92,10 @@ impl<T: Tables> View<'_, T> {
         for (index, comparison) in comparisons.into_iter().rev() {
             let (state, overruled_by) = match comparison {
                 Some((Channel::Paper, Comparison::Differs(code))) => {
-                    match self.acceptance_after(&status, code, index)? {
+                    let leaf = rows::parsed_leaf(self.tables, index)?;
+                    let correction =
+                        self.overruling_correction(&unit.id, (index, &leaf), figures.as_ref())?;
+                    match self.acceptance_after(&status, code, index)?.or(correction) {
                         Some(_) if is_mistyped => continue,
                         Some(review) => (PaperState::Overruled, Some(review)),
                         None => (PaperState::Differs, None),

@@ -49,6 +49,15 @@ pub struct ReleasedResults {
 }
 
 /// By county and by pool.
+impl Coverage {
+    pub const fn add(&mut self, other: Self) {
+        self.units = self.units.saturating_add(other.units);
+        self.reported = self.reported.saturating_add(other.reported);
+        self.verified = self.verified.saturating_add(other.verified);
+        self.released = self.released.saturating_add(other.released);
+    }
+}
+
 type AreaCoverage = (BTreeMap<CountyId, Coverage>, BTreeMap<PoolId, Coverage>);
 
 impl<T: Tables> View<'_, T> {
@@ -118,7 +127,7 @@ impl<T: Tables> View<'_, T> {
     ) -> Result<Results, Fault> {
         let (roster, rules, scale) = (&inputs.roster, &inputs.rules, &inputs.scale);
         if !rules.has_contests() {
-            let results = sums.results(basis, roster.counties(), rules, scale);
+            let results = sums.results(basis, roster.sections(), rules, scale);
             return Ok(results.map_err(|_| TOO_LARGE)?.counted(roster));
         }
         let mut contests = Vec::new();
@@ -176,7 +185,7 @@ impl<T: Tables> View<'_, T> {
             totals.pools.clear();
         }
         let mut counties = BTreeMap::new();
-        for county in inputs.roster.counties() {
+        for county in inputs.roster.sections() {
             let release = gate_release(publish_gates::county_gate(self.tables, &county.id)?);
             if release == Release::Withheld {
                 totals.counties.remove(&county.id);

@@ -36,7 +36,7 @@ impl Scenario {
     /// The ranking of the whole contest.
     pub fn ranking(&self) -> Option<Ranking> {
         let (rules, roster, totals) = (&self.rules, &self.roster, &self.totals);
-        let results = totals.results(Basis::Reported, roster.counties(), rules, &self.scale);
+        let results = totals.results(Basis::Reported, roster.sections(), rules, &self.scale);
         let results = results.ok()?.counted(roster);
         let withdrawn = self.withdrawn.iter().map(|(id, _)| id);
         let withdrawn: Vec<GroupId> = withdrawn.filter_map(|id| rules.part_group(id)).collect();

@@ -37,7 +37,7 @@ impl<T: Tables> View<'_, T> {
                     scope: narrower,
                     reported: 0,
                 };
-                exceptions.insert(row.leaf, exception);
+                exceptions.entry(row.leaf).or_insert(exception);
             }
         }
         let roster = if exceptions.is_empty() {
@@ -69,14 +69,27 @@ impl<T: Tables> View<'_, T> {
         Ok(overruled)
     }
 
+    /// The other sections of a county, if an act must be signed for each.
+    pub fn other_sections(&self, scope: &Scope) -> Result<Vec<Scope>, Fault> {
+        let (Scope::County(id), Some(roster)) = (scope, self.shared_roster()?) else {
+            return Ok(Vec::new());
+        };
+        let covered = publish_gates::gates_of(self.tables, scope)?;
+        let sections = roster
+            .sections_of(id)
+            .map(|it| Scope::County(it.id.clone()));
+        Ok(sections.filter(|it| !covered.contains(it)).collect())
+    }
+
     /// Units that have left the roster are within no scope, because their figures are never shown.
     pub(crate) fn is_within(&self, narrower: &Scope, wider: &Scope) -> Result<bool, Fault> {
         Ok(match (narrower, wider) {
             (Scope::County(_), Scope::All) => true,
             (Scope::Unit(id), Scope::All) => rows::UNITS.has(self.tables, id)?,
-            (Scope::Unit(id), Scope::County(wider)) => {
+            (Scope::Unit(id), Scope::County(_)) => {
                 let kind = rows::UNITS.get(self.tables, id)?.map(|unit| unit.kind);
-                matches!(kind, Some(Kind::Precinct { county, .. }) if county == *wider)
+                let sections = publish_gates::gates_of(self.tables, wider)?;
+                matches!(kind, Some(Kind::Precinct { county, .. }) if sections.contains(&Scope::County(county.clone())))
             }
             (Scope::All, _) | (_, Scope::Unit(_)) | (Scope::County(_), Scope::County(_)) => false,
         })

@@ -39,7 +39,7 @@ impl<T: Tables> View<'_, T> {
             }
         }
         let summaries = roster.units().map(|unit| {
-            let county = unit.county().and_then(|county| county_gates.get(county));
+            let county = unit.section().and_then(|county| county_gates.get(county));
             let gate = unit_gates.get(&unit.id).or(county).copied().or(global_gate);
             let status = rows::status(self.tables, &unit.id)?;
             let settled = status.settlements.iter().map(|(code, _)| code);

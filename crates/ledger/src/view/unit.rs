@@ -164,6 +164,17 @@ pub struct CountAgainView {
     pub worksheet: Worksheet,
 }
 
+impl UnitView {
+    /// The leaves of the disputes that this leaf has closed.
+    pub fn disputes_answered_by(&self, act: LeafIndex) -> impl Iterator<Item = LeafIndex> {
+        let answered = self
+            .disputes
+            .iter()
+            .filter(move |it| it.answer.is_some_and(|(by, _)| by == act));
+        answered.map(|it| it.leaf.index)
+    }
+}
+
 impl Mark {
     pub const fn is_set(self) -> bool {
         matches!(self, Self::Set)
@@ -235,7 +246,7 @@ impl<T: Tables> View<'_, T> {
             recomputed: rules_and_sheet
                 .map(|(rules, sheet)| caucus::recomputed(rules, &unit, sheet)),
             findings: self.findings_of(&unit, &membership, &status, worksheet.as_ref())?,
-            rivals: self.other_records(&unit.id)?,
+            rivals: self.other_records(&unit.id, worksheet.as_ref())?,
             attests: self.attests(&unit, worksheet.as_ref())?,
             release: publish_gates::release_of(tables, &unit)?,
             worksheet: worksheet.zip(rules).map(|(it, rules)| it.completed(rules)),
@@ -265,7 +276,11 @@ impl<T: Tables> View<'_, T> {
         })
     }
 
-    fn other_records(&self, unit: &UnitId) -> Result<Vec<RivalView>, Fault> {
+    fn other_records(
+        &self,
+        unit: &UnitId,
+        sheet: Option<&Worksheet>,
+    ) -> Result<Vec<RivalView>, Fault> {
         let mut rows = Vec::new();
         for record_set in [
             RecordSet::Rivals,
@@ -275,6 +290,14 @@ impl<T: Tables> View<'_, T> {
             rows.extend(rows::OTHER_RECORDS.with_prefix(self.tables, &record_set(unit.clone()))?);
         }
         rows.sort_unstable_by_key(|(index, _)| *index);
+        // A rival that a correction has overruled needs no review, but it differs.
+        for (index, row) in &mut rows {
+            if let (RivalStanding::Agrees, Some(sheet)) = (row.standing, sheet)
+                && !second_entry::same_cells(&rows::leaf_figures(self.tables, *index)?, sheet)
+            {
+                row.standing = RivalStanding::Differs;
+            }
+        }
         let view = |(index, row): (LeafIndex, OtherRecordRow)| RivalView {
             leaf: LeafRef::new(index, row.hash),
             standing: row.standing,

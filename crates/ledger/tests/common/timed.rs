@@ -31,6 +31,10 @@ impl TimedNight {
         election.manifest.kind = kind;
         let mut night = CheckedNight::of(&election);
         night.judge_by(RuleLevel::NEWEST);
+        Self::of(election, night)
+    }
+
+    pub(crate) const fn of(election: Election, night: CheckedNight) -> Self {
         Self {
             election,
             night,

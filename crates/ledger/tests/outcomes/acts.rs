@@ -1,15 +1,17 @@
 //! The acts of a random night, by the kind of their leaf.
 
-use caucus::{Unit, Worksheet};
+use caucus::{Slot, Unit, Worksheet};
 use ledger::UnitView;
 use merkle::{LeafHash, LeafIndex, sha256};
 use note::b64;
 use receipt::leaf::{
-    Answered, Attest, Channel, ClaimedCell, CountAgain, Dispute, Figures, StatedReason, Submission,
+    Answered, Attest, Channel, ClaimedCell, Correction, CountAgain, Dispute, Figures, StatedReason,
+    Submission,
 };
 use receipt::{Leaf, LeafKind};
 
 use super::night::RandomNight;
+use crate::common::election::{photograph, voucher};
 
 const PUBLISHERS: &str = "publisher1 publisher2";
 const REVIEWERS: &str = "reviewer1 reviewer2";
@@ -46,8 +48,22 @@ pub(super) enum Act {
     Activate,
     FirstReport,
     Report,
-    /// Without a code. It is not drawn: some nights open with it, and only new elections take it.
+    /// The chair sends figures that she has sent before, as if for the first time.
+    Repeat,
+    /// Two operators report, by a drawn channel.
+    TypedReport,
+    /// Without a code.
     Call,
+    /// These sign a note, and the next sends it.
+    Delay,
+    DelayCall,
+    SendDelayed,
+    Correct,
+    UpholdAndCorrect,
+    AdoptRecanvass,
+    KeepUnderReview,
+    AddGroup,
+    Move,
     Agree,
     Differ,
     Accept,
@@ -82,22 +98,47 @@ impl Act {
         match kind {
             LeafKind::Manifest => &[Recover, SendLostNote, SendLostNote],
             LeafKind::Activate => &[Self::Activate],
-            LeafKind::Submission => &[Self::FirstReport, Self::FirstReport, Report, Report],
+            LeafKind::Submission => &[
+                Self::FirstReport,
+                Self::FirstReport,
+                Report,
+                Report,
+                Self::Repeat,
+                Self::TypedReport,
+                Self::Call,
+                Self::Delay,
+                Self::SendDelayed,
+                Self::SendDelayed,
+            ],
             LeafKind::Attest => &[Self::Agree, Self::Differ, Self::Differ],
-            LeafKind::Review => &[Accept, Accept, Accept, Take, Take, Self::Ask],
+            LeafKind::Review => &[
+                Accept,
+                Accept,
+                Accept,
+                Take,
+                Take,
+                Self::Ask,
+                Self::KeepUnderReview,
+            ],
             LeafKind::Void => &[Self::Void],
             LeafKind::Dispute => &[Self::Dispute, Self::Dispute, Self::Dispute],
             LeafKind::Answer => &[Uphold, Uphold, Self::Reject],
-            LeafKind::Recanvass => &[Self::Recanvass],
+            LeafKind::Recanvass => &[Self::Recanvass, Self::AdoptRecanvass],
+            LeafKind::Correction => &[
+                Self::Correct,
+                Self::Correct,
+                Self::UpholdAndCorrect,
+                Self::UpholdAndCorrect,
+            ],
             LeafKind::Recount => &[Self::Recount, Self::AdoptRecount],
             LeafKind::Publish => &[Self::Publish, Self::Publish],
-            LeafKind::Hold => &[Self::Hold],
+            LeafKind::Hold => &[Self::Hold, Self::Hold],
             LeafKind::Enrol => &[Self::Enrol],
             LeafKind::Revoke => &[Self::Steal],
             LeafKind::Roster => &[Self::Add, Self::Close, Merge, Merge, Self::Withdraw],
             LeafKind::Vouchers => &[Self::Vouchers],
             LeafKind::Close => &[Certify, Certify, Certify, Certify, Certify],
-            LeafKind::Amend => &[Self::Rename],
+            LeafKind::Amend => &[Self::Rename, Self::Rename, Self::Move],
             // The nodes derive them.
             LeafKind::Totals => &[],
         }
@@ -111,11 +152,20 @@ impl Act {
     /// Whether people would do this about such a precinct.
     fn suits(self, unit: &UnitView) -> bool {
         match self {
-            Self::FirstReport | Self::Call | Self::Close | Self::Merge => unit.head.is_none(),
-            Self::Agree | Self::Ask | Self::Void | Self::Dispute => unit.head.is_some(),
+            Self::Call => unit.head.is_none() || unit.unit.id.as_str() == "A",
+            Self::FirstReport | Self::Move | Self::Close | Self::Merge => unit.head.is_none(),
+            Self::Agree
+            | Self::Repeat
+            | Self::Correct
+            | Self::KeepUnderReview
+            | Self::Ask
+            | Self::Void
+            | Self::Dispute => unit.head.is_some(),
             Self::Accept => !unit.held_for.is_empty(),
             Self::Take => unit.head.is_some() && !other_records(unit).is_empty(),
-            Self::Uphold | Self::Reject => unit.disputes.iter().any(|it| it.answer.is_none()),
+            Self::Uphold | Self::UpholdAndCorrect | Self::Reject => {
+                unit.disputes.iter().any(|it| it.answer.is_none())
+            }
             Self::Publish => unit.release == ledger::Release::Withheld,
             _ => true,
         }
@@ -126,7 +176,15 @@ impl Act {
         let ids = ["A", "B", "C", "D", "E"].map(|it| it.parse().unwrap());
         let units = ids.iter().filter_map(|id| night.view().unit(id).unwrap());
         let units: Vec<UnitView> = units.filter(|it| self.suits(it)).collect();
-        let unit = night.choose(&units)?;
+        // Calls meet each other only if they are about one precinct.
+        let is_first = self == Self::Call && night.below(4) > 0;
+        let unit = night.choose(
+            &units[..if is_first {
+                units.len().min(1)
+            } else {
+                units.len()
+            }],
+        )?;
         if self == Self::OldTrial {
             let (mut leaf, signers) = Self::FirstReport.with_figures(night, &unit)?;
             if let Leaf::Submission(report) = &mut leaf {
@@ -159,6 +217,25 @@ impl Act {
         );
         let worksheet = match (self, &view.worksheet) {
             (Self::Agree, Some(current)) => current.clone(),
+            (Self::Repeat, _) => night.choose(&own_reports(night, view))?,
+            (Self::UpholdAndCorrect, Some(current)) => {
+                let dispute = view.disputes.iter().find(|it| it.answer.is_none())?;
+                let Leaf::Dispute(dispute) = leaf_at(night, dispute.leaf.index) else {
+                    return None;
+                };
+                current
+                    .clone()
+                    .with(dispute.cells.into_iter().map(|it| (it.cell, it.claimed)))
+            }
+            (Self::Correct, Some(current)) => {
+                let other = night
+                    .choose(&other_records(view))
+                    .and_then(|it| leaf_at(night, it).worksheet());
+                let other = other.unwrap_or_else(|| night.sheet(&view.unit));
+                let mut cells = other.cells().to_vec();
+                cells.retain(|(cell, number)| current.get(cell) != Some(number));
+                current.clone().with(night.choose(&cells))
+            }
             (Self::Recanvass, _) => repeated_sheet(night, view)?,
             _ => other_sheet(night, view),
         };
@@ -167,26 +244,53 @@ impl Act {
             evidence: Vec::new(),
         };
         Some(match self {
-            Self::FirstReport | Self::Report | Self::Call => {
-                let channel = (self == Self::Call).then_some(Channel::Phone);
-                let signers = channel.map_or_else(|| format!("{unit}/a"), |_| REVIEWERS.to_owned());
+            Self::FirstReport | Self::Report | Self::Repeat | Self::TypedReport | Self::Call => {
+                let channel = match self {
+                    Self::Call => Some(Channel::Phone),
+                    Self::TypedReport => Some(
+                        night
+                            .choose(&Channel::ALL)
+                            .filter(|it| *it != Channel::Room)?,
+                    ),
+                    _ => None,
+                };
+                let signers = match self {
+                    Self::Call => REVIEWERS.to_owned(),
+                    Self::TypedReport => "operator2 operator3".to_owned(),
+                    _ => format!(
+                        "{unit}/{}",
+                        if night.below(8) == 0 {
+                            Slot::B
+                        } else {
+                            Slot::A
+                        }
+                    ),
+                };
+                let is_typed = self == Self::TypedReport;
+                let has_code = is_typed && channel == Some(Channel::Phone);
+                let head = view.head.filter(|_| self != Self::Repeat);
                 let report = Submission {
-                    seq: view.head.map_or(1, |it| it.seq + 1),
-                    supersedes: view.head.map(|it| it.hash),
+                    seq: head.map_or(1, |it| it.seq + 1),
+                    supersedes: head.map(|it| it.hash),
                     channel,
-                    voucher: None,
+                    voucher: has_code.then(|| voucher(1)),
                     header,
                     unit,
-                    figures,
+                    figures: Figures {
+                        evidence: Vec::from_iter((is_typed && !has_code).then(photograph)),
+                        ..figures
+                    },
                 };
                 (report.into(), signers)
             }
             Self::Agree | Self::Differ => {
-                let writers = [
-                    (Channel::Room, format!("{unit}/s")),
-                    (Channel::Paper, "operator1".to_owned()),
-                ];
-                let (channel, signer) = night.choose(&writers)?;
+                let channel = night.choose(
+                    &[[Channel::Room, Channel::Paper].as_slice(), &Channel::ALL].concat(),
+                )?;
+                let signer = match channel {
+                    Channel::Room => format!("{unit}/{}", Slot::S),
+                    Channel::Paper | Channel::Phone | Channel::Photo => "operator1".to_owned(),
+                };
                 let figures = figures.attested();
                 (
                     Leaf::Attest(Box::new(Attest {
@@ -218,8 +322,22 @@ impl Act {
                     "observer1".to_owned(),
                 )
             }
-            Self::Recanvass | Self::Recount | Self::AdoptRecount => {
-                let adopt = if self == Self::AdoptRecount {
+            Self::Correct | Self::UpholdAndCorrect => {
+                let mut was = view.worksheet.as_ref()?.cells().to_vec();
+                was.retain(|(cell, number)| figures.worksheet.get(cell) != Some(number));
+                let of = view.head.filter(|_| !was.is_empty())?.hash;
+                let correction = Correction {
+                    header,
+                    unit,
+                    of,
+                    was,
+                    figures,
+                    reason,
+                };
+                (Leaf::Correction(Box::new(correction)), REVIEWERS.to_owned())
+            }
+            Self::Recanvass | Self::AdoptRecanvass | Self::Recount | Self::AdoptRecount => {
+                let adopt = if matches!(self, Self::AdoptRecount | Self::AdoptRecanvass) {
                     Answered::Yes
                 } else {
                     Answered::No
@@ -231,7 +349,7 @@ impl Act {
                     adopt,
                     reason,
                 });
-                let kind = if self == Self::Recanvass {
+                let kind = if matches!(self, Self::Recanvass | Self::AdoptRecanvass) {
                     Leaf::Recanvass
                 } else {
                     Leaf::Recount
@@ -282,6 +400,7 @@ impl Act {
                 )
             }
             Self::Ask => ("review", about()? + "decision ask\n", REVIEWERS),
+            Self::KeepUnderReview => ("review", about()? + "decision hold\n", REVIEWERS),
             Self::Void => ("void", about()?, REGISTRARS),
             Self::Uphold | Self::Reject => {
                 let dispute = written(
@@ -304,8 +423,25 @@ impl Act {
                 PUBLISHERS,
             ),
             Self::PublishAll => ("publish", "scope all\n".into(), PUBLISHERS),
-            Self::Publish => ("publish", format!("scope unit {id}\n"), PUBLISHERS),
-            Self::Hold if night.below(2) == 0 => ("hold", format!("scope unit {id}\n"), PUBLISHERS),
+            Self::Publish | Self::Hold => {
+                let county = view.unit.section().map(|it| format!("county {it}"));
+                let scopes = [
+                    Some(format!("unit {id}")),
+                    county.clone(),
+                    county,
+                    Some("all".to_owned()),
+                ];
+                let kind = if self == Self::Hold {
+                    "hold"
+                } else {
+                    "publish"
+                };
+                (
+                    kind,
+                    format!("scope {}\n", night.choose(&scopes)??),
+                    PUBLISHERS,
+                )
+            }
             Self::Enrol => {
                 let key = night.election.key("E/a");
                 (
@@ -359,14 +495,54 @@ impl Act {
                     .map(|it| format!("reason {}\n", it.reason()));
                 ("close", totals.unwrap_or_default(), PUBLISHERS)
             }
-            Self::Rename => (
+            Self::Rename => {
+                let number = night.below(1000);
+                let edits = [
+                    format!("group {} New {number}", group.id),
+                    format!("group {} New {number}", group.id),
+                    format!("county C2 Birch {number}"),
+                    format!("unit {id} Hall {number}"),
+                    format!("title Night {number}"),
+                    format!("telephone 515-555-0{number:03}"),
+                ];
+                (
+                    "amend",
+                    format!("edit {}\n", night.choose(&edits)?),
+                    "A1 A2",
+                )
+            }
+            Self::AddGroup => {
+                let contest = group
+                    .id
+                    .as_str()
+                    .rsplit_once('.')
+                    .map_or_else(String::new, |it| format!("{}.", it.0));
+                ("amend", format!("edit add {contest}pine Pine\n"), "A1 A2")
+            }
+            Self::Move => (
                 "amend",
-                format!("edit group {} New {}\n", group.id, night.below(1000)),
+                format!("edit district {id} {}\n", 1 + night.below(2)),
                 "A1 A2",
             ),
             _ => return None,
         })
     }
+}
+
+fn leaf_at(night: &RandomNight, index: LeafIndex) -> Leaf {
+    Leaf::parse_entry(&night.view().leaf(index).unwrap().unwrap())
+        .unwrap()
+        .0
+}
+
+/// The sheets that a precinct's chair has sent.
+fn own_reports(night: &RandomNight, unit: &UnitView) -> Vec<Worksheet> {
+    let leaves =
+        (0..night.view().tree_size().unwrap().get()).map(|it| leaf_at(night, LeafIndex::new(it)));
+    let reports = leaves.filter(
+        |it| matches!(it, Leaf::Submission(it) if it.channel.is_none() && it.unit == unit.unit.id),
+    );
+    reports.filter_map(|it| it.worksheet()).collect()
 }
 
 fn other_records(unit: &UnitView) -> Vec<LeafIndex> {

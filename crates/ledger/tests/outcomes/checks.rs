@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 
 use caucus::{Basis, Cell, Ranking, Results, Standing, UnitId, Winners, Worksheet};
 use export::{Shown, Summary};
-use ledger::{ContraryRecord, Membership, Memory as State, View};
+use ledger::{Membership, Memory as State, View};
 use merkle::LeafIndex;
 use receipt::Leaf;
-use receipt::leaf::{Answered, Decision};
 use serde_json::{Value, json};
 
 use super::night::RandomNight;
@@ -37,8 +36,12 @@ pub(super) enum Check {
     /// If no open precinct can change an outcome, no choice of open records does.
     OpenRecordsChangeNothing,
     RemovalSettlesRecords,
-    /// Only a new count, or a review that changes one of its cells, settles an upheld dispute or a recount.
-    OtherActSettlesNothing,
+    SettledAsTheManualSays,
+    MoveShowsNothing,
+    HoldCoversCounty,
+    OlderCallReplacesNothing,
+    CorrectionConfirmsNothing,
+    RepeatIsNoRival,
 }
 
 /// The outcome of each contest at each certification, by the certification's leaf and time.
@@ -81,18 +84,17 @@ impl Memory {
         {
             expect(
                 Check::RecoveryEndsCertification,
-                json!(*signed_in < night.recovered_in),
+                json!(*signed_in < night.recovered_in && night.level >= 4),
                 json!(false),
             );
             self.0
                 .extend(certification.map(|it| (it, certified_now(&view))));
             printed = outputs::statement(&view);
         }
-        let records = open_records(&view);
-        let settlement = records.iter().find_map(|it| it.settled_by);
-        let settlement = json!(settlement.map(LeafIndex::get));
-        expect(Check::OtherActSettlesNothing, settlement, Value::Null);
-        let claims = records.into_iter().map(|it| (it.unit.id, it.cells));
+        let records = view.contrary_records().unwrap().into_iter();
+        let claims = records
+            .filter(|it| it.settled_by.is_none())
+            .map(|it| (it.unit.id, it.cells));
         let claims: Vec<Claim> = claims.collect();
         let remembered = certification.and_then(|it| self.0.get(&it));
         for (position, (contest, it)) in view.contests().unwrap().iter().zip(outputs).enumerate() {
@@ -320,34 +322,4 @@ fn winners_with(view: &View<'_, State>, claims: &[&Claim]) -> Winners {
     let results = Results::of(Basis::Reported, &rules, &roster, sheets).unwrap();
     let ranking = Ranking::of_contest((&rules, &roster), &results, &[], std::iter::empty());
     ranking.unwrap().winners()
-}
-
-/// The records that the ledger calls open, and those that no later leaf can have settled.
-fn open_records(view: &View<'_, State>) -> Vec<ContraryRecord> {
-    let mut records = view.contrary_records().unwrap();
-    records.retain(|record| {
-        let unit = view.unit(&record.unit.id).unwrap().unwrap();
-        let leaf = |index| Leaf::parse_entry(&view.leaf(index).unwrap().unwrap()).unwrap().0;
-        let figures = |head: Option<ledger::Head>| view.figures_of(&head?).unwrap();
-        let may_settle = |change: &ledger::LeafChange| match leaf(change.leaf.index) {
-            Leaf::Review(review) if matches!(review.decision, Decision::Take(_)) => {
-                let [before, after] = [change.units[0].before, change.units[0].after].map(|it| figures(it.head).unwrap());
-                record.cells.iter().any(|(cell, _)| before.get(cell) != after.get(cell))
-                    || matches!(leaf(record.leaf), Leaf::Dispute(it) if it.cells.iter().any(|it| before.get(&it.cell) != after.get(&it.cell)))
-                    || leaf(record.leaf).worksheet().is_some_and(|it| it.cells().iter().any(|(cell, claim)| {
-                        before.get(cell) != Some(claim) && before.get(cell) != after.get(cell)
-                    }))
-            }
-            later => matches!(later, Leaf::Recanvass(_) | Leaf::Recount(_)),
-        };
-        let is_upheld = |it: &ledger::DisputeView| it.leaf.index == record.leaf && it.answer.is_some_and(|it| it.1 == Answered::Yes);
-        let is_not_adopted = |it: &ledger::CountAgainView| it.leaf.index == record.leaf && it.adopted == Answered::No;
-        let trail = view.recent_own_trail(&record.unit.id, LeafIndex::new(u64::MAX), usize::MAX).unwrap();
-        record.settled_by.is_none()
-            || (unit.disputes.iter().any(is_upheld) || unit.counts_again.iter().any(is_not_adopted))
-                && unit.head.is_some()
-                && !record.settled_by.is_some_and(|it| matches!(leaf(it), Leaf::Revoke(_)))
-                && !trail.iter().filter(|it| it.leaf.index > record.leaf).any(may_settle)
-    });
-    records
 }

@@ -76,7 +76,7 @@ unit C precinct C2 2 Depot
 unit D precinct C2 1 Hall
 ";
 
-/// Each kind as a new election has it, with the safeguards of release 1.2, and without any. The kinds that
+/// Each kind as release 1.3 made it, with the safeguards of release 1.2, and without any. The kinds that
 /// release 1.2 lacks come last.
 #[expect(clippy::too_many_lines, reason = "a table of cases")]
 pub(super) fn elections() -> Vec<Election> {
@@ -147,6 +147,30 @@ pub(super) fn elections() -> Vec<Election> {
         ),
     ];
     let later_kinds = later_kinds.map(|rules| (rules, &*count));
+    // A new election, with and without an embargo. Its first county lies in both districts.
+    let newest = [0, 4, 6, 7, 9].into_iter().flat_map(|kind| {
+        let (rules, roster) = &kinds[kind];
+        let roster = roster
+            .replace(
+                "county C2",
+                &format!(
+                    "county C1-2 {} 2 Alder\ncounty C2",
+                    if roster.contains("7 3 1") {
+                        "7 3"
+                    } else {
+                        "- -"
+                    }
+                ),
+            )
+            .replace("B precinct C1", "B precinct C1-2");
+        ["", "embargo\n"].map(|embargo| {
+            election((
+                &&*format!("{embargo}safeguards\nlevel 5\n"),
+                &(rules.clone(), &roster),
+            ))
+        })
+    });
+    let newest: Vec<Election> = newest.collect();
     // Their date is wrong, so their nights begin with trials.
     let live = [0, 6, 7].map(|kind| {
         let mut live = election((&"safeguards\nlevel 5\n", &kinds[kind]));
@@ -158,5 +182,6 @@ pub(super) fn elections() -> Vec<Election> {
     all.chain(later_kinds.iter().map(|it| (&guards[0], it)))
         .map(election)
         .chain(live)
+        .chain(newest)
         .collect()
 }

@@ -4,10 +4,12 @@ use caucus::{Cell, ColumnId, Rules, Unit, Worksheet};
 use ledger::{Command, Memory, RuleLevel, UnixMillis, View, apply, raise_rule_level};
 use merkle::{Hash, LeafIndex, sha256};
 use note::{Origin, SignedNote, UnixSeconds};
-use receipt::{Header, Leaf, LeafKind, Policy, Recovered};
+use receipt::{Header, Leaf, Policy, Recovered};
 use serde_json::{Value, json};
 
 use super::acts::Act;
+use super::checks::Check;
+use super::one_act;
 use crate::common::election::{Election, node_line};
 
 pub(super) struct RandomNight {
@@ -18,7 +20,13 @@ pub(super) struct RandomNight {
     pub(super) newest: Option<(Leaf, u64)>,
     /// The step of the newest recovery.
     pub(super) recovered_in: u64,
+    /// The rule level of the nodes.
+    pub(super) level: u32,
     state: Memory,
+    /// The state before the newest note.
+    before: Memory,
+    /// A note that was signed, and waits on its way.
+    delayed: Option<(SignedNote, u64)>,
     copies: Vec<Memory>,
     /// Every recorded note, also of a lost log, with its step.
     notes: Vec<(SignedNote, u64)>,
@@ -30,8 +38,10 @@ impl RandomNight {
     pub(super) fn new(election: &Election, seed: &str) -> Self {
         let mut state = Memory::new();
         state.absorb(apply(&state, &election.begin()).unwrap().1);
-        state.absorb(raise_rule_level(&state, RuleLevel::NEWEST).unwrap());
-        Self {
+        let mut night = Self {
+            level: RuleLevel::NEWEST.get(),
+            before: state.clone(),
+            delayed: None,
             election: election.clone(),
             story: Vec::new(),
             newest: None,
@@ -41,7 +51,39 @@ impl RandomNight {
             step: 0,
             dice: sha256(seed.as_bytes()),
             state,
+        };
+        // An older election may still run on nodes of any later release.
+        let levels = Vec::from_iter(election.rules.level()..=night.level);
+        if night.below(2) == 0 {
+            night.level = night.choose(&levels).unwrap();
         }
+        let raised = raise_rule_level(&night.state, RuleLevel::new(night.level));
+        night.state.absorb(raised.unwrap());
+        night
+    }
+
+    /// Some acts are possible only while a precinct has no report.
+    pub(super) fn before_reports(&mut self) -> Vec<Act> {
+        let openings: [&[Act]; 5] = [
+            &[],
+            &[
+                Act::Call,
+                Act::Call,
+                Act::DelayCall,
+                Act::Call,
+                Act::SendDelayed,
+                Act::Correct,
+            ],
+            &[Act::PublishAll, Act::Hold, Act::Move, Act::Hold],
+            &[Act::Move, Act::Publish, Act::Move],
+            &[Act::AddGroup],
+        ];
+        self.choose(&openings).unwrap().to_vec()
+    }
+
+    pub(super) fn check_newest_act(&self) -> Vec<(Check, String)> {
+        let (act, _) = self.newest.as_ref().unwrap();
+        one_act::check(act, &View::new(&self.before), &self.view(), self.level)
     }
 
     pub(super) const fn view(&self) -> View<'_, Memory> {
@@ -72,8 +114,8 @@ impl RandomNight {
         self.recovered_in == self.step
     }
 
-    /// Plays this act or a drawn one. Returns the kind of its leaf, if it was recorded.
-    pub(super) fn play(&mut self, act: Option<Act>) -> Option<LeafKind> {
+    /// Plays this act or a drawn one. Returns its note, if it was recorded.
+    pub(super) fn play(&mut self, act: Option<Act>) -> Option<SignedNote> {
         let act = act.or_else(|| self.choose(&Act::all())).unwrap();
         self.step += 1;
         if self.below(4) == 0 || matches!(self.newest, Some((Leaf::Close(_), _))) {
@@ -82,6 +124,21 @@ impl RandomNight {
         let (note, signed_in) = match act {
             Act::Recover => (self.recovery()?, self.step),
             Act::SendLostNote => self.lost_note()?,
+            Act::SendDelayed => self.delayed.take()?,
+            Act::Delay | Act::DelayCall => {
+                let delayed = match act {
+                    Act::DelayCall => Act::Call,
+                    _ => self.choose(&[
+                        Act::Report,
+                        Act::Repeat,
+                        Act::Correct,
+                        Act::Take,
+                        Act::Reject,
+                    ])?,
+                };
+                self.delayed = self.sign(delayed).map(|note| (note, self.step));
+                return None;
+            }
             _ => (self.sign(act)?, self.step),
         };
         let leaf = Leaf::parse_text(note.text()).unwrap();
@@ -92,7 +149,7 @@ impl RandomNight {
         self.send(&note, signed_in)?;
         let unit = leaf.unit().map(|it| format!(" {it}")).unwrap_or_default();
         self.story.push(format!("{act:?}{unit}"));
-        Some(leaf.kind())
+        Some(note)
     }
 
     fn sign(&mut self, act: Act) -> Option<SignedNote> {
@@ -115,6 +172,7 @@ impl RandomNight {
         };
         let size = self.view().tree_size().unwrap();
         let (_, changes) = apply(&self.state, &command).unwrap();
+        self.before = self.state.clone();
         self.state.absorb(changes);
         (self.view().tree_size().unwrap() > size).then(|| {
             self.notes.push((note.clone(), signed_in));

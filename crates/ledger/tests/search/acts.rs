@@ -44,6 +44,7 @@ pub(super) enum Act {
     Answer,
     Recanvass,
     AdoptRecount,
+    Correct,
     PublishAll,
     PublishAllWithKeyAndCard,
     PublishA,
@@ -107,6 +108,7 @@ impl Act {
             LeafKind::Answer => &[Self::Answer],
             LeafKind::Recanvass => &[Self::Recanvass],
             LeafKind::Recount => &[Self::AdoptRecount],
+            LeafKind::Correction => &[Self::Correct],
             LeafKind::Publish => &[
                 Self::PublishAll,
                 Self::PublishAllWithKeyAndCard,
@@ -148,6 +150,7 @@ impl Act {
                 | Self::TakeWithTwoKeys
                 | Self::Void
                 | Self::AdoptRecount
+                | Self::Correct
                 | Self::PublishA
         )
     }
@@ -249,6 +252,10 @@ impl Act {
             }
             Self::Recanvass => (count(800 + moment, "no"), REVIEWERS),
             Self::AdoptRecount => (count(900 + moment, "yes"), REVIEWERS),
+            Self::Correct => {
+                let was = format!("was votes ash {}\n", votes(state, "A")?);
+                (of_a(&(was + &cells(1_000 + moment)))?, REVIEWERS)
+            }
             Self::PublishAll => ("scope all\n".into(), PUBLISHERS),
             Self::PublishAllWithKeyAndCard | Self::HoldAllWithKeyAndCard => {
                 ("scope all\n".into(), KEY_AND_CARD)

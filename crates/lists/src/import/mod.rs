@@ -71,7 +71,7 @@ pub use phone::numbers as phone_numbers;
 pub use precinct::NamedLine;
 pub use precinct::Precinct;
 pub use rival_columns::{Doubt, RivalColumn};
-pub use roster::{WHOLE, roster, with_canary};
+pub use roster::{roster, with_canary};
 pub use separation::{Separation, separations};
 pub use sheets::{
     SheetProblems, assign_sheets, overlooked_contests, unassigned_districts, with_canary_sheet,

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    County, CountyId, CountyWorth, Delegates, DistrictId, Kind, MAX_DELEGATES, Roster, Unit, UnitId,
+    County, CountyId, CountyWorth, Delegates, DistrictId, Kind, MAX_DELEGATES, NO_COUNTY, Roster,
+    Unit, UnitId,
 };
 use text::words;
 
@@ -12,9 +13,6 @@ use super::ids::{county_words, non_latin_id, precinct_ids, short_id};
 use super::night::Night;
 use super::precinct::Precinct;
 use super::previous_ids::reuse_ids;
-
-/// The id and name of the county for a list without counties.
-pub const WHOLE: (&str, &str) = ("all", "All precincts");
 
 /// The roster of these precincts for this kind of night. Precincts of an `previous` roster keep their ids.
 pub fn roster(
@@ -76,7 +74,7 @@ pub fn with_canary(roster: &Roster, night: Night) -> Result<Roster, String> {
     let (convention, size) = if elects_delegates { ("1", 1) } else { ("-", 0) };
     let county = County::parse_line(&format!("county canary {convention} 0 - Test line"))?;
     let unit = Unit::parse_line(&format!("unit canary precinct canary {size} Test line"))?;
-    let counties = roster.counties().cloned().chain([county]);
+    let counties = roster.sections().cloned().chain([county]);
     Roster::new(counties, roster.units().cloned().chain([unit]))
 }
 
@@ -198,14 +196,15 @@ impl<'a> ListedCounty<'a> {
         let district =
             district_id(&precinct.district).map_err(|name| id_error("district", name))?;
         let mut id = self.name_words.clone();
-        let mut name = self.name().to_owned();
+        let name = self.name().to_owned();
         if self.name_words.is_empty() {
-            let (placeholder_id, _) = WHOLE;
+            let (placeholder_id, _) = NO_COUNTY;
             id.push(placeholder_id.to_owned());
         }
-        if let Some(district) = district.as_ref().filter(|_| self.districts.len() > 1) {
+        // The first section has the id of the county.
+        let first = self.districts.first().and_then(|it| district_id(it).ok()?);
+        if let Some(district) = district.as_ref().filter(|_| district != first) {
             id.push(district.to_string().to_lowercase());
-            name = format!("{name} (district {district})");
         }
         let id = CountyId::parse(&short_id(&id))
             .ok()
@@ -242,7 +241,7 @@ impl<'a> ListedCounty<'a> {
 
     fn name(&self) -> &str {
         let name = self.precincts.first().map(|it| it.county.as_str());
-        name.filter(|name| !name.is_empty()).unwrap_or(WHOLE.1)
+        name.filter(|name| !name.is_empty()).unwrap_or(NO_COUNTY.1)
     }
 
     fn first_line(&self) -> u64 {
@@ -365,9 +364,9 @@ unit adair-greenfield-2 precinct adair 5 Greenfield 2";
     fn a_county_in_two_districts_is_listed_twice_and_one_name_twice_with_its_codes() {
         let list = "Polk,Hall,7,10,,3\nPolk,Hall,8,20,,District 4\n";
         let roster = "\
-county polk-3 - - 3 Polk (district 3)
-county polk-4 - - 4 Polk (district 4)
-unit 7 precinct polk-3 10 Hall (7)
+county polk - - 3 Polk
+county polk-4 - - 4 Polk
+unit 7 precinct polk 10 Hall (7)
 unit 8 precinct polk-4 20 Hall (8)";
         assert_eq!(made_of(list, Night::Vote).unwrap(), roster);
     }

@@ -242,7 +242,7 @@ pub fn with_canary_sheet(roster: &Roster, rules: &Rules) -> Result<Roster, Strin
         }
         unit
     });
-    Roster::new(roster.counties().cloned(), units)
+    Roster::new(roster.sections().cloned(), units)
 }
 
 /// Every way in which a list may name a contest.

@@ -78,7 +78,7 @@ impl<'a> UnitIndex<'a> {
     }
 
     fn has_county(&self, county: &str) -> bool {
-        let mut precincts = self.roster.units().filter(|unit| unit.county().is_some());
+        let mut precincts = self.roster.units().filter(|unit| unit.section().is_some());
         precincts.any(|unit| self.in_county(unit, county))
     }
 
@@ -104,7 +104,7 @@ impl<'a> UnitIndex<'a> {
     }
 
     pub(super) fn in_county(&self, unit: &Unit, county: &str) -> bool {
-        let area = unit.kind.area();
+        let area = self.roster.area_of(unit);
         let roster_county = match &unit.kind {
             Kind::Precinct { county, .. } => self.roster.county(county),
             // A satellite is in no county of the roster.
@@ -112,10 +112,6 @@ impl<'a> UnitIndex<'a> {
         };
         county.is_empty()
             || area.eq_ignore_ascii_case(county)
-            || roster_county.is_some_and(|found| {
-                [found.whole_name(), &found.name]
-                    .map(county_words)
-                    .contains(&county_words(county))
-            })
+            || roster_county.is_some_and(|found| county_words(&found.name) == county_words(county))
     }
 }

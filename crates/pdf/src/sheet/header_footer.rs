@@ -78,13 +78,16 @@ impl SheetPage<'_> {
         let name = printable_name(canvas.fonts, &unit.name, unit.id.as_str());
         canvas.text(Typeface::Bold, 22.0, heading_line(42.0, 29.0), &name);
         let (label, area_name) = match &unit.kind {
-            Kind::Precinct { .. } => ("County / Condado", self.sheet.county.map(|it| &it.name)),
+            Kind::Precinct { .. } => (
+                "County / Condado",
+                self.sheet.county.map(|it| (&it.name, it.id.as_str())),
+            ),
             Kind::Satellite { pool } => (
                 "Satellite / Satélite",
-                self.rules.pool(pool).map(|it| &it.name),
+                self.rules.pool(pool).map(|it| (&it.name, it.id.as_str())),
             ),
         };
-        let area_name = area_name.map(|name| printable_name(canvas.fonts, name, unit.kind.area()));
+        let area_name = area_name.map(|(name, id)| printable_name(canvas.fonts, name, id));
         let area = area_name.map(|name| format!("{label}: {name}   ·   "));
         let location = format!("{}ID: {}", area.unwrap_or_default(), unit.id);
         canvas.text(Typeface::Plain, 11.0, heading_line(71.0, 18.0), &location);

@@ -51,6 +51,15 @@ pub enum Scope {
 }
 
 impl Scope {
+    /// The same scope, with the id of its county instead of that of a section.
+    #[must_use]
+    pub fn of_whole_county(&self, roster: &caucus::Roster) -> Self {
+        match self {
+            Self::County(id) => Self::County(roster.county(id).map_or(id, |it| &it.id).clone()),
+            Self::All | Self::Unit(_) => self.clone(),
+        }
+    }
+
     /// Reads a scope as a note has it: `all`, `county ID` or `unit ID`.
     pub fn parse(text: &str) -> Option<Self> {
         if text == "all" {

@@ -4,6 +4,7 @@
 //! signatures; the ledger applies leaves.
 
 mod amend;
+mod correction;
 mod field;
 mod figures;
 mod gate;
@@ -27,6 +28,7 @@ use merkle::Hash;
 use note::{Limits, NoteError, SignedNote};
 
 pub use amend::Amend;
+pub use correction::Correction;
 pub use figures::{
     AttestedFigures, Channel, Count, Evidence, Figures, MAX_EVIDENCE, MediaType, Round,
 };
@@ -87,6 +89,8 @@ caucus::words! {
         Vouchers "vouchers",
         /// Corrects names, the title or the telephone number, or adds a group.
         Amend "amend",
+        /// Changes single cells of a unit's figures.
+        Correction "correction",
     }
 }
 
@@ -147,6 +151,8 @@ pub enum Leaf {
     Totals(DerivedTotals),
     /// Corrects names, the title or the telephone number, or adds a group.
     Amend(Amend),
+    /// Changes single cells of a unit's figures.
+    Correction(Box<Correction>),
 }
 
 impl Leaf {
@@ -230,6 +236,7 @@ impl Leaf {
             Self::Revoke(leaf) => Some(&leaf.reason),
             Self::Roster(leaf) => Some(&leaf.reason),
             Self::Amend(leaf) => Some(&leaf.reason),
+            Self::Correction(leaf) => Some(&leaf.reason),
             Self::Close(leaf) => Some(&leaf.reason),
             Self::Manifest(_) | Self::Submission(_) | Self::Attest(_) | Self::Totals(_) => None,
         }
@@ -269,6 +276,8 @@ impl Leaf {
             Some(leaf.figures.worksheet.clone())
         } else if let Self::Recanvass(leaf) | Self::Recount(leaf) = self {
             Some(leaf.figures.worksheet.clone())
+        } else if let Self::Correction(leaf) = self {
+            Some(leaf.figures.worksheet.clone())
         } else if let Self::Attest(leaf) = self {
             leaf.figures.as_worksheet()
         } else {
@@ -281,6 +290,7 @@ impl Leaf {
         match self {
             Self::Submission(leaf) => &leaf.figures.evidence,
             Self::Attest(leaf) => &leaf.figures.evidence,
+            Self::Correction(leaf) => &leaf.figures.evidence,
             Self::Recanvass(leaf) | Self::Recount(leaf) => &leaf.figures.evidence,
             Self::Manifest(_)
             | Self::Activate(_)
@@ -308,6 +318,7 @@ impl Leaf {
         match self {
             Self::Submission(leaf) => leaf.figures.fit_first_release(),
             Self::Attest(leaf) => leaf.figures.fit_first_release(),
+            Self::Correction(leaf) => leaf.figures.fit_first_release(),
             Self::Recanvass(leaf) | Self::Recount(leaf) => leaf.figures.fit_first_release(),
             Self::Dispute(leaf) => leaf.cells.iter().all(|claimed| {
                 let Cell { column, group } = &claimed.cell;
@@ -350,6 +361,7 @@ impl Leaf {
             Self::Attest(leaf) => Some(&leaf.unit),
             Self::Review(leaf) => Some(&leaf.unit),
             Self::Void(leaf) => Some(&leaf.unit),
+            Self::Correction(leaf) => Some(&leaf.unit),
             Self::Dispute(leaf) => Some(&leaf.unit),
             Self::Recanvass(leaf) | Self::Recount(leaf) => Some(&leaf.unit),
             Self::Manifest(_)
@@ -437,6 +449,7 @@ signed_leaves! {
     Roster = RosterChange;
     Close = Close;
     Amend = Amend;
+    Correction = Correction;
 }
 
 fn read_header(kind: LeafKind, lines: &mut Lines<'_>) -> Result<Header, Malformed> {

@@ -149,6 +149,14 @@ fn reports() -> Vec<Leaf> {
         attest(Channel::Room, figures().attested()),
         attest(Channel::Paper, unread),
         attest(Channel::Phone, count().attested()),
+        Leaf::Correction(Box::new(receipt::leaf::Correction {
+            header: count_again().header,
+            unit: unit("P-1"),
+            of: merkle::leaf_hash(b"a report"),
+            was: vec![(caucus::Cell::total(caucus::ColumnId::ATTENDEES), 7)],
+            figures: count_again().figures,
+            reason: reason(),
+        })),
         Leaf::Recanvass(Box::new(count_again())),
         Leaf::Recount(Box::new(CountAgain {
             adopt: Answered::No,

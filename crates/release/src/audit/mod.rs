@@ -114,7 +114,7 @@ impl Audit {
             Some((unit, worksheet, Standing::Received))
         });
         let totals = Totals::of(Basis::Reported, rules, roster, reported)?;
-        let scale = Scale::of(roster.counties());
+        let scale = Scale::of(roster.sections());
         let checks = findings::SnapshotChecks {
             rules,
             roster,
@@ -136,7 +136,7 @@ impl Audit {
                 Equivalents::Absent => ReproducedAwards::default(),
             },
             exact_sdes: counts::exact_sdes(rules, roster, snapshot, sheets, &totals),
-            results: totals.results(Basis::Reported, roster.counties(), rules, &scale)?,
+            results: totals.results(Basis::Reported, roster.sections(), rules, &scale)?,
             unanswerable: checks.unanswerable(),
             findings,
         }))

@@ -115,7 +115,7 @@ fn names_of_places_have_one_spelling() {
     let text = fs::read_to_string(&precincts).unwrap();
     fs::write(&precincts, text.replace("Adair", "Adaír")).unwrap();
     let roster_files = RosterFiles::read(dir.path(), &rules()).unwrap();
-    let county = roster_files.roster.counties().next().unwrap();
+    let county = roster_files.roster.sections().next().unwrap();
     assert_eq!(county.name, "Adaír");
     let file = dir.path().join("snapshots/02_second.csv");
     fs::write(&file, SECOND.replace("Adair", "Adai\u{301}r")).unwrap();

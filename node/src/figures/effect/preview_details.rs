@@ -1,7 +1,7 @@
 //! What the warnings need to know of a preview, besides the effect.
 
 use caucus::{Finding, FindingCode, Refusal, Severity, UnitId};
-use ledger::{Fault, Tables, View};
+use ledger::{ContraryRecord, Fault, HeadOrigin, Tables, View};
 
 #[derive(Default)]
 pub(super) struct PreviewDetails {
@@ -12,6 +12,11 @@ pub(super) struct PreviewDetails {
     pub(super) keeps_figures: bool,
     /// The errors of the precinct's new figures.
     pub(super) broken_rules: Vec<Finding>,
+    /// The precinct's open records that the act settles, and those that stay open.
+    pub(super) settled: Vec<ContraryRecord>,
+    pub(super) still_open: Vec<ContraryRecord>,
+    /// Whether its figures are only those of a call without a code, which reviewers have changed.
+    pub(super) stays_call: bool,
 }
 
 impl PreviewDetails {
@@ -28,7 +33,16 @@ impl PreviewDetails {
         let new_sheet = unit_view.worksheet.iter().filter(|_| !keeps_figures);
         let findings = new_sheet.flat_map(|sheet| caucus::findings(&unit_view.unit, &rules, sheet));
         let errors = findings.filter(|it| it.severity() == Severity::Error);
+        let open_after = after.open_records_of(&unit_view.unit)?;
+        let open_before = before.open_records_of(&unit_view.unit)?.into_iter();
+        let (still_open, settled) =
+            open_before.partition(|record| open_after.iter().any(|it| it.leaf == record.leaf));
         Ok(Self {
+            settled,
+            still_open,
+            stays_call: unit_view
+                .source
+                .is_some_and(|it| it.origin == HeadOrigin::ChangedCall),
             refusal: None,
             broken_rules: errors.collect(),
             review_reasons: unit_view.held_for,

@@ -33,8 +33,7 @@ pub(super) fn compare<B: Tables, A: Tables>(
     let summary_pair = summaries(Shown::Everything, before, after)?;
     effect.totals = changed_totals(&rules, [&old, &new], &summary_pair);
     let [old, new] = summary_pair;
-    let area = unit.kind.area();
-    let county = roster.counties().find(|it| it.id.as_str() == area);
+    let county = roster.county_of(unit);
     for (old, new) in old.iter().zip(&new) {
         let contest = new.rules().contest();
         if contest.is_some_and(|it| rules.of_unit(unit).part(it.id).is_none()) {

@@ -72,6 +72,7 @@ impl<T: Tables> WarningList<'_, T> {
             self.check_embargo()?;
             self.check_results();
             self.check_claim()?;
+            self.check_records();
             self.check_open_work()?;
             self.check_keys();
         }
@@ -300,6 +301,38 @@ impl<T: Tables> WarningList<'_, T> {
             let text =
                 format!("{into} has reported already, and its report will stand for {from} too");
             self.add_names(Code::MergedAfterReport, vec![unit.name.clone()], text);
+        }
+    }
+
+    /// Says which open records a correction or a count settles, and which it leaves.
+    fn check_records(&mut self) {
+        if !matches!(
+            self.leaf,
+            Leaf::Correction(_) | Leaf::Recanvass(_) | Leaf::Recount(_)
+        ) {
+            return;
+        }
+        let details = self.details;
+        for (code, records, label) in [
+            (Code::Settles, &details.settled, "this settles"),
+            (
+                Code::StaysOpen,
+                &details.still_open,
+                "these records still differ, and stay open",
+            ),
+        ] {
+            let names: Vec<_> = records
+                .iter()
+                .map(|it| format!("{} (entry {})", it.kind, it.leaf))
+                .collect();
+            if !names.is_empty() {
+                let text = format!("{label}: {}", names.join(", "));
+                self.add_names(code, names, text);
+            }
+        }
+        if details.stays_call {
+            let text = "the figures came by a call without a code, so they stay unconfirmed, and the chair's own report replaces them";
+            self.add(Code::StaysCall, text);
         }
     }
 

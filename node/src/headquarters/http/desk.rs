@@ -100,7 +100,10 @@ pub(super) async fn desk_response(
                 desk.doors = hq.admission_requests()?;
             }
             if person.role.works_on(Queue::Review) {
-                (desk.uncounted, desk.disputed) = (uncounted_names(&view)?, hq.disputed_names()?);
+                desk.uncounted = names_of(&view, view.uncounted_units()?)?;
+                desk.disputed = hq.disputed_names()?;
+                desk.recounted = names_of(&view, hq.units_with_open_counts()?)?;
+                desk.replaced_calls = names_of(&view, view.replaced_calls()?)?;
             }
             if person.role == Role::Publisher {
                 desk.proposals = hq.proposals()?;
@@ -182,8 +185,11 @@ fn own_profile<T: Tables>(
 }
 
 /// The names of the precincts whose first report waits for reviewers, by their ids.
-fn uncounted_names<T: Tables>(view: &View<'_, T>) -> Result<BTreeMap<String, String>, Fault> {
-    let entries = view.uncounted_units()?.into_iter().map(|id| {
+fn names_of<T: Tables>(
+    view: &View<'_, T>,
+    units: Vec<caucus::UnitId>,
+) -> Result<BTreeMap<String, String>, Fault> {
+    let entries = units.into_iter().map(|id| {
         let name = view.unit(&id)?.map(|it| it.unit.name);
         Ok((id.to_string(), name.unwrap_or_default()))
     });

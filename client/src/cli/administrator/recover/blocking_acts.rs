@@ -15,10 +15,12 @@ pub(super) fn would_block(lost_act: &Leaf, new_note: &ParsedNote, election: &Ele
         return false;
     };
     if let Leaf::Hold(hold) = lost_act {
-        let county = || election.latest().roster().unit(&report.unit)?.county();
+        let roster = election.latest().roster();
         let is_covered = match &hold.scope {
             Scope::All => true,
-            Scope::County(id) => county() == Some(id),
+            Scope::County(id) => roster
+                .unit(&report.unit)
+                .is_some_and(|it| roster.is_in_county(it, id)),
             Scope::Unit(id) => report.unit == *id,
         };
         return is_covered && !is_canary(&new_note.leaf, election);
@@ -36,6 +38,10 @@ pub(super) const fn can_block(leaf: &Leaf) -> bool {
 const fn confirms(leaf: &Leaf) -> bool {
     matches!(
         leaf,
-        Leaf::Attest(_) | Leaf::Review(_) | Leaf::Recanvass(_) | Leaf::Recount(_)
+        Leaf::Attest(_)
+            | Leaf::Review(_)
+            | Leaf::Recanvass(_)
+            | Leaf::Recount(_)
+            | Leaf::Correction(_)
     )
 }

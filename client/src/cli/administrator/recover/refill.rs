@@ -211,7 +211,11 @@ impl Triage<'_> {
         if matches!(leaf, Leaf::Submission(_)) {
             units.insert(unit.clone());
         }
-        units.contains(unit) && !matches!(leaf, Leaf::Recanvass(_) | Leaf::Recount(_))
+        units.contains(unit)
+            && !matches!(
+                leaf,
+                Leaf::Recanvass(_) | Leaf::Recount(_) | Leaf::Correction(_)
+            )
     }
 }
 

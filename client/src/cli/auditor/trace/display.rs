@@ -285,6 +285,8 @@ fn effect_text(name: &str) -> &str {
         Some(UnitEvent::HeldByReview) => "put under review",
         Some(UnitEvent::Promoted) => "another report counts",
         Some(UnitEvent::Recanvassed) => "figures from reviewers",
+        Some(UnitEvent::CellsCorrected) => "single figures corrected",
+        Some(UnitEvent::Repeated) => "repeats the report that counts",
         Some(UnitEvent::Recounted) => "votes counted again",
         Some(UnitEvent::Adopted) => "its figures count",
         Some(UnitEvent::Released) => "published",

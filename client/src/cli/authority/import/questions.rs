@@ -1,8 +1,6 @@
 //! What `tally election import` shows and asks before it writes anything.
 
-use std::collections::BTreeSet;
-
-use caucus::{County, Roster, Rules, Telephone};
+use caucus::{Roster, Rules, Telephone};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use lists::import::{HeadingUse, JoinRows, Night, Reading, SumLine};
 use lists::table::named_lines;
@@ -131,13 +129,7 @@ pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, n
     } else {
         "voters"
     };
-    let counties: BTreeSet<&str> = roster.counties().map(County::whole_name).collect();
-    let counties = match (counties.len(), roster.counties().count()) {
-        (whole, parts) if whole < parts => {
-            format!("{whole}, which the districts divide into {parts}")
-        }
-        (whole, _) => whole.to_string(),
-    };
+    let counties = roster.counties().filter(|it| !it.is_placeholder()).count();
     let precincts = roster.unit_count();
     output.say(&format!(
         "precincts: {precincts}; counties: {counties}; {noun}: {total}"

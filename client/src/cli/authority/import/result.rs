@@ -77,7 +77,7 @@ impl ImportResult {
         let mut left_out: Vec<u64> = sums.chain(other_lines).collect();
         left_out.sort_unstable();
         let precincts = self.roster.precincts();
-        let counties: BTreeSet<&str> = precincts.map(|unit| unit.kind.area()).collect();
+        let counties: BTreeSet<&str> = precincts.map(|unit| self.roster.area_of(unit)).collect();
         let facts = Facts::default()
             .with("night", self.night.as_str())
             .with("precincts", self.reading.list.precincts.len())

@@ -81,16 +81,12 @@ impl UnitOptions {
             .iter()
             .map(|name| require_county_in(roster, name));
         let counties = counties.collect::<Outcome<Vec<_>>>()?;
-        if let Some(unknown) = counties.iter().find(|id| roster.county(id).is_none()) {
-            let choices = roster.counties().map(|county| &county.id);
-            return Err(Failure::unknown("county", unknown, choices));
-        }
         let except = self.except.as_ref();
         let except = except.map(|file| lists::read_precincts(file, roster));
         let except = except.transpose()?.unwrap_or_default();
         let units = roster.precincts().filter(|unit| !except.contains(&unit.id));
         let units = units.filter(|unit| {
-            counties.is_empty() || counties.iter().any(|id| id.as_str() == unit.kind.area())
+            counties.is_empty() || counties.iter().any(|id| roster.is_in_county(unit, id))
         });
         Ok(units.cloned().collect())
     }

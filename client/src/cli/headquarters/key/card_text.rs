@@ -3,7 +3,6 @@
 
 use caucus::{Roster, Slot, Unit};
 use client_core::chair;
-use lists::import::WHOLE;
 use note::SignerKey;
 use pdf::{Card, Notice, NoticeKind, banner, split_in_threes};
 use receipt::leaf::Role;
@@ -20,11 +19,12 @@ fn unit_label(roster: &Roster, unit: &Unit) -> String {
     if !pdf::unprintable_chars(&unit.name).is_empty() {
         return unit.id.to_string();
     }
-    let county = unit.county().and_then(|id| roster.county(id));
     let is_useful =
         |name: &str| !unit.name.contains(name) && pdf::unprintable_chars(name).is_empty();
-    let (placeholder_id, _) = WHOLE;
-    match county.filter(|county| county.id.as_str() != placeholder_id && is_useful(&county.name)) {
+    match roster
+        .county_of(unit)
+        .filter(|county| is_useful(&county.name))
+    {
         Some(county) => format!("{}, {}", unit.name, county.name),
         None => unit.name.clone(),
     }
@@ -224,7 +224,7 @@ mod tests {
             ("polk", "Polk", "Polk 2", "Polk 2"),
             ("tokyo", "東京", "Ward 1", "Ward 1"),
             ("polk", "Polk", "東京", "P-1"),
-            (WHOLE.0, WHOLE.1, "Ward 1", "Ward 1"),
+            (caucus::NO_COUNTY.0, caucus::NO_COUNTY.1, "Ward 1", "Ward 1"),
         ] {
             let text = format!(
                 "precinct-tally/roster/v1\ncounty {id} - - - {county}\nunit P-1 precinct {id} - {name}\n"

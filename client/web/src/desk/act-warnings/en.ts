@@ -85,6 +85,10 @@ export const en = {
     stays_withheld: ({ names }: Values) => `Still left out of the totals, because a hold names them: ${names}.`,
     hold_not_secret: (_: Values) =>
       "This only leaves the figures out of the results page and the feeds. Anybody can still read them in the log.",
+    settles: ({ names }: Values) => `This settles: ${names}.`,
+    stays_open: ({ names }: Values) => `These records still differ, and stay open: ${names}.`,
+    stays_call: (_: Values) =>
+      "The figures came by a call without a code. They stay unconfirmed, and the chair's own report replaces them.",
     takes_same_figures: (_: Values) =>
       "That record has the figures that count already. Taking it settles nothing, so accept the figures instead.",
     under_review_for: ({ names }: Values) => `Reason for that review: ${names}`,

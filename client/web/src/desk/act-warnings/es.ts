@@ -74,6 +74,10 @@ export const es: typeof en = {
     stays_withheld: ({ names }) => `Siguen fuera de los totales, porque se excluyeron por su nombre: ${names}.`,
     hold_not_secret: () =>
       "Esto solo deja las cifras fuera de la página de resultados y de los feeds. Cualquiera puede seguir leyéndolas en el registro.",
+    settles: ({ names }) => `Esto resuelve: ${names}.`,
+    stays_open: ({ names }) => `Estos registros siguen difiriendo y quedan abiertos: ${names}.`,
+    stays_call: () =>
+      "Las cifras llegaron por una llamada sin código. Siguen sin confirmar, y el reporte del presidente las sustituye.",
     takes_same_figures: () =>
       "Ese registro tiene las cifras que ya cuentan. Tomarlo no resuelve nada, así que acepte las cifras.",
     under_review_for: ({ names }) => `Motivo de esa revisión: ${names}`,

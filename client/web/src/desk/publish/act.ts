@@ -84,7 +84,8 @@ export function together<P extends { number: number; note: string }>(
         lead.proposal.number === one.proposal.number &&
         lead.act.kind === one.act.kind &&
         lead.act.reason === one.act.reason &&
-        WIDTH[lead.act.scope.of] > WIDTH[one.act.scope.of] &&
+        // An older election has one act for each district of a county.
+        (WIDTH[lead.act.scope.of] > WIDTH[one.act.scope.of] || one.act.scope.of === "county") &&
         Math.abs(lead.time - one.time) <= TOGETHER_SECONDS,
     );
     if (group === undefined) groups.push({ lead: one, named: [] });

@@ -8,7 +8,6 @@ import { sentenceOf } from "../act-warnings/sentence.ts";
 import { ActButton } from "../button.tsx";
 import { hasSignature } from "../current-item.ts";
 import { answerText, type Decision, type Figures } from "../notes.ts";
-import { paperIn } from "../paper/comparison.ts";
 import { say as ofPaper } from "../paper/words.ts";
 import type { Act } from "../session.ts";
 import { SureButton } from "../sure.tsx";
@@ -16,19 +15,19 @@ import { say as atDesk } from "../words.ts";
 import { CALL_REASON } from "./call-back.tsx";
 import { claimedFigures } from "./disputes.tsx";
 import { choiceLabel, Overview } from "./overview.tsx";
-import { differencesIn, isWhole, type SheetRecord, uncountedIn } from "./records.ts";
+import { differencesIn, isOpenCount, isWhole, type SheetRecord, uncountedIn } from "./records.ts";
 import { Referral } from "./referral.tsx";
 import { awaitsDecision, headingOf, type Reviewed, startOf } from "./reviewed.ts";
 import { twinsIn } from "./twins.ts";
 import { say } from "./words.ts";
 
-export type Choice = Decision | "correct" | "decline" | "phone";
+export type Choice = Decision | "correct" | "count" | "decline" | "phone";
 
 interface Props {
   reviewed: Reviewed;
   /** `text` is a reason or a question to start from. */
   choose: (choice: Choice, text?: string) => void;
-  /** Counts a record of a precinct that has no report. */
+  /** Signs the whole sheet of a record as a new count. */
   adopt: (record: SheetRecord) => void;
   /** Corrects the report with a campaign's figures. */
   uphold: (figures: Figures) => void;
@@ -50,6 +49,9 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
   const adopted = hasReport || mustChoose ? undefined : records.find((record) => record === startOf(reviewed));
   const choiceOf = (record: SheetRecord): JSX.Element | false => {
     if (!record.isCurrent && (!mustChoose || !isWhole(record))) return false;
+    // Only a new count settles one that was not adopted.
+    if (records.some(isOpenCount) && (record.isCurrent || isOpenCount(record)))
+      return button(choiceLabel(records, record), () => adopt(record));
     // Taking a record with the report's figures would end the chair's receipt, and would settle no finding.
     if (record.isCurrent || (hasReport && record.isEqual))
       return isOpen && button(choiceLabel(records, record), () => choose("accept"));
@@ -58,9 +60,8 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
   const ask = button(atDesk.ask, () => choose("ask", hasTwin ? say.sameCountsQuestion : difference), hasTwin);
   const disputes = [...openDisputesIn(unit), ...upheldIn(unit)];
   const claims = disputes.map((dispute) => claimedFigures(unit, rules, dispute)).filter((one) => one !== null);
-  const mayCallBack = hasReport ? isCallWithoutCode(reviewed.report.note) : !isLate && adopted === undefined;
-  // A correction confirms the figures, so after a call without a code it needs the paper.
-  const mayCorrect = hasReport && (!mayCallBack || paperIn(records) !== undefined);
+  const isCall = unit.origin === "changed_call" || isCallWithoutCode(reviewed.report.note);
+  const mayCallBack = hasReport ? isCall : !isLate && adopted === undefined;
   const isPlain = !mustChoose && claims.length === 0;
   const footer = (
     <>
@@ -68,9 +69,10 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
       {claims.map((figures, at) =>
         button(atDesk.upholdAndCorrect + (claims.length > 1 ? ` (${at + 1})` : ""), () => uphold(figures)),
       )}
-      {mayCorrect && button(mustChoose ? say.neither : atDesk.correct, () => choose("correct"), isPlain && !hasTwin)}
+      {hasReport &&
+        button(mustChoose ? say.neither : atDesk.correct, () => choose("correct"), isPlain && !hasTwin && !isCall)}
       {adopted !== undefined && button(headingOf(reviewed, "correct"), () => adopt(adopted), true)}
-      {mayCallBack && button(say.callBack.open, () => choose("phone", CALL_REASON), !mayCorrect)}
+      {mayCallBack && button(say.callBack.open, () => choose("phone", CALL_REASON), true)}
       {isLate && button(atDesk.decisions.decline ?? "", () => choose("decline"))}
       {isOpen && !mustChoose && button(atDesk.accept, () => choose("accept"))}
       {!hasTwin && ask}

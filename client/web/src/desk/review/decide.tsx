@@ -2,11 +2,13 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { withFittingTies } from "../../shared/caucus/award.ts";
+import type { Cell } from "../../shared/caucus/rules.ts";
 import { valueIn } from "../../shared/lines.ts";
+import { figureLines } from "../../shared/report/note.ts";
 import { type Effect, leafToName, naming, useEffectOf } from "../act-effect.ts";
-import { type Cells, changesOf } from "../figures.ts";
+import { type Cells, changesOf, figuresOn } from "../figures.ts";
 import { signed } from "../keys.ts";
-import { evidence, plain, recanvassText, reportText, reviewText } from "../notes.ts";
+import { correctionText, countText, evidence, plain, reportText, reviewText } from "../notes.ts";
 import { useReasonCheck } from "../public-reason.tsx";
 import { inTab } from "../remembered.ts";
 import { TextField } from "../text-field.tsx";
@@ -69,19 +71,25 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
   const shown = hasOwnFigures ? { figures: corrected, note: start.note } : (taken ?? start);
   const checks = checked(reviewed, kind, shown);
   const textWith = (why: string): string | null => {
-    if (isCall || decision === "correct" || decision === "decline") {
-      if (checks.changes.length === 0 && hasReport) return null;
+    if (isCall || decision === "correct" || decision === "decline" || decision === "count") {
+      if (checks.changes.length === 0 && hasReport && hasOwnFigures) return null;
       const sheet = withFittingTies(rules, sheetIn(reviewed, shown));
       if (isCall && valueIn(place.rules, "level") !== undefined)
         return reportText(place, rules, sheet, { channel: "phone", voucher: null, evidence: [] });
-      const images = evidence(item.matter.review?.images ?? []);
-      return recanvassText(place, rules, sheet, images, why, hasOwnFigures ? "yes" : "no");
+      const figures = [...figureLines(rules, sheet), ...evidence(item.matter.review?.images ?? [])];
+      if (decision === "correct" && hasReport) {
+        const changed = figuresOn(rules).filter(({ name }) => checks.changes.some((one) => one.name === name));
+        const was = changed.map(({ name, cell }): [Cell, string] => [cell, report.figures[name] ?? "0"]);
+        return correctionText(unit, desk.genesis, was, figures, why);
+      }
+      const kind = adopted?.kind === "recount" && !adopted.isCurrent ? "recount" : "recanvass";
+      return countText(kind, place, figures, why, decision === "decline" ? "no" : "yes");
     }
     const codes =
       decision === "accept" ? unit.findings.filter(({ state }) => state === "open").map(({ code }) => code) : [];
     return decision === null ? null : reviewText(unit, desk.genesis, decision, codes, why);
   };
-  const preview = useMemo(() => textWith("preview"), [decision, corrected, newestRecordOf(unit)]);
+  const preview = useMemo(() => textWith("preview"), [decision, corrected, adopted, newestRecordOf(unit)]);
   const isSigning = checks.refusal === null && decision !== "ask" && !isTyping;
   const effect = useEffectOf(isSigning ? preview : null, { isNew: true });
   const choose = (chosen: Choice | null, text = ""): void => {
@@ -98,7 +106,11 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
     setAdopted(record);
     setCorrected(figures);
   };
-  const adopt = (record: SheetRecord): void => correctWith(record.figures, record);
+  const adopt = (record: SheetRecord): void => {
+    if (!hasReport) return correctWith(record.figures, record);
+    choose("count");
+    setAdopted(record);
+  };
   const type = (): void => {
     tell(null);
     setTyping(true);

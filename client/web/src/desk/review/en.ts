@@ -11,7 +11,8 @@ export const en = {
     "attest phone": "the second phone entry",
     "attest paper": "the paper sheet",
     "attest room": "the secretary",
-    recanvass: "the correction",
+    recanvass: "the recanvass",
+    correction: "the correction",
     recount: "the recount",
   } as Partial<Record<string, string>>,
   twoDiffer: (one: string, other: string, rows: number) =>

@@ -32,6 +32,7 @@ async function listed({
   me,
   uncounted = {},
   disputed = {},
+  recounted = {},
 }: Desk): Promise<{ reviews: ListedReview[]; isRanked: boolean }> {
   const [{ held: inReview, isRanked }, items] = await Promise.all([
     heldUnits(),
@@ -39,7 +40,7 @@ async function listed({
   ]);
   const named = (units: Record<string, string>): HeldUnit[] =>
     Object.entries(units).map(([unit, name]) => ({ unit, name, effect: null }));
-  const waiting = [...named(uncounted), ...inReview, ...(await byEffect(named(disputed)))];
+  const waiting = [...named(uncounted), ...inReview, ...(await byEffect(named({ ...disputed, ...recounted })))];
   const held = waiting.filter(({ unit }, at) => waiting.findIndex((other) => other.unit === unit) === at);
   const others = items.flatMap(({ unit, name }) =>
     unit === null || held.some((one) => one.unit === unit) ? [] : [{ unit, name: name ?? unit, effect: null }],
@@ -80,6 +81,18 @@ interface Props {
   tell: (isEmpty: boolean) => void;
 }
 
+/** The precincts whose chairs have reported other figures than a caller without a code. */
+export function ReplacedCalls({ desk, does }: Pick<Props, "desk" | "does">) {
+  return Object.entries(desk.replaced_calls ?? {}).map(([unit, name]) => (
+    <p key={unit} class="again">
+      {say.callReplaced(name)}{" "}
+      <button class="plain" type="button" onClick={() => void does({ review: { unit } })}>
+        {say.lookAtCall}
+      </button>
+    </p>
+  ));
+}
+
 export function ReviewList({ desk, does, waiting, tell }: Props) {
   const [list, setList] = useState<Awaited<ReturnType<typeof listed>> | null>(null);
   const look = async (): Promise<void> => {
@@ -87,7 +100,7 @@ export function ReviewList({ desk, does, waiting, tell }: Props) {
     setList(found);
     tell(found.reviews.length === 0);
   };
-  useFollowed(look, [Object.keys({ ...desk.uncounted, ...desk.disputed }).join(), waiting]);
+  useFollowed(look, [Object.keys({ ...desk.uncounted, ...desk.disputed, ...desk.recounted }).join(), waiting]);
   if (list === null) return <p role="status">{words.waitingForNode}</p>;
   const { reviews, isRanked } = list;
   if (reviews.length === 0) return <p role="status">{say.nothingHeld}</p>;
@@ -108,6 +121,7 @@ export function ReviewList({ desk, does, waiting, tell }: Props) {
               {[
                 say.reviewStates[one.state],
                 one.unit in (desk.disputed ?? {}) && words.mark.disputed,
+                one.unit in (desk.recounted ?? {}) && say.openCount,
                 one.effect !== null && say.effect(one.effect),
               ]
                 .filter(Boolean)

@@ -24,10 +24,10 @@ export interface SheetRecord {
   outdated: string[];
 }
 
-const WITH_FIGURES = ["submission", "attest", "recount", "recanvass"];
+const WITH_FIGURES = ["submission", "attest", "recount", "recanvass", "correction"];
 
 /** The ledger compares no report with one of these standings, and no review can take it. */
-const SET_ASIDE = ["voided", "superseded", "stray"];
+const SET_ASIDE = ["voided", "superseded", "repeated", "stray"];
 
 /** The lines with which reviewers choose between records. */
 const CHOOSES = ["decision take", "adopt yes", "finding E_rival_differs", "finding E_attest_differs"];
@@ -79,6 +79,10 @@ export function newestRecordOf({ trail, result }: Unit): string {
 /** The newest report of a unit that has no current one. It came after the certification. */
 export const uncountedIn = (unit: Unit, records: readonly SheetRecord[]): SheetRecord | undefined =>
   unit.head === null ? records.filter(({ kind }) => kind.startsWith("submission")).at(-1) : undefined;
+
+/** Whether a record is a recanvass or recount that reviewers have neither adopted nor overruled. */
+export const isOpenCount = ({ kind, isCurrent }: SheetRecord): boolean =>
+  !isCurrent && ["recanvass", "recount"].includes(kind);
 
 export const isDisputed = (records: readonly Pick<SheetRecord, "figures">[], name: string): boolean =>
   new Set(records.map(({ figures }) => figures[name]).filter((figure) => figure !== undefined && figure !== "-")).size >

@@ -6,7 +6,7 @@ import { parseRules } from "../../shared/caucus/rules.ts";
 import { openDisputesIn } from "../../shared/disputes.ts";
 import { isCallWithoutCode } from "../../shared/report/reported.ts";
 import { words } from "../../shared/words/index.ts";
-import { effectOf, stopIn } from "../act-effect.ts";
+import { effectOf, leafToName, naming, stopIn } from "../act-effect.ts";
 import { sentenceOf } from "../act-warnings/sentence.ts";
 import { useAlbumOf } from "../album.ts";
 import { type CurrentItem, hasSignature, useUnit } from "../current-item.ts";
@@ -26,7 +26,7 @@ import { Comments, sortComments, useSheetNotes } from "./comments.tsx";
 import { Decide } from "./decide.tsx";
 import { OpenDisputes } from "./disputes.tsx";
 import { passedOver } from "./list.tsx";
-import { differingIn, newestRecordOf, recordsOf } from "./records.ts";
+import { differingIn, isOpenCount, newestRecordOf, recordsOf } from "./records.ts";
 import type { Reviewed } from "./reviewed.ts";
 import { Second } from "./second.tsx";
 import { useTwins } from "./twins.ts";
@@ -107,14 +107,15 @@ export function Review({ current }: { current: CurrentItem }) {
     tell(own === null ? say.keyWaits : plain(reason) === "" ? say.reasonMissing : null);
     if (own === null || plain(reason) === "") return;
     const text = answerText(desk, dispute, isUpheld, reason);
-    const stop = stopIn(await effectOf(text, { isNew: true }).catch(() => null));
+    const effect = await effectOf(text, { isNew: true }).catch(() => null);
+    const stop = stopIn(effect);
     if (stop !== undefined) return tell(sentenceOf(stop));
-    const recorded = await recorder.record(await signed(text, own));
+    const recorded = await recorder.record(await signed(effect === null ? text : naming(leafToName(effect), text), own));
     if (recorded === null) return;
     if ("why" in recorded) return tell(recorded.why);
     await look();
     const hasOtherWork =
-      openDisputesIn(unit).length > 1 || unit.result.standing === "held" || hasSignature(item) || requests.length > 0;
+      openDisputesIn(unit).length > 1 || unit.result.standing === "held" || records.some(isOpenCount) || hasSignature(item) || requests.length > 0;
     if (!hasOtherWork && (await does({ end: { item: item.id, ending: "settled" } })) !== null)
       told(isUpheld ? say.decisionRecorded : say.disputeRejected);
   };

@@ -60,7 +60,9 @@ export const startOf = ({ unit, records, report }: Reviewed): Figures =>
 
 /** Whether the log asks reviewers for a decision about this precinct. */
 export const awaitsDecision = ({ unit, current: { desk } }: Pick<Reviewed, "unit" | "current">): boolean =>
-  unit.result.standing === "held" || unit.result.unit in (desk.uncounted ?? {}) || openDisputesIn(unit).length > 0;
+  unit.result.standing === "held" ||
+  unit.result.unit in { ...desk.uncounted, ...desk.recounted } ||
+  openDisputesIn(unit).length > 0;
 
 /** The codes of the findings that reviewers have accepted. */
 export const settledIn = ({ findings }: Unit): string[] =>

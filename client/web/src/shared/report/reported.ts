@@ -15,6 +15,8 @@ export interface Reported {
   /** The signed text that has the figures, and the time in it. */
   note: string;
   signedMs: number;
+  /** Whether the figures are those of a call without a code. */
+  isCall: boolean;
   /** Whether headquarters still lacks the paper sheet and a second entry, according to one node. */
   needsPaper: boolean;
 }
@@ -29,7 +31,7 @@ export function useReported(unit: SheetOfUnit | null, head = unit?.head?.leaf_ha
     let isWanted = true;
     const ask = (): void =>
       void get<Unit>(`/v1/units/${encodeURIComponent(unit.unit)}`)
-        .then(({ trail, figures_leaf: figures, paper, result }) => {
+        .then(({ trail, figures_leaf: figures, origin, paper, result }) => {
           // After a review, the figures may come from another record.
           const leaf = trail.find(({ leaf_index: index }) => index === figures);
           if (isWanted && leaf !== undefined)
@@ -38,6 +40,7 @@ export function useReported(unit: SheetOfUnit | null, head = unit?.head?.leaf_ha
               sheet: sheetIn(leaf.note, parseRules(unit.rules), null),
               note: leaf.note,
               signedMs: Number(leaf.claimed_time) * 1000,
+              isCall: origin === "changed_call" || isCallWithoutCode(leaf.note),
               needsPaper: ["missing", ""].includes(paper ?? "") && result.standing !== "verified",
             });
         })

@@ -16,7 +16,7 @@ export interface Fate {
 }
 
 /** The kinds of events that replace figures. */
-const CHANGES = ["reported", "corrected", "changed", "recounted", "voided"];
+const CHANGES = ["reported", "corrected", "changed", "cells_corrected", "recounted", "voided"];
 
 export const isChange = ({ kind, cells }: StoryEvent): boolean => CHANGES.includes(kind) && cells.length > 0;
 
@@ -30,6 +30,7 @@ const SHEETS = [
   "agrees",
   "differs",
   "changed",
+  "cells_corrected",
   "recounted",
   "not_adopted",
 ];

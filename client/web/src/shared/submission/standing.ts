@@ -29,11 +29,13 @@ type Current = components["schemas"]["Standing"];
 /** Derives a report's standing from a node's answer. Null if the node has not reached the report's leaf yet. */
 export function standingIn(current: Current | null, { leaf, index }: Recorded): Standing | null {
   if (current === null) return "none";
-  if (current.leaf_hash === leaf || current.figures_leaf === index) {
+  const beside = current.beside.find(({ leaf_hash: other }) => other === leaf)?.standing;
+  const isRepeat = beside === "repeated" && current.index < index;
+  if (current.leaf_hash === leaf || current.figures_leaf === index || isRepeat) {
     return current.standing === "held" ? "review" : current.standing === "verified" ? "verified" : "counts";
   }
-  const beside = current.beside.find(({ leaf_hash: other }) => other === leaf)?.standing;
-  if (beside === undefined || beside === "superseded") return current.index > index ? "replaced" : null;
+  if (beside === undefined) return current.index > index ? "replaced" : null;
+  if (beside === "superseded" || beside === "repeated") return "replaced";
   if (beside === "differs") return current.standing === "held" ? "rival" : "declined";
   if (beside === "agrees") return current.standing === "held" ? "review" : "same";
   return "none";

@@ -215,6 +215,7 @@ export const en = {
     answer: "answer",
     recanvass: "figures entered by two reviewers",
     recount: "recount",
+    correction: "correction by two reviewers",
     publish: "published",
     hold: "left out of the totals",
     enrol: "key enrolled",

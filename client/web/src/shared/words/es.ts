@@ -220,6 +220,7 @@ export const es: Words = {
     answer: "respuesta",
     recanvass: "cifras introducidas por dos revisores",
     recount: "recuento",
+    correction: "corrección de dos revisores",
     publish: "publicado",
     hold: "fuera de los totales",
     enrol: "clave inscrita",

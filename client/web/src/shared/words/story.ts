@@ -19,6 +19,8 @@ const en = {
   events: {
     reported: "@ sent the report",
     changed: "@ changed *",
+    cells_corrected: "@ corrected *",
+    upheld_and_corrected: "@ upheld the campaign's dispute, and corrected *",
     changed_nothing: "@ decided which numbers count",
     recounted: "@ counted the votes again, and changed *",
     recounted_nothing: "@ counted the votes again",
@@ -91,6 +93,8 @@ const es: typeof en = {
   events: {
     reported: "@ envió el reporte",
     changed: "@ cambió *",
+    cells_corrected: "@ corrigió *",
+    upheld_and_corrected: "@ aceptó la impugnación de la campaña y corrigió *",
     changed_nothing: "@ decidió qué números cuentan",
     recounted: "@ contó los votos otra vez y cambió *",
     recounted_nothing: "@ contó los votos otra vez",

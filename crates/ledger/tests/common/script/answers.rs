@@ -162,7 +162,9 @@ pub(super) fn told(outcome: &Outcome) -> String {
             Effect::Recorded | Effect::Corrected => {
                 words.push(format!("seq={}", head.unwrap().seq));
             }
-            Effect::Rival | Effect::Superseded => words.push(format!("head={index}")),
+            Effect::Rival | Effect::Superseded | Effect::Repeated => {
+                words.push(format!("head={index}"))
+            }
             Effect::AlreadyRecorded | Effect::Applied | Effect::Stray | Effect::Trial => {}
         },
         Outcome::Refused { refusal, .. } => {

@@ -1,0 +1,218 @@
+//! A correction changes the cells that it names, and nothing else about its precinct. Reviewers' decisions, questions
+//! and confirmations stay. An earlier record is overruled only in these cells, and is still compared in all others.
+
+use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+
+use caucus::{Cell, Difference, FindingCode, Refusal, Rules, Unit, Worksheet};
+use merkle::LeafIndex;
+use receipt::leaf::{AttestedFigures, Correction, Leaf};
+
+use crate::apply_error::ApplyError;
+use crate::intake::AuthenticAct;
+use crate::outcome::Outcome;
+use crate::rows::history::UnitEvent;
+use crate::rows::{self, HeadOrigin, HeadRow, RecordSet, RivalStanding, StatusRow};
+use crate::tables::{Fault, Tables};
+use crate::transaction::Transaction;
+use crate::{assess, call_without_code, dispute, publish_gates, review, second_entry};
+
+pub(crate) fn record<T: Tables>(
+    txn: &mut Transaction<'_, T>,
+    act: &AuthenticAct,
+    correction: &Correction,
+) -> Result<Outcome, ApplyError> {
+    let (unit, mut status, old_head) =
+        review::require_unit_head(txn, &correction.unit, correction.of)?;
+    let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
+    let unit_rules = rules.of_unit(&unit);
+    let figures = &correction.figures.worksheet;
+    if !figures.lists_cells_of(unit_rules) {
+        return Err(Refusal::WrongGroups.into());
+    }
+    let old_figures = rows::head_figures(txn, &old_head)?.completed(unit_rules);
+    let mut changes = caucus::differences(unit_rules, &old_figures, figures);
+    changes.sort_by(|one, other| one.cell.cmp(&other.cell));
+    if !changes
+        .iter()
+        .map(|it| (&it.cell, it.head))
+        .eq(correction.was.iter().map(|(cell, was)| (cell, *was)))
+    {
+        return Err(Refusal::WrongCells.into());
+    }
+
+    let leaf = txn.append_act(act)?;
+    let stays_call = call_without_code::outlasts(txn, &unit.id, &status, &correction.figures)?;
+    if publish_gates::was_shown(txn, &unit, old_head.leaf.index)? {
+        status.changed_after_shown = Some(leaf.index);
+    }
+    let kept_codes = accepted_elsewhere(txn, &unit, unit_rules, &status, [&old_figures, figures])?;
+    keep_settlements(&mut status, &kept_codes, leaf.index);
+    let mut signers = old_head.signers;
+    signers.retain(|signer| !act.signers.contains(signer));
+    signers.extend(act.signers.iter().cloned());
+    status.head = Some(HeadRow {
+        leaf: leaf.to_head(old_head.leaf.seq.saturating_add(1)),
+        figures_leaf: leaf.index,
+        origin: if stays_call {
+            HeadOrigin::ChangedCall
+        } else {
+            HeadOrigin::Corrected
+        },
+        signers,
+    });
+    reset_rivals(txn, &unit, &changes)?;
+    txn.add_event(&unit.id, UnitEvent::CellsCorrected);
+    dispute::uphold_claims_of(txn, &unit.id, figures, leaf.index)?;
+    assess::update_unit(txn, &unit, &rules, status, Some(figures))?;
+    txn.finish_act(act, leaf)
+}
+
+/// Keeps the decisions about other records, and those about the errors in `kept_codes`.
+fn keep_settlements(status: &mut StatusRow, kept_codes: &[FindingCode], leaf: LeafIndex) {
+    use FindingCode::{Asked, AttestDiffers, HeldByReview, KeyDoubted, RivalDiffers};
+    let was_accepted = status.open_codes.is_empty() && status.acceptance_leaf.is_some();
+    status.settlements.retain(|(code, _)| {
+        [Asked, AttestDiffers, HeldByReview, KeyDoubted, RivalDiffers].contains(code)
+    });
+    for code in kept_codes {
+        status.settle(*code, leaf);
+    }
+    // The precinct stays confirmed, also if the correction ends the only error that reviewers had accepted.
+    if was_accepted && status.settlements.is_empty() {
+        status.settle(RivalDiffers, leaf);
+    }
+}
+
+/// The accepted errors that only unchanged contests have afterwards.
+fn accepted_elsewhere<T: Tables>(
+    tables: &T,
+    unit: &Unit,
+    rules: &Rules,
+    status: &StatusRow,
+    [before, after]: [&Worksheet; 2],
+) -> Result<Vec<FindingCode>, Fault> {
+    let mut codes = Vec::new();
+    for finding in caucus::findings(unit, rules, after) {
+        if let Some(review) = status.settlement_leaf(finding.code)
+            && !status.open_codes.contains(&finding.code)
+            && !second_entry::is_signed_by_stolen_key(tables, review)?
+        {
+            codes.push(finding.code);
+        }
+    }
+    for contest in rules.parts() {
+        if let Some(sheet) = after
+            .part(contest)
+            .filter(|it| Some(it) != before.part(contest).as_ref())
+        {
+            let findings = caucus::findings(unit, contest, &sheet);
+            codes.retain(|code| findings.iter().all(|it| it.code != *code));
+        }
+    }
+    Ok(codes)
+}
+
+/// The rivals that differed in a changed cell are compared anew.
+fn reset_rivals<T: Tables>(
+    txn: &mut Transaction<'_, T>,
+    unit: &Unit,
+    changes: &[Difference],
+) -> Result<(), Fault> {
+    for (index, mut rival) in rows::rivals(txn, &unit.id)? {
+        let figures = rows::leaf_figures(txn, index)?;
+        if changes
+            .iter()
+            .any(|it| *figures.get(&it.cell).unwrap_or(&0) != it.head)
+        {
+            rival.standing = RivalStanding::Agrees;
+            txn.put(
+                rows::OTHER_RECORDS,
+                &(RecordSet::Rivals(unit.id.clone()), index),
+                rival,
+            );
+        }
+    }
+    Ok(())
+}
+
+/// The cells that corrections have changed since a whole sheet last became the head, each with its newest correction.
+#[derive(Debug, Default)]
+pub(crate) struct CorrectedCells {
+    cells: BTreeMap<Cell, LeafIndex>,
+    /// The head that the first correction has changed.
+    pub(crate) sheet: Option<LeafIndex>,
+}
+
+impl CorrectedCells {
+    /// A correction that a stolen key has signed overrules nothing.
+    pub(crate) fn of_head<T: Tables>(tables: &T, head: Option<&HeadRow>) -> Result<Self, Fault> {
+        let mut cells = BTreeMap::new();
+        let head =
+            head.filter(|it| matches!(it.origin, HeadOrigin::Corrected | HeadOrigin::ChangedCall));
+        let mut next = head.map(|it| it.leaf.index);
+        while let Some(index) = next
+            && let Leaf::Correction(correction) = &*rows::parsed_leaf(tables, index)?
+        {
+            if !second_entry::is_signed_by_stolen_key(tables, index)? {
+                for (cell, _) in &correction.was {
+                    cells.entry(cell.clone()).or_insert(index);
+                }
+            }
+            next = rows::LEAF_HASHES.get(tables, &correction.of)?;
+        }
+        Ok(Self { cells, sheet: next })
+    }
+
+    /// The correction that has overruled this cell of the record in the leaf `record`.
+    pub(crate) fn overruling(&self, record: LeafIndex, cell: &Cell) -> Option<LeafIndex> {
+        self.cells
+            .get(cell)
+            .copied()
+            .filter(|correction| *correction > record)
+    }
+
+    /// The newest of the corrections that have overruled all these cells. `None` if one cell is left.
+    pub(crate) fn overruling_all<'c>(
+        &self,
+        record: LeafIndex,
+        cells: impl IntoIterator<Item = &'c Cell>,
+    ) -> Option<LeafIndex> {
+        let corrections = cells.into_iter().map(|cell| self.overruling(record, cell));
+        corrections.collect::<Option<Vec<_>>>()?.into_iter().max()
+    }
+
+    /// Whether a second entry differs from the `current` figures in a cell in which it is not overruled.
+    pub(crate) fn entry_differs(
+        &self,
+        leaf: LeafIndex,
+        entry: &AttestedFigures,
+        current: &Worksheet,
+    ) -> bool {
+        let differs = |cell, stated| {
+            *current.get(cell).unwrap_or(&0) != stated && self.overruling(leaf, cell).is_none()
+        };
+        entry
+            .worksheet
+            .cells()
+            .iter()
+            .any(|(cell, stated)| stated.is_some_and(|it| differs(cell, it)))
+    }
+
+    /// A record's sheet, with the `current` figures in the cells in which it is overruled.
+    pub(crate) fn applied_to<N: From<u64>>(
+        &self,
+        record: LeafIndex,
+        sheet: Worksheet<N>,
+        current: &Worksheet,
+    ) -> Worksheet<N> {
+        if self.cells.is_empty() {
+            return sheet;
+        }
+        let overruled = current
+            .cells()
+            .iter()
+            .filter(|(cell, _)| self.overruling(record, cell).is_some());
+        sheet.with(overruled.map(|(cell, number)| (cell.clone(), N::from(*number))))
+    }
+}

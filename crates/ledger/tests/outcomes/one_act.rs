@@ -1,0 +1,153 @@
+//! What one act may change. These checks compare the state before it with the state after it.
+
+use std::collections::BTreeSet;
+
+use caucus::{Cell, Standing};
+use ledger::{Memory, Release, UnitView, View};
+use merkle::LeafIndex;
+use receipt::Leaf;
+use receipt::leaf::{Channel, Scope};
+
+use super::checks::Check;
+use super::settled::{self, Entry};
+
+const UNITS: [&str; 5] = ["A", "B", "C", "D", "E"];
+
+/// The checks that the newest act fails. `level` is that of the nodes.
+pub(super) fn check(
+    act: &Leaf,
+    before: &View<'_, Memory>,
+    after: &View<'_, Memory>,
+    level: u32,
+) -> Vec<(Check, String)> {
+    let mut failures = settlements(after);
+    let is_new_election = after.rules().unwrap().unwrap().level() >= 5;
+    let roster = after.roster().unwrap().unwrap();
+    for id in UNITS.map(|it| it.parse().unwrap()) {
+        let (Some(old), Some(new)) = (before.unit(&id).unwrap(), after.unit(&id).unwrap()) else {
+            continue;
+        };
+        let is_own = act.unit() == Some(&id);
+        let failed = match act {
+            Leaf::Amend(_) if level >= 5 => {
+                (old.release != new.release).then_some(Check::MoveShowsNothing)
+            }
+            Leaf::Hold(hold) if is_new_election && roster.unit(&id).is_some() => {
+                // The names of the counties here differ in their first letter.
+                let letter = |section| roster.section(section).unwrap().name.chars().next();
+                let is_inside = matches!(&hold.scope, Scope::County(county) if new.unit.section().map(letter) == Some(letter(county)));
+                (is_inside && new.release == Release::Released).then_some(Check::HoldCoversCounty)
+            }
+            Leaf::Submission(call) if is_own && call.is_call_without_code() && level >= 5 => {
+                let is_older = old.head.is_some_and(|it| call.supersedes != Some(it.hash));
+                (is_older && old.head != new.head).then_some(Check::OlderCallReplacesNothing)
+            }
+            Leaf::Submission(report) if is_own && is_new_election => {
+                let is_repeat = old.head.is_some_and(|it| {
+                    is_same_report(after, it.index, after.tree_size().unwrap().get() - 1)
+                });
+                (is_repeat && report.channel.is_none() && open_rivals(&new) > open_rivals(&old))
+                    .then_some(Check::RepeatIsNoRival)
+            }
+            Leaf::Correction(_) if is_own => {
+                let was_call = old
+                    .head
+                    .is_some_and(|it| before.is_call_without_code(&it).unwrap());
+                let has_paper = old.attests.iter().any(|it| matches!(leaf(after, it.leaf), Leaf::Attest(it) if it.channel == Channel::Paper));
+                let is_alone = old.standing == Standing::Received
+                    && old.attests.is_empty()
+                    && old.rivals.is_empty()
+                    && !was_call;
+                ((was_call && !has_paper || is_alone) && new.standing == Standing::Verified)
+                    .then_some(Check::CorrectionConfirmsNothing)
+            }
+            _ => None,
+        };
+        failures.extend(failed.map(|check| (check, format!("precinct {id}"))));
+    }
+    failures
+}
+
+fn open_rivals(unit: &UnitView) -> usize {
+    let standings = unit.rivals.iter().map(|it| it.standing);
+    standings
+        .filter(|it| {
+            [
+                ledger::RivalStanding::Agrees,
+                ledger::RivalStanding::Differs,
+            ]
+            .contains(it)
+        })
+        .count()
+}
+
+fn is_same_report(view: &View<'_, Memory>, head: LeafIndex, newest: u64) -> bool {
+    let [one, other] = [head, LeafIndex::new(newest)].map(|index| entry(view, index));
+    matches!(one.leaf, Leaf::Submission(_))
+        && one.signers == other.signers
+        && one.leaf.worksheet() == other.leaf.worksheet()
+}
+
+/// Compares the ledger's settlements in each contest with the manual's.
+fn settlements(view: &View<'_, Memory>) -> Vec<(Check, String)> {
+    let indexes = (0..view.tree_size().unwrap().get()).map(LeafIndex::new);
+    let log: Vec<Entry> = indexes.map(|index| entry(view, index)).collect();
+    let mut failures = Vec::new();
+    for contest in view.contests().unwrap() {
+        let rules = contest.rules().unwrap().unwrap();
+        for record in contest.contrary_records().unwrap() {
+            let index = usize::try_from(record.leaf.get()).unwrap();
+            let (Some(counted), Some(stated)) = (&record.counted, stated_cells(&log[index].leaf))
+            else {
+                continue;
+            };
+            let differing = stated.into_iter().filter(|(cell, it)| {
+                counted.get(cell).unwrap_or(&0) != it && rules.part_cell(cell).is_some()
+            });
+            let differing: Vec<Cell> = differing
+                .map(|(cell, _)| cell)
+                .collect::<BTreeSet<_>>()
+                .into_iter()
+                .collect();
+            if settled::is_settled(&log, index, &differing)
+                .is_some_and(|it| it != record.settled_by.is_some())
+            {
+                failures.push((Check::SettledAsTheManualSays, format!("{record:?}")));
+            }
+        }
+    }
+    failures
+}
+
+fn stated_cells(leaf: &Leaf) -> Option<Vec<(Cell, u64)>> {
+    match leaf {
+        Leaf::Dispute(it) => Some(
+            it.cells
+                .iter()
+                .map(|it| (it.cell.clone(), it.claimed))
+                .collect(),
+        ),
+        _ => Some(leaf.worksheet()?.cells().to_vec()),
+    }
+}
+
+fn leaf(view: &View<'_, Memory>, index: LeafIndex) -> Leaf {
+    Leaf::parse_entry(&view.leaf(index).unwrap().unwrap())
+        .unwrap()
+        .0
+}
+
+fn entry(view: &View<'_, Memory>, index: LeafIndex) -> Entry {
+    let bytes = view.leaf(index).unwrap().unwrap();
+    let (leaf, note) = Leaf::parse_entry(&bytes).unwrap();
+    let changes = view.unit_changes(index).unwrap();
+    let change = changes.iter().find(|it| Some(&it.unit) == leaf.unit());
+    let heads = change.map_or([None; 2], |it| [it.before.head, it.after.head]);
+    let signatures = note.iter().flat_map(note::SignedNote::signatures);
+    Entry {
+        counted: heads.map(|head| Some((head?.index.get(), view.figures_of(&head?).unwrap()?))),
+        signers: signatures.map(|it| it.name.to_string()).collect(),
+        hash: merkle::leaf_hash(&bytes),
+        leaf,
+    }
+}

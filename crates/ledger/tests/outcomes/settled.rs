@@ -1,0 +1,156 @@
+//! Which records are settled, by the table "Contrary records" of `docs/results.md`. It reads the signed notes, and the
+//! figures that counted after each. The second verifier checks those. It calls nothing in `ledger`.
+
+use std::collections::BTreeSet;
+
+use caucus::{Cell, UnitId, Worksheet};
+use receipt::Leaf;
+use receipt::leaf::{Amendment, Answered, Decision, Earlier};
+
+/// A leaf of the log.
+#[derive(Clone)]
+pub(super) struct Entry {
+    pub(super) leaf: Leaf,
+    pub(super) hash: merkle::LeafHash,
+    /// The names of its keys.
+    pub(super) signers: Vec<String>,
+    /// The figures that counted for its precinct before it and after it, each with the number of the leaf that is the head.
+    pub(super) counted: [Option<(u64, Worksheet)>; 2],
+}
+
+impl Entry {
+    fn figure(&self, side: usize, cell: &Cell) -> Option<u64> {
+        Some(*self.counted[side].as_ref()?.1.get(cell).unwrap_or(&0))
+    }
+
+    fn stated(&self) -> Vec<(Cell, u64)> {
+        match &self.leaf {
+            Leaf::Dispute(it) => it
+                .cells
+                .iter()
+                .map(|it| (it.cell.clone(), it.claimed))
+                .collect(),
+            leaf => leaf
+                .worksheet()
+                .map(|it| it.cells().to_vec())
+                .unwrap_or_default(),
+        }
+    }
+
+    fn changes_head(&self) -> bool {
+        let [before, after] = &self.counted;
+        before.as_ref().map(|it| it.0) != after.as_ref().map(|it| it.0)
+    }
+}
+
+/// Whether the record in the leaf `index` is settled in the contest that has the cells `differing`. They differ from the
+/// figures that count. `None` where the manual leaves it to the details of a review, or where no figures count.
+pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Option<bool> {
+    let record = &log[index];
+    let unit = record.leaf.unit()?;
+    let later = &log[index + 1..];
+    if is_stolen(log, record) || later.iter().any(|it| removes(&it.leaf, unit)) {
+        return Some(true);
+    }
+    let own: Vec<&Entry> = later
+        .iter()
+        .filter(|it| it.leaf.unit() == Some(unit))
+        .collect();
+    own.last().unwrap_or(&record).counted[1].as_ref()?;
+    let answer = later.iter().find_map(|it| match &it.leaf {
+        Leaf::Answer(answer) if answer.to == record.hash => Some(answer.upheld),
+        _ => None,
+    });
+    let is_corrected = || {
+        let since_last_sheet = own
+            .iter()
+            .rev()
+            .take_while(|it| !it.changes_head() || matches!(it.leaf, Leaf::Correction(_)));
+        let corrections = since_last_sheet.filter(|it| !is_stolen(log, it));
+        let changed: BTreeSet<&Cell> = corrections
+            .flat_map(|it| match &it.leaf {
+                Leaf::Correction(correction) => {
+                    correction.was.iter().map(|(cell, _)| cell).collect()
+                }
+                _ => Vec::new(),
+            })
+            .collect();
+        differing.iter().all(|cell| changed.contains(cell))
+    };
+    let is_claim = match &record.leaf {
+        Leaf::Dispute(_) if answer == Some(Answered::No) => return Some(true),
+        // Figures that reviewers choose answer a dispute that claims them, in newer elections.
+        Leaf::Dispute(_) if answer.is_none() => {
+            let is_met = |it: &&Entry| {
+                it.changes_head()
+                    && record
+                        .stated()
+                        .iter()
+                        .all(|(cell, claim)| it.figure(1, cell) == Some(*claim))
+            };
+            return (!own.iter().any(is_met)).then_some(false);
+        }
+        Leaf::Dispute(_) => true,
+        Leaf::Recanvass(count) | Leaf::Recount(count) => count.adopt == Answered::No,
+        _ => false,
+    };
+    if is_claim {
+        let since_void = own
+            .iter()
+            .rev()
+            .take_while(|it| !matches!(it.leaf, Leaf::Void(_)));
+        let mut decisions = since_void.filter(|it| !is_stolen(log, it));
+        return Some(is_corrected() || decisions.any(|it| decides(it, &record.stated())));
+    }
+    if record.changes_head() {
+        return Some(true);
+    }
+    // A report or entry that never counted. If only corrections and other people's records follow, they decide.
+    let is_undecided = own.iter().all(|it| match &it.leaf {
+        Leaf::Correction(_) | Leaf::Dispute(_) => true,
+        Leaf::Attest(_) => it.signers != record.signers,
+        _ => false,
+    });
+    let is_compared =
+        matches!(record.leaf, Leaf::Attest(_)) || !repeats_own_report(&log[..index], record);
+    (is_undecided && is_compared).then(is_corrected)
+}
+
+/// Whether reviewers count the precinct again, or take a record that changes one of the disputed figures.
+fn decides(act: &Entry, claims: &[(Cell, u64)]) -> bool {
+    match &act.leaf {
+        Leaf::Recanvass(_) | Leaf::Recount(_) => act
+            .stated()
+            .iter()
+            .all(|(cell, it)| act.figure(1, cell) == Some(*it)),
+        Leaf::Review(review) if matches!(review.decision, Decision::Take(_)) => {
+            let mut disputed: Vec<_> = claims
+                .iter()
+                .filter(|(cell, it)| act.figure(0, cell) != Some(*it))
+                .collect();
+            if disputed.is_empty() {
+                disputed.extend(claims);
+            }
+            disputed
+                .iter()
+                .any(|(cell, _)| act.figure(0, cell) != act.figure(1, cell))
+        }
+        _ => false,
+    }
+}
+
+/// Whether a report repeats an earlier one of its key, or is one that an earlier report corrects.
+fn repeats_own_report(earlier: &[Entry], record: &Entry) -> bool {
+    earlier.iter().any(|it| {
+        matches!(&it.leaf, Leaf::Submission(report) if report.supersedes == Some(record.hash))
+            || it.signers == record.signers && it.stated() == record.stated()
+    })
+}
+
+fn is_stolen(log: &[Entry], entry: &Entry) -> bool {
+    log.iter().any(|it| matches!(&it.leaf, Leaf::Revoke(revoke) if revoke.earlier == Earlier::Doubt && entry.signers.contains(&revoke.key.name.to_string())))
+}
+
+fn removes(leaf: &Leaf, unit: &UnitId) -> bool {
+    matches!(leaf, Leaf::Roster(change) if matches!(&change.amendment, Amendment::Close(id) | Amendment::Merge { from: id, .. } if id == unit))
+}
