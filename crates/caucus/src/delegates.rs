@@ -7,16 +7,17 @@
 mod shares;
 
 use alloc::collections::BTreeMap;
+use alloc::format;
 use alloc::vec::Vec;
 
 use crate::alignment::{Alignments, Reported};
-use crate::award_steps::Step;
+use crate::award_steps::{self, StepLog, people_text};
 use crate::count::{Delegates, People};
 use crate::id::GroupId;
 use crate::roster::{Kind, Unit};
 use crate::rules::{AwardRules, Rules};
 use crate::tie::TieKind;
-use crate::viability::{Threshold, Viability, threshold};
+use crate::viability::{Threshold, threshold};
 use crate::worksheet::Worksheet;
 use shares::Shares;
 
@@ -27,8 +28,6 @@ pub enum Award {
     Settled {
         /// Delegates by group; a group that is not listed gets none.
         by: BTreeMap<GroupId, Delegates>,
-        /// The steps that led to it.
-        steps: Vec<Step>,
     },
     /// A game of chance is needed, and the sheet does not record it.
     TieToBreak(TieToBreak),
@@ -57,8 +56,6 @@ pub struct TieToBreak {
     pub prizes: u64,
     /// Delegates by group before the tie is settled; for a merge, one for every group in it.
     pub so_far: BTreeMap<GroupId, Delegates>,
-    /// The steps that led to it.
-    pub steps: Vec<Step>,
 }
 
 /// The delegates that the unit elects with this attendance. A precinct's number is fixed; a satellite's depends on the
@@ -73,13 +70,23 @@ pub fn delegates_to_elect(rules: &Rules, unit: &Unit, attendees: People) -> Dele
 /// The award the rules give for this sheet.
 pub fn award(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Award {
     let counts = Alignments::of(rules, worksheet);
-    let award = compute_award(rules, unit, &counts, StepLog::recording());
-    settle_ties(award, &counts)
+    settled_award(rules, unit, &counts, &mut StepLog::discarding())
 }
 
-/// The award before any game of chance is settled, without its steps, which would take longer than the award.
+/// The award after the games of chance that the sheet records.
+pub(crate) fn settled_award(
+    rules: &Rules,
+    unit: &Unit,
+    counts: &Alignments,
+    log: &mut StepLog,
+) -> Award {
+    let award = compute_award(rules, unit, counts, log);
+    settle_ties(award, counts, log)
+}
+
+/// The award before any game of chance is settled.
 pub(crate) fn award_before_ties(rules: &Rules, unit: &Unit, counts: &Alignments) -> Award {
-    compute_award(rules, unit, counts, StepLog::discarding())
+    compute_award(rules, unit, counts, &mut StepLog::discarding())
 }
 
 /// Whether the rules permit this award for the sheet's counts, with any result of a game of chance.
@@ -94,7 +101,7 @@ impl Award {
     /// Whether this award is the reported one, or some way of settling its tie leads to it.
     pub(crate) fn permits(&self, reported: &Reported) -> bool {
         match self {
-            Self::Settled { by: awards, .. } => {
+            Self::Settled { by: awards } => {
                 let awarded = |group: &GroupId| awards.get(group).copied().unwrap_or_default();
                 let mut groups = awards.keys().chain(reported.groups());
                 groups.all(|group| awarded(group) == reported.get(group))
@@ -106,29 +113,6 @@ impl Award {
     }
 }
 
-/// The steps of an award while it is computed. `None` if the caller does not need them.
-struct StepLog(Option<Vec<Step>>);
-
-impl StepLog {
-    const fn recording() -> Self {
-        Self(Some(Vec::new()))
-    }
-
-    const fn discarding() -> Self {
-        Self(None)
-    }
-
-    fn add(&mut self, step: impl FnOnce() -> Step) {
-        if let Some(steps) = &mut self.0 {
-            steps.push(step());
-        }
-    }
-
-    fn into_steps(self) -> Vec<Step> {
-        self.0.unwrap_or_default()
-    }
-}
-
 impl TieToBreak {
     /// An award that is left with this tie.
     fn open_award(
@@ -136,19 +120,14 @@ impl TieToBreak {
         groups: Vec<GroupId>,
         prizes: u64,
         so_far: BTreeMap<GroupId, Delegates>,
-        mut log: StepLog,
+        log: &mut StepLog,
     ) -> Award {
-        log.add(|| Step::Tied {
-            kind,
-            groups: groups.clone(),
-            prizes,
-        });
+        log.add(|| award_steps::tied(kind, &groups, prizes));
         Award::TieToBreak(Self {
             kind,
             groups,
             prizes,
             so_far,
-            steps: log.into_steps(),
         })
     }
 
@@ -174,7 +153,7 @@ impl TieToBreak {
 ///
 /// A record fits if it has the tie's kind, is settled for one of the groups still in the tie, and names either those
 /// groups or all groups that were in it at first (straws are drawn once for several prizes).
-pub(crate) fn settle_ties(award: Award, counts: &Alignments) -> Award {
+pub(crate) fn settle_ties(award: Award, counts: &Alignments, log: &mut StepLog) -> Award {
     let Award::TieToBreak(mut tie) = award else {
         return award;
     };
@@ -191,18 +170,11 @@ pub(crate) fn settle_ties(award: Award, counts: &Alignments) -> Award {
         let after = adjust_by_one(before, tie.kind).unwrap_or(before);
         tie.so_far.insert(group.clone(), after);
         tie.groups.retain(|tied| *tied != group);
-        tie.steps.push(Step::Settled {
-            kind: tie.kind,
-            group,
-            by: record.by(),
-        });
+        log.add(|| award_steps::settled(record));
         tie.prizes = tie.prizes.saturating_sub(1);
         if tie.prizes == 0 {
             tie.so_far.retain(|_, count| *count > Delegates::ZERO);
-            return Award::Settled {
-                by: tie.so_far,
-                steps: tie.steps,
-            };
+            return Award::Settled { by: tie.so_far };
         }
     }
     Award::TieToBreak(tie)
@@ -218,37 +190,37 @@ fn adjust_by_one(before: Delegates, kind: TieKind) -> Option<Delegates> {
 }
 
 /// The award before the recorded games of chance are applied.
-fn compute_award(rules: &Rules, unit: &Unit, counts: &Alignments, mut log: StepLog) -> Award {
+fn compute_award(rules: &Rules, unit: &Unit, counts: &Alignments, log: &mut StepLog) -> Award {
     let attendees = counts.attendees;
     if attendees == People::ZERO {
         return Award::Nothing;
     }
     let to_elect = delegates_to_elect(rules, unit, attendees);
     let threshold = threshold(rules, to_elect, attendees);
-    if threshold == Threshold::WholeRoom {
+    let Threshold::AtLeast { people, share } = threshold else {
         let largest = largest_groups(counts);
         return Award::OneDelegate { largest };
-    }
+    };
     let mut viable: Vec<(&GroupId, People)> = counts.last.iter().collect();
-    viable.retain(|(_, size)| threshold.viability(*size) == Viability::Viable);
+    viable.retain(|(_, size)| *size >= people);
+    let groups = u64::try_from(viable.len()).unwrap_or(u64::MAX);
+    let each_gets_one = rules
+        .award()
+        .is_some_and(AwardRules::guarantees_one_delegate);
+    let must_merge = groups > to_elect.get() && !each_gets_one;
+    log.add(|| award_steps::needed(people, share, rules.rounding(), attendees));
+    for (group, size) in counts.last.iter().filter(|(_, size)| *size > People::ZERO) {
+        if size < people {
+            log.add(|| format!("{group} has {}: not enough", people_text(size)));
+        } else if must_merge {
+            log.add(|| format!("{group} has {}: enough", people_text(size)));
+        }
+    }
     if viable.is_empty() {
         return Award::NobodyViable { threshold };
     }
-    log.add(|| Step::Needed {
-        threshold,
-        rounding: rules.rounding(),
-        attendees,
-    });
-    let groups = u64::try_from(viable.len()).unwrap_or(u64::MAX);
-    if groups > to_elect.get()
-        && !rules
-            .award()
-            .is_some_and(AwardRules::guarantees_one_delegate)
-    {
-        log.add(|| Step::TooManyGroups {
-            viable: groups,
-            elect: to_elect,
-        });
+    if must_merge {
+        log.add(|| award_steps::too_many_groups(groups, to_elect));
         return merge_smallest(viable, groups.saturating_sub(to_elect.get()), log);
     }
     Shares::round(&viable, to_elect, attendees, rules.half(), log).correct_total()
@@ -264,7 +236,7 @@ fn largest_groups(counts: &Alignments) -> Vec<GroupId> {
 
 /// R4: the `surplus` smallest of the viable groups must realign. Each of the others gets one delegate, because there
 /// are then as many groups as delegates and each is entitled to one.
-fn merge_smallest(viable: Vec<(&GroupId, People)>, surplus: u64, mut log: StepLog) -> Award {
+fn merge_smallest(viable: Vec<(&GroupId, People)>, surplus: u64, log: &mut StepLog) -> Award {
     let one = Delegates::new(1).unwrap_or_default();
     let mut to_merge = surplus;
     let mut remaining = viable;
@@ -279,19 +251,13 @@ fn merge_smallest(viable: Vec<(&GroupId, People)>, surplus: u64, mut log: StepLo
             let so_far = remaining.iter().map(|(group, _)| ((*group).clone(), one));
             let so_far = so_far.collect();
             return if to_merge == 0 {
-                Award::Settled {
-                    by: so_far,
-                    steps: log.into_steps(),
-                }
+                Award::Settled { by: so_far }
             } else {
                 TieToBreak::open_award(TieKind::Merge, groups, to_merge, so_far, log)
             };
         }
         for (group, size) in remaining.iter().filter(is_smallest) {
-            log.add(|| Step::Merged {
-                group: (*group).clone(),
-                size: *size,
-            });
+            log.add(|| award_steps::merged(group, *size));
         }
         remaining.retain(|(_, size)| Some(*size) != smallest);
         to_merge = to_merge.saturating_sub(count);

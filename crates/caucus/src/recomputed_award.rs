@@ -7,8 +7,9 @@
 use alloc::collections::BTreeMap;
 
 use crate::alignment::{Alignments, RecomputedAward, Reported};
+use crate::award_steps::StepLog;
 use crate::count::Delegates;
-use crate::delegates::{Award, TieToBreak, award_before_ties, delegates_to_elect, settle_ties};
+use crate::delegates::{Award, TieToBreak, delegates_to_elect, settled_award};
 use crate::id::GroupId;
 use crate::roster::Unit;
 use crate::rules::Rules;
@@ -36,8 +37,8 @@ pub fn recomputed(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Recomput
         by: RecomputedAward::default(),
         undecided,
     };
-    match settle_ties(award_before_ties(rules, unit, counts), counts) {
-        Award::Settled { by: awards, .. } => fully_decided(awards),
+    match settled_award(rules, unit, counts, &mut StepLog::discarding()) {
+        Award::Settled { by: awards } => fully_decided(awards),
         Award::TieToBreak(tie) if tie.permits(&counts.reported) => as_reported(&counts.reported),
         Award::TieToBreak(tie) => certain_part(tie),
         Award::OneDelegate { .. } if counts.reported.total().get() == 1 => {

@@ -1,16 +1,15 @@
 //! Explains an award in sentences, from the attendance to what is still open.
 
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::alignment::Alignments;
-use crate::award_steps::{Step, join_groups, people_text};
+use crate::award_steps::{StepLog, join_groups, people_text};
 use crate::count::{Delegates, People};
-use crate::delegates::{Award, award, delegates_to_elect};
+use crate::delegates::{Award, delegates_to_elect, settled_award};
 use crate::phrases::counted;
 use crate::roster::{Kind, Unit};
 use crate::rules::Rules;
-use crate::viability::{Viability, threshold};
 use crate::worksheet::Worksheet;
 
 /// The whole award of a sheet, one sentence a line: who came, what a group needs, which groups reach it, how every
@@ -23,15 +22,16 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
     let attendees = counts.attendees;
     let to_elect = delegates_to_elect(rules, unit, attendees);
     let mut lines = alloc::vec![opening_line(unit, attendees, to_elect)];
-    match award(rules, unit, worksheet) {
-        Award::Settled { by: seats, steps } => {
-            push_steps(&mut lines, &steps, rules, to_elect, counts);
+    let mut log = StepLog::recording();
+    let award = settled_award(rules, unit, counts, &mut log);
+    lines.extend(log.into_steps());
+    match award {
+        Award::Settled { by: seats } => {
             let describe = |(group, count)| alloc::format!("{group} {count}");
             let awards: Vec<String> = seats.iter().map(describe).collect();
             lines.push(alloc::format!("the award: {}", awards.join(", ")));
         }
         Award::TieToBreak(tie) => {
-            push_steps(&mut lines, &tie.steps, rules, to_elect, counts);
             lines.push(alloc::format!(
                 "still to be played by {} for {}: write down who won",
                 join_groups(&tie.groups),
@@ -50,13 +50,7 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
                 ),
             });
         }
-        Award::NobodyViable { threshold } => {
-            let step = Step::Needed {
-                threshold,
-                rounding: rules.rounding(),
-                attendees,
-            };
-            push_steps(&mut lines, &[step], rules, to_elect, counts);
+        Award::NobodyViable { .. } => {
             lines.push("no group is viable: groups must join until one is".into());
         }
         Award::Nothing => lines.push(String::from("nothing is to be awarded")),
@@ -75,39 +69,5 @@ fn opening_line(unit: &Unit, attendees: People, to_elect: Delegates) -> String {
     match &unit.kind {
         Kind::Precinct { .. } => sentence("the precinct elects "),
         Kind::Satellite { .. } => sentence("a satellite of that size elects "),
-    }
-}
-
-/// Appends the steps in their order. After the threshold it lists the groups that miss it. If more groups are viable
-/// than there are delegates, it also lists the viable ones with their sizes.
-fn push_steps(
-    lines: &mut Vec<String>,
-    steps: &[Step],
-    rules: &Rules,
-    to_elect: Delegates,
-    counts: &Alignments,
-) {
-    let needed = threshold(rules, to_elect, counts.attendees);
-    let is_merge = |step: &Step| matches!(step, Step::TooManyGroups { .. });
-    let too_many = steps.iter().any(is_merge);
-    for step in steps {
-        lines.push(step.to_string());
-        if !matches!(step, Step::Needed { .. }) {
-            continue;
-        }
-        for (group, size) in counts.last.iter().filter(|(_, size)| *size > People::ZERO) {
-            match needed.viability(size) {
-                Viability::NotViable => {
-                    lines.push(alloc::format!(
-                        "{group} has {}: not enough",
-                        people_text(size)
-                    ));
-                }
-                Viability::Viable if too_many => {
-                    lines.push(alloc::format!("{group} has {}: enough", people_text(size)));
-                }
-                Viability::Viable => {}
-            }
-        }
     }
 }

@@ -4,8 +4,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
-use super::{Award, StepLog, TieToBreak, adjust_by_one};
-use crate::award_steps::{Part, Step};
+use super::{Award, TieToBreak, adjust_by_one};
+use crate::award_steps::{self, StepLog};
 use crate::count::{Delegates, People};
 use crate::id::GroupId;
 use crate::rules::Half;
@@ -17,7 +17,7 @@ pub(super) struct Shares<'a> {
     /// The number of delegates to give: as planned, and at least one for each group.
     to_award: Delegates,
     attendees: People,
-    log: StepLog,
+    log: &'a mut StepLog,
 }
 
 struct ShareRow<'a> {
@@ -41,7 +41,7 @@ impl<'a> Shares<'a> {
         to_elect: Delegates,
         attendees: People,
         half: Half,
-        mut log: StepLog,
+        log: &'a mut StepLog,
     ) -> Self {
         let denom = u128::from(attendees.get());
         let mut rows = Vec::with_capacity(viable.len());
@@ -58,14 +58,7 @@ impl<'a> Shares<'a> {
             let rounded = u64::try_from(whole.max(1)).ok().and_then(Delegates::new);
             // Only a group larger than the room can have more than all delegates.
             let delegates = rounded.unwrap_or(to_elect).min(to_elect);
-            log.add(|| Step::Rounded {
-                group: (*group).clone(),
-                size: *size,
-                elect: to_elect,
-                below: attendees,
-                half,
-                to: delegates,
-            });
+            log.add(|| award_steps::rounded(group, *size, to_elect, attendees, half, delegates));
             rows.push(ShareRow {
                 group,
                 numer: i128::try_from(numer).unwrap_or(i128::MAX),
@@ -87,10 +80,7 @@ impl<'a> Shares<'a> {
         let to_award = self.to_award;
         let mut awarded = Delegates::sum(self.rows.iter().map(|row| row.delegates));
         if awarded != to_award {
-            self.log.add(|| Step::Given {
-                given: awarded,
-                elect: to_award,
-            });
+            self.log.add(|| award_steps::wrong_sum(awarded, to_award));
         }
         loop {
             let (direction, gap) = match awarded.cmp(&to_award) {
@@ -112,20 +102,12 @@ impl<'a> Shares<'a> {
         }
     }
 
-    /// A row's claim to the next step, multiplied by the attendance. `None` if the step cannot apply to the row.
-    fn claim(&self, direction: Direction, row: &ShareRow<'_>) -> Option<i128> {
-        let current = row.delegates.get();
-        let rounded = i128::from(current).saturating_mul(i128::from(self.attendees.get()));
-        match direction {
-            // R6: a group that has only one delegate keeps it.
-            Direction::Take => (current > 1).then(|| rounded.saturating_sub(row.numer)),
-            Direction::Give => Some(row.numer.saturating_sub(rounded)),
-        }
-    }
-
     /// The strongest claim to the next step, and how many groups have it.
     fn strongest_claim(&self, direction: Direction) -> Option<(i128, u64)> {
-        let claims = self.rows.iter().filter_map(|it| self.claim(direction, it));
+        let claims = self
+            .rows
+            .iter()
+            .filter_map(|it| it.claim(direction, self.attendees));
         let strongest = claims.clone().max()?;
         let count = claims.filter(|claim| *claim == strongest).count();
         Some((strongest, u64::try_from(count).unwrap_or(u64::MAX)))
@@ -133,33 +115,13 @@ impl<'a> Shares<'a> {
 
     /// Takes from, or gives to, every group with this claim.
     fn apply_step(&mut self, direction: Direction, claim: i128) {
-        let excess = Part {
-            above: claim,
-            below: self.attendees,
-        };
-        for index in 0..self.rows.len() {
-            let candidate = self.rows.get(index);
-            if candidate.and_then(|row| self.claim(direction, row)) != Some(claim) {
-                continue;
-            }
-            let Some(row) = self.rows.get_mut(index) else {
-                continue;
-            };
-            let kind = direction.kind();
-            row.delegates = adjust_by_one(row.delegates, kind).unwrap_or(row.delegates);
-            let to = row.delegates;
-            let group = row.group;
+        let attendees = self.attendees;
+        let rows = self.rows.iter_mut();
+        for row in rows.filter(|row| row.claim(direction, attendees) == Some(claim)) {
+            row.delegates = adjust_by_one(row.delegates, direction.kind()).unwrap_or(row.delegates);
             self.log.add(|| match direction {
-                Direction::Take => Step::Reduced {
-                    group: group.clone(),
-                    over: excess,
-                    to,
-                },
-                Direction::Give => Step::Raised {
-                    group: group.clone(),
-                    under: excess,
-                    to,
-                },
+                Direction::Take => award_steps::reduced(row.group, claim, attendees, row.delegates),
+                Direction::Give => award_steps::raised(row.group, claim, attendees, row.delegates),
             });
         }
     }
@@ -173,16 +135,28 @@ impl<'a> Shares<'a> {
     fn into_settled(self) -> Award {
         Award::Settled {
             by: Self::by_group(self.rows),
-            steps: self.log.into_steps(),
         }
     }
 
     fn into_tie(self, direction: Direction, claim: i128, prizes: u64) -> Award {
-        let has_claim = |row: &&ShareRow<'_>| self.claim(direction, row) == Some(claim);
+        let has_claim = |row: &&ShareRow<'_>| row.claim(direction, self.attendees) == Some(claim);
         let tied = self.rows.iter().filter(has_claim);
         let groups = tied.map(|row| row.group.clone()).collect();
         let so_far = Self::by_group(self.rows);
         TieToBreak::open_award(direction.kind(), groups, prizes, so_far, self.log)
+    }
+}
+
+impl ShareRow<'_> {
+    /// Its claim to the next step, multiplied by the attendance. `None` if the step cannot apply to it.
+    fn claim(&self, direction: Direction, attendees: People) -> Option<i128> {
+        let current = self.delegates.get();
+        let rounded = i128::from(current).saturating_mul(i128::from(attendees.get()));
+        match direction {
+            // R6: a group that has only one delegate keeps it.
+            Direction::Take => (current > 1).then(|| rounded.saturating_sub(self.numer)),
+            Direction::Give => Some(self.numer.saturating_sub(rounded)),
+        }
     }
 }
 

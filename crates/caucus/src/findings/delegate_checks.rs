@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Row, SheetFacts, column_finding, group_cells};
+use crate::award_steps::StepLog;
 use crate::column::{Cell, ColumnId};
 use crate::count::{Delegates, People};
 use crate::delegates::{Award, settle_ties};
@@ -109,8 +110,8 @@ impl SheetFacts<'_> {
         let describe = |awards: &BTreeMap<GroupId, Delegates>| {
             format_counts(awards.iter().map(|(group, count)| (group, *count)))
         };
-        let expected = match settle_ties(self.computed_award.clone(), self.counts) {
-            Award::Settled { by: awards, .. } => describe(&awards),
+        let expected = match self.settled_award() {
+            Award::Settled { by: awards } => describe(&awards),
             Award::TieToBreak(tie) => alloc::format!(
                 "{} and a game of chance ({}) for {} of {}",
                 describe(&tie.so_far),
@@ -152,7 +153,7 @@ impl SheetFacts<'_> {
         let (groups, prize, recorded) = match &self.computed_award {
             Award::TieToBreak(tie) => {
                 let prize = alloc::format!("{} ({})", tie.prizes, tie.kind);
-                let award = settle_ties(self.computed_award.clone(), self.counts);
+                let award = self.settled_award();
                 (&tie.groups, prize, matches!(award, Award::Settled { .. }))
             }
             // The room may settle an equal vote in any way, but the sheet should record how it did.
@@ -174,6 +175,11 @@ impl SheetFacts<'_> {
         let detail = alloc::format!("{} groups tied for {prize}: {recorded}", groups.len());
         let code = FindingCode::GameOfChance;
         findings.push(Finding::new(code, cells.collect(), detail));
+    }
+
+    fn settled_award(&self) -> Award {
+        let award = self.computed_award.clone();
+        settle_ties(award, self.counts, &mut StepLog::discarding())
     }
 
     fn ties_text(&self) -> String {
