@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Cell, ColumnId, Decision, Dispute, Outlook, Refusal, Sde, UnitState};
+use caucus::{Cell, ColumnId, Decision, Outlook, Refusal, Sde, UnitState};
 use export::page::{Colours, Totals};
 use ledger::Outcome;
 use serde_json::json;
@@ -60,8 +60,7 @@ pub(super) fn outlook_of(ledger: &Ledger, contest: &str) -> Outlook {
     let states = units.iter().map(|it| UnitState {
         unit: &it.unit,
         worksheet: it.worksheet.as_ref(),
-        standing: it.standing,
-        dispute: Dispute::Settled,
+        open: (it.standing == caucus::Standing::Held).then_some(caucus::OpenReason::UnderReview),
     });
     caucus::outlook(&rules, &roster, states, &BTreeMap::new())
         .unwrap()

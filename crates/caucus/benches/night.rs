@@ -12,7 +12,7 @@
 use std::hint::black_box;
 
 use caucus::{
-    Alignments, Award, Basis, County, Delegates, Dispute, People, Results, Roster, Rules, Scale,
+    Alignments, Award, Basis, County, Delegates, OpenReason, People, Results, Roster, Rules, Scale,
     Sign, Standing, Totals, Unit, UnitState, Worksheet, award, outlook,
 };
 use criterion::{BatchSize, BenchmarkId, Criterion, criterion_group, criterion_main};
@@ -165,8 +165,7 @@ fn can_still_change(criterion: &mut Criterion) {
                     let states = night.sheets().map(|(unit, sheet, standing)| UnitState {
                         unit,
                         worksheet: Some(sheet),
-                        standing,
-                        dispute: Dispute::Settled,
+                        open: (standing == Standing::Held).then_some(OpenReason::UnderReview),
                     });
                     states.collect::<Vec<_>>()
                 },

@@ -9,46 +9,9 @@ use core::iter::once;
 use crate::count::Delegates;
 use crate::headline::{Sentence, format_margin};
 use crate::id::GroupId;
+use crate::outlook::OpenReason;
 use crate::phrases::{counted, listed, with_commas};
 use crate::ranking::{Line, Measure, Ranking, Seat, Winners};
-
-/// Why a precinct's figures may still change. A precinct with several reasons has the first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum OpenReason {
-    /// It has not reported.
-    Missing,
-    /// It has reported, but its figures are not shown.
-    Unpublished,
-    /// It is under review, or its figures cannot be right.
-    UnderReview,
-    /// A dispute has no answer.
-    Disputed,
-    /// A signed record has other figures, and no reviewer has settled it.
-    Contradicted,
-}
-
-impl OpenReason {
-    const ALL: [Self; 5] = [
-        Self::Missing,
-        Self::Unpublished,
-        Self::UnderReview,
-        Self::Disputed,
-        Self::Contradicted,
-    ];
-
-    fn count_phrase(self, count: u64) -> String {
-        let count = with_commas(&count);
-        match self {
-            Self::Missing => counted(count, "missing precinct"),
-            Self::Unpublished => counted(count, "unpublished precinct"),
-            Self::UnderReview => format!("{} under review", counted(count, "precinct")),
-            Self::Disputed => counted(count, "disputed precinct"),
-            Self::Contradicted => {
-                format!("{} with other signed figures", counted(count, "precinct"))
-            }
-        }
-    }
-}
 
 impl Ranking {
     /// The words while the count runs.
@@ -377,9 +340,18 @@ impl Ranking {
 
 impl Sentence {
     /// Says which open precincts can change an outcome. Without any, it is an unrecorded game of chance. `further` has the
-    /// number of precincts for each [`OpenReason`].
+    /// number of precincts for each of the `REASONS`.
     pub fn can_change(open: &BTreeMap<OpenReason, u64>, is_certified: bool) -> Self {
-        let causes = open.iter().map(|(it, count)| it.count_phrase(*count));
+        const REASONS: [OpenReason; 5] = [
+            OpenReason::Missing,
+            OpenReason::Unpublished,
+            OpenReason::UnderReview,
+            OpenReason::Disputed,
+            OpenReason::Contradicted,
+        ];
+        let causes = open
+            .iter()
+            .map(|(it, count)| format!("{} {}", with_commas(count), it.noun(*count)));
         let causes = match listed(&causes.collect::<Vec<_>>(), "and") {
             none if none.is_empty() => "An unrecorded game of chance".to_string(),
             one if open.values().eq([&1]) => one.replacen('1', "The", 1),
@@ -390,7 +362,7 @@ impl Sentence {
         } else {
             ("can_change", "can")
         };
-        let counts = OpenReason::ALL.map(|it| with_commas(open.get(&it).unwrap_or(&0)));
+        let counts = REASONS.map(|it| with_commas(open.get(&it).unwrap_or(&0)));
         Self::plain(kind, &format!("{causes} {verb} change this")).with_template_args(counts.into())
     }
 

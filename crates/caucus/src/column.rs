@@ -14,7 +14,9 @@ use crate::id::GroupId;
 const ID_MAX: usize = 16;
 
 /// A column's name in files and notes.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, derive_more::Display, derive_more::Debug)]
+#[display("{}", self.as_str())]
+#[debug("ColumnId({self})")]
 pub struct ColumnId(
     // INVARIANT: the id, then zeros. A zero is below every character of an id, so these bytes order as the texts do.
     [u8; ID_MAX],
@@ -102,18 +104,6 @@ impl Cell {
             column,
             group: None,
         }
-    }
-}
-
-impl fmt::Display for ColumnId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.as_str())
-    }
-}
-
-impl fmt::Debug for ColumnId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "ColumnId({self})")
     }
 }
 

@@ -6,8 +6,6 @@
 //!
 //! Not here: fractions. A delegate's worth is an exact fraction, see [`crate::Sde`].
 
-use core::fmt;
-
 /// The largest count that may be written on a sheet or in a file: 2^53 - 1, the largest integer
 /// that every reader of JSON keeps exactly.
 pub const MAX_WRITTEN: u64 = 9_007_199_254_740_991;
@@ -33,6 +31,7 @@ macro_rules! counts {
     ($($(#[$doc:meta])* $name:ident;)*) => {$(
         $(#[$doc])*
         #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        #[derive(derive_more::Display)]
         pub struct $name(u64);
 
         impl $name {
@@ -78,12 +77,6 @@ macro_rules! counts {
             /// below 2^64, so the largest number is never reached from a sheet.
             pub(crate) fn sum(counts: impl Iterator<Item = Self>) -> Self {
                 Self(counts.fold(0, |sum: u64, count| sum.saturating_add(count.0)))
-            }
-        }
-
-        impl fmt::Display for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                fmt::Display::fmt(&self.0, f)
             }
         }
     )*};

@@ -6,7 +6,6 @@
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
-use core::fmt;
 
 use crate::id::{ContestId, CountyId, DistrictId, GroupId, UnitId};
 use crate::line_reader::parse_name;
@@ -20,21 +19,28 @@ pub struct Edit {
     subject: EditSubject,
     // INVARIANT: a telephone number if that is the subject, otherwise a name or the district.
     text: String,
-    /// The district that the unit moves to. It keeps its name then.
-    district: Option<DistrictId>,
 }
 
 /// What an edit changes.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 pub enum EditSubject {
     /// A group that the rules do not have yet.
+    #[display("new candidate {_0}")]
     NewGroup(GroupId),
+    #[display("county {_0}")]
     County(CountyId),
+    /// The district of a precinct.
+    #[display("the district of precinct {_0}")]
+    District(UnitId),
     /// A group's name. With the row of a contest, that contest's name.
+    #[display("candidate {_0}")]
     Group(GroupId),
     /// Headquarters' telephone number.
+    #[display("the telephone number")]
     Telephone,
+    #[display("the title")]
     Title,
+    #[display("precinct {_0}")]
     Unit(UnitId),
 }
 
@@ -47,41 +53,25 @@ pub struct AppliedEdit {
 }
 
 impl Edit {
-    /// `None` if the text is not a name, or for the telephone not a number.
+    /// `None` if the text is not a name, or for the telephone not a number. A move needs [`Self::to_district`].
     pub fn new(subject: EditSubject, text: &str) -> Option<Self> {
         let text = if subject == EditSubject::Telephone {
             Telephone::parse(text)?.to_string()
         } else {
             parse_name(text)?
         };
-        Some(Self {
-            subject,
-            text,
-            district: None,
-        })
+        subject
+            .moved_unit()
+            .is_none()
+            .then_some(Self { subject, text })
     }
 
     /// Moves a precinct to another district. It needs the rule line `level 4`.
-    pub fn to_district(unit: UnitId, district: DistrictId) -> Self {
+    pub fn to_district(unit: UnitId, district: &DistrictId) -> Self {
         Self {
-            subject: EditSubject::Unit(unit),
+            subject: EditSubject::District(unit),
             text: district.to_string(),
-            district: Some(district),
         }
-    }
-
-    /// The precinct that it moves to another district.
-    pub const fn moved_unit(&self) -> Option<&UnitId> {
-        match (&self.subject, &self.district) {
-            (EditSubject::Unit(id), Some(_)) => Some(id),
-            _ => None,
-        }
-    }
-
-    /// Its word in leaves and in JSON.
-    pub fn word(&self) -> &'static str {
-        self.moved_unit()
-            .map_or_else(|| self.subject.word(), |_| "district")
     }
 
     /// What it changes.
@@ -111,11 +101,15 @@ impl Edit {
             EditSubject::Group(id) => Some(rules.rename_group(id, text)?),
             EditSubject::Telephone => rules.replace_telephone(Telephone::parse(text)),
             EditSubject::Title => Some(rules.replace_title(text)),
-            EditSubject::Unit(id) => match &self.district {
-                Some(district) if rules.level() > 0 => roster.move_unit(id, district)?,
-                Some(_) => return Err("a precinct can move only in an election that this release has made with safeguards".into()),
-                None => Some(roster.rename_unit(id, text)?),
-            },
+            EditSubject::Unit(id) => Some(roster.rename_unit(id, text)?),
+            EditSubject::District(_) if rules.level() == 0 => {
+                let what = "a precinct can move only in an election that this release has made with safeguards";
+                return Err(what.into());
+            }
+            EditSubject::District(id) => {
+                let district = DistrictId::parse(text).map_err(|error| error.to_string())?;
+                roster.move_unit(id, &district)?
+            }
         };
         if before.as_deref() == Some(text) {
             return Err(format!("{} is `{text}` already", self.subject));
@@ -173,15 +167,33 @@ fn fold_name(name: &str) -> String {
 }
 
 impl EditSubject {
-    /// Its word in leaves and in JSON. The words ascend as the subjects do.
+    /// Its word in leaves and in JSON.
     pub const fn word(&self) -> &'static str {
         match self {
             Self::NewGroup(_) => "add",
             Self::County(_) => "county",
+            Self::District(_) => "district",
             Self::Group(_) => "group",
             Self::Telephone => "telephone",
             Self::Title => "title",
             Self::Unit(_) => "unit",
+        }
+    }
+
+    /// The edits of a leaf ascend strictly by this. A move sorts as its precinct's name, so no leaf changes both.
+    #[must_use]
+    pub fn sort_key(&self) -> Self {
+        self.moved_unit()
+            .cloned()
+            .map_or_else(|| self.clone(), Self::Unit)
+    }
+
+    /// The precinct that moves to another district.
+    pub const fn moved_unit(&self) -> Option<&UnitId> {
+        if let Self::District(id) = self {
+            Some(id)
+        } else {
+            None
         }
     }
 
@@ -190,7 +202,7 @@ impl EditSubject {
         match self {
             Self::NewGroup(id) | Self::Group(id) => Some(id.as_str()),
             Self::County(id) => Some(id.as_str()),
-            Self::Unit(id) => Some(id.as_str()),
+            Self::Unit(id) | Self::District(id) => Some(id.as_str()),
             Self::Telephone | Self::Title => None,
         }
     }
@@ -198,20 +210,9 @@ impl EditSubject {
     const fn group(&self) -> Option<&GroupId> {
         match self {
             Self::NewGroup(id) | Self::Group(id) => Some(id),
-            Self::County(_) | Self::Telephone | Self::Title | Self::Unit(_) => None,
-        }
-    }
-}
-
-impl fmt::Display for EditSubject {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::NewGroup(id) => write!(f, "new candidate {id}"),
-            Self::County(id) => write!(f, "county {id}"),
-            Self::Group(id) => write!(f, "candidate {id}"),
-            Self::Telephone => f.write_str("the telephone number"),
-            Self::Title => f.write_str("the title"),
-            Self::Unit(id) => write!(f, "precinct {id}"),
+            Self::County(_) | Self::District(_) | Self::Telephone | Self::Title | Self::Unit(_) => {
+                None
+            }
         }
     }
 }
@@ -219,15 +220,10 @@ impl fmt::Display for EditSubject {
 impl AppliedEdit {
     /// A sentence for people. The rules say whether a renamed row is a candidate or a contest.
     pub fn words(&self, rules: &Rules) -> String {
-        let Edit {
-            subject,
-            text,
-            district,
-        } = &self.edit;
+        let Edit { subject, text } = &self.edit;
         let is_contest = |row| rules.group(row).is_none() && rules.row_name(row).is_some();
         let subject = match subject.group() {
             Some(row) if is_contest(row) => format!("contest {row}"),
-            None if district.is_some() => format!("the district of {subject}"),
             Some(_) | None => subject.to_string(),
         };
         match &self.before {

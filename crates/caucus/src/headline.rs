@@ -3,7 +3,6 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use alloc::{format, vec};
-use core::fmt;
 
 use crate::id::GroupId;
 use crate::line_kind::LineKind;
@@ -13,7 +12,8 @@ use crate::rules::Needs;
 use crate::sde::Sde;
 
 /// One statement of a headline. It prints in English, without a last full stop.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[display("{text}")]
 pub struct Sentence {
     /// Which sentence it is, such as `leads_by_votes`. These words never change, and more may come.
     pub kind: &'static str,
@@ -294,12 +294,6 @@ impl Sentence {
 
     pub(crate) fn with_template_args(self, further: Vec<String>) -> Self {
         Self { further, ..self }
-    }
-}
-
-impl fmt::Display for Sentence {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text)
     }
 }
 

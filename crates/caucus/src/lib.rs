@@ -82,8 +82,6 @@ mod worked_example;
 mod worksheet;
 
 pub use alignment::{Alignments, FinalAlignment, FirstAlignment, RecomputedAward, Reported};
-pub use announcement::OpenReason;
-pub use award_steps::{Part, Step};
 pub use basis::{Basis, BasisSheet};
 pub use column::{Cell, Column, ColumnId};
 pub use count::{Delegates, MAX_DELEGATES, MAX_WRITTEN, People, parse_number};
@@ -105,8 +103,8 @@ pub use line_reader::{LineError, parse_name};
 pub use local_time::LocalTime;
 pub use national_delegates::{Allocation, NationalDelegates, OpenSeats, national};
 pub use outlook::{
-    Claims, Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Rival,
-    UnitState, lead_and_delegates_can_change, outlook,
+    Claims, Decision, OpenQuestion, OpenReason, OpenSizes, Outlook, OutlookArea, Rival, UnitState,
+    lead_and_delegates_can_change, outlook,
 };
 pub use phrases::{
     counted, counted_as, listed, name_with_withdrawal, with_commas, with_full_stops,

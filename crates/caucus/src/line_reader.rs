@@ -7,7 +7,7 @@
 use alloc::string::{String, ToString};
 use core::str::Split;
 
-/// An error in a file, at the first line that does not match the grammar.
+/// An error in a file or a note, at the first line that does not match the grammar.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {what}")]
 pub struct LineError {
@@ -18,7 +18,7 @@ pub struct LineError {
 }
 
 impl LineError {
-    pub(crate) fn new(line: u32, what: impl Into<String>) -> Self {
+    pub fn new(line: u32, what: impl Into<String>) -> Self {
         let what = what.into();
         Self { line, what }
     }

@@ -51,31 +51,45 @@ pub struct UnitState<'a> {
     pub unit: &'a Unit,
     /// The figures that count for it. `None` if it has not reported.
     pub worksheet: Option<&'a Worksheet>,
-    pub standing: Standing,
-    /// Whether a dispute of its figures is not answered yet.
-    pub dispute: Dispute,
+    /// Why its figures may change. A missing sheet and an unrecorded game of chance are found without it.
+    pub open: Option<OpenReason>,
 }
 
-/// Whether a unit has a dispute without an answer.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Dispute {
-    /// There is no dispute, or all are answered.
-    Settled,
-    /// At least one dispute has no answer.
-    Open,
+/// Why a unit's figures may still change, in the order in which sentences name the reasons.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum OpenReason {
+    /// It has not reported.
+    Missing,
+    /// In the canvass: its figures were not checked against paper.
+    Unchecked,
+    /// It has reported, but its figures are not shown.
+    Unpublished,
+    /// It is under review, or its figures cannot be right.
+    UnderReview,
+    /// A dispute has no answer.
+    Disputed,
+    /// A signed record has other figures, and no reviewer has settled it.
+    Contradicted,
+    /// A game of chance was due and is not recorded.
+    Chance,
 }
 
-crate::words! {
-    /// Why a unit's part of a total may still change. A unit with several reasons has the first.
-    pub OpenKind {
-        /// It is under review.
-        Held "held",
-        /// An observer disputes its figures.
-        Disputed "disputed",
-        /// It has not reported.
-        Silent "silent",
-        /// A game of chance was due and is not recorded.
-        Chance "chance",
+impl OpenReason {
+    /// What a sentence calls `count` of these.
+    pub const fn noun(self, count: u64) -> &'static str {
+        let (singular, plural) = match self {
+            Self::Missing => ("missing precinct", "missing precincts"),
+            Self::Unchecked => ("unchecked precinct", "unchecked precincts"),
+            Self::Unpublished => ("unpublished precinct", "unpublished precincts"),
+            Self::UnderReview => ("precinct under review", "precincts under review"),
+            Self::Disputed => ("disputed precinct", "disputed precincts"),
+            Self::Contradicted => (
+                "precinct with other signed figures",
+                "precincts with other signed figures",
+            ),
+            Self::Chance => ("unrecorded game of chance", "unrecorded games of chance"),
+        };
+        if count == 1 { singular } else { plural }
     }
 }
 
@@ -136,8 +150,8 @@ pub struct Rival {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OpenQuestion {
     pub unit: UnitId,
-    /// Why it is open.
-    pub kind: OpenKind,
+    /// Why it is open. Without a sheet it is [`OpenReason::Missing`].
+    pub kind: OpenReason,
     /// Its size. Sites with `pool` have the pool's, which all of them share.
     pub effect: Sde,
     /// The pool that moves as a whole with this site.
@@ -193,12 +207,8 @@ pub fn outlook<'a>(
     claims: &ClaimsByUnit,
 ) -> Result<Vec<Outlook>, TotalsError> {
     let units: Vec<UnitState<'a>> = units.into_iter().collect();
-    let sheets = units.iter().filter_map(|state| {
-        let worksheet = state.worksheet?;
-        Some((state.unit, worksheet, state.standing))
-    });
     let scale = Scale::of(roster.sections());
-    let totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
+    let totals = reported_totals(rules, roster, &units)?;
     let results = totals.results(Basis::Reported, roster.sections(), rules, &scale)?;
     let results = results.counted(roster);
     let input = OutlookInput::new((rules, roster, &scale), &totals, &results, (&units, claims));
@@ -211,6 +221,18 @@ pub fn outlook<'a>(
         .collect())
 }
 
+fn reported_totals(
+    rules: &Rules,
+    roster: &Roster,
+    units: &[UnitState<'_>],
+) -> Result<Totals, TotalsError> {
+    // On this basis the standing of a sheet does not matter.
+    let sheets = units
+        .iter()
+        .filter_map(|it| Some((it.unit, it.worksheet?, Standing::Received)));
+    Totals::of(Basis::Reported, rules, roster, sheets)
+}
+
 impl OpenSizes {
     /// The sum of all reasons.
     pub fn total(&self) -> Sde {
@@ -218,12 +240,14 @@ impl OpenSizes {
         sizes.into_iter().cloned().sum()
     }
 
-    fn add(&mut self, kind: OpenKind, size: &Sde) {
+    fn add(&mut self, kind: OpenReason, size: &Sde) {
         let sum = match kind {
-            OpenKind::Held => &mut self.held,
-            OpenKind::Disputed => &mut self.disputed,
-            OpenKind::Silent => &mut self.silent,
-            OpenKind::Chance => &mut self.chance,
+            OpenReason::UnderReview => &mut self.held,
+            OpenReason::Disputed | OpenReason::Contradicted | OpenReason::Unchecked => {
+                &mut self.disputed
+            }
+            OpenReason::Missing | OpenReason::Unpublished => &mut self.silent,
+            OpenReason::Chance => &mut self.chance,
         };
         *sum = sum.plus(size);
     }
@@ -256,7 +280,7 @@ impl<'a> OutlookInput<'a> {
             .map(|pool| OpenPool {
                 pool,
                 rows: results.pools.get(&pool.id).map(Vec::as_slice),
-                max: Sde::whole(pool.worth),
+                max: Sde::of_number(pool.worth.get()),
                 units: Vec::new(),
             })
             .collect();
@@ -349,13 +373,13 @@ impl<'a> OutlookInput<'a> {
 
     /// How much the open questions of a contest can take from the margin between two groups.
     fn open_sizes(&self, area: &OutlookArea, leader: usize, rival: usize) -> OpenSizes {
-        let mut precincts: BTreeMap<OpenKind, Scaled> = BTreeMap::new();
+        let mut precincts: BTreeMap<OpenReason, Scaled> = BTreeMap::new();
         for (county, ratio, units) in self.counties.values() {
             let ratio = ratio.as_ref();
             let Some(ratio) = ratio.filter(|_| area.includes(county.district.as_ref())) else {
                 continue;
             };
-            let mut delegates: BTreeMap<OpenKind, u64> = BTreeMap::new();
+            let mut delegates: BTreeMap<OpenReason, u64> = BTreeMap::new();
             for unit in units {
                 let sum = delegates.entry(unit.kind).or_default();
                 *sum = sum.saturating_add(unit.swing(leader, rival));
@@ -417,7 +441,7 @@ impl<'a> OutlookInput<'a> {
                 match &pool_swing {
                     // If only a game of chance is open, the site's attendance is known, and the site does not move the
                     // pool.
-                    Some(_) if unit.kind == OpenKind::Chance => {}
+                    Some(_) if unit.kind == OpenReason::Chance => {}
                     Some(pool_swing) => add_question(unit, pool_swing.clone(), Some(&pool.pool.id)),
                     None => add_question(unit, self.site_swing(pool, unit, leader, rival), None),
                 }

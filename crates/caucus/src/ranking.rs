@@ -71,31 +71,19 @@ impl Line {
     }
 }
 
-/// Whether a line has a seat. In a question with a threshold, only the answer in favour can have one.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Seat {
-    /// It has a seat.
-    In,
-    /// Equal totals lie across the last seat, and it has one of them.
-    Tied,
-    /// It would have a seat or be tied for one, but misses the threshold.
-    Short,
-    /// It is behind, or has no vote.
-    Out,
-    /// Write-ins, abstentions and the lines that are marked as no candidates never lead.
-    Never,
-}
-
-impl Seat {
-    /// The word used in files.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::In => "in",
-            Self::Tied => "tied",
-            Self::Short => "short",
-            Self::Out => "out",
-            Self::Never => "never",
-        }
+crate::words! {
+    /// Whether a line has a seat. In a question with a threshold, only the answer in favour can have one.
+    pub Seat {
+        /// It has a seat.
+        In "in",
+        /// Equal totals lie across the last seat, and it has one of them.
+        Tied "tied",
+        /// It would have a seat or be tied for one, but misses the threshold.
+        Short "short",
+        /// It is behind, or has no vote.
+        Out "out",
+        /// Write-ins, abstentions and the lines that are marked as no candidates never lead.
+        Never "never",
     }
 }
 

@@ -145,14 +145,6 @@ impl RollEntry {
         };
         Ok(Self { unit, kind })
     }
-
-    /// The entry's line, without its LF.
-    pub fn to_line(&self) -> String {
-        match &self.kind {
-            RollKind::Key { slot, vkey } => alloc::format!("{} {slot} {vkey}", self.unit),
-            RollKind::Voucher { hash } => alloc::format!("{} v {hash}", self.unit),
-        }
-    }
 }
 
 fn parse_ascii_word(text: &str, max_len: usize) -> Option<String> {

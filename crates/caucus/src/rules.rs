@@ -86,7 +86,7 @@ use crate::column::Cell;
 use crate::count::{Delegates, People};
 use crate::form::Form;
 use crate::id::{DistrictId, GroupId, PoolId};
-use crate::line_kind::{LineKind, LineKinds};
+use crate::line_kind::LineKind;
 use crate::local_time::LocalTime;
 use crate::telephone::Telephone;
 pub use award::{
@@ -124,9 +124,7 @@ pub struct Rules {
     level: u32,
     form: Form,
     award: Option<AwardRules>,
-    method: Method,
-    delegate_rule: Option<DelegateRule>,
-    line_kinds: LineKinds,
+    settings: ContestSettings,
     groups: Vec<Group>,
     national: Option<National>,
     coverage: ContestCoverage,
@@ -234,7 +232,7 @@ impl Rules {
 
     /// How this count is won. With contests, ask each part.
     pub const fn method(&self) -> Method {
-        self.method
+        self.settings.method
     }
 
     /// The same rules, in which these counts are [partial](Method::is_partial) and no others.
@@ -247,7 +245,7 @@ impl Rules {
 
     /// How this count divides national delegates. With contests, ask each part. An award has [`Self::national`].
     pub const fn delegate_rule(&self) -> Option<&DelegateRule> {
-        self.delegate_rule.as_ref()
+        self.settings.delegate_rule.as_ref()
     }
 
     /// The same rules, in which each count divides these delegates. The error says why one of them cannot.
@@ -262,7 +260,7 @@ impl Rules {
     /// What a line of this count means. With contests, ask each part.
     pub fn line_kind(&self, id: &GroupId) -> LineKind {
         let by_id = id.is_write_ins().then_some(LineKind::SeveralPeople);
-        let kind = by_id.or_else(|| self.line_kinds.get(id).copied());
+        let kind = by_id.or_else(|| self.settings.line_kinds.get(id).copied());
         kind.unwrap_or(LineKind::Candidate)
     }
 
@@ -281,28 +279,17 @@ impl Rules {
         })
     }
 
-    fn with_settings(mut self, change: impl Fn(&Self, &mut ContestSettings)) -> Self {
+    fn with_settings(self, change: impl Fn(&Self, &mut ContestSettings)) -> Self {
         if !self.has_contests() {
-            let mut settings = self.settings();
+            let mut settings = self.settings.clone();
             change(&self, &mut settings);
-            (self.method, self.delegate_rule) = (settings.method, settings.delegate_rule);
-            self.line_kinds = settings.line_kinds;
-            return self;
+            return Self { settings, ..self };
         }
         let mut outline = self.outline();
         for (part, (heading, _)) in self.parts().zip(&outline.contests) {
             change(part, outline.settings.entry(heading.id).or_default());
         }
         self.with_outline(outline)
-    }
-
-    fn settings(&self) -> ContestSettings {
-        ContestSettings {
-            omitted: self.omitted_column(),
-            method: self.method,
-            delegate_rule: self.delegate_rule.clone(),
-            line_kinds: self.line_kinds.clone(),
-        }
     }
 
     /// The groups, ascending by id. With contests their ids and names begin with those of their contest.

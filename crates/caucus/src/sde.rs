@@ -24,11 +24,6 @@ impl Sde {
         Self::fraction([number, 1], [1, 1])
     }
 
-    /// A whole number of equivalents.
-    pub(crate) fn whole(delegates: Delegates) -> Self {
-        Self::fraction([delegates.get(), 1], [1, 1])
-    }
-
     /// The worth of `delegates` of a precinct: `delegates * state / convention` (R10). The county sends `state`
     /// delegates to the state convention and has `convention` at its own. The result is zero if `convention` is 0.
     pub fn precinct(delegates: Delegates, state: Delegates, convention: Delegates) -> Self {
@@ -160,7 +155,7 @@ pub(crate) fn product(left: &BigRational, right: &BigRational) -> BigRational {
 /// `part` as a percentage of `total`, with this many decimal places and halves rounded up: `96.2` with one. `None` if `total`
 /// is 0.
 pub fn percent(part: u64, total: u64, places: u8) -> Option<String> {
-    let [part, total] = [part, total].map(|count| Sde::fraction([count, 1], [1, 1]));
+    let [part, total] = [part, total].map(Sde::of_number);
     part.percent_of(&total, places)
 }
 

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Basis, Cell, ColumnId, DelegateRounding, DelegateRule, Dispute, DistrictId, GroupId, Ranking,
-    Results, Roster, Rules, Standing, Totals, UnitState, Worksheet, lead_and_delegates_can_change,
-    national, unit_sdes, with_full_stops,
+    Basis, Cell, ColumnId, DelegateRounding, DelegateRule, DistrictId, GroupId, Ranking, Results,
+    Roster, Rules, Standing, Totals, UnitState, Worksheet, lead_and_delegates_can_change, national,
+    unit_sdes, with_full_stops,
 };
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
@@ -409,7 +409,7 @@ fn delegates_can_change_is_never_too_sure() {
         let roster = roster(&[("1", 999), ("2", 999), ("2", limit)]);
         let fixed: Vec<Worksheet> = votes.chunks(3).map(|it| Worksheet::new(rules.cells().zip(it.to_vec()), Vec::new())).collect();
         let now = results(&rules, &roster, &fixed);
-        let open = UnitState { unit: roster.units().last().unwrap(), worksheet: None, standing: Standing::Silent, dispute: Dispute::Settled };
+        let open = UnitState { unit: roster.units().last().unwrap(), worksheet: None, open: None };
         if !delegates_can_change((&rules, &roster), &now, &[open]) {
             decided.set(decided.get() + 1);
             for late in all_sheets(&rules, limit) {
@@ -446,8 +446,7 @@ fn delegates_can_change_ignores_a_line_without_votes_that_cannot_win_one() {
     let open = UnitState {
         unit: roster.units().last().unwrap(),
         worksheet: None,
-        standing: Standing::Silent,
-        dispute: Dispute::Settled,
+        open: None,
     };
     assert!(!delegates_can_change((&rules, &roster), &now, &[open]));
 }

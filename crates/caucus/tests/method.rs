@@ -1,8 +1,8 @@
 //! Seats, marks, thresholds and split contests. The pages and the second verifier are tested with the same `methods.json`.
 
 use caucus::{
-    Basis, ContestId, Decision, Dispute, Outlook, Ranking, Results, Roster, Rules, Seat, Standing,
-    Unit, UnitState, Worksheet, findings, outlook,
+    Basis, ContestId, Decision, OpenReason, Outlook, Ranking, Results, Roster, Rules, Seat,
+    Standing, Unit, UnitState, Worksheet, findings, outlook,
 };
 use serde_json::Value;
 
@@ -146,8 +146,7 @@ impl Poll {
         let units = self.roster.units().enumerate().map(|(at, unit)| UnitState {
             unit,
             worksheet: sheets.get(at),
-            standing: [Standing::Received, Standing::Held][at],
-            dispute: Dispute::Settled,
+            open: [None, Some(OpenReason::UnderReview)][at],
         });
         outlook(
             &self.rules,

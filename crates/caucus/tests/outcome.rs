@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use caucus::{
-    Basis, Decision, Dispute, GroupId, Ranking, Results, Roster, Rules, Standing, UnitState,
+    Basis, Decision, GroupId, OpenReason, Ranking, Results, Roster, Rules, Standing, UnitState,
     Winners, Worksheet, outlook, with_full_stops,
 };
 use proptest::prelude::*;
@@ -133,12 +133,11 @@ proptest! {
         let held: Vec<_> = held.iter().take(usize::try_from(voters[0]).unwrap()).collect();
         let open = held.iter().fold(zero, |sum, at| plus(&sum, &ballots[**at % ballots.len()]));
         let sheets = [Some(sheet(&rules, &fixed)), held.first().map(|_| sheet(&rules, &open)), None];
-        let units = roster.units().zip(&sheets).zip([Standing::Verified, Standing::Held, Standing::Silent]);
-        let units = units.take(if voters[1] == 0 { 2 } else { 3 }).map(|((unit, sheet), standing)| UnitState {
+        let units = roster.units().zip(&sheets).zip([None, Some(OpenReason::UnderReview), None]);
+        let units = units.take(if voters[1] == 0 { 2 } else { 3 }).map(|((unit, sheet), open)| UnitState {
             unit,
             worksheet: sheet.as_ref(),
-            standing,
-            dispute: Dispute::Settled,
+            open,
         });
         let outlook = outlook(&rules, &roster, units, &std::collections::BTreeMap::new()).unwrap().remove(0);
         let outcomes = completions(&rules, fixed.clone(), voters[0] + voters[1]).into_iter();

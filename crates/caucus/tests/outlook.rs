@@ -7,8 +7,8 @@
 )]
 
 use caucus::{
-    Alignments, Award, Basis, Cell, ColumnId, County, Decision, Delegates, Dispute, GroupId, Kind,
-    OpenKind, Outlook, OutlookArea, People, Reported, Results, Roster, Rules, Sde, Standing,
+    Alignments, Award, Basis, Cell, ColumnId, County, Decision, Delegates, GroupId, Kind,
+    OpenReason, Outlook, OutlookArea, People, Reported, Results, Roster, Rules, Sde, Standing,
     TieKind, Unit, UnitState, Worksheet, award, delegates_to_elect, outlook,
 };
 use proptest::prelude::*;
@@ -19,7 +19,7 @@ struct Told {
     unit: Unit,
     sheet: Option<Worksheet>,
     standing: Standing,
-    dispute: Dispute,
+    dispute: Option<OpenReason>,
 }
 
 fn groups(rules: &Rules) -> Vec<GroupId> {
@@ -63,8 +63,9 @@ fn states(told: &[Told]) -> impl Iterator<Item = UnitState<'_>> {
     told.iter().map(|one| UnitState {
         unit: &one.unit,
         worksheet: one.sheet.as_ref(),
-        standing: one.standing,
-        dispute: one.dispute,
+        open: (one.standing == Standing::Held)
+            .then_some(OpenReason::UnderReview)
+            .or(one.dispute),
     })
 }
 
@@ -105,11 +106,11 @@ fn night() -> impl Strategy<Value = Vec<Told>> {
                 _ => format!("unit P-{place:02} precinct C {elect} {place}"),
             };
             let (standing, dispute) = match state {
-                0 => (Standing::Silent, Dispute::Settled),
-                1 => (Standing::Held, Dispute::Settled),
-                2 => (Standing::Verified, Dispute::Open),
-                3..=9 => (Standing::Received, Dispute::Settled),
-                _ => (Standing::Verified, Dispute::Settled),
+                0 => (Standing::Silent, None),
+                1 => (Standing::Held, None),
+                2 => (Standing::Verified, Some(OpenReason::Disputed)),
+                3..=9 => (Standing::Received, None),
+                _ => (Standing::Verified, None),
             };
             // Most sheets follow the rules or leave a tie; some have any award.
             let unit = Unit::parse_line(&line).unwrap();
@@ -152,8 +153,8 @@ fn answered(rules: &Rules, told: &[Told], mut below: impl FnMut(u64) -> u64) -> 
     let ids = groups(rules);
     let mut answers = told.to_vec();
     for (one, answer) in told.iter().zip(&mut answers) {
-        let is_open = one.dispute == Dispute::Open
-            || matches!(one.standing, Standing::Held | Standing::Silent);
+        let is_open =
+            one.dispute.is_some() || matches!(one.standing, Standing::Held | Standing::Silent);
         if is_open {
             let room = match &one.unit.kind {
                 Kind::Precinct { .. } => 40,
@@ -259,7 +260,7 @@ fn told(line: &str, given: Option<[u64; 3]>, standing: Standing) -> Told {
         unit: Unit::parse_line(line).unwrap(),
         sheet: given.map(|given| sheet(&rules, 20, &[20, 0, 0], &given)),
         standing,
-        dispute: Dispute::Settled,
+        dispute: None,
     }
 }
 
@@ -301,7 +302,7 @@ fn a_margin_is_decided_only_above_what_is_open() {
         assert_eq!(outlook.decision, decision, "{line}");
         assert_eq!(outlook.leader.as_str(), "bennet");
         assert_eq!(outlook.rivals[0].margin.exact(), "3/2");
-        assert_eq!(outlook.questions[0].kind, OpenKind::Held);
+        assert_eq!(outlook.questions[0].kind, OpenReason::UnderReview);
     }
 }
 
@@ -336,7 +337,7 @@ fn a_dispute_that_lowers_either_of_two_tied_groups_can_end_the_tie() {
     let sheet_with = |given: [u64; 3]| sheet(&rules, 20, &[10, 10, 0], &given);
     let night = [Told {
         sheet: Some(sheet_with([2, 2, 0])),
-        dispute: Dispute::Open,
+        dispute: Some(OpenReason::Disputed),
         ..told("unit P-1 precinct A 4 One", None, Standing::Verified)
     }];
     for (lowest, can_change) in [([2, 2, 0], false), ([1, 2, 0], true), ([2, 1, 0], true)] {

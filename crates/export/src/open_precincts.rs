@@ -6,8 +6,8 @@ use std::collections::btree_map::Entry;
 use std::sync::Arc;
 
 use caucus::{
-    Cell, Claims, Dispute, OpenReason, Outlook, Ranking, Roster, Rules, Standing, TotalsError,
-    Unit, UnitId, UnitState, Worksheet,
+    Cell, Claims, OpenReason, Outlook, Ranking, Roster, Rules, TotalsError, Unit, UnitId,
+    UnitState, Worksheet,
 };
 use ledger::{Fault, Table, Tables, View};
 
@@ -115,12 +115,7 @@ impl OpenPrecincts {
         self.precincts.values().map(|it| UnitState {
             unit: &it.unit,
             worksheet: it.sheet.as_ref(),
-            standing: match (&it.sheet, it.reason) {
-                (None, _) => Standing::Silent,
-                (Some(_), OpenReason::UnderReview) => Standing::Held,
-                (Some(_), _) => Standing::Received,
-            },
-            dispute: Dispute::Open,
+            open: Some(it.reason),
         })
     }
 
@@ -134,7 +129,7 @@ impl OpenPrecincts {
         let (mut units, mut claims): (Vec<_>, _) = (self.states().collect(), self.claims.clone());
         for state in other_units {
             if let Some(claims) = claims.get_mut(&state.unit.id) {
-                claims.is_complete &= state.dispute == Dispute::Settled;
+                claims.is_complete &= state.open.is_none();
             }
             units.extend(self.reason(&state.unit.id).is_none().then_some(state));
         }
@@ -164,8 +159,7 @@ impl OpenPrecincts {
             let others = others.iter().map(|(unit, sheet)| UnitState {
                 unit,
                 worksheet: sheet.as_ref(),
-                standing: Standing::Received,
-                dispute: Dispute::Settled,
+                open: None,
             });
             let states: Vec<UnitState<'_>> = open.states().chain(others).collect();
             caucus::lead_and_delegates_can_change(

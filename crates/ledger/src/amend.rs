@@ -49,7 +49,8 @@ pub(crate) fn record<T: Tables>(
         edits.push(applied_edit);
     }
     let mut new_gates = Vec::new();
-    for id in amend.edits.iter().filter_map(Edit::moved_unit) {
+    let subjects = amend.edits.iter().map(Edit::subject);
+    for id in subjects.filter_map(EditSubject::moved_unit) {
         new_gates.extend(gate_after_move(txn, id, &roster)?);
         if rows::FIRST_CLOSE.get(txn)?.is_some() {
             return Err(bad_amendment(
@@ -139,7 +140,7 @@ fn write_edited_rows<T: Tables>(
     {
         txn.put(rows::COUNTIES, id, county.clone());
     }
-    if let EditSubject::Unit(id) = edit.subject()
+    if let EditSubject::Unit(id) | EditSubject::District(id) = edit.subject()
         && let Some(unit) = roster.unit(id)
     {
         if let Some(before) = rows::UNITS

@@ -3,10 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{
-    Decision, Dispute, OpenKind, OpenReason, Outlook, OutlookArea, Rival, Roster, Rules, Standing,
-    UnitId, UnitState,
-};
+use caucus::{Decision, OpenReason, Outlook, OutlookArea, Rival, Roster, Rules, UnitId, UnitState};
 use export::{OpenPrecincts, Shown, Summary};
 use ledger::{Fault, Tables, UnitView, View};
 use proto::v1;
@@ -50,8 +47,7 @@ pub(crate) fn read<T: Tables>(
     let units = unit_views.iter().map(|unit| UnitState {
         unit: &unit.unit,
         worksheet: unit.worksheet.as_ref(),
-        standing: unit.standing,
-        dispute: Dispute::Settled,
+        open: None,
     });
     let outlooks = open_units.outlooks(&summary, units)?;
     let areas = outlooks
@@ -80,8 +76,8 @@ fn contrary_records<T: Tables>(
     limit: usize,
 ) -> Result<Vec<v1::ContraryRecord>, Fault> {
     let mut records = Vec::new();
-    for UnitState { unit, .. } in open_units.states() {
-        if records.len() < limit && open_units.reason(&unit.id) != Some(OpenReason::Unpublished) {
+    for UnitState { unit, open, .. } in open_units.states() {
+        if records.len() < limit && open != Some(OpenReason::Unpublished) {
             records.extend(view.open_records_of(unit)?);
         }
     }
@@ -104,15 +100,15 @@ fn count_open_units(
     open_units: &OpenPrecincts,
 ) -> BTreeMap<String, u64> {
     let listed = outlook.questions.iter().map(|it| (&it.unit, it.kind));
-    let mut kinds: BTreeMap<&UnitId, OpenKind> = listed.collect();
+    let mut kinds: BTreeMap<&UnitId, OpenReason> = listed.collect();
     let in_area = open_units.states().filter(|it| match &outlook.contest {
         OutlookArea::Statewide => true,
         OutlookArea::District(id) => roster.district_of(rules, it.unit) == Some(id),
     });
-    kinds.extend(in_area.filter_map(|it| match it.standing {
-        Standing::Silent => Some((&it.unit.id, OpenKind::Silent)),
-        Standing::Held => Some((&it.unit.id, OpenKind::Held)),
-        Standing::Received | Standing::Verified => None,
+    kinds.extend(in_area.filter_map(|it| match (it.worksheet, it.open) {
+        (None, _) => Some((&it.unit.id, OpenReason::Missing)),
+        (_, Some(OpenReason::UnderReview)) => Some((&it.unit.id, OpenReason::UnderReview)),
+        _ => None,
     }));
     let mut counts = BTreeMap::new();
     for (unit, kind) in kinds {
@@ -122,14 +118,14 @@ fn count_open_units(
     counts
 }
 
-fn open_reason_label(unit: &UnitId, kind: OpenKind, open_units: &OpenPrecincts) -> &'static str {
+fn open_reason_label(unit: &UnitId, kind: OpenReason, open_units: &OpenPrecincts) -> &'static str {
     match (open_units.reason(unit), kind) {
-        (Some(OpenReason::Unpublished), _) => "unreleased",
-        (Some(OpenReason::Contradicted), _) => "contradicted",
-        (_, OpenKind::Held) => "held",
-        (_, OpenKind::Disputed) => "disputed",
-        (_, OpenKind::Silent) => "silent",
-        (_, OpenKind::Chance) => "coin",
+        (Some(OpenReason::Unpublished), _) | (_, OpenReason::Unpublished) => "unreleased",
+        (Some(OpenReason::Contradicted), _) | (_, OpenReason::Contradicted) => "contradicted",
+        (_, OpenReason::UnderReview) => "held",
+        (_, OpenReason::Disputed | OpenReason::Unchecked) => "disputed",
+        (_, OpenReason::Missing) => "silent",
+        (_, OpenReason::Chance) => "coin",
     }
 }
 
@@ -154,7 +150,7 @@ fn encode_area(
     };
     // Votes are whole numbers.
     let decimals = rules.award().map_or(0, |_| DECIMALS);
-    let is_wanted = |kind| filter == OpenUnitFilter::All || kind == OpenKind::Held;
+    let is_wanted = |kind| filter == OpenUnitFilter::All || kind == OpenReason::UnderReview;
     let units = outlook.questions.iter();
     let units = units.filter(|it| is_wanted(it.kind)).take(limit);
     let units = units.map(|question| {

@@ -80,10 +80,10 @@ impl Act for AmendElection {
             let district = find_district(session.election.latest().roster(), new)?;
             edits.push(Edit::to_district(
                 find_precinct(session, old).await?,
-                district,
+                &district,
             ));
         }
-        edits.sort_by(|one, other| one.subject().cmp(other.subject()));
+        edits.sort_by_key(|edit| edit.subject().sort_key());
         check_fits_leaf(&edits)?;
         check_applicable(&edits, &session.election)?;
         Ok(Leaf::Amend(Amend {
@@ -289,10 +289,10 @@ fn check_fits_leaf(edits: &[Edit]) -> Outcome<()> {
         return Err(Failure::usage(what).advise("make the others with a second command"));
     }
     let mut pairs = edits.iter().zip(edits.iter().skip(1));
-    match pairs.find(|(edit, next)| edit.subject() == next.subject()) {
+    match pairs.find(|(edit, next)| edit.subject().sort_key() == next.subject().sort_key()) {
         Some((duplicate, _)) => Err(Failure::usage(format!(
             "{} is given twice",
-            duplicate.subject()
+            duplicate.subject().sort_key()
         ))
         .advise("give it once")),
         None => Ok(()),
@@ -316,7 +316,8 @@ fn check_applicable(edits: &[Edit], election: &Election) -> Outcome<()> {
             let why = format!("`{name}` is or was the name of {kind} `{owner}`");
             return Err(refusal(why));
         }
-        if !matches!(edit.subject(), EditSubject::Unit(id) if roster.unit(id).is_none()) {
+        if !matches!(edit.subject().sort_key(), EditSubject::Unit(id) if roster.unit(&id).is_none())
+        {
             let applied = edit.apply(&mut rules, &mut roster, &past_edits);
             past_edits.push(applied.map_err(refusal)?);
         }

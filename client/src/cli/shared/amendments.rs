@@ -54,15 +54,15 @@ pub(crate) fn advice_on_sheets(leaf: &Leaf) -> Option<String> {
     let Leaf::Amend(amend) = leaf else {
         return None;
     };
-    let edits = amend.edits.iter().filter(|it| it.moved_unit().is_none());
-    let mut subjects = edits.map(caucus::Edit::subject);
+    let mut subjects = amend.edits.iter().map(caucus::Edit::subject);
     let is_new_group = |subject: &EditSubject| matches!(subject, EditSubject::NewGroup(_));
     if subjects.clone().any(is_new_group) {
         return Some(format!(
             "Printed sheets lack a candidate now, and have one spare row. {PRINT_ADVICE}"
         ));
     }
-    let is_printed = subjects.any(|subject| *subject != EditSubject::Telephone);
+    let is_printed =
+        subjects.any(|it| !matches!(it, EditSubject::Telephone | EditSubject::District(_)));
     is_printed.then(|| format!("Printed sheets still work, with the old names. {PRINT_ADVICE}"))
 }
 

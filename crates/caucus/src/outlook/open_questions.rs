@@ -3,7 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::{Dispute, OpenKind, UnitState};
+use super::{OpenReason, UnitState};
 use crate::ballots::BaseTerms;
 use crate::count::Delegates;
 use crate::delegates::{Award, award, delegates_to_elect};
@@ -12,7 +12,6 @@ use crate::results::ResultRow;
 use crate::roster::{Kind, Unit};
 use crate::rules::{Pool, Rules};
 use crate::sde::Sde;
-use crate::standing::Standing;
 use crate::tie::TieKind;
 use crate::worksheet::Worksheet;
 
@@ -47,7 +46,7 @@ impl Claims {
 pub(super) struct OpenUnit<'a> {
     pub(super) unit: &'a Unit,
     pub(super) worksheet: Option<&'a Worksheet>,
-    pub(super) kind: OpenKind,
+    pub(super) kind: OpenReason,
     current: Vec<u64>,
     /// The most that its answer can give to one group. `None` if it is not known how many people may vote
     /// there.
@@ -75,13 +74,10 @@ impl<'a> OpenUnit<'a> {
             let result = |id| sheet.map_or(0, |it| it.of_group(result_columns, id));
             rules.groups().iter().map(|it| result(&it.id)).collect()
         };
-        let (kind, mut ranges) = match (state.standing, worksheet) {
-            (Standing::Silent, _) | (_, None) => (OpenKind::Silent, None),
-            (Standing::Held, Some(_)) => (OpenKind::Held, None),
-            (Standing::Received | Standing::Verified, Some(worksheet)) => match state.dispute {
-                Dispute::Open => (OpenKind::Disputed, None),
-                Dispute::Settled => (OpenKind::Chance, Some(tie_ranges(rules, unit, worksheet)?)),
-            },
+        let (kind, mut ranges) = match (state.open, worksheet) {
+            (_, None) => (OpenReason::Missing, None),
+            (Some(reason), Some(_)) => (reason, None),
+            (None, Some(sheet)) => (OpenReason::Chance, Some(tie_ranges(rules, unit, sheet)?)),
         };
         let mut base_range = [BaseTerms::default(); 2];
         if let Some(Claims {
@@ -169,10 +165,17 @@ impl<'a> OpenUnit<'a> {
 }
 
 impl OpenPool<'_> {
-    /// The first reason for which a site's attendance is open, and with it the whole pool.
-    pub(super) fn why_attendance_is_open(&self) -> Option<OpenKind> {
+    /// The reason for which a site's attendance is open, and with it the whole pool. A review comes first, and a missing
+    /// sheet last.
+    pub(super) fn why_attendance_is_open(&self) -> Option<OpenReason> {
         let kinds = self.units.iter().map(|unit| unit.kind);
-        kinds.filter(|kind| *kind != OpenKind::Chance).min()
+        let kinds = kinds.filter(|kind| *kind != OpenReason::Chance);
+        kinds.min_by_key(|kind| {
+            (
+                *kind != OpenReason::UnderReview,
+                *kind == OpenReason::Missing,
+            )
+        })
     }
 
     /// How much the leader's margin over the rival shrinks if the whole pool goes to the rival.

@@ -5,9 +5,8 @@ use alloc::vec::Vec;
 use super::open_questions::{ClaimsByUnit, OpenUnit};
 use super::{
     Decision, OpenQuestion, Outlook, OutlookArea, OutlookInput, UnitState, delegate_bounds,
-    vote_bounds,
+    reported_totals, vote_bounds,
 };
-use crate::basis::Basis;
 use crate::group_total::TotalsError;
 use crate::ranking::{Line, Ranking};
 use crate::results::Results;
@@ -15,7 +14,6 @@ use crate::roster::Roster;
 use crate::rules::Rules;
 use crate::scale::Scale;
 use crate::sde::Sde;
-use crate::totals::Totals;
 
 /// Whether these units can change the seats or the leader of a whole contest with these results, and whether they can
 /// change its national delegates. Unlike [`outlook`](super::outlook) it adds up no sheets, so a count needs only its
@@ -35,9 +33,7 @@ pub fn lead_and_delegates_can_change(
     if rules.award().is_none() {
         return Ok((vote_bounds::can_change(rules, ranking, &open), delegates));
     }
-    let sheets = units.iter();
-    let sheets = sheets.filter_map(|it| Some((it.unit, it.worksheet?, it.standing)));
-    let totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
+    let totals = reported_totals(rules, roster, units)?;
     let scale = Scale::of(roster.sections());
     let input = OutlookInput::new((rules, roster, &scale), &totals, results, (units, claims));
     let can_overtake = input.can_overtake(&OutlookArea::Statewide, ranking);

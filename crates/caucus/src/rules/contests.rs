@@ -53,8 +53,6 @@ pub(super) enum ContestCoverage {
         row: GroupId,
         /// How many of the room's numbers are shared with the other contests. The `each` numbers follow them.
         shared_column_count: usize,
-        /// The `each` number that it does not have.
-        omitted: Option<ColumnId>,
         /// The sheets on which only some voters have it.
         split_on: Splits,
     },
@@ -78,9 +76,10 @@ pub(super) struct ContestOutline {
     pub(super) splits: BTreeMap<ContestId, Splits>,
 }
 
-/// The lines between a `contest` line and its groups.
-#[derive(Debug, Default)]
+/// The lines of one count above its groups.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct ContestSettings {
+    /// The `each` number that it does not have.
     pub(super) omitted: Option<ColumnId>,
     pub(super) method: Method,
     pub(super) delegate_rule: Option<DelegateRule>,
@@ -160,10 +159,7 @@ impl Rules {
 
     /// The `each` number that this contest does not have.
     pub const fn omitted_column(&self) -> Option<ColumnId> {
-        match self.coverage {
-            ContestCoverage::Part { omitted, .. } => omitted,
-            ContestCoverage::Single | ContestCoverage::Several { .. } => None,
-        }
+        self.settings.omitted
     }
 
     fn part_arcs(&self) -> &[Arc<Self>] {
@@ -335,7 +331,9 @@ impl Rules {
         ContestOutline {
             contests: contests.collect(),
             sheets: sheets.collect(),
-            settings: parts().map(|(id, part)| (id, part.settings())).collect(),
+            settings: parts()
+                .map(|(id, part)| (id, part.settings.clone()))
+                .collect(),
             splits: splits.collect(),
         }
     }
@@ -382,15 +380,12 @@ impl Rules {
     ) -> Self {
         Self {
             form: self.form.for_contest(settings.omitted),
-            method: settings.method,
-            delegate_rule: settings.delegate_rule,
-            line_kinds: settings.line_kinds,
+            settings,
             groups,
             coverage: ContestCoverage::Part {
                 row: heading.id.row(),
                 heading,
                 shared_column_count: self.form.precinct_columns.len(),
-                omitted: settings.omitted,
                 split_on,
             },
             ..self.clone()
@@ -433,11 +428,11 @@ impl Rules {
                     writeln!(f, "without {id}")?;
                 }
             }
-            write!(f, "{}", part.method)?;
-            if let Some(delegate_rule) = &part.delegate_rule {
+            write!(f, "{}", part.method())?;
+            if let Some(delegate_rule) = part.delegate_rule() {
                 write!(f, "{delegate_rule}")?;
             }
-            for (id, kind) in &part.line_kinds {
+            for (id, kind) in &part.settings.line_kinds {
                 writeln!(f, "line {id} {kind}")?;
             }
             for group in &part.groups {

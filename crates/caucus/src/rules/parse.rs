@@ -10,7 +10,7 @@ mod delegate_rule;
 mod form;
 mod method;
 
-use super::contests::{ContestCoverage, ContestOutline};
+use super::contests::{ContestCoverage, ContestOutline, ContestSettings};
 use super::{
     AwardRules, Group, HEADING, Half, MAX_GROUPS, National, Pool, Reads, Rounding, Rules,
     SatelliteStep, Share, Variant, ViabilityRule, ViabilityStep,
@@ -44,10 +44,13 @@ impl Rules {
             levels.find(|level| has_safeguards && level.to_string() == text)
         })?;
         let (form, award, first_pool_line) = read_form_and_award(&mut lines)?;
-        let method = method::read_top_level(&mut lines, &form, award.is_some())?;
-        let delegate_rule = delegate_rule::read(&mut lines)?;
-        let line_kinds = read_line_kinds(&mut lines)?;
-        if (delegate_rule.is_some() || !line_kinds.is_empty())
+        let settings = ContestSettings {
+            omitted: None,
+            method: method::read_top_level(&mut lines, &form, award.is_some())?,
+            delegate_rule: delegate_rule::read(&mut lines)?,
+            line_kinds: read_line_kinds(&mut lines)?,
+        };
+        if (settings.delegate_rule.is_some() || !settings.line_kinds.is_empty())
             && lines.peek_after("contest").is_some()
         {
             return Err(
@@ -72,9 +75,7 @@ impl Rules {
             level: level.unwrap_or(0),
             form,
             award,
-            method,
-            delegate_rule,
-            line_kinds,
+            settings,
             groups,
             national,
             coverage: ContestCoverage::Single,
@@ -97,7 +98,7 @@ fn check_counts(rules: &Rules, text: &str) -> Result<(), LineError> {
     let mut marked = numbers("line ").zip(
         rules
             .parts()
-            .flat_map(|part| part.line_kinds.keys().map(move |id| (part, id))),
+            .flat_map(|part| part.settings.line_kinds.keys().map(move |id| (part, id))),
     );
     if let Some((line, _)) = marked
         .find(|(_, (part, id))| part.group(id).is_none() || !id.can_lead() || part.award.is_some())
@@ -107,7 +108,7 @@ fn check_counts(rules: &Rules, text: &str) -> Result<(), LineError> {
     }
     // Each count with delegates has one such line.
     let mut counts =
-        numbers("delegates at-large ").zip(rules.parts().filter(|it| it.delegate_rule.is_some()));
+        numbers("delegates at-large ").zip(rules.parts().filter(|it| it.delegate_rule().is_some()));
     let error = counts
         .find_map(|(line, part)| Some(LineError::new(line, delegate_rule::why_invalid(part)?)));
     error.map_or(Ok(()), Err)

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Decision, Dispute, OpenReason, Outlook, OutlookArea, Ranking, Rules, UnitId, UnitState,
-    Worksheet, listed, with_commas,
+    Decision, OpenReason, Outlook, OutlookArea, Ranking, Rules, UnitId, UnitState, Worksheet,
+    listed, with_commas,
 };
 use ledger::{Fault, PaperState, Tables, View};
 use serde::{Deserialize, Serialize};
@@ -64,15 +64,6 @@ pub struct CanvassContest {
     pub districts: Vec<DistrictOutlook>,
 }
 
-/// Why a unit is open, in the order in which a sentence names the causes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum OpenCause {
-    NoPaper,
-    Unchecked,
-    Precinct(OpenReason),
-    Chance,
-}
-
 /// The precincts of one area.
 struct AreaUnits<'u> {
     by_id: BTreeMap<&'u UnitId, &'u UnitRecords>,
@@ -125,7 +116,12 @@ pub(super) fn area_outlooks<T: Tables>(
     let sheets = sheets.map(|unit| unit.unit_view.worksheet.as_ref()?.part(rules));
     let sheets: Vec<Option<Worksheet>> = sheets.collect();
     let states = units.iter().zip(&sheets);
-    let states = states.map(|(unit, sheet)| unit_state(unit, sheet.as_ref()));
+    // An unchecked unit has the bound of a disputed one: its figures count, and all of them may change.
+    let states = states.map(|(unit, sheet)| UnitState {
+        unit: &unit.unit_view.unit,
+        worksheet: sheet.as_ref(),
+        open: (!unit.paper.state.is_checked()).then_some(OpenReason::Unchecked),
+    });
     let mut areas = AreaOutlooks {
         statewide: Lead::without_leader("No candidate can lead."),
         districts: Vec::new(),
@@ -164,20 +160,6 @@ pub(super) fn area_outlooks<T: Tables>(
         }
     }
     Ok(areas)
-}
-
-/// An unchecked unit has the bound of a disputed one: its figures count, and all of them may change.
-const fn unit_state<'u>(unit: &'u UnitRecords, worksheet: Option<&'u Worksheet>) -> UnitState<'u> {
-    UnitState {
-        unit: &unit.unit_view.unit,
-        worksheet,
-        standing: unit.unit_view.standing,
-        dispute: if unit.paper.state.is_checked() {
-            Dispute::Settled
-        } else {
-            Dispute::Open
-        },
-    }
 }
 
 impl Lead {
@@ -270,50 +252,30 @@ fn verdict(outlook: &Outlook, units: &AreaUnits<'_>) -> String {
 }
 
 fn causes(outlook: &Outlook, units: &AreaUnits<'_>) -> Vec<String> {
-    let mut counts: BTreeMap<OpenCause, u64> = BTreeMap::new();
+    let mut counts: BTreeMap<OpenReason, u64> = BTreeMap::new();
     for question in &outlook.questions {
         let paper = units.by_id.get(&question.unit).map(|it| it.paper.state);
-        let cause = OpenCause::new(units.open_precincts.reason(&question.unit), paper);
+        let cause = match (units.open_precincts.reason(&question.unit), paper) {
+            (Some(reason @ (OpenReason::Unpublished | OpenReason::Contradicted)), _) => reason,
+            (_, Some(PaperState::Missing)) => OpenReason::Missing,
+            (_, Some(paper)) if !paper.is_checked() => OpenReason::Unchecked,
+            (reason, _) => reason.unwrap_or(OpenReason::Chance),
+        };
         *counts.entry(cause).or_default() += 1;
     }
     // Precincts without paper are unchecked too, so one word is enough for both.
-    if counts.contains_key(&OpenCause::Unchecked) {
-        let missing = counts.remove(&OpenCause::NoPaper).unwrap_or_default();
-        *counts.entry(OpenCause::Unchecked).or_default() += missing;
+    if counts.contains_key(&OpenReason::Unchecked) {
+        let missing = counts.remove(&OpenReason::Missing).unwrap_or_default();
+        *counts.entry(OpenReason::Unchecked).or_default() += missing;
     }
-    let phrases = counts.into_iter().map(|(cause, count)| cause.phrase(count));
-    phrases.map(str::to_owned).collect()
-}
-
-impl OpenCause {
-    fn new(reason: Option<OpenReason>, paper: Option<PaperState>) -> Self {
-        match (reason, paper) {
-            (Some(reason @ (OpenReason::Unpublished | OpenReason::Contradicted)), _) => {
-                Self::Precinct(reason)
-            }
-            (_, Some(PaperState::Missing)) => Self::NoPaper,
-            (_, Some(paper)) if !paper.is_checked() => Self::Unchecked,
-            (reason, _) => reason.map_or(Self::Chance, Self::Precinct),
+    let phrases = counts.into_iter().map(|(cause, count)| {
+        if cause == OpenReason::Missing {
+            pluralise(count, "missing paper sheet", "missing paper sheets")
+        } else if cause == OpenReason::UnderReview {
+            pluralise(count, "open review", "open reviews")
+        } else {
+            cause.noun(count)
         }
-    }
-
-    const fn phrase(self, count: u64) -> &'static str {
-        let (singular, plural) = match self {
-            Self::NoPaper | Self::Precinct(OpenReason::Missing) => {
-                ("missing paper sheet", "missing paper sheets")
-            }
-            Self::Unchecked => ("unchecked precinct", "unchecked precincts"),
-            Self::Precinct(OpenReason::Unpublished) => {
-                ("unpublished precinct", "unpublished precincts")
-            }
-            Self::Precinct(OpenReason::UnderReview) => ("open review", "open reviews"),
-            Self::Precinct(OpenReason::Disputed) => ("disputed precinct", "disputed precincts"),
-            Self::Precinct(OpenReason::Contradicted) => (
-                "precinct with other signed figures",
-                "precincts with other signed figures",
-            ),
-            Self::Chance => ("unrecorded game of chance", "unrecorded games of chance"),
-        };
-        pluralise(count, singular, plural)
-    }
+    });
+    phrases.map(str::to_owned).collect()
 }

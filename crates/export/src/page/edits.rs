@@ -51,13 +51,14 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
                 kind: if renames_contest {
                     "contest"
                 } else {
-                    edit.word()
+                    edit.subject().word()
                 },
                 id: edit.subject().id().map(str::to_owned),
                 contest_name: heading
                     .filter(|_| !renames_contest)
                     .map(|it| it.name.clone()),
                 unit_name: edit
+                    .subject()
                     .moved_unit()
                     .and_then(|id| Some(roster.as_ref()?.unit(id)?.name.clone())),
                 before,
@@ -101,6 +102,7 @@ fn contest_of(rules: &Rules, subject: &EditSubject) -> Option<(ContestId, bool)>
             Some((contest, group.is_none()))
         }
         EditSubject::County(_)
+        | EditSubject::District(_)
         | EditSubject::Telephone
         | EditSubject::Title
         | EditSubject::Unit(_) => None,

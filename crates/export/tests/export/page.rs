@@ -92,8 +92,7 @@ fn outlook_never_has_write_ins_in_the_lead() {
     let states = units.iter().map(|it| UnitState {
         unit: &it.unit,
         worksheet: it.worksheet.as_ref(),
-        standing: it.standing,
-        dispute: caucus::Dispute::Settled,
+        open: (it.standing == caucus::Standing::Held).then_some(caucus::OpenReason::UnderReview),
     });
     let outlook =
         &caucus::outlook(rules, roster, states, &std::collections::BTreeMap::new()).unwrap()[0];

@@ -27,6 +27,7 @@ variants!(scope_name, SCOPES: Scope {
 variants!(edit_name, EDITS: EditSubject {
     EditSubject::NewGroup(_) => "add",
     EditSubject::County(_) => "county",
+    EditSubject::District(_) => "district",
     EditSubject::Group(_) => "group",
     EditSubject::Telephone => "telephone",
     EditSubject::Title => "title",
@@ -59,7 +60,7 @@ pub(super) fn all() -> BTreeSet<String> {
     ] {
         names.extend(variants.iter().map(|name| format!("{kind} {name}")));
     }
-    names.extend(["amend district", "submission without a code"].map(str::to_owned));
+    names.insert("submission without a code".to_owned());
     names
 }
 
@@ -71,7 +72,6 @@ pub(super) fn of(note: &SignedNote) -> Vec<String> {
         Leaf::Attest(it) => Some(it.channel.as_str()),
         Leaf::Review(it) => Some(it.decision.word().as_str()),
         Leaf::Publish(it) | Leaf::Hold(it) => Some(scope_name(&it.scope)),
-        Leaf::Amend(it) if it.edits[0].moved_unit().is_some() => Some("district"),
         Leaf::Amend(it) => Some(edit_name(it.edits[0].subject())),
         Leaf::Roster(it) => Some(amendment_name(&it.amendment)),
         _ => None,
