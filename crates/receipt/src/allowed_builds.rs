@@ -12,8 +12,10 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
+use caucus::LineError;
+
 use crate::leaf::Header;
-use crate::lines::{Lines, Malformed};
+use crate::lines::Lines;
 
 const HEADING: &str = "precinct-tally/freeze/v1";
 /// Allows every build.
@@ -93,7 +95,7 @@ impl fmt::Display for AllowedBuilds {
 }
 
 impl BuildFreeze {
-    pub fn parse(text: &str) -> Result<Self, Malformed> {
+    pub fn parse(text: &str) -> Result<Self, LineError> {
         let mut lines = Lines::new(text)?;
         lines.expect_line(HEADING)?;
         let freeze = Self {
@@ -104,7 +106,7 @@ impl BuildFreeze {
         if freeze.text() == text {
             Ok(freeze)
         } else {
-            Err(Malformed::new(1, "not the canonical form of its content"))
+            Err(LineError::new(1, "not the canonical form of its content"))
         }
     }
 

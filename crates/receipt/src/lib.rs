@@ -176,7 +176,6 @@ pub use leaf::manifest::{
     NotEndorsed, PersonKey, Recovered, WitnessLine,
 };
 pub use leaf::{Header, Leaf, LeafKind};
-pub use lines::Malformed;
 pub use order::{Order, OrderVerb};
 pub use policy::{Evaluation, Policy, PolicyLog, PolicyWitness};
 pub use proof_file::{ReceiptError, UnverifiedReceipt};

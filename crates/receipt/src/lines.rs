@@ -6,28 +6,9 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use caucus::parse_number;
+use caucus::{LineError, parse_number};
 use merkle::{Hash, LeafHash};
 use note::{SignedNote, b64};
-
-/// A text that is outside its grammar.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("line {line}: {what}")]
-pub struct Malformed {
-    /// The line that breaks the rule, counted from 1.
-    pub line: u32,
-    /// What was expected there, or what is wrong.
-    pub what: String,
-}
-
-impl Malformed {
-    pub(crate) fn new(line: u32, what: impl Into<String>) -> Self {
-        Self {
-            line,
-            what: what.into(),
-        }
-    }
-}
 
 /// A cursor over the lines of a text.
 #[derive(Debug)]
@@ -44,17 +25,17 @@ impl<'t> Lines<'t> {
     ///
     /// Refuses a text with a byte outside printable ASCII and line feeds, with an empty line,
     /// or without a final line feed.
-    pub(crate) fn new(text: &'t str) -> Result<Self, Malformed> {
+    pub(crate) fn new(text: &'t str) -> Result<Self, LineError> {
         if !text.ends_with('\n') {
-            return Err(Malformed::new(1, "the text does not end with a line feed"));
+            return Err(LineError::new(1, "the text does not end with a line feed"));
         }
         let (mut number, mut previous) = (1_u32, b'\n');
         for byte in text.bytes() {
             match byte {
                 0x20..=0x7e => {}
                 b'\n' if previous != b'\n' => number = number.saturating_add(1),
-                b'\n' => return Err(Malformed::new(number, "the line is empty")),
-                _ => return Err(Malformed::new(number, "a byte outside printable ASCII")),
+                b'\n' => return Err(LineError::new(number, "the line is empty")),
+                _ => return Err(LineError::new(number, "a byte outside printable ASCII")),
             }
             previous = byte;
         }
@@ -82,8 +63,8 @@ impl<'t> Lines<'t> {
     }
 
     /// An error about the line that is read next.
-    pub(crate) fn error(&self, what: impl Into<String>) -> Malformed {
-        Malformed::new(self.number, what)
+    pub(crate) fn error(&self, what: impl Into<String>) -> LineError {
+        LineError::new(self.number, what)
     }
 
     fn advance(&mut self) {
@@ -109,12 +90,12 @@ impl<'t> Lines<'t> {
         keyword: &str,
         shape: &str,
         read: impl FnOnce(&'t str) -> Option<T>,
-    ) -> Result<T, Malformed> {
+    ) -> Result<T, LineError> {
         self.take(keyword, shape, self.peek_after(keyword).and_then(read))
     }
 
     /// Takes the next line if a value was read from it.
-    fn take<T>(&mut self, keyword: &str, shape: &str, value: Option<T>) -> Result<T, Malformed> {
+    fn take<T>(&mut self, keyword: &str, shape: &str, value: Option<T>) -> Result<T, LineError> {
         let value =
             value.ok_or_else(|| self.error(alloc::format!("expected `{keyword} {shape}`")))?;
         self.advance();
@@ -127,7 +108,7 @@ impl<'t> Lines<'t> {
         keyword: &str,
         shape: &str,
         read: impl FnOnce(&'t str) -> Option<T>,
-    ) -> Result<Option<T>, Malformed> {
+    ) -> Result<Option<T>, LineError> {
         if self.is_at(keyword) {
             self.value(keyword, shape, read).map(Some)
         } else {
@@ -145,7 +126,7 @@ impl<'t> Lines<'t> {
     }
 
     /// Takes a line that must be exactly this one.
-    pub(crate) fn expect_line(&mut self, line: &str) -> Result<(), Malformed> {
+    pub(crate) fn expect_line(&mut self, line: &str) -> Result<(), LineError> {
         if self.take_flag(line) {
             Ok(())
         } else {
@@ -160,7 +141,7 @@ impl<'t> Lines<'t> {
         shape: &str,
         limit: usize,
         mut read: impl FnMut(&'t str) -> Option<T>,
-    ) -> Result<Vec<T>, Malformed> {
+    ) -> Result<Vec<T>, LineError> {
         let mut values = Vec::new();
         while let Some(text) = self.peek_after(keyword) {
             if values.len() >= limit {
@@ -179,7 +160,7 @@ impl<'t> Lines<'t> {
         shape: &str,
         limit: usize,
         mut read: impl FnMut(&'t str) -> Option<(K, T)>,
-    ) -> Result<Vec<T>, Malformed> {
+    ) -> Result<Vec<T>, LineError> {
         let first_line = self.number;
         let pairs = self.repeated(keyword, shape, limit, &mut read)?;
         let unsorted = pairs
@@ -189,13 +170,27 @@ impl<'t> Lines<'t> {
         if let Some(position) = unsorted {
             let line = line_at(first_line, position.saturating_add(1));
             let what = alloc::format!("the `{keyword}` lines must ascend, each one once");
-            return Err(Malformed::new(line, what));
+            return Err(LineError::new(line, what));
         }
         Ok(pairs.into_iter().map(|(_, value)| value).collect())
     }
 
+    /// As [`Self::sorted_list`], but there must be a line.
+    pub(crate) fn non_empty_list<K: Ord, T>(
+        &mut self,
+        keyword: &str,
+        shape: &str,
+        limit: usize,
+        read: impl FnMut(&'t str) -> Option<(K, T)>,
+    ) -> Result<Vec<T>, LineError> {
+        if !self.is_at(keyword) {
+            return self.take(keyword, shape, None);
+        }
+        self.sorted_list(keyword, shape, limit, read)
+    }
+
     /// Refuses any line that is left.
-    pub(crate) fn end(&self) -> Result<(), Malformed> {
+    pub(crate) fn end(&self) -> Result<(), LineError> {
         match self.next {
             None => Ok(()),
             Some(line) => {

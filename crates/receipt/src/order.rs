@@ -26,13 +26,13 @@ use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use caucus::parse_number;
+use caucus::{LineError, parse_number};
 use merkle::Hash;
 use note::{UnixSeconds, b64};
 
 use crate::leaf::Header;
 use crate::leaf::manifest::MAX_ORDINAL;
-use crate::lines::{self, Lines, Malformed};
+use crate::lines::{self, Lines};
 
 const HEADING: &str = "precinct-tally/order/v1";
 
@@ -98,12 +98,12 @@ pub enum OrderVerb {
 }
 
 impl Order {
-    pub fn parse(text: &str) -> Result<Self, Malformed> {
+    pub fn parse(text: &str) -> Result<Self, LineError> {
         let mut lines = Lines::new(text)?;
         lines.expect_line(HEADING)?;
         let header = Header::read(&mut lines)?;
         if header.genesis.is_none() {
-            return Err(Malformed::new(3, "an order names the genesis"));
+            return Err(LineError::new(3, "an order names the genesis"));
         }
         let order = Self {
             header,
@@ -117,7 +117,7 @@ impl Order {
         if order.text() == text {
             Ok(order)
         } else {
-            Err(Malformed::new(1, "not the canonical form of its content"))
+            Err(LineError::new(1, "not the canonical form of its content"))
         }
     }
 
@@ -128,7 +128,7 @@ impl Order {
 }
 
 impl OrderVerb {
-    fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
+    fn read(lines: &mut Lines<'_>) -> Result<Self, LineError> {
         let shape = "<ordinal>";
         if let Some(members) =
             lines.optional("found", "<hash of the members>", lines::parse_hash)?

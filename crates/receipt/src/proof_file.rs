@@ -17,6 +17,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use caucus::LineError;
 use merkle::{InclusionProof, LeafHash, LeafIndex, MAX_PROOF_HASHES, leaf_hash};
 use note::{Limits, SignedCheckpoint, b64, parse_decimal};
 
@@ -44,13 +45,8 @@ pub enum ReceiptError {
         limit: usize,
     },
     /// The text does not match the grammar.
-    #[error("line {line}: {what}")]
-    Malformed {
-        /// The line, counted from 1.
-        line: u32,
-        /// What is wrong with it.
-        what: String,
-    },
+    #[error(transparent)]
+    Malformed(LineError),
 }
 
 impl UnverifiedReceipt {
@@ -174,8 +170,5 @@ impl UnverifiedReceipt {
 }
 
 fn malformed(line: u32, what: impl Into<String>) -> ReceiptError {
-    ReceiptError::Malformed {
-        line,
-        what: what.into(),
-    }
+    ReceiptError::Malformed(LineError::new(line, what))
 }

@@ -8,11 +8,11 @@
 //!        %s"until " num LF            ; seconds, at most 600 after `time`
 //! ```
 
-use caucus::parse_number;
+use caucus::{LineError, parse_number};
 use note::UnixSeconds;
 
 use crate::leaf::Header;
-use crate::lines::{Lines, Malformed};
+use crate::lines::Lines;
 
 const HEADING: &str = "precinct-tally/read/v1";
 
@@ -39,7 +39,7 @@ impl ReadRequest {
         Self { header, until }
     }
 
-    pub fn parse(text: &str) -> Result<Self, Malformed> {
+    pub fn parse(text: &str) -> Result<Self, LineError> {
         let mut lines = Lines::new(text)?;
         lines.expect_line(HEADING)?;
         let header = Header::read(&mut lines)?;

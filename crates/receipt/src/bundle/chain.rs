@@ -9,6 +9,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use caucus::LineError;
 use merkle::{Hash, LeafIndex};
 use note::SignedNote;
 
@@ -17,7 +18,6 @@ use crate::code::ShortCode;
 use crate::fingerprint::Fingerprint;
 use crate::leaf::Leaf;
 use crate::leaf::manifest::Manifest;
-use crate::lines::Malformed;
 
 /// One verified version, without its files.
 pub(super) struct ChainLink {
@@ -56,7 +56,7 @@ impl ChainLink {
     fn read(bundled: &BundledManifest) -> Result<Self, BundleError> {
         let note = bundled.note.clone();
         let Leaf::Manifest(manifest) = Leaf::parse(&note).map_err(BundleError::Malformed)? else {
-            return Err(BundleError::Malformed(Malformed::new(1, "not a manifest")));
+            return Err(BundleError::Malformed(LineError::new(1, "not a manifest")));
         };
         let implied_leaf = match (&manifest.recovered, manifest.version) {
             // Leaf 0 is version 1. No leaf is accepted before it.

@@ -3,9 +3,10 @@
 use alloc::format;
 use alloc::string::String;
 
+use caucus::LineError;
+
 use crate::code::ShortCode;
 use crate::leaf::manifest::NotEndorsed;
-use crate::lines::Malformed;
 
 /// Why a bundle cannot be trusted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -22,7 +23,7 @@ pub enum BundleError {
     },
     /// A note is not a manifest.
     #[error("a manifest is malformed")]
-    Malformed(#[source] Malformed),
+    Malformed(#[source] LineError),
     #[error("manifest version {version} is not signed by the authority")]
     NotEndorsed {
         version: u64,

@@ -6,7 +6,7 @@ use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::{Roll, Roster, Rules};
+use caucus::{LineError, Roll, Roster, Rules};
 use merkle::{Hash, sha256};
 
 use super::chain::ChainLink;
@@ -45,7 +45,8 @@ impl<'b> FileCache<'b> {
             ..
         } = link;
         let (receipt_policy, final_policy) = self.policies(&manifest)?;
-        let rules = self.rules(&manifest)?;
+        let file = self.open(&manifest, "rule", manifest.rules)?;
+        let rules = file.parse_once(&mut self.rules, Rules::parse)?;
         let roster = self.roster(&manifest, &rules)?;
         let roll = self.roll(&manifest, &roster)?;
         Ok(Version {
@@ -60,66 +61,55 @@ impl<'b> FileCache<'b> {
         })
     }
 
-    fn text(&self, file: &FileOfVersion<'_>, hash: &Hash) -> Result<&'b str, BundleError> {
-        let bytes = self.bytes.get(hash).ok_or_else(|| file.missing())?;
-        core::str::from_utf8(bytes).map_err(|_| file.invalid("it is not text"))
+    fn open(
+        &self,
+        manifest: &Manifest,
+        what: &'static str,
+        hash: Hash,
+    ) -> Result<FileOfVersion<'b>, BundleError> {
+        let version = manifest.version;
+        let bytes = self
+            .bytes
+            .get(&hash)
+            .ok_or(BundleError::MissingFile { version, what })?;
+        Ok(FileOfVersion {
+            version,
+            what,
+            hash,
+            bytes,
+        })
     }
 
     /// Checks that the policy files contain exactly the policies that follow from the manifest, because
     /// quorums are counted over the manifest's node lines.
     fn policies(&self, manifest: &Manifest) -> Result<(Policy, Option<Policy>), BundleError> {
-        let file = FileOfVersion::new(manifest, "receipt policy");
-        let parsed = Policy::parse(self.text(&file, &manifest.receipt_policy)?);
+        let file = self.open(manifest, "receipt policy", manifest.receipt_policy)?;
+        let parsed = Policy::parse(file.text()?);
         let parsed = parsed.map_err(|error| file.invalid(error.to_string()))?;
         let derived = Policy::receipt_for(manifest);
         if parsed.to_string() != derived.to_string() {
             return Err(file.invalid("it must require a majority of the node lines"));
         }
-        let file = FileOfVersion::new(manifest, "final policy");
-        if !Policy::is_final_file(manifest, self.text(&file, &manifest.final_policy)?) {
+        let file = self.open(manifest, "final policy", manifest.final_policy)?;
+        if !Policy::is_final_file(manifest, file.text()?) {
             return Err(file.invalid("it is not the strong quorum and an outside witness"));
         }
         Ok((derived, Policy::final_for(manifest)))
     }
 
-    fn rules(&mut self, manifest: &Manifest) -> Result<Arc<Rules>, BundleError> {
-        if let Some(rules) = self.rules.get(&manifest.rules) {
-            return Ok(Arc::clone(rules));
-        }
-        let file = FileOfVersion::new(manifest, "rule");
-        let rules = Rules::parse(self.text(&file, &manifest.rules)?)
-            .map(Arc::new)
-            .map_err(|error| file.invalid(error.to_string()))?;
-        self.rules.insert(manifest.rules, Arc::clone(&rules));
-        Ok(rules)
-    }
-
     fn roster(&mut self, manifest: &Manifest, rules: &Rules) -> Result<Arc<Roster>, BundleError> {
-        let file = FileOfVersion::new(manifest, "roster");
-        let roster = match self.rosters.get(&manifest.roster.hash) {
-            Some(roster) => Arc::clone(roster),
-            None => Roster::parse(self.text(&file, &manifest.roster.hash)?)
-                .map(Arc::new)
-                .map_err(|error| file.invalid(error.to_string()))?,
-        };
+        let file = self.open(manifest, "roster", manifest.roster.hash)?;
+        let roster = file.parse_once(&mut self.rosters, Roster::parse)?;
         file.check_count(manifest.roster.count, roster.unit_count(), "units")?;
         roster.check(rules).map_err(|what| file.invalid(what))?;
-        self.rosters
-            .insert(manifest.roster.hash, Arc::clone(&roster));
         Ok(roster)
     }
 
     fn roll(&mut self, manifest: &Manifest, roster: &Roster) -> Result<Arc<Roll>, BundleError> {
-        let file = FileOfVersion::new(manifest, "roll");
-        let roll = match self.rolls.get(&manifest.roll.hash) {
-            Some(roll) => Arc::clone(roll),
-            None => Roll::parse(self.text(&file, &manifest.roll.hash)?)
-                .map(Arc::new)
-                .map_err(|error| file.invalid(error.to_string()))?,
-        };
+        let file = self.open(manifest, "roll", manifest.roll.hash)?;
+        let roll = file.parse_once(&mut self.rolls, Roll::parse)?;
         file.check_count(manifest.roll.count, roll.line_count(), "lines")?;
         check_chair_keys(manifest, &roll, roster).map_err(|why| file.invalid(why))?;
-        self.rolls.insert(manifest.roll.hash, Arc::clone(&roll));
         Ok(roll)
     }
 }
@@ -152,27 +142,36 @@ fn check_chair_keys(manifest: &Manifest, roll: &Roll, roster: &Roster) -> Result
     }
 }
 
-/// A file of a manifest version, for error messages.
-struct FileOfVersion<'m> {
-    manifest: &'m Manifest,
+/// A file that a manifest version names.
+struct FileOfVersion<'b> {
+    version: u64,
     what: &'static str,
+    hash: Hash,
+    bytes: &'b [u8],
 }
 
-impl<'m> FileOfVersion<'m> {
-    const fn new(manifest: &'m Manifest, what: &'static str) -> Self {
-        Self { manifest, what }
+impl FileOfVersion<'_> {
+    fn text(&self) -> Result<&str, BundleError> {
+        core::str::from_utf8(self.bytes).map_err(|_| self.invalid("it is not text"))
     }
 
-    fn missing(&self) -> BundleError {
-        BundleError::MissingFile {
-            version: self.manifest.version,
-            what: self.what,
+    fn parse_once<T>(
+        &self,
+        cache: &mut BTreeMap<Hash, Arc<T>>,
+        parse: fn(&str) -> Result<T, LineError>,
+    ) -> Result<Arc<T>, BundleError> {
+        if let Some(parsed) = cache.get(&self.hash) {
+            return Ok(Arc::clone(parsed));
         }
+        let parsed = parse(self.text()?).map_err(|error| self.invalid(error.to_string()))?;
+        Ok(Arc::clone(
+            cache.entry(self.hash).or_insert_with(|| Arc::new(parsed)),
+        ))
     }
 
     fn invalid(&self, why: impl Into<String>) -> BundleError {
         BundleError::BadFile {
-            version: self.manifest.version,
+            version: self.version,
             what: self.what,
             why: why.into(),
         }

@@ -1,15 +1,14 @@
 //! The authority's changes of a signed election: names, the title, the telephone number, and added groups.
 
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::{self, Write as _};
 
-use caucus::{CountyId, Edit, EditSubject, GroupId, UnitId};
+use caucus::{CountyId, Edit, EditSubject, GroupId, LineError, UnitId};
 
 use super::field::{Field, fields};
 use super::header::{Header, StatedReason};
-use crate::lines::{Lines, Malformed};
+use crate::lines::Lines;
 
 /// Edits that take effect together or not at all.
 ///
@@ -44,20 +43,15 @@ impl Amend {
 fields!(Amend: edits, reason);
 
 impl Field for Vec<Edit> {
-    fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
-        const SHAPE: &str = "<subject> <text>";
-        let edits = lines.sorted_list("edit", SHAPE, Amend::MAX_EDITS, |line| {
-            read_edit(line).map(|edit| (edit.subject().clone(), edit))
-        })?;
-        if edits.is_empty() {
-            return Err(lines.error(format!("expected `edit {SHAPE}`")));
-        }
-        Ok(edits)
+    fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, LineError> {
+        lines.non_empty_list("edit", "<subject> <text>", Amend::MAX_EDITS, |line| {
+            read_edit(line).map(|edit| (edit.subject().sort_key(), edit))
+        })
     }
 
     fn write(&self, _keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for edit in self {
-            write!(f, "edit {} ", edit.word())?;
+            write!(f, "edit {} ", edit.subject().word())?;
             if let Some(id) = edit.subject().id() {
                 write!(f, "{id} ")?;
             }
@@ -83,7 +77,7 @@ fn read_edit(line: &str) -> Option<Edit> {
         ("district", Some((id, district))) => {
             return Some(Edit::to_district(
                 UnitId::parse(id).ok()?,
-                district.parse().ok()?,
+                &district.parse().ok()?,
             ));
         }
         ("telephone", _) => (EditSubject::Telephone, rest),

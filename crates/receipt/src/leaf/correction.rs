@@ -3,13 +3,13 @@
 use alloc::vec::Vec;
 use core::fmt;
 
-use caucus::{Cell, GroupId, MAX_CELLS, UnitId, parse_number};
+use caucus::{Cell, LineError, UnitId};
 use merkle::LeafHash;
 
 use super::field::{Field, fields};
-use super::figures::{self, CELL_SHAPE, Figures};
+use super::figures::{self, Figures};
 use super::header::{Header, StatedReason};
-use crate::lines::{self, Lines, Malformed};
+use crate::lines::Lines;
 
 /// A change of some cells. It repeats the whole sheet, so that its receipt shows the figures that count.
 ///
@@ -43,22 +43,12 @@ impl Correction {
 fields!(Correction: unit, of, was, figures, reason);
 
 impl Field for Vec<(Cell, u64)> {
-    fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed> {
-        let cells = lines.sorted_list(keyword, CELL_SHAPE, MAX_CELLS, |text| {
-            let [column, group, number] = lines::split_fields(text)?;
-            let cell = figures::parse_cell(column, group)?;
-            Some((cell.clone(), (cell, parse_number(number)?)))
-        })?;
-        if cells.is_empty() {
-            return Err(lines.error(alloc::format!("expected `{keyword} {CELL_SHAPE}`")));
-        }
-        Ok(cells)
+    fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, LineError> {
+        figures::read_cells(lines, keyword)
     }
 
     fn write(&self, keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.iter().try_for_each(|(cell, number)| {
-            let group = cell.group.as_ref().map_or("-", GroupId::as_str);
-            writeln!(f, "{keyword} {} {group} {number}", cell.column)
-        })
+        self.iter()
+            .try_for_each(|(cell, number)| figures::write_cell(f, keyword, cell, *number))
     }
 }

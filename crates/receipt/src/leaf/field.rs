@@ -2,17 +2,17 @@
 
 use core::fmt;
 
-use caucus::UnitId;
+use caucus::{LineError, UnitId};
 use merkle::{Hash, LeafHash};
 use note::b64;
 
 use super::{Answered, Channel, Earlier, KeyReference, Scope, StatedReason};
-use crate::lines::{self, Lines, Malformed};
+use crate::lines::{self, Lines};
 
 /// A field of a leaf.
 pub(crate) trait Field: Sized {
     /// Reads the field's lines. The keyword is the field's name, unless the type has its own keywords.
-    fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed>;
+    fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, LineError>;
 
     /// Writes the lines that [`Field::read`] reads.
     fn write(&self, keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result;
@@ -22,7 +22,7 @@ pub(crate) trait Field: Sized {
 macro_rules! fields {
     ($leaf:ident: $($field:ident),+) => {
         impl $leaf {
-            pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
+            pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, LineError> {
                 Ok(Self {
                     header,
                     $($field: Field::read(lines, stringify!($field))?,)+
@@ -42,7 +42,7 @@ pub(super) use fields;
 macro_rules! values {
     ($($type:ty: $shape:literal, |$text:ident| $parse:expr;)+) => {$(
         impl Field for $type {
-            fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed> {
+            fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, LineError> {
                 lines.value(keyword, $shape, |$text| $parse)
             }
 
@@ -64,7 +64,7 @@ values! {
 }
 
 impl Field for Hash {
-    fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed> {
+    fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, LineError> {
         lines.value(keyword, "<hash>", lines::parse_hash)
     }
 
@@ -74,7 +74,7 @@ impl Field for Hash {
 }
 
 impl Field for LeafHash {
-    fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed> {
+    fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, LineError> {
         lines.value(keyword, "<leaf hash>", lines::parse_leaf_hash)
     }
 

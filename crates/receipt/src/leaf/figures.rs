@@ -9,13 +9,14 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use caucus::{
-    Cell, Chance, ColumnId, GroupId, MAX_CELLS, MAX_TIES, Tie, TieKind, Worksheet, parse_number,
+    Cell, Chance, ColumnId, GroupId, LineError, MAX_CELLS, MAX_TIES, Tie, TieKind, Worksheet,
+    parse_number,
 };
 use merkle::Hash;
 use note::b64;
 
 use super::field::Field;
-use crate::lines::{self, Lines, Malformed};
+use crate::lines::{self, Lines};
 
 /// Maximum number of pieces of evidence that one sheet may name.
 pub const MAX_EVIDENCE: usize = 16;
@@ -92,20 +93,12 @@ pub trait Count: Copy {
     /// Reads the number.
     fn parse(text: &str) -> Option<Self>;
 
-    fn text(self) -> String;
-
-    fn write(self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text())
-    }
+    fn write(self, f: &mut fmt::Formatter<'_>) -> fmt::Result;
 }
 
 impl Count for u64 {
     fn parse(text: &str) -> Option<Self> {
         parse_number(text)
-    }
-
-    fn text(self) -> String {
-        self.to_string()
     }
 
     fn write(self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -118,19 +111,18 @@ impl Count for Option<u64> {
         lines::parse_or_dash(text, parse_number).ok()
     }
 
-    fn text(self) -> String {
-        self.map_or_else(|| "-".to_string(), |number| number.to_string())
+    fn write(self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Some(number) => number.write(f),
+            None => f.write_str("-"),
+        }
     }
 }
 
 impl<N: Count> Field for Figures<N> {
-    fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
+    fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, LineError> {
         let cells = if lines.is_at("cell") {
-            lines.sorted_list("cell", CELL_SHAPE, MAX_CELLS, |text| {
-                let [column, group, number] = lines::split_fields(text)?;
-                let cell = parse_cell(column, group)?;
-                Some((cell.clone(), (cell, N::parse(number)?)))
-            })?
+            read_cells(lines, "cell")?
         } else {
             read_iowa_2020(lines)?
         };
@@ -148,22 +140,33 @@ impl<N: Count> Field for Figures<N> {
     }
 }
 
-/// Parses a cell from its column and its group as written in a note.
-pub(super) fn parse_cell(column: &str, group: &str) -> Option<Cell> {
-    Some(Cell {
-        column: ColumnId::parse(column)?,
-        group: lines::parse_or_dash(group, |group| GroupId::parse(group).ok()).ok()?,
+/// Reads one or more lines `keyword <column> <group> <number>`.
+pub(super) fn read_cells<N: Count>(
+    lines: &mut Lines<'_>,
+    keyword: &str,
+) -> Result<Vec<(Cell, N)>, LineError> {
+    lines.non_empty_list(keyword, CELL_SHAPE, MAX_CELLS, |text| {
+        let [column, group, number] = lines::split_fields(text)?;
+        let cell = Cell {
+            column: ColumnId::parse(column)?,
+            group: lines::parse_or_dash(group, |group| GroupId::parse(group).ok()).ok()?,
+        };
+        Some((cell.clone(), (cell, N::parse(number)?)))
     })
 }
 
 /// Reads the cells of a sheet of Iowa 2020, which has its own lines.
-fn read_iowa_2020<N: Count>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, Malformed> {
+fn read_iowa_2020<N: Count>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, LineError> {
     let attendees = lines.value("attendees", "<number>", N::parse)?;
     let mut votes =
         lines.sorted_list("votes", "<1 or 2> <group> <number>", usize::MAX, |text| {
             let [round, group, number] = lines::split_fields(text)?;
-            let round = Round::parse(round)?;
-            let cell = Cell::of(round.column(), &GroupId::parse(group).ok()?);
+            let column = match round {
+                "1" => ColumnId::FIRST,
+                "2" => ColumnId::FINAL,
+                _ => return None,
+            };
+            let cell = Cell::of(column, &GroupId::parse(group).ok()?);
             Some(((round, group), (cell, N::parse(number)?)))
         })?;
     let delegates = lines.sorted_list("delegates", "<group> <number>", usize::MAX, |text| {
@@ -225,26 +228,21 @@ impl<N: Count> fmt::Display for Figures<N> {
         let sheet = &self.worksheet;
         match sheet.get(&Cell::total(ColumnId::ATTENDEES)) {
             Some(attendees) => {
-                writeln!(f, "attendees {}", attendees.text())?;
+                write_line(f, &["attendees"], *attendees)?;
                 for (prefix, column) in [
-                    ("votes 1 ", ColumnId::FIRST),
-                    ("votes 2 ", ColumnId::FINAL),
-                    ("delegates ", ColumnId::DELEGATES),
+                    ("votes 1", ColumnId::FIRST),
+                    ("votes 2", ColumnId::FINAL),
+                    ("delegates", ColumnId::DELEGATES),
                 ] {
                     for (cell, number) in sheet.column(column) {
                         let group = cell.group.as_ref().map_or("-", GroupId::as_str);
-                        // Every report is written out to check its form, so this avoids a `String` for each number.
-                        [prefix, group, " "]
-                            .into_iter()
-                            .try_for_each(|part| f.write_str(part))?;
-                        number.write(f)?;
-                        f.write_str("\n")?;
+                        write_line(f, &[prefix, group], *number)?;
                     }
                 }
             }
             None => {
                 for (cell, number) in sheet.cells() {
-                    write_cell(f, cell, &number.text())?;
+                    write_cell(f, "cell", cell, *number)?;
                 }
             }
         }
@@ -260,32 +258,28 @@ impl<N: Count> fmt::Display for Figures<N> {
     }
 }
 
-/// A cell's line.
-pub(super) fn write_cell(f: &mut fmt::Formatter<'_>, cell: &Cell, number: &str) -> fmt::Result {
+/// Writes a line that [`read_cells`] reads.
+pub(super) fn write_cell(
+    f: &mut fmt::Formatter<'_>,
+    keyword: &str,
+    cell: &Cell,
+    number: impl Count,
+) -> fmt::Result {
     let group = cell.group.as_ref().map_or("-", GroupId::as_str);
-    writeln!(f, "cell {} {group} {number}", cell.column)
+    write_line(f, &[keyword, cell.column.as_str(), group], number)
 }
 
-caucus::words! {
-    /// The alignment of a `votes` line.
-    pub Round {
-        /// First alignment.
-        First "1",
-        /// Final alignment.
-        Final "2",
+/// Every report is written out to check its form, so this avoids a `String` for each number.
+fn write_line(f: &mut fmt::Formatter<'_>, words: &[&str], number: impl Count) -> fmt::Result {
+    for word in words {
+        f.write_str(word)?;
+        f.write_str(" ")?;
     }
+    number.write(f)?;
+    f.write_str("\n")
 }
 
-impl Round {
-    const fn column(self) -> ColumnId {
-        match self {
-            Self::First => ColumnId::FIRST,
-            Self::Final => ColumnId::FINAL,
-        }
-    }
-}
-
-pub(super) const CELL_SHAPE: &str = "<column> <group or -> <number>";
+const CELL_SHAPE: &str = "<column> <group or -> <number>";
 const EVIDENCE_SHAPE: &str = "<hash> <media type> <bytes>";
 const TIE_SHAPE: &str =
     "<award|reduce|merge> <groups, ascending> <one of them> <coin|straws|cards>";

@@ -3,13 +3,13 @@
 use alloc::format;
 use core::fmt;
 
-use caucus::{CountyId, UnitId, parse_number};
+use caucus::{CountyId, LineError, UnitId, parse_number};
 use merkle::{Hash, LeafHash, LeafIndex};
 use note::b64;
 
 use super::field::{Field, fields};
 use super::header::{Header, StatedReason};
-use crate::lines::{self, Lines, Malformed};
+use crate::lines::{self, Lines};
 
 /// The body of both publish and hold: which results the results page and the feeds may show. The log itself
 /// always shows every leaf.

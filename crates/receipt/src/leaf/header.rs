@@ -3,11 +3,11 @@
 use alloc::string::String;
 use core::fmt;
 
-use caucus::{ElectionId, Rules, SubmissionId, parse_number};
+use caucus::{ElectionId, LineError, Rules, SubmissionId, parse_number};
 use merkle::{Hash, LeafHash};
 use note::{KeyId, KeyName, SignatureLine, UnixSeconds, VerifierKey};
 
-use crate::lines::{self, Lines, Malformed};
+use crate::lines::{self, Lines};
 
 /// The lines after the first one: the election, the note's id and the claimed time.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,7 +46,7 @@ impl Header {
 
     /// Reads the four lines. `genesis -` is accepted here; the caller checks whether the leaf's type allows
     /// it.
-    pub(crate) fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
+    pub(crate) fn read(lines: &mut Lines<'_>) -> Result<Self, LineError> {
         Ok(Self {
             election: lines.value("election", "<election>", |text| {
                 ElectionId::parse(text).ok()

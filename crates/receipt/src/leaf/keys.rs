@@ -2,12 +2,12 @@
 
 use core::fmt;
 
-use caucus::{Slot, UnitId};
+use caucus::{LineError, Slot, UnitId};
 use note::{Algorithm, VerifierKey};
 
 use super::field::{Field, fields};
 use super::header::{Header, KeyReference, Role, StatedReason};
-use crate::lines::{Lines, Malformed};
+use crate::lines::Lines;
 
 /// A new key for a slot of a unit or for a role. Active from the next leaf on.
 ///
@@ -45,7 +45,7 @@ pub enum Place {
 }
 
 impl Place {
-    fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
+    fn read(lines: &mut Lines<'_>) -> Result<Self, LineError> {
         if lines.is_at("unit") {
             let unit = UnitId::read(lines, "unit")?;
             let slot = lines.value("slot", "<a|b|s>", Slot::parse)?;
@@ -59,7 +59,7 @@ impl Place {
 }
 
 impl Enrol {
-    pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
+    pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, LineError> {
         let place = Place::read(lines)?;
         let line = lines.number();
         let key = lines.value("vkey", "<verifier key of type Ed25519>", parse_ed25519_key)?;
@@ -67,7 +67,7 @@ impl Enrol {
             let name = alloc::format!("{}/{unit}/{}", header.election, slot);
             if key.name().as_str() != name {
                 let what = alloc::format!("the key must be named `{name}`");
-                return Err(Malformed::new(line, what));
+                return Err(LineError::new(line, what));
             }
         }
         let replaces = lines.optional("replaces", "<key name> <key id>", KeyReference::parse)?;

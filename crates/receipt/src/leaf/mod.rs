@@ -23,15 +23,13 @@ use alloc::boxed::Box;
 use alloc::string::{String, ToString};
 use core::fmt::{self, Write as _};
 
-use caucus::{Cell, ColumnId, ElectionId, Kind, MAX_DELEGATES, UnitId, Worksheet};
+use caucus::{Cell, ColumnId, ElectionId, Kind, LineError, MAX_DELEGATES, UnitId, Worksheet};
 use merkle::Hash;
 use note::{Limits, NoteError, SignedNote};
 
 pub use amend::Amend;
 pub use correction::Correction;
-pub use figures::{
-    AttestedFigures, Channel, Count, Evidence, Figures, MAX_EVIDENCE, MediaType, Round,
-};
+pub use figures::{AttestedFigures, Channel, Count, Evidence, Figures, MAX_EVIDENCE, MediaType};
 pub use gate::{Activate, CertifiedTotals, Close, Gate, Scope};
 pub use header::{Answered, Header, KeyReference, Role, StatedReason};
 pub(crate) use keys::parse_ed25519_key;
@@ -44,7 +42,7 @@ pub use totals::{DerivedTotals, SdeText, TotalsRow};
 pub use unknown::UnknownKind;
 pub use vouchers::Vouchers;
 
-use crate::lines::{Lines, Malformed, line_at};
+use crate::lines::{Lines, line_at};
 
 use manifest::Manifest;
 
@@ -111,47 +109,28 @@ impl LeafKind {
     }
 }
 
+/// The content of a leaf. [`LeafKind`] says what each kind is for.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Leaf {
-    /// The people, nodes, keys and files of the election.
     Manifest(Box<Manifest>),
-    /// Allows a successor manifest to be recorded.
     Activate(Activate),
-    /// A unit's report.
     Submission(Box<Submission>),
-    /// A second record of a sheet.
     Attest(Box<Attest>),
-    /// A reviewer's decision.
     Review(Review),
-    /// Withdraws a unit's current report.
     Void(Void),
-    /// A campaign's claim that a figure is wrong.
     Dispute(Dispute),
-    /// Closes a dispute.
     Answer(Answer),
-    /// A new count by the party.
     Recanvass(Box<CountAgain>),
-    /// A new count that a campaign demanded.
     Recount(Box<CountAgain>),
-    /// Shows results.
     Publish(Gate),
-    /// Withholds results.
     Hold(Gate),
-    /// A new key.
     Enrol(Enrol),
-    /// Revokes a key.
     Revoke(Revoke),
-    /// The telephone codes of an added unit.
     Vouchers(Vouchers),
-    /// An amendment of the roster.
     Roster(RosterChange),
-    /// Closes the night.
     Close(Close),
-    /// Derived totals, which are not signed.
     Totals(DerivedTotals),
-    /// Corrects names, the title or the telephone number, or adds a group.
     Amend(Amend),
-    /// Changes single cells of a unit's figures.
     Correction(Box<Correction>),
 }
 
@@ -160,49 +139,49 @@ impl Leaf {
     ///
     /// Refuses a text outside the grammar of its type, a note longer than its type allows, signature lines
     /// out of order, and totals, because totals must not be signed.
-    pub fn parse(note: &SignedNote) -> Result<Self, Malformed> {
+    pub fn parse(note: &SignedNote) -> Result<Self, LineError> {
         check_size(note.bytes(), LeafKind::limits(note.bytes()))?;
         check_signature_order(note)?;
         let leaf = Self::parse_lines(note.text(), |_| Ok(Lines::from_note(note)))?;
         if leaf.kind() == LeafKind::Totals {
             let what = "totals are derived and must not be signed";
-            return Err(Malformed::new(1, what));
+            return Err(LineError::new(1, what));
         }
         Ok(leaf)
     }
 
     /// Reads the exact bytes of a leaf of the tree: a signed note, or the bare text of derived totals. Also
     /// returns the signed note, if there is one.
-    pub fn parse_entry(entry: &[u8]) -> Result<(Self, Option<SignedNote>), Malformed> {
+    pub fn parse_entry(entry: &[u8]) -> Result<(Self, Option<SignedNote>), LineError> {
         if entry.starts_with(b"precinct-tally/totals/v1\n") {
             // The limit is that of a manifest, because each of 64 groups has a fraction of hundreds of
             // digits.
             check_size(entry, Limits::MANIFEST)?;
             let text = core::str::from_utf8(entry)
-                .map_err(|_| Malformed::new(1, "a byte outside printable ASCII"))?;
+                .map_err(|_| LineError::new(1, "a byte outside printable ASCII"))?;
             return Ok((Self::parse_text(text)?, None));
         }
         check_size(entry, LeafKind::limits(entry))?;
         let note = SignedNote::parse(entry).map_err(|error| match error {
-            NoteError::Malformed { line, what } => Malformed::new(line, what),
-            NoteError::TooLarge { .. } => Malformed::new(1, error.to_string()),
+            NoteError::Malformed { line, what } => LineError::new(line, what),
+            NoteError::TooLarge { .. } => LineError::new(1, error.to_string()),
         })?;
         Ok((Self::parse(&note)?, Some(note)))
     }
 
     /// Reads a text. This is the inverse of [`Leaf::text`], which returns an accepted text byte for byte.
-    pub fn parse_text(text: &str) -> Result<Self, Malformed> {
+    pub fn parse_text(text: &str) -> Result<Self, LineError> {
         Self::parse_lines(text, Lines::new)
     }
 
     /// `lines` is called once the first line is known to name a type.
     fn parse_lines<'t>(
         text: &'t str,
-        lines: impl FnOnce(&'t str) -> Result<Lines<'t>, Malformed>,
-    ) -> Result<Self, Malformed> {
+        lines: impl FnOnce(&'t str) -> Result<Lines<'t>, LineError>,
+    ) -> Result<Self, LineError> {
         let first = text.split('\n').next().unwrap_or(text);
         let kind = LeafKind::from_first_line(first)
-            .ok_or_else(|| Malformed::new(1, "expected `precinct-tally/<type>/v1`"))?;
+            .ok_or_else(|| LineError::new(1, "expected `precinct-tally/<type>/v1`"))?;
         let mut lines = lines(text)?;
         lines.expect_line(first)?;
         let leaf = Self::read(kind, &mut lines)?;
@@ -211,7 +190,7 @@ impl Leaf {
         // refused. Otherwise one text would be hashed and the other one shown.
         let mut written = String::with_capacity(text.len());
         if write!(written, "{leaf}").is_err() || written != text {
-            return Err(Malformed::new(1, "not the canonical form of its content"));
+            return Err(LineError::new(1, "not the canonical form of its content"));
         }
         Ok(leaf)
     }
@@ -272,41 +251,30 @@ impl Leaf {
 
     /// The worksheet of this leaf, if it has one and every cell has a number.
     pub fn worksheet(&self) -> Option<Worksheet> {
-        if let Self::Submission(leaf) = self {
-            Some(leaf.figures.worksheet.clone())
-        } else if let Self::Recanvass(leaf) | Self::Recount(leaf) = self {
-            Some(leaf.figures.worksheet.clone())
-        } else if let Self::Correction(leaf) = self {
-            Some(leaf.figures.worksheet.clone())
-        } else if let Self::Attest(leaf) = self {
-            leaf.figures.as_worksheet()
-        } else {
-            None
+        if let Self::Attest(leaf) = self {
+            return leaf.figures.as_worksheet();
         }
+        self.figures().map(|figures| figures.worksheet.clone())
     }
 
     /// The files that show the sheet.
     pub fn evidence(&self) -> &[Evidence] {
-        match self {
-            Self::Submission(leaf) => &leaf.figures.evidence,
-            Self::Attest(leaf) => &leaf.figures.evidence,
-            Self::Correction(leaf) => &leaf.figures.evidence,
-            Self::Recanvass(leaf) | Self::Recount(leaf) => &leaf.figures.evidence,
-            Self::Manifest(_)
-            | Self::Activate(_)
-            | Self::Review(_)
-            | Self::Void(_)
-            | Self::Dispute(_)
-            | Self::Answer(_)
-            | Self::Publish(_)
-            | Self::Hold(_)
-            | Self::Enrol(_)
-            | Self::Revoke(_)
-            | Self::Vouchers(_)
-            | Self::Roster(_)
-            | Self::Amend(_)
-            | Self::Close(_)
-            | Self::Totals(_) => &[],
+        if let Self::Attest(leaf) = self {
+            return &leaf.figures.evidence;
+        }
+        self.figures().map_or(&[], |figures| &figures.evidence)
+    }
+
+    /// The figures of a leaf that states every cell. An attest may leave cells open, so its figures have another type.
+    fn figures(&self) -> Option<&Figures> {
+        if let Self::Submission(leaf) = self {
+            Some(&leaf.figures)
+        } else if let Self::Recanvass(leaf) | Self::Recount(leaf) = self {
+            Some(&leaf.figures)
+        } else if let Self::Correction(leaf) = self {
+            Some(&leaf.figures)
+        } else {
+            None
         }
     }
 
@@ -315,42 +283,24 @@ impl Leaf {
     /// leaf as malformed. In an election with Iowa 2020 sheets, nodes of every release do. Later kinds
     /// of leaves pass here, because the rule level decides about them.
     pub fn is_of_iowa_2020(&self) -> bool {
-        match self {
-            Self::Submission(leaf) => leaf.figures.fit_first_release(),
-            Self::Attest(leaf) => leaf.figures.fit_first_release(),
-            Self::Correction(leaf) => leaf.figures.fit_first_release(),
-            Self::Recanvass(leaf) | Self::Recount(leaf) => leaf.figures.fit_first_release(),
-            Self::Dispute(leaf) => leaf.cells.iter().all(|claimed| {
+        if let Self::Attest(leaf) = self {
+            leaf.figures.fit_first_release()
+        } else if let Self::Dispute(leaf) = self {
+            leaf.cells.iter().all(|claimed| {
                 let Cell { column, group } = &claimed.cell;
                 match *column {
                     ColumnId::ATTENDEES => group.is_none(),
                     ColumnId::FIRST | ColumnId::FINAL | ColumnId::DELEGATES => group.is_some(),
                     _ => false,
                 }
-            }),
-            Self::Roster(RosterChange {
-                amendment: Amendment::Add(unit),
-                ..
-            }) => match &unit.kind {
-                Kind::Precinct { size, .. } => {
-                    size.is_some_and(|size| (1..=MAX_DELEGATES).contains(&size))
-                }
-                Kind::Satellite { .. } => true,
-            },
-            Self::Manifest(_)
-            | Self::Activate(_)
-            | Self::Review(_)
-            | Self::Void(_)
-            | Self::Answer(_)
-            | Self::Publish(_)
-            | Self::Hold(_)
-            | Self::Enrol(_)
-            | Self::Revoke(_)
-            | Self::Vouchers(_)
-            | Self::Roster(_)
-            | Self::Amend(_)
-            | Self::Close(_)
-            | Self::Totals(_) => true,
+            })
+        } else if let Self::Roster(leaf) = self
+            && let Amendment::Add(unit) = &leaf.amendment
+            && let Kind::Precinct { size, .. } = unit.kind
+        {
+            size.is_some_and(|size| (1..=MAX_DELEGATES).contains(&size))
+        } else {
+            self.figures().is_none_or(Figures::fit_first_release)
         }
     }
 
@@ -384,7 +334,7 @@ impl Leaf {
 macro_rules! signed_leaves {
     ($($kind:ident = $type:ty;)+) => {
         impl Leaf {
-            fn read(kind: LeafKind, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
+            fn read(kind: LeafKind, lines: &mut Lines<'_>) -> Result<Self, LineError> {
                 match kind {
                     $(LeafKind::$kind => {
                         let header = read_header(kind, lines)?;
@@ -452,21 +402,21 @@ signed_leaves! {
     Correction = Correction;
 }
 
-fn read_header(kind: LeafKind, lines: &mut Lines<'_>) -> Result<Header, Malformed> {
+fn read_header(kind: LeafKind, lines: &mut Lines<'_>) -> Result<Header, LineError> {
     let header = Header::read(lines)?;
     if header.genesis.is_none() && kind != LeafKind::Manifest {
         // The header is lines 2 to 5.
-        return Err(Malformed::new(3, "only manifest version 1 has no genesis"));
+        return Err(LineError::new(3, "only manifest version 1 has no genesis"));
     }
     Ok(header)
 }
 
 /// Refuses an entry that is longer than its kind allows.
-fn check_size(entry: &[u8], limits: Limits) -> Result<(), Malformed> {
+fn check_size(entry: &[u8], limits: Limits) -> Result<(), LineError> {
     let lines = memchr::memchr_iter(b'\n', entry).count();
     let check = |actual: usize, what: &str, limit: usize| {
         (actual > limit)
-            .then(|| Malformed::new(1, alloc::format!("{actual} {what}, more than {limit}")))
+            .then(|| LineError::new(1, alloc::format!("{actual} {what}, more than {limit}")))
     };
     check(entry.len(), "bytes", limits.bytes)
         .or_else(|| check(lines, "lines", limits.lines))
@@ -475,7 +425,7 @@ fn check_size(entry: &[u8], limits: Limits) -> Result<(), Malformed> {
 
 /// Refuses signature lines that are not strictly ascending by name and key id, so that the same signatures
 /// always have one order.
-fn check_signature_order(note: &SignedNote) -> Result<(), Malformed> {
+fn check_signature_order(note: &SignedNote) -> Result<(), LineError> {
     let keys = || note.signatures().iter().map(|line| (&line.name, line.id));
     let unsorted = keys()
         .zip(keys().skip(1))
@@ -486,7 +436,7 @@ fn check_signature_order(note: &SignedNote) -> Result<(), Malformed> {
             // The text's lines and an empty line come before the first signature.
             let offset = note.text().matches('\n').count().saturating_add(1);
             let line = line_at(2, offset.saturating_add(position));
-            Err(Malformed::new(line, "signature lines ascend by name"))
+            Err(LineError::new(line, "signature lines ascend by name"))
         }
     }
 }

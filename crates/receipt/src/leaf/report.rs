@@ -2,14 +2,14 @@
 
 use core::fmt;
 
-use caucus::UnitId;
+use caucus::{LineError, UnitId};
 use merkle::LeafHash;
 
 use super::field::{Field, fields};
 use super::figures::{AttestedFigures, Channel, Figures};
 use super::header::{Answered, Header, StatedReason};
 use crate::code::VoucherCode;
-use crate::lines::{self, Lines, Malformed};
+use crate::lines::{self, Lines};
 
 /// A unit's report, first or corrected.
 ///
@@ -45,7 +45,7 @@ impl Submission {
         self.channel == Some(Channel::Phone) && self.voucher.is_none()
     }
 
-    pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
+    pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, LineError> {
         Ok(Self {
             header,
             unit: UnitId::read(lines, "unit")?,

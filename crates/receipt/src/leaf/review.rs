@@ -1,17 +1,16 @@
 //! Leaves about a recorded report: review, void, dispute and answer.
 
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use caucus::{Cell, MAX_CELLS, UnitId, parse_number};
+use caucus::{Cell, LineError, UnitId};
 use merkle::LeafHash;
-use note::b64;
 
 use super::field::{Field, fields};
-use super::figures::{self, CELL_SHAPE};
+use super::figures;
 use super::header::{Answered, Header, StatedReason};
-use crate::lines::{self, Lines, Malformed};
+use crate::lines::Lines;
 
 /// Maximum number of findings in one review.
 const MAX_FINDINGS: usize = 256;
@@ -76,7 +75,7 @@ impl Decision {
 }
 
 impl Field for Decision {
-    fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed> {
+    fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, LineError> {
         let word = lines.value(keyword, "<accept|ask|hold|take>", DecisionWord::parse)?;
         Ok(match word {
             DecisionWord::Accept => Self::Accept,
@@ -117,7 +116,7 @@ impl FindingName {
 }
 
 impl Field for Vec<FindingName> {
-    fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
+    fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, LineError> {
         lines.sorted_list("finding", "<code>", MAX_FINDINGS, |text| {
             let name = FindingName::parse(text)?;
             Some((name.clone(), name))
@@ -180,41 +179,21 @@ pub struct ClaimedCell {
     pub claimed: u64,
 }
 
-impl ClaimedCell {
-    fn parse(text: &str) -> Option<(Cell, Self)> {
-        let [column, group, claimed] = lines::split_fields(text)?;
-        let cell = figures::parse_cell(column, group)?;
-        let claimed = parse_number(claimed)?;
-        Some((cell.clone(), Self { cell, claimed }))
+impl Field for Vec<ClaimedCell> {
+    fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, LineError> {
+        let cells = figures::read_cells(lines, "cell")?.into_iter();
+        Ok(cells
+            .map(|(cell, claimed)| ClaimedCell { cell, claimed })
+            .collect())
+    }
+
+    fn write(&self, _keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.iter()
+            .try_for_each(|it| figures::write_cell(f, "cell", &it.cell, it.claimed))
     }
 }
 
-impl Dispute {
-    pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
-        let unit = Field::read(lines, "unit")?;
-        let of = Field::read(lines, "of")?;
-        let cells = lines.sorted_list("cell", CELL_SHAPE, MAX_CELLS, ClaimedCell::parse)?;
-        if cells.is_empty() {
-            return Err(lines.error(alloc::format!("expected `cell {CELL_SHAPE}`")));
-        }
-        Ok(Self {
-            header,
-            unit,
-            of,
-            cells,
-            reason: Field::read(lines, "reason")?,
-        })
-    }
-
-    pub(super) fn write(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "unit {}", self.unit)?;
-        writeln!(f, "of {}", b64::encode_hash(self.of.as_hash()))?;
-        for cell in &self.cells {
-            figures::write_cell(f, &cell.cell, &cell.claimed.to_string())?;
-        }
-        writeln!(f, "reason {}", self.reason)
-    }
-}
+fields!(Dispute: unit, of, cells, reason);
 
 /// Closes a dispute. It does not change figures; a review does.
 ///

@@ -3,11 +3,11 @@
 
 use core::fmt;
 
-use caucus::{Delegates, GroupId, Unit, UnitId, parse_number};
+use caucus::{Delegates, GroupId, LineError, Unit, UnitId, parse_number};
 
 use super::field::{Field, fields};
 use super::header::{Header, StatedReason};
-use crate::lines::{self, Lines, Malformed};
+use crate::lines::{self, Lines};
 
 /// One amendment of the roster.
 ///
@@ -48,7 +48,7 @@ pub enum Amendment {
 }
 
 impl Field for Amendment {
-    fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
+    fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, LineError> {
         if lines.is_at("add") {
             let parse = |text| Unit::parse_line(text).ok().map(Self::Add);
             return lines.value("add", "unit <as in the roster>", parse);

@@ -7,11 +7,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use caucus::{ElectionId, GroupId, parse_number};
+use caucus::{ElectionId, GroupId, LineError, parse_number};
 use merkle::{Hash, LeafIndex};
 use note::{b64, parse_decimal};
 
-use crate::lines::{self, Lines, Malformed};
+use crate::lines::{self, Lines};
 
 /// Statewide totals at one leaf. They are a pure function of the leaves before it, so a replay compares them
 /// and never applies them. They have neither a time nor an id.
@@ -120,7 +120,7 @@ impl fmt::Display for TotalsRow {
 }
 
 impl DerivedTotals {
-    pub(super) fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
+    pub(super) fn read(lines: &mut Lines<'_>) -> Result<Self, LineError> {
         const ROW_SHAPE: &str = "<group or -> <sum> … [<fraction>]";
         Ok(Self {
             election: lines.value("election", "<election>", |text| {

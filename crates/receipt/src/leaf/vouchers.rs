@@ -4,13 +4,13 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use core::fmt;
 
-use caucus::UnitId;
+use caucus::{LineError, UnitId};
 use merkle::Hash;
 use note::b64;
 
-use super::field::Field;
+use super::field::{Field, fields};
 use super::header::{Header, StatedReason};
-use crate::lines::{Lines, Malformed, parse_hash};
+use crate::lines::{Lines, parse_hash};
 
 /// The vouchers of a unit that has none. They are valid from the next leaf on.
 ///
@@ -38,29 +38,22 @@ impl Vouchers {
     pub fn begins(note: &[u8]) -> bool {
         note.starts_with(b"precinct-tally/vouchers/v1\n")
     }
+}
 
-    pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
-        let unit = UnitId::read(lines, "unit")?;
-        let hashes = lines.sorted_list("voucher", "<hash>", Self::MAX.into(), |text| {
+fields!(Vouchers: unit, hashes, reason);
+
+impl Field for BTreeSet<Hash> {
+    fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, LineError> {
+        let hashes = lines.non_empty_list("voucher", "<hash>", Vouchers::MAX.into(), |text| {
             Some((text, parse_hash(text)?))
         })?;
-        if hashes.is_empty() {
-            return Err(lines.error("expected `voucher <hash>`"));
-        }
-        Ok(Self {
-            header,
-            unit,
-            hashes: hashes.into_iter().collect(),
-            reason: StatedReason::read(lines, "reason")?,
-        })
+        Ok(hashes.into_iter().collect())
     }
 
-    pub(super) fn write(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "unit {}", self.unit)?;
-        let ascending: BTreeSet<String> = self.hashes.iter().map(b64::encode_hash).collect();
-        for hash in ascending {
-            writeln!(f, "voucher {hash}")?;
-        }
-        writeln!(f, "reason {}", self.reason)
+    fn write(&self, _keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let ascending: BTreeSet<String> = self.iter().map(b64::encode_hash).collect();
+        ascending
+            .iter()
+            .try_for_each(|hash| writeln!(f, "voucher {hash}"))
     }
 }

@@ -6,11 +6,10 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use caucus::parse_number;
+use caucus::{LineError, parse_number};
 use note::{Algorithm, VerifierKey};
 
 use super::{Policy, PolicyLog, PolicyWitness, Quorum, SignerGroup, Threshold};
-use crate::lines::Malformed;
 
 /// Maximum size of a policy file in bytes.
 const MAX_BYTES: usize = 65_536;
@@ -20,9 +19,9 @@ const MAX_LISTED: usize = 64;
 
 impl Policy {
     /// Reads a policy file. The error names the line.
-    pub fn parse(text: &str) -> Result<Self, Malformed> {
+    pub fn parse(text: &str) -> Result<Self, LineError> {
         if text.len() > MAX_BYTES {
-            return Err(Malformed::new(1, format!("more than {MAX_BYTES} bytes")));
+            return Err(LineError::new(1, format!("more than {MAX_BYTES} bytes")));
         }
         let mut reader = PolicyReader::default();
         for line in text.strip_suffix('\n').unwrap_or(text).split('\n') {
@@ -66,11 +65,11 @@ struct PolicyReader {
 }
 
 impl PolicyReader {
-    fn error(&self, what: impl Into<String>) -> Malformed {
-        Malformed::new(self.line, what)
+    fn error(&self, what: impl Into<String>) -> LineError {
+        LineError::new(self.line, what)
     }
 
-    fn read_line(&mut self, items: &[&str]) -> Result<(), Malformed> {
+    fn read_line(&mut self, items: &[&str]) -> Result<(), LineError> {
         match items {
             [] => Ok(()),
             [first, ..] if first.starts_with('#') => Ok(()),
@@ -84,7 +83,7 @@ impl PolicyReader {
         }
     }
 
-    fn add_log(&mut self, key: &str, url: Option<&str>) -> Result<(), Malformed> {
+    fn add_log(&mut self, key: &str, url: Option<&str>) -> Result<(), LineError> {
         let key = self.parse_key(key, Algorithm::Ed25519)?;
         let mut logs = self.logs.iter();
         if logs.any(|log| log.key.public_bytes() == key.public_bytes()) {
@@ -96,7 +95,7 @@ impl PolicyReader {
         Ok(())
     }
 
-    fn add_witness(&mut self, name: &str, key: &str, url: Option<&str>) -> Result<(), Malformed> {
+    fn add_witness(&mut self, name: &str, key: &str, url: Option<&str>) -> Result<(), LineError> {
         let key = self.parse_key(key, Algorithm::CosignatureV1)?;
         let mut witnesses = self.witnesses.iter();
         if witnesses.any(|it| it.key.public_bytes() == key.public_bytes()) {
@@ -109,7 +108,7 @@ impl PolicyReader {
         Ok(())
     }
 
-    fn add_group(&mut self, name: &str, needed: &str, members: &[&str]) -> Result<(), Malformed> {
+    fn add_group(&mut self, name: &str, needed: &str, members: &[&str]) -> Result<(), LineError> {
         if members.is_empty() {
             return Err(self.error("a group has at least one member"));
         }
@@ -141,7 +140,7 @@ impl PolicyReader {
         Ok(())
     }
 
-    fn set_quorum(&mut self, name: &str) -> Result<(), Malformed> {
+    fn set_quorum(&mut self, name: &str) -> Result<(), LineError> {
         if self.quorum.is_some() {
             return Err(self.error("a second `quorum` line"));
         }
@@ -155,7 +154,7 @@ impl PolicyReader {
         Ok(())
     }
 
-    fn parse_key(&self, text: &str, algorithm: Algorithm) -> Result<VerifierKey, Malformed> {
+    fn parse_key(&self, text: &str, algorithm: Algorithm) -> Result<VerifierKey, LineError> {
         let key = VerifierKey::parse(text).map_err(|error| self.error(error.to_string()))?;
         if key.algorithm() == algorithm {
             Ok(key)
@@ -164,14 +163,14 @@ impl PolicyReader {
         }
     }
 
-    fn define_name(&mut self, name: &str) -> Result<String, Malformed> {
+    fn define_name(&mut self, name: &str) -> Result<String, LineError> {
         if name == "none" || !self.names.insert(name.to_string()) {
             return Err(self.error(format!("`{name}` is taken")));
         }
         Ok(name.to_string())
     }
 
-    fn check_limit(&self, listed: usize) -> Result<(), Malformed> {
+    fn check_limit(&self, listed: usize) -> Result<(), LineError> {
         if listed < MAX_LISTED {
             Ok(())
         } else {

@@ -2,9 +2,8 @@
 
 use alloc::string::String;
 
+use caucus::LineError;
 use note::KeyName;
-
-use crate::lines::Malformed;
 
 caucus::words! {
     /// The checks, in the order in which they are made.
@@ -69,7 +68,7 @@ pub enum Reason {
     NotIncluded,
     /// The entry is outside the grammar of leaves.
     #[error("the report is malformed: {0}")]
-    MalformedEntry(Malformed),
+    MalformedEntry(LineError),
     /// The entry is of another election or another instance of this one.
     #[error("the report is of another election")]
     WrongElection,

@@ -21,7 +21,6 @@ use note::SignedCheckpoint;
 
 use crate::code::ShortCode;
 use crate::election::{Election, Version};
-use crate::leaf::Leaf;
 use crate::leaf::manifest::Recovered;
 use crate::proof_file::UnverifiedReceipt;
 
@@ -54,17 +53,6 @@ pub(crate) struct ReceiptParts<'r> {
     pub(crate) checkpoint: &'r SignedCheckpoint,
 }
 
-/// The findings of the checks, without their results.
-struct CheckDetails {
-    leaf: Option<Leaf>,
-    author: Author,
-    level: ReceiptLevel,
-    signers: Vec<Cosigner>,
-    /// Whether lines name nodes of this log that the version in force does not have.
-    has_new_nodes: bool,
-    manifest: u64,
-}
-
 impl ReceiptParts<'_> {
     pub(crate) fn verify(&self, election: &Election) -> Verification {
         let index_check = self.check_index();
@@ -86,58 +74,45 @@ impl ReceiptParts<'_> {
             author_check,
         ]);
         let version = version.unwrap_or_else(|| election.latest());
-        let details = CheckDetails {
-            leaf: parsed_entry.leaf,
-            author,
-            level: lines.level,
-            signers: lines.signers,
-            has_new_nodes: lines.has_new_nodes,
-            manifest: version.manifest().version,
-        };
-        Verification {
-            verdict: self.verdict(election, &checks, details),
-            checks,
-            ignored: lines.ignored,
-        }
-    }
-
-    fn verdict(&self, election: &Election, checks: &[Check], details: CheckDetails) -> Verdict {
-        let (level, signers, manifest) = (details.level, details.signers, details.manifest);
-        match (worst_failure(checks), self.entry, details.leaf) {
-            (Some(Failure::Incomplete(_)), _, _) if details.has_new_nodes => {
+        let manifest = version.manifest().version;
+        let verdict = match (worst_failure(&checks), self.entry, parsed_entry.leaf) {
+            (Some(reason), ..) if lacks_signatures(reason) && lines.has_new_nodes => {
                 Verdict::NeedsNewerBundle { manifest }
             }
-            (Some(Failure::Incomplete(Reason::TooFewNodes { need, got })), _, _) => {
+            (Some(&Reason::TooFewNodes { need, got }), ..) => {
                 Verdict::NotYetWitnessed { need, got }
             }
-            (Some(Failure::Incomplete(reason) | Failure::Invalid(reason)), _, _) => {
-                Verdict::Invalid(reason)
-            }
+            (Some(reason), ..) => Verdict::Invalid(reason.clone()),
             (None, Some(entry), Some(leaf)) => Verdict::Recorded(Box::new(Receipt {
-                unverified: UnverifiedReceipt::build(
-                    entry.to_vec(),
-                    self.index,
-                    self.proof.clone(),
-                    self.checkpoint.clone(),
-                ),
+                unverified: self.with_entry(entry),
                 leaf,
-                level,
-                signers,
-                author: details.author,
+                level: lines.level,
+                signers: lines.signers,
+                author,
                 manifest,
                 lost: self.recovery_that_lost_leaf(election),
             })),
             (None, None, _) => Verdict::RecordedUnread(Box::new(Unread {
                 leaf: self.leaf_hash,
                 index: self.index,
-                level,
-                signers,
+                level: lines.level,
+                signers: lines.signers,
                 manifest,
                 lost: self.recovery_that_lost_leaf(election),
             })),
             // An entry that gives no leaf and fails no check is of an unknown kind.
             (None, Some(_), None) => Verdict::NeedsNewerBundle { manifest },
+        };
+        Verification {
+            verdict,
+            checks,
+            ignored: lines.ignored,
         }
+    }
+
+    fn with_entry(&self, entry: &[u8]) -> UnverifiedReceipt {
+        let proof = self.proof.clone();
+        UnverifiedReceipt::build(entry.to_vec(), self.index, proof, self.checkpoint.clone())
     }
 
     /// The recovery that continued this log without the leaf, if there was one.
@@ -205,25 +180,15 @@ impl ReceiptParts<'_> {
     }
 }
 
-/// The most serious failure among the checks.
-enum Failure {
-    /// Something is wrong.
-    Invalid(Reason),
-    /// Nothing is wrong, but signatures are missing.
-    Incomplete(Reason),
+/// The first failure that shows something wrong, or else the first for which signatures are missing.
+fn worst_failure(checks: &[Check]) -> Option<&Reason> {
+    let reasons = checks.iter().filter_map(|check| match &check.result {
+        CheckResult::Failed(reason) => Some(reason),
+        CheckResult::Passed | CheckResult::NotChecked => None,
+    });
+    reasons.min_by_key(|reason| lacks_signatures(reason))
 }
 
-fn worst_failure(checks: &[Check]) -> Option<Failure> {
-    let reasons = || {
-        checks.iter().filter_map(|check| match &check.result {
-            CheckResult::Failed(reason) => Some(reason.clone()),
-            CheckResult::Passed | CheckResult::NotChecked => None,
-        })
-    };
-    let is_incomplete =
-        |reason: &Reason| matches!(reason, Reason::TooFewNodes { .. } | Reason::NoLogSignature);
-    reasons()
-        .find(|reason| !is_incomplete(reason))
-        .map(Failure::Invalid)
-        .or_else(|| reasons().next().map(Failure::Incomplete))
+const fn lacks_signatures(reason: &Reason) -> bool {
+    matches!(reason, Reason::TooFewNodes { .. } | Reason::NoLogSignature)
 }

@@ -130,13 +130,6 @@ impl Receipt {
         self.signers.iter().map(|signer| signer.time).min()
     }
 
-    /// The (lower) median of the cosignatures' times. One wrong clock does not change it much.
-    pub fn median(&self) -> Option<UnixSeconds> {
-        let mut times: Vec<_> = self.signers.iter().map(|signer| signer.time).collect();
-        times.sort_unstable();
-        times.get(times.len().checked_sub(1)? >> 1).copied()
-    }
-
     /// The receipt file.
     pub fn to_bytes(&self) -> Vec<u8> {
         self.unverified.to_bytes()

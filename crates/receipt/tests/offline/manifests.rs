@@ -1,16 +1,16 @@
 //! Tests the rules within one manifest.
 
-use caucus::Rules;
+use caucus::{LineError, Rules};
 use note::{KeyName, SignerKey};
 use receipt::leaf::Role;
-use receipt::{Leaf, Malformed, Manifest, NotEndorsed};
+use receipt::{Leaf, Manifest, NotEndorsed};
 
 use crate::fixture::{
     ORIGIN, chair, cosigner, endorse, genesis, log_key, manifest, next, node_line, person, sign,
 };
 
 /// The result of reading the manifest after a change.
-fn after(change: impl FnOnce(&mut Manifest)) -> Result<Leaf, Malformed> {
+fn after(change: impl FnOnce(&mut Manifest)) -> Result<Leaf, LineError> {
     let mut changed = manifest();
     change(&mut changed);
     Leaf::parse_text(&changed.text())

@@ -153,7 +153,7 @@ fn reports() -> Vec<Leaf> {
             header: count_again().header,
             unit: unit("P-1"),
             of: merkle::leaf_hash(b"a report"),
-            was: vec![(caucus::Cell::total(caucus::ColumnId::ATTENDEES), 7)],
+            was: vec![(Cell::total(ColumnId::ATTENDEES), 7)],
             figures: count_again().figures,
             reason: reason(),
         })),

@@ -7,11 +7,12 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 
+use caucus::LineError;
 use note::{MAX_SIGNATURES, VerifierKey};
 
 use super::{Effect, Manifest, NodeId, NodeLine};
 use crate::leaf::header::Role;
-use crate::lines::{Malformed, line_at};
+use crate::lines::line_at;
 
 /// The number of the `genesis` line, the same in every note.
 const GENESIS_LINE: u32 = 3;
@@ -30,44 +31,52 @@ const MIN_KEYS: [(Role, usize); 6] = [
 ];
 
 /// The line on which each list begins, for error messages.
-#[derive(Debug, Default)]
-pub(super) struct LineNumbers {
-    pub(super) keys: u32,
-    pub(super) nodes: u32,
-    pub(super) spares: u32,
-    pub(super) witnesses: u32,
-    pub(super) opens: u32,
+struct LineNumbers {
+    keys: u32,
+    nodes: u32,
+    spares: u32,
+    witnesses: u32,
 }
 
-pub(super) fn validate(manifest: &Manifest, first_lines: &LineNumbers) -> Result<(), Malformed> {
+pub(super) fn validate(manifest: &Manifest, first_key_line: u32) -> Result<(), LineError> {
+    let nodes = line_at(first_key_line, manifest.keys.len());
+    let spares = line_at(nodes, manifest.nodes.len());
+    let witnesses = line_at(spares, manifest.spares.len());
+    let first_lines = LineNumbers {
+        keys: first_key_line,
+        nodes,
+        spares,
+        witnesses,
+    };
     check_version(manifest)?;
     let mut used = UsedNames::default();
-    check_people(manifest, first_lines, &mut used)?;
-    check_machines(manifest, first_lines, &mut used)?;
+    check_people(manifest, &first_lines, &mut used)?;
+    check_machines(manifest, &first_lines, &mut used)?;
     if manifest.opens > manifest.closes {
-        let line = line_at(first_lines.opens, 1);
-        return Err(Malformed::new(line, "it closes before it opens"));
+        let opens = line_at(witnesses, manifest.witnesses.len());
+        let line = line_at(opens, 1);
+        return Err(LineError::new(line, "it closes before it opens"));
     }
     Ok(())
 }
 
 /// Version 1 has neither genesis nor predecessor; every other version has both.
-fn check_version(manifest: &Manifest) -> Result<(), Malformed> {
+fn check_version(manifest: &Manifest) -> Result<(), LineError> {
     let is_first = manifest.version == 1;
     if is_first != manifest.header.genesis.is_none() {
         let what = "only version 1 has `genesis -`";
-        return Err(Malformed::new(GENESIS_LINE, what));
+        return Err(LineError::new(GENESIS_LINE, what));
     }
     if is_first != manifest.previous.is_none() {
         let line = line_at(VERSION_LINE, 1);
-        return Err(Malformed::new(line, "only version 1 has `previous -`"));
+        return Err(LineError::new(line, "only version 1 has `previous -`"));
     }
     let needs_predecessor = manifest.effect == Effect::OnceActivated
         || manifest.recovered.is_some()
         || !manifest.lost.is_empty();
     if is_first && needs_predecessor {
         let what = "version 1 is no successor and recovers nothing";
-        return Err(Malformed::new(VERSION_LINE, what));
+        return Err(LineError::new(VERSION_LINE, what));
     }
     let what = match &manifest.recovered {
         Some(recovered) if recovered.origin == manifest.origin => {
@@ -76,20 +85,20 @@ fn check_version(manifest: &Manifest) -> Result<(), Malformed> {
         None if !manifest.lost.is_empty() => "`lost` belongs to a recovered log",
         Some(_) | None => return Ok(()),
     };
-    Err(Malformed::new(VERSION_LINE, what))
+    Err(LineError::new(VERSION_LINE, what))
 }
 
 fn check_people(
     manifest: &Manifest,
     first_lines: &LineNumbers,
     used: &mut UsedNames,
-) -> Result<(), Malformed> {
+) -> Result<(), LineError> {
     let node_prefix = format!("{}/", manifest.origin);
     for (offset, person) in manifest.keys.iter().enumerate() {
         let line = line_at(first_lines.keys, offset);
         let name = person.key.name();
         if name == manifest.origin.key_name() || name.as_str().starts_with(&node_prefix) {
-            return Err(Malformed::new(line, "a person's key has a node's name"));
+            return Err(LineError::new(line, "a person's key has a node's name"));
         }
         used.add_name(line, &person.key)?;
         used.add_key(line, &person.key)?;
@@ -101,17 +110,17 @@ fn check_people(
     let authority_line = first_lines.keys.saturating_sub(1);
     if !manifest.authority.names.iter().eq(names.iter().copied()) {
         let what = "the names are not those of the keys of role authority";
-        return Err(Malformed::new(authority_line, what));
+        return Err(LineError::new(authority_line, what));
     }
     let count = u64::try_from(names.len()).unwrap_or(u64::MAX);
     if manifest.authority.threshold > count {
         let what = "the threshold is above the number of names";
-        return Err(Malformed::new(authority_line, what));
+        return Err(LineError::new(authority_line, what));
     }
     for (role, needed) in MIN_KEYS {
         if manifest.keys_of(role).count() < needed {
             let what = format!("role {role} needs at least {needed} keys");
-            return Err(Malformed::new(first_lines.keys, what));
+            return Err(LineError::new(first_lines.keys, what));
         }
     }
     Ok(())
@@ -121,9 +130,9 @@ fn check_machines(
     manifest: &Manifest,
     first_lines: &LineNumbers,
     used: &mut UsedNames,
-) -> Result<(), Malformed> {
+) -> Result<(), LineError> {
     if manifest.nodes.is_empty() {
-        return Err(Malformed::new(first_lines.nodes, "at least one node"));
+        return Err(LineError::new(first_lines.nodes, "at least one node"));
     }
     // A receipt has one line of the log and may have one of each cosigner. Verifiers read at most
     // `MAX_SIGNATURES` lines.
@@ -131,7 +140,7 @@ fn check_machines(
     if nodes.saturating_add(witnesses).saturating_add(1) > MAX_SIGNATURES {
         let what =
             format!("more nodes and witnesses than a checkpoint has lines ({MAX_SIGNATURES})");
-        return Err(Malformed::new(first_lines.nodes, what));
+        return Err(LineError::new(first_lines.nodes, what));
     }
     // A log key that all machines share is one key. If only some machines share a log key, it is a duplicate.
     if let Some(key) = manifest.log_key() {
@@ -153,7 +162,7 @@ fn check_machines(
         used.add_key(line, &witness.key)?;
         let name = witness.key.name();
         if name == manifest.origin.key_name() || name.as_str().starts_with(&node_prefix) {
-            return Err(Malformed::new(line, "an outside witness has a node's name"));
+            return Err(LineError::new(line, "an outside witness has a node's name"));
         }
     }
     Ok(())
@@ -164,20 +173,20 @@ fn check_machine(
     line: u32,
     node: &NodeLine,
     used: &mut UsedNames,
-) -> Result<(), Malformed> {
+) -> Result<(), LineError> {
     if !used.ordinals.insert(node.ordinal) {
         let what = format!("ordinal {} is listed twice", node.ordinal);
-        return Err(Malformed::new(line, what));
+        return Err(LineError::new(line, what));
     }
     used.add_id(line, &node.id)?;
     if node.log.name() != manifest.origin.key_name() {
         let what = format!("the log key must be named `{}`", manifest.origin);
-        return Err(Malformed::new(line, what));
+        return Err(LineError::new(line, what));
     }
     let name = format!("{}/{}", manifest.origin, node.id);
     if node.cosigner.name().as_str() != name {
         let what = format!("the cosigner key must be named `{name}`");
-        return Err(Malformed::new(line, what));
+        return Err(LineError::new(line, what));
     }
     // All log keys have the origin as their name. Only the names of cosigner keys must be unique.
     used.add_name(line, &node.cosigner)?;
@@ -197,28 +206,28 @@ struct UsedNames {
 }
 
 impl UsedNames {
-    fn add_id(&mut self, line: u32, id: &NodeId) -> Result<(), Malformed> {
+    fn add_id(&mut self, line: u32, id: &NodeId) -> Result<(), LineError> {
         if self.ids.insert(id.to_string()) {
             return Ok(());
         }
         let what = format!("the id `{id}` is listed twice");
-        Err(Malformed::new(line, what))
+        Err(LineError::new(line, what))
     }
 
-    fn add_name(&mut self, line: u32, key: &VerifierKey) -> Result<(), Malformed> {
+    fn add_name(&mut self, line: u32, key: &VerifierKey) -> Result<(), LineError> {
         if self.names.insert(key.name().to_string()) {
             return Ok(());
         }
         let what = format!("the key name `{}` is listed twice", key.name());
-        Err(Malformed::new(line, what))
+        Err(LineError::new(line, what))
     }
 
     /// Refuses a key that was used before. A key with two roles would count as two signers.
-    fn add_key(&mut self, line: u32, key: &VerifierKey) -> Result<(), Malformed> {
+    fn add_key(&mut self, line: u32, key: &VerifierKey) -> Result<(), LineError> {
         if self.keys.insert(*key.public_bytes()) {
             return Ok(());
         }
         let what = format!("the key of `{}` is listed twice", key.name());
-        Err(Malformed::new(line, what))
+        Err(LineError::new(line, what))
     }
 }

@@ -3,25 +3,25 @@
 use alloc::vec::Vec;
 use core::fmt;
 
-use caucus::parse_number;
+use caucus::{LineError, parse_number};
 use merkle::{Hash, TreeSize};
 use note::{Algorithm, KeyName, Origin, UnixSeconds, VerifierKey, b64};
 
-use super::check::{self, LineNumbers};
+use super::check;
 use super::{
     Authority, CountedFile, Effect, ElectionKind, MAX_ORDINAL, Manifest, NodeId, NodeLine,
     PersonKey, Recovered, WitnessLine,
 };
 use crate::leaf::header::{Header, Role};
 use crate::leaf::keys::parse_ed25519_key;
-use crate::lines::{self, Lines, Malformed};
+use crate::lines::{self, Lines};
 
 /// The lists of a manifest have no limit of their own, because the number of lines of the whole text is
 /// limited.
 const NO_LIMIT: usize = usize::MAX;
 
 impl Manifest {
-    pub(crate) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
+    pub(crate) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, LineError> {
         let version = lines.value("version", "<number from 1>", lines::parse_positive)?;
         let previous = lines.value("previous", "<hash or ->", |text| {
             lines::parse_or_dash(text, lines::parse_hash).ok()
@@ -37,11 +37,12 @@ impl Manifest {
         let lost = lines.sorted_list("lost", "<hash>", NO_LIMIT, |text| {
             Some((text, lines::parse_hash(text)?))
         })?;
-        let members = Members::read(lines)?;
-        let first_lines = LineNumbers {
-            opens: lines.number(),
-            ..members.first_lines
-        };
+        let authority = lines.value(
+            "authority",
+            "<threshold> <names, ascending>",
+            parse_authority,
+        )?;
+        let first_key_line = lines.number();
         let seconds = |text: &str| parse_number(text).map(UnixSeconds::new);
         let manifest = Self {
             header,
@@ -52,11 +53,16 @@ impl Manifest {
             origin,
             recovered,
             lost,
-            authority: members.authority,
-            keys: members.keys,
-            nodes: members.nodes,
-            spares: members.spares,
-            witnesses: members.witnesses,
+            authority,
+            keys: lines.sorted_list("key", "<role> <verifier key>", NO_LIMIT, parse_person)?,
+            nodes: lines.sorted_list("node", NODE_SHAPE, NO_LIMIT, parse_node)?,
+            spares: lines.sorted_list("spare", NODE_SHAPE, NO_LIMIT, parse_node)?,
+            witnesses: lines.sorted_list(
+                "witness",
+                "<id> <verifier key>",
+                NO_LIMIT,
+                parse_witness,
+            )?,
             opens: lines.value("opens", "<seconds>", seconds)?,
             closes: lines.value("closes", "<seconds>", seconds)?,
             receipt_policy: lines.value("policy", "receipt <hash>", |it| {
@@ -68,7 +74,7 @@ impl Manifest {
             roster: lines.value("roster", "<count> <hash>", parse_counted_file)?,
             rules: lines.value("rules", "<hash>", lines::parse_hash)?,
         };
-        check::validate(&manifest, &first_lines)?;
+        check::validate(&manifest, first_key_line)?;
         Ok(manifest)
     }
 
@@ -126,44 +132,6 @@ impl Manifest {
             writeln!(f, "{name} {count} {}", b64::encode_hash(&hash))?;
         }
         writeln!(f, "rules {}", b64::encode_hash(&self.rules))
-    }
-}
-
-/// The middle of a manifest: people and machines.
-struct Members {
-    authority: Authority,
-    keys: Vec<PersonKey>,
-    nodes: Vec<NodeLine>,
-    spares: Vec<NodeLine>,
-    witnesses: Vec<WitnessLine>,
-    first_lines: LineNumbers,
-}
-
-impl Members {
-    fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
-        let mut first_lines = LineNumbers::default();
-        let authority = lines.value(
-            "authority",
-            "<threshold> <names, ascending>",
-            parse_authority,
-        )?;
-        first_lines.keys = lines.number();
-        let keys = lines.sorted_list("key", "<role> <verifier key>", NO_LIMIT, parse_person)?;
-        first_lines.nodes = lines.number();
-        let nodes = lines.sorted_list("node", NODE_SHAPE, NO_LIMIT, parse_node)?;
-        first_lines.spares = lines.number();
-        let spares = lines.sorted_list("spare", NODE_SHAPE, NO_LIMIT, parse_node)?;
-        first_lines.witnesses = lines.number();
-        let witnesses =
-            lines.sorted_list("witness", "<id> <verifier key>", NO_LIMIT, parse_witness)?;
-        Ok(Self {
-            authority,
-            keys,
-            nodes,
-            spares,
-            witnesses,
-            first_lines,
-        })
     }
 }
 
