@@ -254,7 +254,7 @@ impl<'a> ExpectedValues<'a> {
         self.add_field(document, Field::Build, publication.build.as_str());
         self.add_field(document, Field::RulesHash, publication.rules_hash.to_hex());
         self.add_field(document, Field::Issuer, publication.issuer.name.as_str());
-        self.add_field(document, Field::ResultStatus, publication.status().as_str());
+        self.add_field(document, Field::ResultStatus, publication.status());
         if let Some(certified) = publication.certified {
             self.add_field(document, Field::CertifiedAt, certified.at);
         }

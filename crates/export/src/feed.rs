@@ -16,14 +16,14 @@
 //! unit by `now` ends with the snapshot's figures, whichever pages it has read, and however often. `changes`
 //! lists what happened in between; a correction is listed as a correction.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{Kind, PoolId, UnitId, words};
 use merkle::LeafIndex;
 use serde::Serialize;
 
 use crate::json;
-use crate::publication::{LogHead, Publication, UnitRow};
+use crate::publication::Publication;
 
 /// The name of the format.
 pub const SCHEMA: &str = "precinct-tally/feed/v1";
@@ -78,29 +78,6 @@ pub struct LoggedChange {
     pub time: u64,
 }
 
-#[derive(Debug, Clone, PartialEq)]
-pub struct Page<'a> {
-    /// The first leaf that the page covers.
-    pub from: LeafIndex,
-    /// The first leaf after the page.
-    pub next: LeafIndex,
-    /// The log whose figures are shown.
-    pub log: LogHead,
-    /// The units that changed, ascending.
-    pub rows: Vec<FeedRow<'a>>,
-    publication: &'a Publication,
-}
-
-/// One unit of a page.
-#[derive(Debug, Clone, PartialEq)]
-pub struct FeedRow<'a> {
-    pub unit: UnitId,
-    /// Its changes within the page, ascending by leaf, with the time at which each was signed.
-    pub changes: Vec<(LeafIndex, ChangeKind, u64)>,
-    /// Its current row. `None` if the roster no longer has the unit.
-    pub now: Option<&'a UnitRow>,
-}
-
 impl ChangeKind {
     /// Whether the published attendance of the unit may have changed, and with it the worth of all sites in
     /// its pool. A withheld site does not count in what is published.
@@ -127,87 +104,75 @@ impl ChangeKind {
     }
 }
 
-impl<'a> Page<'a> {
-    /// The page for `changes`, which must all come from leaves from `from` on and before `next`. The
-    /// publication's log must contain at least these leaves.
-    pub fn of(
-        publication: &'a Publication,
-        changes: &[LoggedChange],
-        from: LeafIndex,
-        next: LeafIndex,
-    ) -> Self {
-        let mut units: BTreeMap<&UnitId, Vec<(LeafIndex, ChangeKind, u64)>> = BTreeMap::new();
-        for change in changes {
-            let unit_changes = units.entry(&change.unit).or_default();
-            unit_changes.push((change.leaf, change.kind, change.time));
-        }
-        let pools = changed_pools(publication, changes);
-        for row in &publication.units {
-            let Some(leaves) = pool_of(publication, &row.unit).and_then(|pool| pools.get(pool))
-            else {
-                continue;
-            };
-            let unit_changes = units.entry(&row.unit).or_default();
-            for (leaf, time) in leaves {
-                let mut logged_changes = unit_changes.iter();
-                if !logged_changes.any(|(other, kind, _)| other == leaf && kind.changes_pool()) {
-                    unit_changes.push((*leaf, ChangeKind::PoolMoved, *time));
-                }
-            }
-        }
-        let rows = units.into_iter().map(|(unit, mut changes)| {
-            changes.sort_unstable();
-            changes.dedup();
-            let position = publication.units.binary_search_by(|row| row.unit.cmp(unit));
-            let now = position
-                .ok()
-                .and_then(|position| publication.units.get(position));
-            FeedRow {
-                unit: unit.clone(),
-                changes,
-                now,
-            }
-        });
-        Self {
-            from,
-            next,
-            log: publication.log,
-            rows: rows.collect(),
-            publication,
-        }
-    }
+/// The JSON page for `changes`, which must all come from leaves from `from` on and before `next`. The publication's log
+/// must contain at least these leaves.
+pub fn page(
+    publication: &Publication,
+    changes: &[LoggedChange],
+    from: LeafIndex,
+    next: LeafIndex,
+) -> Result<Vec<u8>, serde_json::Error> {
+    let Publication {
+        roster,
+        rules,
+        units,
+        ..
+    } = publication;
+    let now = |id: &UnitId| {
+        let row = units.get(units.binary_search_by(|row| row.unit.cmp(id)).ok()?)?;
+        Some(json::unit_json(rules, roster, roster.unit(id)?, row))
+    };
+    let change = |(leaf, kind, time): UnitChange| Change {
+        leaf: leaf.get(),
+        kind: kind.as_str(),
+        time,
+    };
+    let rows = changes_by_unit(publication, changes).into_iter();
+    let rows = rows.map(|(unit, changes)| RowJson {
+        unit: unit.as_str(),
+        changes: changes.into_iter().map(change).collect(),
+        now: now(unit),
+    });
+    serde_json::to_vec(&PageJson {
+        schema: SCHEMA,
+        election: publication.election.as_str(),
+        contest: rules.contest().map(|it| it.id.as_str()),
+        contest_name: rules.contest().map(|it| it.name.as_str()),
+        mode: publication.mode.as_str(),
+        from: from.get(),
+        next: next.get(),
+        log: json::log_json(publication.log),
+        rows: rows.collect(),
+    })
+}
 
-    pub fn to_json(&self) -> Result<Vec<u8>, serde_json::Error> {
-        serde_json::to_vec(&self.document())
-    }
+/// A leaf, what it did to a unit, and when it was signed.
+type UnitChange = (LeafIndex, ChangeKind, u64);
 
-    fn document(&self) -> PageJson<'_> {
-        let change = |(leaf, kind, time): &(LeafIndex, ChangeKind, u64)| Change {
-            leaf: leaf.get(),
-            kind: kind.as_str(),
-            time: *time,
+/// The changes of each unit, with those of its pool.
+fn changes_by_unit<'a>(
+    publication: &'a Publication,
+    changes: &'a [LoggedChange],
+) -> BTreeMap<&'a UnitId, BTreeSet<UnitChange>> {
+    let mut units: BTreeMap<&UnitId, BTreeSet<UnitChange>> = BTreeMap::new();
+    for change in changes {
+        let unit_changes = units.entry(&change.unit).or_default();
+        unit_changes.insert((change.leaf, change.kind, change.time));
+    }
+    let pools = changed_pools(publication, changes);
+    for row in &publication.units {
+        let Some(leaves) = pool_of(publication, &row.unit).and_then(|pool| pools.get(pool)) else {
+            continue;
         };
-        let Publication { roster, rules, .. } = self.publication;
-        let rows = self.rows.iter().map(|row| RowJson {
-            unit: row.unit.as_str(),
-            changes: row.changes.iter().map(change).collect(),
-            now: row.now.and_then(|now| {
-                let unit = roster.unit(&now.unit)?;
-                Some(json::unit_json(rules, roster, unit, now))
-            }),
-        });
-        PageJson {
-            schema: SCHEMA,
-            election: self.publication.election.as_str(),
-            contest: rules.contest().map(|it| it.id.as_str()),
-            contest_name: rules.contest().map(|it| it.name.as_str()),
-            mode: self.publication.mode.as_str(),
-            from: self.from.get(),
-            next: self.next.get(),
-            log: json::log_json(self.log),
-            rows: rows.collect(),
+        let unit_changes = units.entry(&row.unit).or_default();
+        for (leaf, time) in leaves {
+            let mut logged_changes = unit_changes.iter();
+            if !logged_changes.any(|(other, kind, _)| other == leaf && kind.changes_pool()) {
+                unit_changes.insert((*leaf, ChangeKind::PoolMoved, *time));
+            }
         }
     }
+    units
 }
 
 fn pool_of<'a>(publication: &'a Publication, unit: &UnitId) -> Option<&'a PoolId> {

@@ -3,10 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use caucus::{Basis, NationalDelegates, Roster, Rules, Standing, Unit};
+use caucus::{Basis, NationalDelegates, Roster, Rules, Standing, UnitId};
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
-use merkle::LeafIndex;
-use receipt::ElectionKind;
 use receipt::leaf::{LeafKind, Scope};
 
 use crate::announcement::Announcement;
@@ -14,7 +12,7 @@ use crate::day::{Day, Moment};
 use crate::feed::{ChangeKind, LoggedChange};
 use crate::map::Map;
 use crate::night::{Night, Shown};
-use crate::publication::{Certified, Issuer, Mode, NationalRow, Publication};
+use crate::publication::{Certified, Issuer, NationalRow, Publication};
 use crate::summary::Summary;
 
 /// The facts of a publication that are not in the log: who publishes, and when.
@@ -63,10 +61,7 @@ impl Publication {
         Ok(Some(Self {
             election: manifest.header.election,
             title: rules.title().to_owned(),
-            mode: match manifest.kind {
-                ElectionKind::Live => Mode::Live,
-                ElectionKind::Rehearsal => Mode::Rehearsal,
-            },
+            mode: manifest.kind,
             issuer: edition.issuer,
             day: edition.day,
             generated: edition.generated,
@@ -128,16 +123,30 @@ fn national_rows(rules: &Rules, delegates: Option<&NationalDelegates>) -> Option
 pub fn logged(changes: &[LeafChange], roster: &Roster) -> Vec<LoggedChange> {
     let mut entries = Vec::new();
     for change in changes {
-        let leaf = change.leaf.index;
+        let entry = |unit: &UnitId, kind| LoggedChange {
+            leaf: change.leaf.index,
+            unit: unit.clone(),
+            kind,
+            time: change.claimed.unwrap_or_default().get(),
+        };
         for unit in &change.units {
-            entries.extend(change_kinds(unit).into_iter().map(|kind| LoggedChange {
-                leaf,
-                unit: unit.unit.clone(),
-                kind,
-                time: change.claimed.unwrap_or_default().get(),
-            }));
+            let kinds = change_kinds(unit).into_iter();
+            entries.extend(kinds.map(|kind| entry(&unit.unit, kind)));
         }
-        entries.extend(scope_changes(change, roster, leaf));
+        let Some(scope) = &change.scope else { continue };
+        // Only a publish and a hold have a scope.
+        let kind = if change.kind == LeafKind::Publish {
+            ChangeKind::Released
+        } else {
+            ChangeKind::Withheld
+        };
+        let units = roster.units().filter(|unit| match scope {
+            Scope::All => true,
+            Scope::County(county) => roster.is_in_county(unit, county),
+            // The ledger lists this change with its unit.
+            Scope::Unit(_) => false,
+        });
+        entries.extend(units.map(|unit| entry(&unit.id, kind)));
     }
     entries
 }
@@ -147,47 +156,6 @@ pub fn change_kinds(change: &UnitChange) -> BTreeSet<ChangeKind> {
     let events = change.deeds.iter().filter_map(|event| kind_of(*event));
     let standing = standing_change(change.before.standing, change.after.standing);
     events.chain(standing).collect()
-}
-
-/// The changes of each unit in the scope of a publish or hold.
-fn scope_changes(change: &LeafChange, roster: &Roster, leaf: LeafIndex) -> Vec<LoggedChange> {
-    let kind = match change.kind {
-        LeafKind::Publish => ChangeKind::Released,
-        LeafKind::Hold => ChangeKind::Withheld,
-        LeafKind::Manifest
-        | LeafKind::Activate
-        | LeafKind::Submission
-        | LeafKind::Attest
-        | LeafKind::Review
-        | LeafKind::Void
-        | LeafKind::Dispute
-        | LeafKind::Answer
-        | LeafKind::Recanvass
-        | LeafKind::Recount
-        | LeafKind::Correction
-        | LeafKind::Enrol
-        | LeafKind::Revoke
-        | LeafKind::Vouchers
-        | LeafKind::Roster
-        | LeafKind::Amend
-        | LeafKind::Close
-        | LeafKind::Totals => return Vec::new(),
-    };
-    let is_in_scope = |unit: &&Unit| match &change.scope {
-        Some(Scope::All) => true,
-        Some(Scope::County(county)) => roster.is_in_county(unit, county),
-        // If the scope is one unit, the ledger lists the change with that unit.
-        Some(Scope::Unit(_)) | None => false,
-    };
-    let units = roster.units().filter(is_in_scope);
-    units
-        .map(|unit| LoggedChange {
-            leaf,
-            unit: unit.id.clone(),
-            kind,
-            time: change.claimed.unwrap_or_default().get(),
-        })
-        .collect()
 }
 
 /// The change to a new standing, if there is one.

@@ -69,8 +69,8 @@ pub use open_precincts::OpenPrecincts;
 pub use press_csv::PressFault;
 pub use progress::Progress;
 pub use publication::{
-    Certified, Figures, Head, Issuer, LogHead, Mark, Mode, NationalRow, Publication, Published,
-    Report, ResultStatus, Set, UnitRow,
+    Certified, Figures, Head, Issuer, LogHead, Mark, NationalRow, Publication, Published, Report,
+    UnitRow,
 };
 pub use summary::{Summary, precincts};
 
@@ -119,7 +119,7 @@ pub fn checked(format: Format, publication: &Publication) -> Result<Vec<u8>, Exp
         return Err(ExportFault::of_file(format, what));
     }
     consistency::check(publication, format)?;
-    let publication = part_for_format(format, publication)?;
+    let publication = part_for_format(format, publication);
     let bytes = write(format, &publication)?;
     compare(format, &publication, &bytes)?;
     Ok(bytes)
@@ -131,18 +131,15 @@ pub fn reimport(
     publication: &Publication,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
-    compare(format, &*part_for_format(format, publication)?, bytes)
+    compare(format, &part_for_format(format, publication), bytes)
 }
 
 /// The part of a publication that files of a format have.
-fn part_for_format(
-    format: Format,
-    publication: &Publication,
-) -> Result<Cow<'_, Publication>, ExportFault> {
-    Ok(match format {
+fn part_for_format(format: Format, publication: &Publication) -> Cow<'_, Publication> {
+    match format {
         Format::CsvTidy | Format::CsvWide | Format::Json => Cow::Borrowed(publication),
         Format::Nist => Cow::Owned(nist::subset(publication)),
-    })
+    }
 }
 
 fn compare(format: Format, publication: &Publication, bytes: &[u8]) -> Result<(), ExportFault> {

@@ -14,12 +14,13 @@
 use std::collections::BTreeMap;
 
 use caucus::{Basis, Column, ColumnId, Group, GroupId, NationalDelegates, Rules, Standing, Unit};
+use receipt::ElectionKind;
 
 use crate::areas::{area_rows, percent_rounded_down};
 use crate::expected::sde_decimal;
 use crate::names::{area_name, as_name, as_text};
 use crate::place::{Level, PlaceId};
-use crate::publication::{Mode, Publication, Report, UnitRow};
+use crate::publication::{Publication, Report, UnitRow};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
@@ -336,8 +337,8 @@ fn is_impossible(unit: &Unit, row: &UnitRow) -> bool {
 /// The cells that every row repeats, so that a row that was copied still says what it is.
 fn repeated_cells(publication: &Publication) -> impl Iterator<Item = String> {
     let status = match publication.mode {
-        Mode::Rehearsal => "Rehearsal: do not publish".to_owned(),
-        Mode::Live => publication.official().to_string(),
+        ElectionKind::Rehearsal => "Rehearsal: do not publish".to_owned(),
+        ElectionKind::Live => publication.official().to_string(),
     };
     let contest = publication.rules.contest();
     let title = as_name("Election", &publication.title);

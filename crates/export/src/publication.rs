@@ -12,6 +12,7 @@ use caucus::{
     Roster, Rules, Sde, Standing, Unit, UnitId, Worksheet, words,
 };
 use merkle::{Hash, LeafHash, LeafIndex, TreeSize};
+use receipt::ElectionKind;
 
 use crate::announcement::Announcement;
 use crate::day::{Day, Moment};
@@ -25,8 +26,8 @@ use crate::place::{Level, PlaceId};
 pub struct Publication {
     pub election: ElectionId,
     pub title: String,
-    /// Whether this is the real election or a rehearsal.
-    pub mode: Mode,
+    /// Every file says if this is a rehearsal, so that it is never mistaken for the real election.
+    pub mode: ElectionKind,
     /// The publisher.
     pub issuer: Issuer,
     /// The day of the caucuses in the local calendar.
@@ -144,24 +145,6 @@ pub struct NationalRow {
 }
 
 words! {
-    /// Whether this is the real election.
-    pub Mode {
-        /// The real election.
-        Live "live",
-        /// A rehearsal. Every file says so, so that it is never mistaken for the real election.
-        Rehearsal "rehearsal",
-    }
-
-    /// How official the results are.
-    pub ResultStatus {
-        /// The results are not certified, or a part of the certified results is withheld.
-        Unofficial "unofficial",
-        /// Two publishers have certified them.
-        Certified "certified",
-        /// They were certified, and have changed since.
-        Corrected "corrected",
-    }
-
     /// A mark in addition to a unit's standing.
     pub Mark {
         /// Its figures differ from those first reported.
@@ -186,9 +169,6 @@ words! {
         Released "released",
     }
 }
-
-/// The kind of a figure: a column of the form, or [`ColumnId::SDE`], the worth of a group's delegates.
-pub type Set = ColumnId;
 
 impl Figures {
     /// A column's number on a basis. The rules may give other delegates; all other numbers are those
@@ -219,12 +199,13 @@ impl Publication {
         Official::new(self.certified.map(|it| it.is_corrected), is_any_withheld)
     }
 
-    /// The same, as data files state it.
-    pub fn status(&self) -> ResultStatus {
+    /// The same, as data files state it. They call results unofficial while a part of them is withheld.
+    pub(crate) fn status(&self) -> &'static str {
         match self.official() {
-            Official::Unofficial | Official::Withheld => ResultStatus::Unofficial,
-            Official::Certified => ResultStatus::Certified,
-            Official::Corrected => ResultStatus::Corrected,
+            Official::Withheld => Official::Unofficial.as_str(),
+            other @ (Official::Unofficial | Official::Certified | Official::Corrected) => {
+                other.as_str()
+            }
         }
     }
 

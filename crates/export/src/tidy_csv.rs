@@ -76,7 +76,7 @@ type LabelledFigure<'a> = (Basis, &'a str, Cow<'a, str>, String);
 /// The table's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
-    let result_status = publication.status().as_str();
+    let result_status = publication.status();
     let base_row = |level, place| CsvRow {
         election: publication.election.as_str(),
         mode: publication.mode.as_str(),
@@ -157,7 +157,7 @@ fn area_row<'a>(publication: &Publication, area: &Area<'a>, row: CsvRow<'a>) -> 
 }
 
 /// The figures of a unit: those of the room, then group by group.
-fn sheet_figures<'a>(rules: &'a Rules, figures: &Figures) -> Vec<LabelledFigure<'a>> {
+pub(crate) fn sheet_figures<'a>(rules: &'a Rules, figures: &Figures) -> Vec<LabelledFigure<'a>> {
     let sheet_wide = rules.form().room().iter().map(|column| {
         let number = figures.worksheet.number(column.id, None).to_string();
         (Basis::Reported, "", column.id.as_str().into(), number)

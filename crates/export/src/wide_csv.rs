@@ -15,10 +15,10 @@
 
 use caucus::{Column, Rules, Unit};
 
-use crate::cells::unit_group_cells;
 use crate::expected::{Field, certified_at, join_words};
 use crate::names::as_text;
-use crate::publication::{Figures, Publication, UnitRow};
+use crate::publication::{Publication, UnitRow};
+use crate::tidy_csv::sheet_figures;
 
 const HEADER: [&str; 14] = [
     "election",
@@ -51,7 +51,10 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let status = [publication.status().to_string(), certified_at(publication)];
     for (unit, row) in publication.unit_rows() {
         let figures = match row.report.figures() {
-            Some(figures) => figure_cells(rules, figures),
+            Some(figures) => {
+                let cells = sheet_figures(rules, figures).into_iter();
+                cells.map(|(.., figure)| figure).collect()
+            }
             None => vec![String::new(); headings.len()],
         };
         let cells = unit_description_cells(publication, unit, row)
@@ -71,7 +74,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         .map_err(|error| error.into_error().into())
 }
 
-/// The headings of all figures. Those of a group are in the order of [`unit_group_cells`].
+/// The headings of all figures, in the order of [`sheet_figures`].
 fn figure_headings(rules: &Rules) -> Vec<String> {
     let (form, name) = (rules.form(), |column: &Column| column.id.to_string());
     let mut headings: Vec<String> = form.room().iter().map(name).collect();
@@ -87,18 +90,6 @@ fn figure_headings(rules: &Rules) -> Vec<String> {
         headings.extend(group_headings.iter().map(|it| format!("{} {it}", group.id)));
     }
     headings
-}
-
-fn figure_cells(rules: &Rules, figures: &Figures) -> Vec<String> {
-    let number = |column: &Column| figures.worksheet.number(column.id, None).to_string();
-    let sheet_wide = rules.form().room().iter().map(number);
-    let undecided = rules.award().map(|_| figures.recomputed.undecided);
-    let groups = rules.groups().iter();
-    let groups = groups.flat_map(|group| unit_group_cells(rules, figures, &group.id));
-    sheet_wide
-        .chain(undecided.map(|it| it.to_string()))
-        .chain(groups.map(|(.., figure)| figure))
-        .collect()
 }
 
 fn unit_description_cells(publication: &Publication, unit: &Unit, row: &UnitRow) -> [String; 14] {

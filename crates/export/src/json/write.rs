@@ -222,7 +222,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         build: &publication.build,
         rules_hash: publication.rules_hash.to_hex(),
         log: log_json(publication.log),
-        result_status: publication.status().as_str(),
+        result_status: publication.status(),
         certified_at: publication.certified.map(|it| it.at.to_string()),
         outcome: publication.outcome(&publication.rules).map(|it| Outcome {
             stage: it.stage,

@@ -9,6 +9,8 @@ use std::fmt;
 
 use serde::de::{DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 
+use super::{Problem, ProblemKind};
+
 /// The result of one pass.
 #[derive(Default)]
 pub(super) struct DocumentIndex<'a> {
@@ -16,8 +18,8 @@ pub(super) struct DocumentIndex<'a> {
     pub(super) ids: Vec<(Cow<'a, str>, Cow<'a, str>)>,
     /// References, in the order of the document.
     pub(super) references: Vec<Reference<'a>>,
-    /// Objects whose `Other…` field does not match, by class and field.
-    pub(super) other_mismatches: Vec<(String, OtherMismatch)>,
+    /// Objects whose `Other…` field does not match.
+    pub(super) other_mismatches: Vec<Problem>,
     pub(super) repeated_names: Vec<String>,
 }
 
@@ -27,15 +29,6 @@ pub(super) struct Reference<'a> {
     pub(super) field: Cow<'a, str>,
     /// The id that it points to.
     pub(super) target: Cow<'a, str>,
-}
-
-/// Why an `Other…` field does not match.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum OtherMismatch {
-    /// The field says `other`, and there is no explanation.
-    Missing,
-    /// The field does not say `other`, but there is an explanation.
-    Unexpected,
 }
 
 /// The fields that an `Other…` field can explain.
@@ -181,14 +174,22 @@ impl<'a> DocumentIndex<'a> {
             }
         };
         for (field, other) in OTHER_FIELDS {
-            let mismatch = match (text(field).as_deref(), text(other)) {
-                (Some("other"), None) => OtherMismatch::Missing,
-                (Some("other"), Some(what)) if what.trim().is_empty() => OtherMismatch::Missing,
-                (Some("other"), Some(_)) | (_, None) => continue,
-                (_, Some(_)) => OtherMismatch::Unexpected,
+            let explanation = text(other);
+            let is_explained = explanation.as_ref().is_some_and(|it| !it.trim().is_empty());
+            let (kind, what) = match text(field).as_deref() {
+                Some("other") if is_explained => continue,
+                Some("other") => (
+                    ProblemKind::OtherMissing,
+                    "is missing, but its field says `other`",
+                ),
+                _ if explanation.is_none() => continue,
+                _ => (
+                    ProblemKind::OtherUnasked,
+                    "is present, but its field does not say `other`",
+                ),
             };
             let place = format!("{class}.{other}");
-            self.other_mismatches.push((place, mismatch));
+            self.other_mismatches.push(Problem::new(kind, place, what));
         }
         if let Some(id) = text("@id") {
             self.ids.push((id, class.clone()));

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use caucus::{Cell, ColumnId, Kind, Rules, Standing, Unit};
+use receipt::ElectionKind;
 
 use super::contests::{Contest, contest_name};
 use super::output::{
@@ -20,7 +21,7 @@ use super::{
 use crate::Official;
 use crate::areas::{Area, areas, areas_of};
 use crate::place::{Level, PlaceId};
-use crate::publication::{Mark, Mode, Publication, Published, UnitRow};
+use crate::publication::{Mark, Publication, Published, UnitRow};
 
 /// The document's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
@@ -28,8 +29,8 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
     let state_counts = areas.first().map(|area| area.counts).unwrap_or_default();
     let registered = BTreeMap::from_iter(sheet_wide_numbers(publication, &areas, REGISTERED));
     let (prefix, test_type) = match publication.mode {
-        Mode::Live => ("", None),
-        Mode::Rehearsal => (REHEARSAL_PREFIX, Some("rehearsal")),
+        ElectionKind::Live => ("", None),
+        ElectionKind::Rehearsal => (REHEARSAL_PREFIX, Some("rehearsal")),
     };
     let units = publication.unit_rows();
     let units =
@@ -44,7 +45,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         sequence_end: 1,
         status: status(publication, state_counts.reported == state_counts.units),
         vendor_application_id: format!("{} rules-sha256={rules_hash}", publication.build),
-        is_test: publication.mode == Mode::Rehearsal,
+        is_test: publication.mode == ElectionKind::Rehearsal,
         test_type,
         notes: notes(publication) + &outcome_lines(publication),
         external_identifier: vec![

@@ -6,9 +6,7 @@ use caucus::{
     Basis, Cell, ColumnId, ElectionId, FindingCode, Recomputed, Scale, Standing, Totals, UnitId,
     Worksheet, findings, recomputed, unit_sdes,
 };
-use export::{
-    Day, Figures, Head, Issuer, LogHead, Mark, Mode, Moment, Publication, Report, UnitRow,
-};
+use export::{Day, Figures, Head, Issuer, LogHead, Mark, Moment, Publication, Report, UnitRow};
 use merkle::{LeafHash, LeafIndex, TreeSize, sha256};
 use testkit::Night;
 
@@ -83,7 +81,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> Stage) -> Publ
     Publication {
         election: ElectionId::parse("test-2030").unwrap(),
         title: "Test caucuses".to_owned(),
-        mode: Mode::Rehearsal,
+        mode: receipt::ElectionKind::Rehearsal,
         issuer: Issuer {
             name: "Example State Party".to_owned(),
             abbreviation: "EX".to_owned(),

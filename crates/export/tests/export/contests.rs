@@ -1,7 +1,7 @@
 //! The files of an election with several contests.
 
 use caucus::ContestId;
-use export::feed::Page;
+use export::feed;
 use export::{Download, Edition, Format, Issuer, Moment, ProblemKind, Publication};
 use merkle::LeafIndex;
 use receipt::Leaf;
@@ -106,8 +106,8 @@ fn files_of_a_contest_have_its_precincts_and_name_it() {
     let name = Download::Press.file_name(&house);
     let (election, size) = (&house.election, house.log.size);
     assert_eq!(name, format!("{election}-house13-{size}.press.csv"));
-    let page = Page::of(&house, &[], LeafIndex::new(0), LeafIndex::new(1));
-    let page: Value = serde_json::from_slice(&page.to_json().unwrap()).unwrap();
+    let page = feed::page(&house, &[], LeafIndex::new(0), LeafIndex::new(1));
+    let page: Value = serde_json::from_slice(&page.unwrap()).unwrap();
     assert_eq!(page["contest"], "house13");
 }
 

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use caucus::{Kind, Standing};
-use export::feed::{ChangeKind, LoggedChange, Page};
-use export::{Format, Publication, Published, checked};
+use export::feed::{self, ChangeKind, LoggedChange};
+use export::{Format, Publication, checked};
 use merkle::{LeafIndex, TreeSize};
 use proptest::prelude::*;
-use serde_json::Value;
+use serde_json::{Value, json};
 use testkit::Night;
 
 use crate::common::{Stage, publication};
@@ -116,8 +116,8 @@ fn pull_page(
     let next = (from + limit).min(changes.len());
     let publication = now(night, stages, changes.len());
     let index = |at: usize| LeafIndex::new(u64::try_from(at).unwrap());
-    let page = Page::of(&publication, &changes[from..next], index(from), index(next));
-    consumer.apply(&page.to_json().unwrap());
+    let page = feed::page(&publication, &changes[from..next], index(from), index(next));
+    consumer.apply(&page.unwrap());
 }
 
 #[test]
@@ -136,24 +136,27 @@ fn a_correction_is_told_as_a_correction_and_moves_its_whole_pool() {
         kind: ChangeKind::Correction,
         time: 1_580_786_100,
     };
-    let page = Page::of(
+    let page = feed::page(
         &publication,
         &[change],
         LeafIndex::new(9),
         LeafIndex::new(10),
     );
-    for row in &page.rows {
-        let kind = if row.unit == site.id {
-            ChangeKind::Correction
+    let page: Value = serde_json::from_slice(&page.unwrap()).unwrap();
+    let rows = page["rows"].as_array().unwrap();
+    for row in rows {
+        let kind = if row["unit"] == site.id.as_str() {
+            "correction"
         } else {
-            ChangeKind::PoolMoved
+            "pool_moved"
         };
-        assert_eq!(row.changes, [(LeafIndex::new(9), kind, 1_580_786_100)]);
-        assert_eq!(row.now.unwrap().report.published(), Published::Released);
+        let change = json!({ "leaf": 9, "kind": kind, "time": 1_580_786_100 });
+        assert_eq!(row["changes"], json!([change]));
+        assert_eq!(row["now"]["published"], "released");
     }
     let pool = satellites
         .iter()
         .filter(|unit| unit.kind == site.kind)
         .count();
-    assert_eq!(page.rows.len(), pool);
+    assert_eq!(rows.len(), pool);
 }

@@ -1,9 +1,7 @@
 //! Tests each format with consistent publications.
 
 use caucus::Standing;
-use export::{
-    Certified, Difference, Format, Mode, Moment, Publication, Published, checked, reimport,
-};
+use export::{Certified, Difference, Format, Moment, Publication, Published, checked, reimport};
 use testkit::Night;
 
 use crate::common::{Stage, mixed, publication, whole};
@@ -129,7 +127,7 @@ fn a_rehearsal_is_never_taken_for_the_night() {
         let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
         assert!(text.contains("rehearsal"), "{format}");
     }
-    publication.mode = Mode::Live;
+    publication.mode = receipt::ElectionKind::Live;
     for format in Format::ALL {
         let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
         assert!(!text.to_lowercase().contains("rehearsal"), "{format}");

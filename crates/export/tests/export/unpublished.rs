@@ -2,7 +2,6 @@
 //! or a "cannot change" that follows from them.
 
 use caucus::{Cell, ColumnId, CountyId, GroupId, Roster, Rules};
-use export::feed::Page;
 use export::page::{
     Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals,
 };
@@ -93,7 +92,7 @@ fn public(poll: &Poll) -> impl Iterator<Item = String> {
     let publication = poll.publication();
     let changes = view.changes(LeafIndex::new(0), usize::MAX).unwrap();
     let changes = export::logged(&changes, &publication.roster);
-    let feed = Page::of(
+    let feed = export::feed::page(
         &publication,
         &changes,
         LeafIndex::new(0),
@@ -115,7 +114,7 @@ fn public(poll: &Poll) -> impl Iterator<Item = String> {
         .chain([Download::Press]);
     let mut texts: Vec<_> = downloads.map(|download| poll.file(download)).collect();
     texts.extend(pages.map(|page| page.to_string()));
-    texts.push(String::from_utf8(feed.to_json().unwrap()).unwrap());
+    texts.push(String::from_utf8(feed.unwrap()).unwrap());
     texts.into_iter().map(|text| without_hashes(&text))
 }
 

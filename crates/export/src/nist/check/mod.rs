@@ -27,7 +27,7 @@ use std::fmt;
 
 use caucus::words;
 
-use super::index::{DocumentIndex, OtherMismatch, index_document, target_classes};
+use super::index::{DocumentIndex, index_document, target_classes};
 use super::input::File;
 use crate::Format;
 use crate::day::{Day, Moment};
@@ -94,7 +94,11 @@ words! {
 }
 
 impl Problem {
-    fn new(kind: ProblemKind, place: impl fmt::Display, what: impl fmt::Display) -> Self {
+    pub(super) fn new(
+        kind: ProblemKind,
+        place: impl fmt::Display,
+        what: impl fmt::Display,
+    ) -> Self {
         Self {
             kind,
             place: place.to_string(),
@@ -181,19 +185,7 @@ fn check_references(index: &DocumentIndex<'_>, problems: &mut Vec<Problem>) {
             }
         }
     }
-    for (place, mismatch) in &index.other_mismatches {
-        let (kind, what) = match mismatch {
-            OtherMismatch::Missing => (
-                ProblemKind::OtherMissing,
-                "is missing, but its field says `other`",
-            ),
-            OtherMismatch::Unexpected => (
-                ProblemKind::OtherUnasked,
-                "is present, but its field does not say `other`",
-            ),
-        };
-        problems.push(Problem::new(kind, place, what));
-    }
+    problems.extend_from_slice(&index.other_mismatches);
     for name in &index.repeated_names {
         let what = "is repeated in one object";
         problems.push(Problem::new(ProblemKind::DoubleName, name, what));
