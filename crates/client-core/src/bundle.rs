@@ -193,8 +193,7 @@ async fn fetch_matching(
     match (fetched.or_else(|error| best.ok_or(error)), rejection) {
         (Ok((bundle, election)), _) => {
             connections.expect_election(election.genesis());
-            let with_receipts = shown(connections, bundle, election).await;
-            Ok(with_receipts)
+            Ok(shown(connections, bundle, election).await)
         }
         (Err(_), Some(rejection)) => Err(rejection),
         (Err(error), None) => Err(error.into()),
@@ -208,8 +207,7 @@ fn open(wire: v1::Bundle, fingerprint: Fingerprint) -> Result<(Bundle, Election)
 }
 
 /// Adds receipts for the versions that the bundle does not show to be in force. A node sends only
-/// versions that are in its log. But it may have joined too late to know the signatures that show it, or
-/// run a release that does not send them.
+/// versions that are in its log. But it may have joined too late to know the signatures that show it.
 pub async fn shown(
     connections: &Connections,
     mut bundle: Bundle,
@@ -251,15 +249,12 @@ async fn fetch_receipts(connections: &Connections, text_hash: Hash) -> Vec<(Leaf
             .get_receipt(request.clone())
             .await
     });
-    let receipt = |answer: v1::GetReceiptResponse| match answer.result {
-        Some(v1::get_receipt_response::Result::Receipt(bytes)) => {
-            let index = UnverifiedReceipt::parse(&bytes).ok()?.index();
-            Some((index, bytes.to_vec()))
-        }
-        Some(_) | None => None,
-    };
-    let answers = answers.await.into_iter();
-    answers
-        .filter_map(|(_, answer)| receipt(answer.ok()?))
-        .collect()
+    let receipts = answers.await.into_iter().filter_map(|(_, answer)| {
+        let v1::get_receipt_response::Result::Receipt(bytes) = answer.ok()?.result? else {
+            return None;
+        };
+        let index = UnverifiedReceipt::parse(&bytes).ok()?.index();
+        Some((index, bytes.to_vec()))
+    });
+    receipts.collect()
 }

@@ -5,6 +5,7 @@
 
 use std::error::Error;
 use std::io;
+use std::iter::successors;
 
 use note::UnixSeconds;
 use rustls::CertificateError;
@@ -27,26 +28,17 @@ pub fn sanitise(text: &str) -> String {
 /// An error and all its sources, each once.
 pub fn causes(error: &dyn Error) -> Vec<String> {
     let mut causes = vec![error.to_string()];
-    let mut next = error.source();
-    while let Some(source) = next {
-        causes.push(source.to_string());
-        next = source.source();
-    }
+    causes.extend(successors(error.source(), |&it| it.source()).map(ToString::to_string));
     causes.dedup();
     causes
 }
 
 pub fn root_cause(error: &(dyn Error + 'static)) -> String {
-    let mut innermost = error;
-    loop {
-        if let Some(sentence) = certificate_error(innermost).and_then(explain_validity) {
-            return sentence;
-        }
-        match innermost.source() {
-            Some(source) => innermost = source,
-            None => return sanitise(&innermost.to_string()),
-        }
-    }
+    let chain = || successors(Some(error), |&it| it.source());
+    let sentence = chain()
+        .filter_map(certificate_error)
+        .find_map(explain_validity);
+    sentence.unwrap_or_else(|| sanitise(&chain().last().unwrap_or(error).to_string()))
 }
 
 /// The fault of a certificate, if that is the error. An I/O error has it inside, not among its sources.

@@ -29,7 +29,7 @@ use headquarters::{Desk, DeskRequest, Photograph, Signable, text_to_sign};
 use merkle::{Hash, sha256};
 use note::{NoteError, SignedNote, SignerKey};
 use receipt::Fingerprint;
-use reqwest::{RequestBuilder, StatusCode};
+use reqwest::{Method, RequestBuilder, StatusCode};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
@@ -50,6 +50,9 @@ const NODE_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Bytes of an image that are sent at a time.
 const IMAGE_PART_BYTES: usize = 60 * 1024;
+
+const DESK_PATH: &str = "/v1/headquarters";
+const ACTS_PATH: &str = "/v1/headquarters/acts";
 
 /// The code with which headquarters refuses malformed input.
 pub const MALFORMED: &str = "malformed";
@@ -81,15 +84,6 @@ pub enum NotDone {
     /// again.
     #[error("no node has answered in time: {0}")]
     Unavailable(String),
-}
-
-impl NotDone {
-    pub(crate) fn malformed(message: impl Into<String>) -> Self {
-        Self::Refused {
-            code: MALFORMED.to_owned(),
-            message: message.into(),
-        }
-    }
 }
 
 #[derive(Deserialize)]
@@ -137,17 +131,13 @@ impl Desks {
 
     /// The desk as this session sees it; without a session, only the queues.
     pub async fn desk(&self, session: Option<&str>) -> Result<Desk, NotDone> {
-        let answer = self.ask_any(|client, node| {
-            let builder = client.get(format!("{node}/v1/headquarters"));
-            with_session(builder, session)
-        });
+        let answer = self.ask_any(Method::GET, DESK_PATH, |it| with_session(it, session));
         parse_answer(&answer.await?)
     }
 
     /// The desk without a session, from each node that answers.
     pub async fn each(&self) -> Vec<Desk> {
-        let request = |node: &str| self.client.get(format!("{node}/v1/headquarters"));
-        let answers = self.ask_all::<Desk>(request).await;
+        let answers = self.ask_all::<Desk>(Method::GET, DESK_PATH, |it| it).await;
         answers.into_iter().flatten().collect()
     }
 
@@ -173,21 +163,15 @@ impl Desks {
     /// Sends the same request to every node, and returns each answer.
     pub async fn ask_each(&self, request: &DeskRequest) -> Vec<Result<Desk, NotDone>> {
         let body = serde_json::to_vec(request).unwrap_or_default();
-        let request = |node: &str| {
-            let builder = self.client.post(format!("{node}/v1/headquarters/acts"));
-            builder.body(body.clone())
-        };
-        self.ask_all(request).await
+        let answers = self.ask_all(Method::POST, ACTS_PATH, |it| it.body(body.clone()));
+        answers.await
     }
 
     /// Sends a request for the person who is signed in with this session.
     pub async fn ask(&self, session: Option<&str>, request: &DeskRequest) -> Result<Desk, NotDone> {
         let body = serde_json::to_vec(request).unwrap_or_default();
-        let answer = self.ask_any(|client, node| {
-            let builder = client.post(format!("{node}/v1/headquarters/acts"));
-            with_session(builder, session).body(body.clone())
-        });
-        parse_answer(&answer.await?)
+        let complete = |builder| with_session(builder, session).body(body.clone());
+        parse_answer(&self.ask_any(Method::POST, ACTS_PATH, complete).await?)
     }
 
     /// Sends an image that was announced, until a majority of the nodes has it.
@@ -198,8 +182,7 @@ impl Desks {
             let remaining = bytes.get(offset..).unwrap_or_default();
             let chunk = remaining.get(..IMAGE_PART_BYTES).unwrap_or(remaining);
             let path = format!("/v1/images/{}/from/{offset}", hash.to_hex());
-            let answer = self
-                .ask_any(|client, node| client.post(format!("{node}{path}")).body(chunk.to_vec()));
+            let answer = self.ask_any(Method::POST, &path, |it| it.body(chunk.to_vec()));
             let progress: UploadProgress = parse_answer(&answer.await?)?;
             if progress.stored {
                 return Ok(hash);
@@ -211,8 +194,7 @@ impl Desks {
     /// Whether headquarters has this image: an item names it, and a majority of the nodes stores it.
     pub async fn has_image(&self, hash: &Hash) -> Result<bool, NotDone> {
         let path = format!("/v1/images/{}/from/0", hash.to_hex());
-        let call = self.ask_any(|client, node| client.post(format!("{node}{path}")));
-        match call.await {
+        match self.ask_any(Method::POST, &path, |it| it).await {
             Ok(answer) => Ok(parse_answer::<UploadProgress>(&answer)?.stored),
             Err(NotDone::Refused { .. }) => Ok(false),
             Err(error) => Err(error),
@@ -222,10 +204,8 @@ impl Desks {
     /// An image, for a person who is signed in.
     pub async fn image(&self, session: &str, hash: &Hash) -> Result<Vec<u8>, NotDone> {
         let path = format!("/v1/images/{}", hash.to_hex());
-        self.ask_any(|client, node| {
-            with_session(client.get(format!("{node}{path}")), Some(session))
-        })
-        .await
+        let answer = self.ask_any(Method::GET, &path, |it| it.bearer_auth(session));
+        answer.await
     }
 
     /// Every stored photograph. `request` is a registrar's signed request to read.
@@ -242,30 +222,29 @@ impl Desks {
 
     async fn read_signed(&self, request: &SignedNote, path: &str) -> Result<Vec<u8>, NotDone> {
         let authorization = format!("Note {}", note::b64::encode(request.bytes()));
-        self.ask_any(|client, node| {
-            client
-                .get(format!("{node}{path}"))
-                .header("authorization", &authorization)
-        })
-        .await
+        let complete = |builder: RequestBuilder| builder.header("authorization", &authorization);
+        self.ask_any(Method::GET, path, complete).await
     }
 
     /// Asks every node at once. The answers are in the order of the nodes.
     async fn ask_all<T: DeserializeOwned>(
         &self,
-        request: impl Fn(&str) -> RequestBuilder,
+        method: Method,
+        path: &str,
+        complete: impl Fn(RequestBuilder) -> RequestBuilder,
     ) -> Vec<Result<T, NotDone>> {
-        let calls = self
-            .nodes
-            .iter()
-            .map(|node| fetch_json(request(node), self.election));
+        let request = |node: &String| self.client.request(method.clone(), format!("{node}{path}"));
+        let requests = self.nodes.iter().map(request).map(complete);
+        let calls = requests.map(|it| fetch_json(it, self.election));
         futures::future::join_all(calls).await
     }
 
     /// Asks one node after the other until one has an answer.
     async fn ask_any(
         &self,
-        request: impl Fn(&reqwest::Client, &str) -> RequestBuilder,
+        method: Method,
+        path: &str,
+        complete: impl Fn(RequestBuilder) -> RequestBuilder,
     ) -> Result<Vec<u8>, NotDone> {
         let start = Instant::now();
         let mut last_error = "there are no nodes".to_owned();
@@ -273,7 +252,8 @@ impl Desks {
             let start_index = self.last_answered.load(Ordering::Relaxed);
             let nodes = self.nodes.iter().enumerate().cycle().skip(start_index);
             for (index, node) in nodes.take(self.nodes.len()) {
-                match send_request(request(&self.client, node), self.election).await {
+                let request = self.client.request(method.clone(), format!("{node}{path}"));
+                match send_request(complete(request), self.election).await {
                     Err(NotDone::Unavailable(reason)) => last_error = format!("{node}: {reason}"),
                     result => {
                         self.last_answered.store(index, Ordering::Relaxed);

@@ -2,14 +2,15 @@
 
 use headquarters::readiness::{Findings, Readiness};
 use note::{NoteError, SignerKey};
+use reqwest::Method;
 
 use crate::{Desks, NotDone, sign_note};
 
 impl Desks {
     /// Each node's own checks, in the order of the nodes.
     pub async fn readiness(&self) -> Vec<Result<Readiness, NotDone>> {
-        let request = |node: &str| self.client.get(format!("{node}/v1/headquarters/readiness"));
-        self.ask_all(request).await
+        let path = "/v1/headquarters/readiness";
+        self.ask_all(Method::GET, path, |it| it).await
     }
 
     /// Sends an administrator's findings to every node. Each answers with the list that supervisors now see.
@@ -19,10 +20,8 @@ impl Desks {
         key: &SignerKey,
     ) -> Result<Vec<Result<Readiness, NotDone>>, NoteError> {
         let note = sign_note(findings, key)?;
-        let request = |node: &str| {
-            let builder = self.client.post(format!("{node}/v1/headquarters/findings"));
-            builder.body(note.clone())
-        };
-        Ok(self.ask_all(request).await)
+        let path = "/v1/headquarters/findings";
+        let answers = self.ask_all(Method::POST, path, |it| it.body(note.clone()));
+        Ok(answers.await)
     }
 }

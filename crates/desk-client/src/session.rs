@@ -13,7 +13,7 @@ use headquarters::{
 use note::{SignerKey, b64};
 use receipt::{Election, VoucherCode};
 
-use super::{Desks, NotDone, sign_note};
+use super::{Desks, MALFORMED, NotDone, sign_note};
 
 /// The session of a person or a program that is signed in.
 #[derive(Debug, Clone)]
@@ -120,5 +120,8 @@ impl SessionSigner {
 }
 
 fn sign(request: &impl Signable, key: &SignerKey) -> Result<String, NotDone> {
-    sign_note(request, key).map_err(|error| NotDone::malformed(error.to_string()))
+    sign_note(request, key).map_err(|error| NotDone::Refused {
+        code: MALFORMED.to_owned(),
+        message: error.to_string(),
+    })
 }

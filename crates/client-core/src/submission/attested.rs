@@ -19,7 +19,7 @@ use receipt::leaf::{AttestedFigures, Evidence};
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
 use serde::{Deserialize, Serialize};
 
-use crate::sheet::{Game, Row, Sheet, Written};
+use crate::sheet::{BadSheet, Game, Row, Sheet, Written};
 use crate::typed;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -104,15 +104,12 @@ impl AttestedSheet {
         rules: &Rules,
         evidence: Vec<Evidence>,
     ) -> Result<AttestedFigures, Vec<Problem>> {
-        let ties: Vec<_> = self.ties.iter().map(Game::to_raw).collect();
-        let bad_ties = ties.iter().filter_map(|tie| {
-            let what = tie.as_ref().err()?.to_string();
-            Some(Problem {
-                field: "ties".to_owned(),
-                what,
-            })
-        });
-        let bad_ties: Vec<Problem> = bad_ties.collect();
+        let ties = self.ties.iter().map(Game::to_raw);
+        let problem = |error: BadSheet| Problem {
+            field: "ties".to_owned(),
+            what: error.to_string(),
+        };
+        let bad_ties: Vec<Problem> = ties.clone().filter_map(Result::err).map(problem).collect();
         if !bad_ties.is_empty() {
             return Err(bad_ties);
         }
@@ -130,7 +127,7 @@ impl AttestedSheet {
             groups: rows
                 .map(|(group, row)| (group.clone(), numbers(row)))
                 .collect(),
-            ties: ties.into_iter().flatten().collect(),
+            ties: ties.flatten().collect(),
         };
         let worksheet = raw.check(unit, rules)?;
         let is_readable = |cell: &caucus::Cell| {

@@ -7,7 +7,7 @@ use caucus::{SubmissionId, UnitId, Worksheet};
 use merkle::LeafHash;
 use note::{NoteError, SignedNote, SignerKey, UnixSeconds};
 use receipt::leaf::{Evidence, Figures, Submission};
-use receipt::{Election, Fingerprint, Header, Leaf};
+use receipt::{Election, Fingerprint, Header, Leaf, ReadRequest};
 
 use crate::random::Random;
 
@@ -80,6 +80,12 @@ pub fn report(header: Header, report: Report, key: &SignerKey) -> Result<SignedN
         },
     });
     sign(&leaf, &[key])
+}
+
+/// A signed request to read, for figures under an embargo and for headquarters' own data.
+pub fn read_request(header: Header, key: &SignerKey) -> Result<SignedNote, NoteError> {
+    let text = ReadRequest::new(header).to_string();
+    SignedNote::assemble(&text, vec![key.sign(&text)])
 }
 
 pub fn sign(leaf: &Leaf, keys: &[&SignerKey]) -> Result<SignedNote, NoteError> {

@@ -46,7 +46,13 @@ const MAX_ANSWER_BYTES: usize = 256 * 1024 * 1024;
 /// Why the answer of a node was not used.
 pub const OTHER_ELECTION: &str = "it belongs to another election";
 
-type CallResult<T> = Result<tonic::Response<T>, tonic::Status>;
+/// The answer or the refusal of one node.
+pub type CallResult<T> = Result<tonic::Response<T>, tonic::Status>;
+
+/// A call to one node.
+pub trait Call<T>: Future<Output = CallResult<T>> {}
+
+impl<T, F: Future<Output = CallResult<T>>> Call<T> for F {}
 
 /// How long to wait for nodes.
 #[derive(Clone, Copy)]
@@ -241,10 +247,11 @@ impl Connections {
     }
 
     /// Calls one node, and once more with a new signature if it refuses because of an embargo.
-    async fn call<T, F>(&self, channel: &Channel, ask: &impl Fn(Channel) -> F) -> CallResult<T>
-    where
-        F: Future<Output = CallResult<T>>,
-    {
+    async fn call<T, F: Call<T>>(
+        &self,
+        channel: &Channel,
+        ask: &impl Fn(Channel) -> F,
+    ) -> CallResult<T> {
         let refusal = match self.check_election(ask(channel.clone()).await) {
             Ok(answer) => return Ok(answer),
             Err(refusal) => refusal,
@@ -265,23 +272,17 @@ impl Connections {
 
     /// Asks one node after the other until one answers. The next node is asked if the previous one failed
     /// or is slow. The first answer counts. If the nodes may be electing a leader, they are asked again for a while.
-    pub async fn any<T, F>(&self, ask: impl Fn(Channel) -> F) -> Result<T, Error>
-    where
-        F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
-    {
+    pub async fn any<T, F: Call<T>>(&self, ask: impl Fn(Channel) -> F) -> Result<T, Error> {
         self.any_that(ask, Ok).await
     }
 
     /// The same as [`any`](Self::any), but only an answer that passes `accept` counts, because a node may
     /// lie or be behind. Once an answer was rejected, unresponsive nodes get less time.
-    pub async fn any_that<T, U, F>(
+    pub async fn any_that<T, U, F: Call<T>>(
         &self,
         ask: impl Fn(Channel) -> F,
         accept: impl FnMut(T) -> Result<U, Trouble>,
-    ) -> Result<U, Error>
-    where
-        F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
-    {
+    ) -> Result<U, Error> {
         let timeouts = Timeouts {
             hedge: HEDGE_DELAY,
             total: CONNECT_TIMEOUT.saturating_add(GRACE_PERIOD),
@@ -290,21 +291,15 @@ impl Connections {
     }
 
     /// The same as [`any`](Self::any), for a file that a node may have to write first.
-    pub async fn any_file<T, F>(&self, ask: impl Fn(Channel) -> F) -> Result<T, Error>
-    where
-        F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
-    {
+    pub async fn any_file<T, F: Call<T>>(&self, ask: impl Fn(Channel) -> F) -> Result<T, Error> {
         Ok(self.any_file_from(ask).await?.1)
     }
 
     /// The same as [`any_file`](Self::any_file), with the node that has answered.
-    pub async fn any_file_from<T, F>(
+    pub async fn any_file_from<T, F: Call<T>>(
         &self,
         ask: impl Fn(Channel) -> F,
-    ) -> Result<(&NodeAddress, T), Error>
-    where
-        F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
-    {
+    ) -> Result<(&NodeAddress, T), Error> {
         let timeouts = Timeouts {
             hedge: FILE_HEDGE_DELAY,
             total: CONNECT_TIMEOUT.saturating_add(FILE_TIMEOUT),
@@ -312,15 +307,12 @@ impl Connections {
         self.first_answer(timeouts, ask, Ok).await
     }
 
-    async fn first_answer<T, U, F>(
+    async fn first_answer<T, U, F: Call<T>>(
         &self,
         timeouts: Timeouts,
         ask: impl Fn(Channel) -> F,
         mut accept: impl FnMut(T) -> Result<U, Trouble>,
-    ) -> Result<(&NodeAddress, U), Error>
-    where
-        F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
-    {
+    ) -> Result<(&NodeAddress, U), Error> {
         let mut first_failure = None;
         loop {
             // `accept` may count the answers, so no node gives it a second one.
@@ -342,15 +334,12 @@ impl Connections {
     }
 
     /// Asks each node at most once.
-    async fn ask_round<T, U, F>(
+    async fn ask_round<T, U, F: Call<T>>(
         &self,
         timeouts: Timeouts,
         ask: &impl Fn(Channel) -> F,
         mut accept: impl FnMut(T) -> Result<U, Trouble>,
-    ) -> Result<(&NodeAddress, U), Vec<(NodeAddress, Trouble)>>
-    where
-        F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
-    {
+    ) -> Result<(&NodeAddress, U), Vec<(NodeAddress, Trouble)>> {
         let mut troubles = Vec::new();
         let mut unasked = self.nodes.iter();
         let mut in_flight = FuturesUnordered::new();
@@ -367,8 +356,7 @@ impl Connections {
                 None if was_rejected => GRACE_PERIOD,
                 None => Duration::MAX,
             };
-            let answer = tokio::time::timeout(pause, in_flight.next()).await;
-            match answer {
+            match tokio::time::timeout(pause, in_flight.next()).await {
                 Ok(Some((address, Ok(answer)))) => match accept(answer) {
                     Ok(value) => return Ok((address, value)),
                     Err(trouble) => {
@@ -412,15 +400,12 @@ impl Connections {
         Ok(receipt.unwrap_or(first_result))
     }
 
-    pub async fn one<T, F>(
+    pub async fn one<T, F: Call<T>>(
         &self,
         node: usize,
         timeout: Duration,
         ask: impl Fn(Channel) -> F,
-    ) -> Result<T, Trouble>
-    where
-        F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
-    {
+    ) -> Result<T, Trouble> {
         let Some((_, channel)) = self.nodes.get(node) else {
             return Err(Trouble::Unreachable("no such node".to_owned()));
         };
@@ -429,14 +414,11 @@ impl Connections {
     }
 
     /// Asks every node at once; the answers are in the order of the addresses.
-    pub async fn all<T, F>(
+    pub async fn all<T, F: Call<T>>(
         &self,
         timeout: Duration,
         ask: impl Fn(Channel) -> F,
-    ) -> Vec<(NodeAddress, Result<T, Trouble>)>
-    where
-        F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
-    {
+    ) -> Vec<(NodeAddress, Result<T, Trouble>)> {
         let calls = self.nodes.iter().map(|(address, channel)| {
             let call = with_timeout(timeout, self.call(channel, &ask));
             async move { (address.clone(), call.await) }
@@ -454,10 +436,7 @@ pub fn is_of_other_election(headers: &HeaderMap, expected: Option<&Fingerprint>)
         .is_some_and(|(expected, genesis)| !expected.matches(&genesis))
 }
 
-async fn with_timeout<T>(
-    timeout: Duration,
-    call: impl Future<Output = Result<tonic::Response<T>, tonic::Status>>,
-) -> Result<T, Trouble> {
+async fn with_timeout<T>(timeout: Duration, call: impl Call<T>) -> Result<T, Trouble> {
     match tokio::time::timeout(timeout, call).await {
         Ok(Ok(response)) => Ok(response.into_inner()),
         Ok(Err(status)) => Err(classify_status(&status)),
@@ -495,7 +474,7 @@ pub fn election_client(channel: Channel) -> v1::election_client::ElectionClient<
 }
 
 /// Asks a node for the election's bundle.
-pub async fn get_bundle(channel: Channel) -> Result<tonic::Response<v1::Bundle>, tonic::Status> {
+pub async fn get_bundle(channel: Channel) -> CallResult<v1::Bundle> {
     election_client(channel)
         .get_bundle(v1::GetBundleRequest {})
         .await

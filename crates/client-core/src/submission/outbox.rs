@@ -142,17 +142,13 @@ impl<D: Disk> Outbox<D> {
     /// same bytes again does nothing.
     pub fn keep(&self, name: &EntryName, note: &[u8]) -> Result<(), Error> {
         let file = name.file(NOTE_SUFFIX);
-        match self.disk.read(&file) {
-            Ok(stored) if stored == note => {
-                // An earlier run may have stopped after the rename and before the sync of the directory.
-                let synced = self.disk.sync_directory();
-                return synced.map_err(disk_error("keep a note"));
-            }
-            Ok(_) => return Err(Error::NameTaken(name.clone())),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            Err(error) => return Err(disk_error("look for a note")(error)),
-        }
-        write_durably(&self.disk, &file, note).map_err(disk_error("keep a note"))
+        let stored = match read_if_any(&self.disk, &file).map_err(disk_error("look for a note"))? {
+            None => write_durably(&self.disk, &file, note),
+            // An earlier run may have stopped after the rename and before the sync of the directory.
+            Some(old_note) if old_note == note => self.disk.sync_directory(),
+            Some(_) => return Err(Error::NameTaken(name.clone())),
+        };
+        stored.map_err(disk_error("keep a note"))
     }
 
     /// Stores a node's claim that it recorded the note.
@@ -184,12 +180,9 @@ impl<D: Disk> Outbox<D> {
 
     /// All entries, by name.
     pub fn list(&self) -> Result<Vec<Entry>, Error> {
-        let mut names = BTreeSet::new();
-        for file in self.disk.list().map_err(disk_error("list the notes"))? {
-            if let Some(name) = file.strip_suffix(NOTE_SUFFIX) {
-                names.insert(EntryName(name.to_owned()));
-            }
-        }
+        let files = self.disk.list().map_err(disk_error("list the notes"))?;
+        let names = files.iter().filter_map(|it| it.strip_suffix(NOTE_SUFFIX));
+        let names: BTreeSet<_> = names.map(|it| EntryName(it.to_owned())).collect();
         names.into_iter().map(|name| self.entry(name)).collect()
     }
 

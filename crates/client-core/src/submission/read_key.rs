@@ -4,9 +4,9 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use caucus::{ElectionId, SubmissionId};
-use note::{SignedNote, SignerKey, b64};
+use note::{SignerKey, b64};
 use proto::embargo::EmbargoNotice;
-use receipt::{Header, ReadRequest};
+use receipt::Header;
 use tonic::metadata::AsciiMetadataValue;
 
 use crate::random::{Random as _, SystemRandom};
@@ -42,8 +42,7 @@ impl ReadKey {
             id: SubmissionId::from_bytes(SystemRandom.id()),
             time: notice.time,
         };
-        let text = ReadRequest::new(header).to_string();
-        let note = SignedNote::assemble(&text, vec![self.key.sign(&text)]).ok()?;
+        let note = super::chair::read_request(header, &self.key).ok()?;
         let mut value: AsciiMetadataValue =
             format!("Note {}", b64::encode(note.bytes())).parse().ok()?;
         value.set_sensitive(true);

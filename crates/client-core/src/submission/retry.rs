@@ -145,19 +145,14 @@ pub struct NotYet {
 /// `verify` gets the bytes of a receipt and must check that the receipt is for this note. If it fails,
 /// its error (one sentence) is stored as that node's trouble, and the next node is asked. Times in
 /// `slow_nodes` are those of `clock`.
-pub async fn deliver<C, K, V, T>(
-    courier: &C,
-    clock: &K,
+pub async fn deliver<T>(
+    courier: &impl Courier,
+    clock: &impl Clock,
     schedule: &Schedule,
     slow_nodes: &SlowNodes,
     note: &[u8],
-    verify: V,
-) -> Delivery<T>
-where
-    C: Courier,
-    K: Clock,
-    V: Fn(&[u8]) -> Result<T, String>,
-{
+    verify: impl Fn(&[u8]) -> Result<T, String>,
+) -> Delivery<T> {
     let mut state = DeliveryState::new(note, courier.nodes());
     let deadline = clock.monotonic().saturating_add(schedule.budget);
     let mut in_flight = FuturesUnordered::new();
@@ -214,6 +209,7 @@ async fn answer_within<F: Future>(
 }
 
 /// The state of a delivery: which node to ask next, and the answers so far.
+#[derive(Default)]
 struct DeliveryState {
     nodes: usize,
     not_yet: NotYet,
@@ -236,14 +232,9 @@ impl DeliveryState {
         let turn = jitter.first().copied().map_or(0, usize::from);
         DeliveryState {
             nodes,
-            not_yet: NotYet::default(),
-            recording_nodes: BTreeSet::new(),
-            refusals: BTreeMap::new(),
             turn,
-            in_flight_nodes: Vec::new(),
-            failures: 0,
-            cycles: 0,
             jitter,
+            ..DeliveryState::default()
         }
     }
 
@@ -374,16 +365,10 @@ impl DeliveryState {
             .saturating_mul(u32::from(jitter.unwrap_or(0)))
             .checked_div(255);
         let pause = half.saturating_add(extra.unwrap_or(half));
-        match self.not_yet.troubles.get(&node) {
-            Some(Trouble::Busy(requested)) => pause.max(*requested),
-            Some(
-                Trouble::Unreachable(_)
-                | Trouble::Unavailable(_)
-                | Trouble::TimedOut
-                | Trouble::Misbehaved(_),
-            )
-            | None => pause,
+        if let Some(Trouble::Busy(requested)) = self.not_yet.troubles.get(&node) {
+            return pause.max(*requested);
         }
+        pause
     }
 }
 

@@ -70,12 +70,6 @@ impl<N> Default for Sheet<N> {
     }
 }
 
-impl Written for i64 {
-    fn read<'de, D: Deserializer<'de>>(input: D) -> Result<Option<i64>, D::Error> {
-        typed::number(input)
-    }
-}
-
 /// A cell that may be empty.
 struct OptionalCell<N>(Option<N>);
 
@@ -209,8 +203,7 @@ impl Sheet {
     pub fn blank(unit: &UnitId, rules: &Rules) -> String {
         let form = rules.form();
         let mut text = format!("unit = \"{unit}\"\n");
-        let precinct_columns = form.room();
-        for column in precinct_columns {
+        for column in form.room() {
             let _ = writeln!(text, "{} = 0  # {}", column.id, column.name);
         }
         for contest_rules in rules.parts() {

@@ -5,6 +5,8 @@ use std::fmt;
 use serde::de::{Deserializer, Error, Visitor};
 use text::{DecimalMark, whole_number_digits};
 
+use super::rows::Written;
+
 /// Reads a count such as ` 60 ` or `1,060`. The error is shown to the person who typed it.
 pub fn whole_number(text: &str) -> Result<i64, String> {
     let text = text.trim();
@@ -17,9 +19,11 @@ pub fn whole_number(text: &str) -> Result<i64, String> {
     number.ok_or_else(|| format!("`{text}` is not a count; write it in plain digits, such as 1060"))
 }
 
-/// Reads a cell: a whole number, also in quotes. An empty cell is a missing one.
-pub(crate) fn number<'de, D: Deserializer<'de>>(input: D) -> Result<Option<i64>, D::Error> {
-    input.deserialize_any(NumberVisitor)
+/// A cell is a whole number, also in quotes. An empty cell is a missing one.
+impl Written for i64 {
+    fn read<'de, D: Deserializer<'de>>(input: D) -> Result<Option<i64>, D::Error> {
+        input.deserialize_any(NumberVisitor)
+    }
 }
 
 /// JSON with spaces in place of the `.0` of numbers such as `1050.0`, which programs for tables write. After parsing,
