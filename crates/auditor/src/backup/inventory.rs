@@ -21,9 +21,7 @@
 use caucus::ElectionId;
 use merkle::{Hash, TreeSize, sha256};
 use note::{Origin, UnixSeconds, b64, parse_decimal};
-use receipt::ElectionKind;
-
-use crate::log::verify::Level;
+use receipt::{ElectionKind, ReceiptLevel};
 
 /// The name of the inventory's file.
 pub const INVENTORY: &str = "inventory";
@@ -47,7 +45,7 @@ pub struct Inventory {
     pub size: TreeSize,
     pub root: Hash,
     /// The level that the checkpoint's cosignatures reach.
-    pub level: Level,
+    pub level: ReceiptLevel,
     /// Every other file, ascending by path.
     pub files: Vec<Item>,
 }
@@ -73,7 +71,7 @@ impl Inventory {
             format!("taken {}", self.taken.get()),
             format!("leaves {}", self.size),
             format!("root {}", b64::encode_hash(&self.root)),
-            format!("level {}", self.level.word()),
+            format!("level {}", self.level),
         ];
         for Item { path, bytes, hash } in &self.files {
             lines.push(format!("file {bytes} {} {path}", b64::encode_hash(hash)));
@@ -85,24 +83,23 @@ impl Inventory {
 
     /// Parses a text that [`Inventory::text`] made, and no other.
     pub fn parse(text: &str) -> Option<Self> {
-        let mut lines = Lines(text.lines());
-        (lines.0.next()? == FIRST_LINE).then_some(())?;
+        // The comparison at the end checks the first line, and the last.
+        let mut lines = text.lines().skip(1);
+        let mut value = |keyword: &str| lines.next()?.strip_prefix(keyword)?.strip_prefix(' ');
         let mut inventory = Self {
-            election: ElectionId::parse(lines.value("election")?).ok()?,
-            kind: ElectionKind::parse(lines.value("kind")?)?,
-            genesis: b64::decode_hash(lines.value("genesis")?)?,
-            origin: Origin::parse(lines.value("origin")?).ok()?,
-            manifest: parse_decimal(lines.value("manifest")?)?,
-            taken: UnixSeconds::new(parse_decimal(lines.value("taken")?)?),
-            size: TreeSize::new(parse_decimal(lines.value("leaves")?)?),
-            root: b64::decode_hash(lines.value("root")?)?,
-            level: Level::parse(lines.value("level")?)?,
+            election: ElectionId::parse(value("election")?).ok()?,
+            kind: ElectionKind::parse(value("kind")?)?,
+            genesis: b64::decode_hash(value("genesis")?)?,
+            origin: Origin::parse(value("origin")?).ok()?,
+            manifest: parse_decimal(value("manifest")?)?,
+            taken: UnixSeconds::new(parse_decimal(value("taken")?)?),
+            size: TreeSize::new(parse_decimal(value("leaves")?)?),
+            root: b64::decode_hash(value("root")?)?,
+            level: ReceiptLevel::parse(value("level")?)?,
             files: Vec::new(),
         };
-        for line in lines.0 {
-            if let Some(item) = line.strip_prefix("file ") {
-                inventory.files.push(parse_item(item)?);
-            }
+        for item in lines.filter_map(|line| line.strip_prefix("file ")) {
+            inventory.files.push(parse_item(item)?);
         }
         let is_sorted = inventory.files.is_sorted_by(|a, b| a.path < b.path);
         (is_sorted && inventory.text() == text).then_some(inventory)
@@ -113,16 +110,6 @@ impl Inventory {
         self.files
             .iter()
             .fold(0, |sum: u64, item| sum.saturating_add(item.bytes))
-    }
-}
-
-/// The lines not yet read.
-struct Lines<'t>(std::str::Lines<'t>);
-
-impl<'t> Lines<'t> {
-    /// The rest of the next line, if it begins with this word.
-    fn value(&mut self, keyword: &str) -> Option<&'t str> {
-        self.0.next()?.strip_prefix(keyword)?.strip_prefix(' ')
     }
 }
 
@@ -164,7 +151,7 @@ mod tests {
             taken: UnixSeconds::new(1_800_000_000),
             size: TreeSize::new(12),
             root: sha256(b"root"),
-            level: Level::Final,
+            level: ReceiptLevel::Final,
             files: vec![item("bundle/roster.txt"), item("checkpoint")],
         }
     }

@@ -86,8 +86,7 @@ pub fn read(file: &Path, keep: Keep<'_>) -> Result<Inventory, ReadError> {
     if trailer != tar::TRAILER {
         return Err(damaged(TRAILER_NAME, Damage::Contents));
     }
-    let mut extra_bytes = Vec::new();
-    let extra = (&mut reader.input).take(1).read_to_end(&mut extra_bytes);
+    let extra = reader.input.take(1).read_to_end(&mut Vec::new());
     if with_path("read", file, extra)? > 0 {
         return Err(damaged(TRAILER_NAME, Damage::Longer));
     }
@@ -205,8 +204,7 @@ fn sync_folders(folder: &Path) -> Result<(), ReadError> {
     with_path("sync", folder, Directory::open(folder))?;
     let synced = File::open(folder).and_then(|it| it.sync_all());
     with_path("sync", folder, synced)?;
-    let entries = with_path("list", folder, std::fs::read_dir(folder))?;
-    for entry in entries {
+    for entry in with_path("list", folder, std::fs::read_dir(folder))? {
         let path = with_path("list", folder, entry)?.path();
         if path.is_dir() {
             sync_folders(&path)?;

@@ -17,7 +17,7 @@ const MAX_SIZE: u64 = 0o777_7777_7777;
 const BLANK_CHECKSUM: &[u8] = b"        ";
 
 /// The block before a file; `None` if the name or the size does not fit into it.
-pub(super) fn header(name: &str, size: u64) -> Option<Vec<u8>> {
+fn header(name: &str, size: u64) -> Option<Vec<u8>> {
     if name.len() > MAX_NAME_BYTES || size > MAX_SIZE {
         return None;
     }
@@ -27,14 +27,17 @@ pub(super) fn header(name: &str, size: u64) -> Option<Vec<u8>> {
     Some(build_header(name, size, checksum.as_bytes()))
 }
 
+/// A file with its header and its padding; `None` if the name or the size does not fit.
+pub(super) fn frame(name: &str, bytes: &[u8]) -> Option<Vec<u8>> {
+    let size = u64::try_from(bytes.len()).ok()?;
+    Some([&header(name, size)?, bytes, TRAILER.get(..padding(size))?].concat())
+}
+
 /// A whole archive of texts, in memory; `None` if a name does not fit.
 pub fn archive(texts: &[(String, String)]) -> Option<Vec<u8>> {
     let mut archive = Vec::new();
     for (name, text) in texts {
-        let size = u64::try_from(text.len()).unwrap_or(u64::MAX);
-        archive.extend(header(name, size)?);
-        archive.extend(text.as_bytes());
-        archive.resize(archive.len().saturating_add(padding(size)), 0);
+        archive.extend(frame(name, text.as_bytes())?);
     }
     archive.extend(TRAILER);
     Some(archive)

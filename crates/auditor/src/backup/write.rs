@@ -102,8 +102,7 @@ fn build_inventory(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteE
 /// The paths of all files below a folder.
 fn list_files(root: &Path, prefix: &str, paths: &mut Vec<String>) -> Result<(), WriteError> {
     let folder = root.join(prefix);
-    let entries = with_path("list", &folder, std::fs::read_dir(&folder))?;
-    for entry in entries {
+    for entry in with_path("list", &folder, std::fs::read_dir(&folder))? {
         let entry = with_path("list", &folder, entry)?;
         let name = entry.file_name().to_string_lossy().into_owned();
         let path = match prefix {
@@ -131,13 +130,8 @@ fn pack(folder: &Path, target: &Path, mode: u32, inventory: &Inventory) -> Resul
         .open(target);
     let mut writer = BufWriter::new(with_path("make", target, opened)?);
     let mut append = |path: &str, bytes: &[u8]| -> Result<(), WriteError> {
-        let size = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
-        let header = tar::header(path, size).ok_or_else(|| WriteError::Foreign(path.into()))?;
-        let zeros = tar::TRAILER.get(..tar::padding(size)).unwrap_or_default();
-        for chunk in [&header, bytes, zeros] {
-            with_path("write", target, writer.write_all(chunk))?;
-        }
-        Ok(())
+        let frame = tar::frame(path, bytes).ok_or_else(|| WriteError::Foreign(path.into()))?;
+        Ok(with_path("write", target, writer.write_all(&frame))?)
     };
     append(INVENTORY, inventory.text().as_bytes())?;
     for item in &inventory.files {

@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use client_core::answer::Trouble;
 use client_core::bundle;
 use merkle::{
-    EntryBundle, Hash, LeafHash, LeafIndex, TILE_WIDTH, Tile, TreeSize, leaf_hash, prove_inclusion,
+    EntryBundle, Hash, LeafIndex, TILE_WIDTH, Tile, TreeSize, leaf_hash, prove_inclusion,
 };
 use note::{Origin, SignedCheckpoint};
 use receipt::leaf::Amend;
@@ -101,12 +101,7 @@ impl Archive {
         let checkpoint = folder.checkpoint()?;
         if let Some(signed) = &checkpoint {
             let head = signed.checkpoint();
-            let tiles = Tile::all_of(head.size).into_iter();
-            for tile in tiles.filter(|tile| tile.level == 0) {
-                for hash in folder.tile(&tile)? {
-                    tree.push(LeafHash::from_hash(hash));
-                }
-            }
+            tree = folder.tree(head.size)?;
             if tree.root_at(head.size) != Some(head.root) {
                 let what =
                     "the tiles do not lead to its root; `tally log verify` names the damaged file";
@@ -153,23 +148,18 @@ impl Archive {
                 size: checkpoint.size,
             });
         }
-        let mut new_tree = None;
         for leftovers in [Leftovers::Reuse, Leftovers::Refetch] {
             let tree = self.fetch(source, checkpoint.size, leftovers).await?;
             if tree.root_at(checkpoint.size) == Some(checkpoint.root) {
-                new_tree = Some(tree);
-                break;
+                self.write_tiles(&tree, from)?;
+                self.folder.write(CHECKPOINT, &bytes)?;
+                self.remove_partial_files(from, checkpoint.size);
+                self.tree = tree;
+                self.checkpoint = Some(signed);
+                return Ok(Followed::Grown { from });
             }
         }
-        let Some(tree) = new_tree else {
-            return Err(self.mismatch_error(signed));
-        };
-        self.write_tiles(&tree, from)?;
-        self.folder.write(CHECKPOINT, &bytes)?;
-        self.remove_partial_files(from, checkpoint.size);
-        self.tree = tree;
-        self.checkpoint = Some(signed);
-        Ok(Followed::Grown { from })
+        Err(self.mismatch_error(signed))
     }
 
     /// Compares a checkpoint with the tree, which must be at least as large.
@@ -220,10 +210,7 @@ impl Archive {
             if entry_bundle.index < full_entry_bundles {
                 continue;
             }
-            let entries = match self.reusable_entries(&entry_bundle, leftovers) {
-                Some(entries) => entries,
-                None => self.download(source, &entry_bundle).await?,
-            };
+            let entries = self.entries(source, &entry_bundle, leftovers).await?;
             for (index, entry) in entry_bundle.leaves().zip(entries) {
                 let hash = leaf_hash(&entry);
                 // The folder's last file of leaves may be partial, so the new one begins with known
@@ -238,25 +225,20 @@ impl Archive {
         Ok(tree)
     }
 
-    /// Leaves that an interrupted run has written.
-    fn reusable_entries(
-        &self,
-        entry_bundle: &EntryBundle,
-        leftovers: Leftovers,
-    ) -> Option<Vec<Vec<u8>>> {
-        let is_usable = leftovers == Leftovers::Reuse
-            && entry_bundle.width == TILE_WIDTH
-            && self.folder.has(&entry_bundle.path());
-        is_usable
-            .then(|| self.folder.entries(entry_bundle).ok())
-            .flatten()
-    }
-
-    async fn download(
+    /// The leaves of one file: those that an interrupted run has written, or else the source's, which are written.
+    async fn entries(
         &self,
         source: &Source,
         entry_bundle: &EntryBundle,
+        leftovers: Leftovers,
     ) -> Result<Vec<Vec<u8>>, ArchiveError> {
+        if leftovers == Leftovers::Reuse
+            && entry_bundle.width == TILE_WIDTH
+            && self.folder.has(&entry_bundle.path())
+            && let Ok(entries) = self.folder.entries(entry_bundle)
+        {
+            return Ok(entries);
+        }
         let entries = source
             .entries(entry_bundle)
             .await
@@ -392,15 +374,12 @@ enum Leftovers {
     Refetch,
 }
 
-/// The folder for the evidence of forks.
-pub(super) const EVIDENCE: &str = "evidence";
-
 /// Writes both checkpoints of a fork into a file and returns its path. Anyone who has the bundle
 /// can then verify that they contradict each other.
 pub fn write_evidence_of(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> {
     let (ours, theirs) = (fork.ours.checkpoint(), fork.theirs.checkpoint());
     let (our_size, their_size, their_root) = (ours.size, theirs.size, theirs.root.to_hex());
-    let file = format!("{EVIDENCE}/fork-{our_size}-{their_size}-{their_root:.8}.txt");
+    let name = format!("fork-{our_size}-{their_size}-{their_root:.8}.txt");
     let finding = match fork.root.map(|root| root.to_hex()) {
         Some(root) if our_size == their_size => {
             format!("Both cover {our_size} leaves but have different roots; ours is {root}.")
@@ -412,14 +391,22 @@ pub fn write_evidence_of(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> {
             "The leaves that lead to the second are not those that lead to the first.".to_owned()
         }
     };
-    let mut bytes = format!(
-        "Two checkpoints of one log, each with enough signatures, that contradict each other.\n\
-         {finding}\n\n"
-    )
-    .into_bytes();
-    bytes.extend_from_slice(&fork.ours.to_bytes());
-    bytes.push(b'\n');
-    bytes.extend_from_slice(&fork.theirs.to_bytes());
-    folder.write(&file, &bytes)?;
+    let heading = format!(
+        "Two checkpoints of one log, each with enough signatures, that contradict each other.\n{finding}"
+    );
+    write_evidence(folder, &name, &heading, [&fork.ours, &fork.theirs])
+}
+
+/// Writes a text and two checkpoints into the folder `evidence`. Returns the path of the file.
+pub(super) fn write_evidence(
+    folder: &Folder,
+    name: &str,
+    heading: &str,
+    [ours, theirs]: [&SignedCheckpoint; 2],
+) -> io::Result<PathBuf> {
+    let file = format!("evidence/{name}");
+    let heading = format!("{heading}\n").into_bytes();
+    let chunks = [heading, ours.to_bytes(), theirs.to_bytes()];
+    folder.write(&file, &chunks.join(&b'\n'))?;
     Ok(folder.path().join(file))
 }

@@ -1,15 +1,12 @@
 //! Follows a log whose leaves are under embargo, by checkpoints and consistency proofs. The newest checkpoint stays in
 //! the folder. It covers all earlier ones, and the leaves are compared with it when they are released.
 
-use std::io;
-use std::path::PathBuf;
-
 use client_core::answer::Trouble;
 use merkle::{ConsistencyProof, Hash, TreeSize, node_hash};
 use note::{Checkpoint, SignedCheckpoint};
 use receipt::Election;
 
-use super::archive::{Archive, ArchiveError, EVIDENCE, Followed, Fork, valid_checkpoint};
+use super::archive::{Archive, ArchiveError, Followed, Fork, valid_checkpoint, write_evidence};
 use super::folder::{FileError, Folder};
 use super::source::Source;
 
@@ -76,7 +73,10 @@ pub(super) async fn compare(
             return (root == old.root).then_some(()).ok_or_else(|| fork(None));
         }
     }
-    let file = save_both(folder, ours, theirs)?;
+    // There is one file for each checkpoint of the folder, so a source that never sends a proof cannot fill the disk.
+    let name = format!("unproven-{}.txt", ours.checkpoint().size);
+    let heading = format!("Two checkpoints, each with enough signatures, that {UNPROVEN}.");
+    let file = write_evidence(folder, &name, &heading, [ours, theirs])?;
     Err(ArchiveError::Source(Trouble::Unavailable(format!(
         "checkpoints of {} and {} leaves {UNPROVEN}: no source sends a valid consistency proof; both are in `{}`",
         old.size,
@@ -110,18 +110,4 @@ async fn proven_root(source: &Source, old: &Checkpoint, new: &Checkpoint) -> Opt
     });
     let hashes = upper_hashes.to_vec();
     old_root_of(&ConsistencyProof { hashes }, &root).ok()
-}
-
-/// Saves two checkpoints that no proof connects. There is one file for each checkpoint of the folder, so a source that
-/// never sends a proof cannot fill the disk.
-fn save_both(
-    folder: &Folder,
-    ours: &SignedCheckpoint,
-    theirs: &SignedCheckpoint,
-) -> io::Result<PathBuf> {
-    let file = format!("{EVIDENCE}/unproven-{}.txt", ours.checkpoint().size);
-    let heading = format!("Two checkpoints, each with enough signatures, that {UNPROVEN}.\n");
-    let chunks = [heading.into_bytes(), ours.to_bytes(), theirs.to_bytes()];
-    folder.write(&file, &chunks.join(&b'\n'))?;
-    Ok(folder.path().join(file))
 }

@@ -3,8 +3,10 @@
 use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
 
-use merkle::{EntryBundle, Hash, Tile, TreeSize};
+use merkle::{EntryBundle, Hash, LeafHash, Tile, TreeSize};
 use note::SignedCheckpoint;
+
+use super::hashes::Hashes;
 
 pub const CHECKPOINT: &str = "checkpoint";
 
@@ -142,6 +144,17 @@ impl Folder {
         let bytes = self.read(&file)?;
         let hashes = tile.decode(&bytes);
         hashes.ok_or_else(|| FileError::invalid(file, format!("not {} hashes", tile.width)))
+    }
+
+    /// The tree of this size, from the tiles of leaf hashes. It is not verified.
+    pub(super) fn tree(&self, size: TreeSize) -> Result<Hashes, FileError> {
+        let mut tree = Hashes::new();
+        for tile in Tile::all_of(size).into_iter().filter(|it| it.level == 0) {
+            for hash in self.tile(&tile)? {
+                tree.push(LeafHash::from_hash(hash));
+            }
+        }
+        Ok(tree)
     }
 
     pub fn entries(&self, entry_bundle: &EntryBundle) -> Result<Vec<Vec<u8>>, FileError> {

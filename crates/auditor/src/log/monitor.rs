@@ -13,15 +13,14 @@ use std::path::PathBuf;
 use caucus::{CountyId, UnitId};
 use client_core::answer::Trouble;
 use client_core::cause::causes;
-use merkle::{Hash, TreeSize, sha256};
-use note::{Origin, SignedCheckpoint, UnixSeconds};
+use merkle::{EntryBundle, TreeSize, sha256};
+use note::{SignedCheckpoint, UnixSeconds};
 use receipt::{Bundle, Election, Leaf, LeafKind};
 
 use super::archive::{Archive, ArchiveError, Followed, write_evidence_of};
 use super::embargo;
 use super::folder::{CHECKPOINT, FileError};
 use super::source::{Source, Web};
-use super::state::entry_bundle_of;
 use super::verify::judge;
 
 /// While the caucuses are open a checkpoint's newest cosignature is at most this old.
@@ -157,12 +156,13 @@ impl Monitor {
         let mut events = Vec::new();
         self.is_embargoed = false;
         for source in self.watched.sources.clone() {
-            self.poll_source(&source, now, &mut events).await?;
+            let event = self.poll_source(&source, now, &mut events).await?;
+            events.push(event);
         }
-        for witness in self.watched.witnesses.clone() {
-            self.poll_witness(&witness, &mut events).await?;
+        for witness in &self.watched.witnesses {
+            events.extend(self.poll_witness(witness).await?);
         }
-        self.compare_with_embargoed(&mut events)?;
+        events.extend(self.compare_with_embargoed()?);
         Ok(events)
     }
 
@@ -172,18 +172,18 @@ impl Monitor {
     }
 
     /// Checks that the released leaves are those that were cosigned during the embargo.
-    fn compare_with_embargoed(&self, events: &mut Vec<Event>) -> Result<(), MonitorError> {
+    fn compare_with_embargoed(&self) -> Result<Option<Event>, MonitorError> {
         let saved = self.archive.folder().checkpoint_in(embargo::FILE)?;
         let (Some(saved), Some(ours)) = (saved, self.archive.checkpoint()) else {
-            return Ok(());
+            return Ok(None);
         };
-        let (source, size) = (embargo::FILE.to_owned(), saved.checkpoint().size);
+        let source = embargo::FILE.to_owned();
+        let size = saved.checkpoint().size;
         if size > ours.checkpoint().size {
-            events.extend((!self.is_embargoed).then_some(Event::Withheld { source, size }));
-        } else if let Err(error) = self.archive.compare(&saved) {
-            self.report_error(source, error, events)?;
+            return Ok((!self.is_embargoed).then_some(Event::Withheld { source, size }));
         }
-        Ok(())
+        let error = self.archive.compare(&saved).err();
+        error.map(|it| self.error_event(source, it)).transpose()
     }
 
     /// The archive, which grows with every poll.
@@ -191,12 +191,13 @@ impl Monitor {
         &self.archive
     }
 
+    /// Returns the event about the source, and adds those about its new leaves.
     async fn poll_source(
         &mut self,
         source: &Source,
         now: UnixSeconds,
         events: &mut Vec<Event>,
-    ) -> Result<(), MonitorError> {
+    ) -> Result<Event, MonitorError> {
         let name = source.name();
         let mut outcome = self.archive.follow(source, &self.election).await;
         if matches!(&outcome, Err(ArchiveError::Source(trouble)) if trouble.embargo().is_some()) {
@@ -207,7 +208,7 @@ impl Monitor {
         let size = match outcome {
             Ok(Followed::Grown { from }) => {
                 if let Err(error) = self.archive.write_bundle(&self.bundle, &self.election) {
-                    return self.report_error(name, error, events);
+                    return self.error_event(name, error);
                 }
                 events.extend(self.read_new_leaves(from)?);
                 self.archive.tree().size()
@@ -215,23 +216,15 @@ impl Monitor {
             Ok(Followed::Same { size }) => size,
             Ok(Followed::Nothing) => {
                 let what = "it has published no checkpoint".to_owned();
-                events.push(Event::Trouble { source: name, what });
-                return Ok(());
+                return Ok(Event::Trouble { source: name, what });
             }
-            Err(error) => return self.report_error(name, error, events),
+            Err(error) => return self.error_event(name, error),
         };
-        self.report_age(source, size, now, events).await;
-        Ok(())
+        Ok(self.agreement_event(source, size, now).await)
     }
 
-    /// Adds an event: the source agrees, or it agrees but its checkpoint is old.
-    async fn report_age(
-        &self,
-        source: &Source,
-        size: TreeSize,
-        now: UnixSeconds,
-        events: &mut Vec<Event>,
-    ) {
+    /// The source agrees, or it agrees but its checkpoint is old.
+    async fn agreement_event(&self, source: &Source, size: TreeSize, now: UnixSeconds) -> Event {
         let name = source.name();
         let bytes = source.checkpoint().await.ok().flatten();
         let signed = bytes.and_then(|bytes| SignedCheckpoint::parse(&bytes).ok());
@@ -239,7 +232,7 @@ impl Monitor {
         let newest =
             cosignatures.and_then(|it| it.signers.into_iter().map(|(_, at)| at.get()).max());
         let age_seconds = now.get().saturating_sub(newest.unwrap_or(0));
-        events.push(if self.is_open(now) && age_seconds > FRESH_SECONDS {
+        if self.is_open(now) && age_seconds > FRESH_SECONDS {
             Event::Stale {
                 source: name,
                 size,
@@ -247,7 +240,7 @@ impl Monitor {
             }
         } else {
             Event::Agrees { source: name, size }
-        });
+        }
     }
 
     fn is_open(&self, now: UnixSeconds) -> bool {
@@ -256,16 +249,13 @@ impl Monitor {
         open_hours.contains(&now) && self.night == NightPhase::Running
     }
 
-    async fn poll_witness(
-        &self,
-        witness: &Web,
-        events: &mut Vec<Event>,
-    ) -> Result<(), MonitorError> {
+    async fn poll_witness(&self, witness: &Web) -> Result<Option<Event>, MonitorError> {
         let Some(ours) = embargo::newest(&self.archive)? else {
-            return Ok(());
+            return Ok(None);
         };
         let source = witness.address().to_owned();
-        let file = format!("{}/{CHECKPOINT}", origin_hash(&ours.checkpoint().origin));
+        let origin_hash = sha256(ours.checkpoint().origin.as_str().as_bytes());
+        let file = format!("{}/{CHECKPOINT}", origin_hash.to_hex());
         let answer = match witness.get(&file).await {
             Ok(Some(bytes)) => SignedCheckpoint::parse(&bytes).map_err(|error| error.to_string()),
             Ok(None) => Err("it has seen no checkpoint of this log".to_owned()),
@@ -276,14 +266,12 @@ impl Monitor {
             unusable => {
                 let unsigned = || "no node of this log has signed its checkpoint".to_owned();
                 let what = unusable.err().unwrap_or_else(unsigned);
-                events.push(Event::Trouble { source, what });
-                return Ok(());
+                return Ok(Some(Event::Trouble { source, what }));
             }
         };
         let size = signed.checkpoint().size;
         if size > ours.checkpoint().size {
-            events.push(Event::Withheld { source, size });
-            return Ok(());
+            return Ok(Some(Event::Withheld { source, size }));
         }
         let result = if size > self.archive.tree().size() {
             embargo::compare(self.archive.folder(), &ours, &signed, &self.watched.sources).await
@@ -291,10 +279,9 @@ impl Monitor {
             self.archive.compare(&signed)
         };
         match result {
-            Ok(()) => events.push(Event::Agrees { source, size }),
-            Err(error) => self.report_error(source, error, events)?,
+            Ok(()) => Ok(Some(Event::Agrees { source, size })),
+            Err(error) => self.error_event(source, error).map(Some),
         }
-        Ok(())
     }
 
     /// Whether a log key of the version in force signed the checkpoint. Witnesses require this too.
@@ -308,13 +295,8 @@ impl Monitor {
     }
 
     /// Turns an archive's error into an event, or returns it if the monitor cannot continue.
-    fn report_error(
-        &self,
-        source: String,
-        error: ArchiveError,
-        events: &mut Vec<Event>,
-    ) -> Result<(), MonitorError> {
-        events.push(match error {
+    fn error_event(&self, source: String, error: ArchiveError) -> Result<Event, MonitorError> {
+        Ok(match error {
             ArchiveError::Forked(fork) => Event::Forked {
                 source,
                 sizes: (fork.ours.checkpoint().size, fork.theirs.checkpoint().size),
@@ -334,27 +316,19 @@ impl Monitor {
                 source,
                 what: causes(&error).join(": "),
             },
-        });
-        Ok(())
+        })
     }
 
     /// Reads the new leaves and returns an event for each that is of interest.
     fn read_new_leaves(&mut self, from: TreeSize) -> Result<Vec<Event>, FileError> {
         let size = self.archive.tree().size();
         let mut events = Vec::new();
-        let mut index = from.get();
-        while index < size.get() {
-            let entry_bundle = entry_bundle_of(index, size);
-            let leaves = entry_bundle.leaves();
-            for (leaf_index, entry) in leaves
-                .clone()
-                .zip(self.archive.folder().entries(&entry_bundle)?)
-            {
-                if leaf_index >= index {
-                    events.extend(self.read_leaf(leaf_index, &entry));
-                }
+        let files = EntryBundle::all_of(size).into_iter();
+        for file in files.filter(|it| it.leaves().end > from.get()) {
+            let entries = file.leaves().zip(self.archive.folder().entries(&file)?);
+            for (index, entry) in entries.filter(|(index, _)| *index >= from.get()) {
+                events.extend(self.read_leaf(index, &entry));
             }
-            index = leaves.end;
         }
         Ok(events)
     }
@@ -388,10 +362,4 @@ impl Monitor {
         };
         units.contains(id) || counties.iter().any(is_in)
     }
-}
-
-/// The name under which a witness keeps a log's checkpoint.
-fn origin_hash(origin: &Origin) -> String {
-    let hash: Hash = sha256(origin.as_str().as_bytes());
-    hash.to_hex()
 }

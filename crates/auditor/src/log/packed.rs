@@ -123,8 +123,7 @@ fn manifests(files: &BTreeMap<String, Vec<u8>>) -> Result<Vec<(SignedNote, Manif
 }
 
 fn first_manifest(manifests: &[(SignedNote, Manifest)]) -> Option<&SignedNote> {
-    let mut manifests = manifests.iter();
-    let first = manifests.find(|(_, manifest)| manifest.version == 1);
+    let first = manifests.iter().find(|(_, it)| it.version == 1);
     first.map(|(note, _)| note)
 }
 

@@ -1,6 +1,7 @@
 //! Reads a log from a node over gRPC, or from a web server that has the log's files, such as a node.
 //! Nothing is verified here.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use client_core::answer::Trouble;
@@ -68,6 +69,15 @@ struct ListedVersion {
 }
 
 impl Source {
+    /// One source for each node.
+    pub fn nodes(connections: &Connections) -> Vec<Source> {
+        let source = |node| Self::Node {
+            connections: connections.clone(),
+            node,
+        };
+        (0..connections.addresses().count()).map(source).collect()
+    }
+
     /// Its name in messages.
     pub fn name(&self) -> String {
         match self {
@@ -144,6 +154,7 @@ impl Source {
             },
         }
     }
+
     /// Adds the receipts that show that the bundle's versions are in force, as far as this source has
     /// them.
     pub async fn shown(&self, bundle: Bundle, election: Election) -> (Bundle, Election) {
@@ -210,7 +221,8 @@ impl Web {
     /// A file; none if the server does not have it.
     pub async fn get(&self, file: &str) -> Result<Option<Vec<u8>>, Trouble> {
         let url = format!("{}/{file}", self.base);
-        let mut answer = self.client.get(url).send().await.map_err(classify_error)?;
+        let trouble = |error: reqwest::Error| classify_error(&error);
+        let mut answer = self.client.get(url).send().await.map_err(trouble)?;
         if let Some(notice) = EmbargoNotice::from_headers(answer.headers()) {
             return Err(Trouble::Unavailable(notice.to_string()));
         }
@@ -223,7 +235,7 @@ impl Web {
             status => return Err(Trouble::Misbehaved(format!("`{file}`: {status}"))),
         }
         let mut bytes = Vec::new();
-        while let Some(chunk) = answer.chunk().await.map_err(classify_error)? {
+        while let Some(chunk) = answer.chunk().await.map_err(trouble)? {
             bytes.extend_from_slice(&chunk);
             if u64::try_from(bytes.len()).unwrap_or(u64::MAX) > LARGEST_FILE {
                 return Err(Trouble::Misbehaved(format!("`{file}` is too large")));
@@ -263,10 +275,10 @@ impl Web {
                 let index = UnverifiedReceipt::parse(&bytes).ok()?.index();
                 Some((index, bytes))
             });
-            let (leaf_index, receipt) = proof.unzip();
+            let (leaf, receipt) = proof.unzip();
             bundle.manifests.push(BundledManifest {
                 note,
-                leaf: leaf_index,
+                leaf,
                 receipt,
             });
         }
@@ -276,19 +288,17 @@ impl Web {
     /// The bundle as an archive has it: files by the names that [`bundle::write_folder`] gives.
     async fn fetch_folder_bundle(&self) -> Result<Bundle, Trouble> {
         let mut files = Vec::new();
-        let mut fetched_hashes: Vec<Hash> = Vec::new();
+        let mut fetched_hashes = BTreeSet::new();
         for version in 1..=MAX_VERSIONS {
             let name = format!("{BUNDLE}/manifest-{version}.note");
             let Some(bytes) = self.get(&name).await? else {
                 break;
             };
             for (file_kind, hash) in named_files(&manifest_note(&bytes)?) {
-                if fetched_hashes.contains(&hash) {
-                    continue;
+                if fetched_hashes.insert(hash) {
+                    let file = bundle::file_name(file_kind, version);
+                    files.push(self.require(&format!("{BUNDLE}/{file}")).await?);
                 }
-                fetched_hashes.push(hash);
-                let file = bundle::file_name(file_kind, version);
-                files.push(self.require(&format!("{BUNDLE}/{file}")).await?);
             }
             files.push(bytes);
             let receipt = format!("{BUNDLE}/manifest-{version}.receipt");
@@ -311,13 +321,9 @@ fn named_files(note: &SignedNote) -> Vec<(&'static str, Hash)> {
     }
 }
 
-#[expect(
-    clippy::needless_pass_by_value,
-    reason = "it takes the place of the error that it reports"
-)]
-fn classify_error(error: reqwest::Error) -> Trouble {
+fn classify_error(error: &reqwest::Error) -> Trouble {
     if error.is_timeout() {
         return Trouble::TimedOut;
     }
-    Trouble::Unreachable(cause::root_cause(&error))
+    Trouble::Unreachable(cause::root_cause(error))
 }

@@ -21,26 +21,15 @@ impl SubmissionIds {
         let Some((signer, id)) = row.key.split_last_chunk() else {
             return Some(row);
         };
-        let leaf = match &row.value {
-            None => None,
-            Some(value) => match (**value).try_into() {
-                Ok(leaf) => Some(u64::from_be_bytes(leaf)),
-                Err(_) => return Some(row),
-            },
+        let leaf = row.value.as_ref().map(|value| (**value).try_into());
+        let Ok(leaf) = leaf.transpose() else {
+            return Some(row);
         };
-        match (self.by_signer.get_mut(signer), leaf) {
-            (Some(ids), Some(leaf)) => {
-                ids.insert(*id, leaf);
-            }
-            (Some(ids), None) => {
-                ids.remove(id);
-            }
-            (None, Some(leaf)) => {
-                let ids = BTreeMap::from([(*id, leaf)]);
-                self.by_signer.insert(signer.to_vec(), ids);
-            }
-            (None, None) => {}
-        }
+        let ids = self.by_signer.entry(signer.to_vec()).or_default();
+        match leaf {
+            Some(leaf) => ids.insert(*id, u64::from_be_bytes(leaf)),
+            None => ids.remove(id),
+        };
         None
     }
 

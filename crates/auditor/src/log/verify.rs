@@ -8,10 +8,10 @@
 
 use caucus::{AppliedEdit, Basis, ResultRow};
 use ledger::{Fault, Replay, ReplayError, View};
-use merkle::{EntryBundle, Hash, LeafHash, Tile, TreeSize, leaf_hash};
+use merkle::{EntryBundle, Hash, Tile, TreeSize, leaf_hash};
 use note::{SignedCheckpoint, UnixSeconds};
 use receipt::leaf::UnknownKind;
-use receipt::{Bundle, Election, Leaf, LeafKind};
+use receipt::{Bundle, Election, Leaf, LeafKind, ReceiptLevel};
 
 use super::examine;
 use super::folder::{CHECKPOINT, FileError, Folder};
@@ -26,7 +26,7 @@ pub struct Verified {
     pub size: TreeSize,
     pub root: Hash,
     /// The level that its cosignatures reach.
-    pub level: Level,
+    pub level: ReceiptLevel,
     /// The nodes and witnesses that cosigned it, by the policy's names, and when.
     pub signers: Vec<(String, UnixSeconds)>,
     /// The manifest version whose policy it satisfies.
@@ -39,31 +39,6 @@ pub struct Verified {
     pub statewide: Vec<ResultRow>,
     /// The authority's changes of names and candidates, the oldest first.
     pub edits: Vec<AppliedEdit>,
-}
-
-/// The level that a checkpoint's cosignatures reach.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Level {
-    /// A majority of the nodes cosigned it.
-    Receipt,
-    /// The strong quorum of the nodes and an outside witness cosigned it.
-    Final,
-}
-
-impl Level {
-    /// The name of the level in files and in JSON.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Receipt => "receipt",
-            Self::Final => "final",
-        }
-    }
-
-    pub fn parse(word: &str) -> Option<Self> {
-        [Self::Receipt, Self::Final]
-            .into_iter()
-            .find(|level| level.word() == word)
-    }
 }
 
 /// Why a log is not valid, or cannot be verified.
@@ -102,9 +77,6 @@ pub enum VerifyError {
     Bundle(#[from] receipt::BundleError),
     #[error("the recomputed state cannot be read")]
     Fault(#[from] Fault),
-    /// No longer returned: the thread that verifies signatures ended early.
-    #[error("the check of signatures stopped before the end of the log")]
-    Stopped,
 }
 
 pub fn verify(
@@ -183,7 +155,7 @@ fn verify_with<R>(
 #[derive(Debug)]
 pub struct Endorsed {
     /// The level that its cosignatures reach.
-    pub level: Level,
+    pub level: ReceiptLevel,
     /// The nodes and witnesses that cosigned it, by the policy's names, and when.
     pub signers: Vec<(String, UnixSeconds)>,
     /// The manifest version whose policy it satisfies.
@@ -216,8 +188,8 @@ pub fn judge(signed: &SignedCheckpoint, election: &Election) -> Result<Endorsed,
         )));
     }
     let level = match &final_check {
-        Some(check) if check.met => Level::Final,
-        Some(_) | None => Level::Receipt,
+        Some(check) if check.met => ReceiptLevel::Final,
+        Some(_) | None => ReceiptLevel::Receipt,
     };
     let mut signers = receipt_check.witnesses;
     signers.extend(final_check.into_iter().flat_map(|it| it.witnesses));
@@ -234,20 +206,12 @@ pub(super) fn read_tree(
     size: TreeSize,
     root: &Hash,
 ) -> Result<Hashes, VerifyError> {
-    let mut tree = Hashes::new();
-    let (leaf_tiles, upper_tiles): (Vec<Tile>, Vec<Tile>) = Tile::all_of(size)
-        .into_iter()
-        .partition(|tile| tile.level == 0);
-    for tile in &leaf_tiles {
-        for hash in folder.tile(tile)? {
-            tree.push(LeafHash::from_hash(hash));
-        }
-    }
+    let tree = folder.tree(size)?;
     if tree.root_at(size) != Some(*root) {
         return Err(find_damaged_file(folder, size, root, &tree)?);
     }
-    for tile in &upper_tiles {
-        if tree.tile(tile) != Some(folder.tile(tile)?.as_slice()) {
+    for tile in Tile::all_of(size).into_iter().filter(|it| it.level > 0) {
+        if tree.tile(&tile) != Some(folder.tile(&tile)?.as_slice()) {
             let what = "its hashes do not match the tiles below it";
             return Err(FileError::invalid(tile.path(), what).into());
         }
@@ -328,35 +292,24 @@ fn replay<'f>(
 ) -> Result<State<'f>, VerifyError> {
     let rule_error = |source: ReplayError| match source {
         ReplayError::Fault(fault) => VerifyError::Fault(fault),
-        ReplayError::Leaf { index, .. } => VerifyError::Rules {
-            file: entry_bundle_of(index, tree.size()).path(),
-            source,
-        },
+        ReplayError::Leaf { index, .. } => {
+            let file = entry_bundle_of(index, tree.size()).path();
+            let outdated = outdated_error(folder, election, tree, index);
+            outdated.unwrap_or(VerifyError::Rules { file, source })
+        }
     };
     let keys = examine::known_keys(election);
     let state = State::new(folder, tree, history);
     let mut replay = Replay::new(&bundle.files, state);
-    let result = examine::examine_in_order(folder, tree, &keys, |leaves| {
+    examine::examine_in_order(folder, tree, &keys, |leaves| {
         let lengths: Vec<usize> = leaves.iter().map(|leaf| leaf.bytes().len()).collect();
         for leaf in leaves {
             replay.push_examined(leaf).map_err(rule_error)?;
         }
         replay.state_mut().finish_file(&lengths);
-        Ok(())
-    });
-    let replayed = result.and_then(|()| replay.finish().map_err(rule_error));
-    replayed.map_err(|error| {
-        if let VerifyError::Rules {
-            source: ReplayError::Leaf { index, .. },
-            ..
-        } = error
-            && let Some(outdated) = outdated_error(folder, election, tree, index)
-        {
-            outdated
-        } else {
-            error
-        }
-    })
+        Ok::<_, VerifyError>(())
+    })?;
+    replay.finish().map_err(rule_error)
 }
 
 /// The error if a leaf was refused only because the bundle or this program is out of date. A bundle that lacks a
