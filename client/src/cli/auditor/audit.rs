@@ -4,7 +4,7 @@ mod simple_count;
 
 use std::path::PathBuf;
 
-use caucus::{AwardRules, FindingCode, ResultRow, Rules, Sde, Severity, Sum};
+use caucus::{AwardRules, FindingCode, ResultRow, Results, Rules, Sde, Severity, Sum};
 use clap::Args;
 use client_core::disk::folder_of;
 use release::{
@@ -67,9 +67,8 @@ impl Audit {
             return simple_count::run(&self.release, self.office.as_deref(), self.units, output);
         }
         let rules = match &self.rules {
-            Some(file) => files::read_lines(file, Rules::parse)?.map_err(|error| {
-                Failure::usage("the rules cannot be read").why(error.to_string())
-            })?,
+            Some(file) => files::read_lines(file, Rules::parse)?
+                .or_fail(Exit::Usage, "the rules cannot be read")?,
             None => Rules::iowa_2020_published(),
         };
         let (roster_files, series) = self
@@ -261,19 +260,17 @@ fn report_text(audit: &AuditResult, rules: &Rules, show_all: bool) -> String {
     }
     let mut parts = vec![
         heading.join("\n"),
-        totals_table(audit, rules),
+        totals_table(rules, &audit.results, audit.equivalents),
         findings_table(audit),
     ];
     parts.extend(details_table(audit, show_all));
     parts.join("\n\n")
 }
 
-fn totals_table(audit: &AuditResult, rules: &Rules) -> String {
-    let mut rows: Vec<&ResultRow> = audit.results.statewide.iter().collect();
+fn totals_table(rules: &Rules, results: &Results, equivalents: Equivalents) -> String {
+    let mut rows: Vec<&ResultRow> = results.statewide.iter().collect();
     rows.sort_by(|one, other| other.sde.cmp(&one.sde));
-    contest_totals(rules, rows, audit.equivalents, |group| {
-        describe::group(rules, group)
-    })
+    contest_totals(rules, rows, equivalents, |it| describe::group(rules, it))
 }
 
 /// The codes with findings, the most serious first, then the most frequent.
@@ -307,13 +304,9 @@ fn findings_table(audit: &AuditResult) -> String {
 
 /// Headquarters' sentence for each error; with `show_all` also for warnings and evidence.
 fn details_table(audit: &AuditResult, show_all: bool) -> Option<String> {
-    let is_shown = |code: FindingCode| match code.severity() {
-        Severity::Error => true,
-        Severity::Warning | Severity::Evidence => show_all,
-    };
     let codes = by_severity(audit).into_iter();
     let findings = codes
-        .filter(|(code, _)| is_shown(*code))
+        .filter(|(code, _)| show_all || code.severity() == Severity::Error)
         .flat_map(|(_, findings)| findings);
     let row = |located: &LocatedFinding| {
         let subject = located.subject.as_str().to_owned();

@@ -4,7 +4,7 @@ use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use client_core::connection::Connections;
+use client_core::connection::{CallResult, Connections};
 use export::Download;
 use proto::v1;
 use serde_json::{Value, json};
@@ -15,7 +15,9 @@ use super::contest::{self, ContestFlag};
 use crate::cli::shared::agreement::Agreement;
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::output::print_bytes;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, files, hex, print, warn};
+use crate::cli::shared::{
+    Exit, Failure, Outcome, Output, ReadKeyFlag, files, hex, print, warn, without_nulls,
+};
 
 /// Fetch the published results as a file: CSV, JSON or NIST SP 1500-100.
 #[derive(Debug, Args)]
@@ -141,7 +143,8 @@ impl ExportResults {
         if let (true, Some(folder)) = (self.all_contests, &self.out) {
             return save_all(output, folder, &downloads, (is_confirmed, &provenance));
         }
-        let (metadata, bytes) = single_file(downloads)?;
+        let [(metadata, bytes)] = <[ExportFile; 1]>::try_from(downloads)
+            .map_err(|_| incomplete_file("the node sent several files instead of one"))?;
         if let Some(hint) = self
             .contest
             .hint(&metadata.contest, &metadata.other_contests)
@@ -205,26 +208,20 @@ fn save_all(
         targets.push((path, metadata, bytes));
     }
     files::make_folder(folder)?;
-    for (path, _, bytes) in &targets {
-        files::write_new(path, bytes)?;
+    let mut values = Vec::new();
+    let mut lines = Vec::new();
+    for (path, metadata, bytes) in targets {
+        files::write_new(&path, bytes)?;
+        values.push(file_json(&path, metadata, is_confirmed));
+        lines.push(file_text(&path, metadata));
     }
-    let value = targets
-        .iter()
-        .map(|(path, metadata, _)| file_json(path, metadata, is_confirmed));
-    let value = json!({ "files": value.collect::<Vec<_>>() });
-    output.result("tally.exported-all/v1", &value, || {
-        let lines = targets
-            .iter()
-            .map(|(path, metadata, _)| file_text(path, metadata));
-        lines
-            .chain([provenance.to_owned()])
-            .collect::<Vec<_>>()
-            .join("\n")
-    })
+    let text = || format!("{}\n{provenance}", lines.join("\n"));
+    output.result("tally.exported-all/v1", &json!({ "files": values }), text)
 }
 
 fn file_json(path: &Path, metadata: &v1::ExportHead, is_confirmed: bool) -> Value {
-    let mut value = json!({
+    let has_contest = !metadata.contest.is_empty();
+    without_nulls(json!({
         "file": path.display().to_string(),
         "media_type": metadata.media_type,
         "bytes": metadata.bytes,
@@ -232,15 +229,9 @@ fn file_json(path: &Path, metadata: &v1::ExportHead, is_confirmed: bool) -> Valu
         "tree_size": metadata.tree_size,
         "root": hex(&metadata.root),
         "confirmed_by_majority": is_confirmed,
-    });
-    if let Some(fields) = value
-        .as_object_mut()
-        .filter(|_| !metadata.contest.is_empty())
-    {
-        fields.insert("contest".to_owned(), json!(metadata.contest));
-        fields.insert("contest_name".to_owned(), json!(metadata.contest_name));
-    }
-    value
+        "contest": has_contest.then_some(&metadata.contest),
+        "contest_name": has_contest.then_some(&metadata.contest_name),
+    }))
 }
 
 fn file_text(path: &Path, metadata: &v1::ExportHead) -> String {
@@ -260,10 +251,9 @@ async fn compare(
     downloads: &[ExportFile],
 ) -> (bool, String) {
     let ask = async |channel| {
-        let stream = open_stream(connections, channel, request)
-            .await?
-            .into_inner();
-        Ok(tonic::Response::new(contents(&read_files(stream).await?)))
+        let stream = open_stream(connections, channel, request).await?;
+        let files = read_files(stream.into_inner()).await?;
+        Ok(tonic::Response::new(contents(&files)))
     };
     let size = downloads.first().map_or(0, |(head, _)| head.tree_size);
     if request.local {
@@ -289,12 +279,6 @@ fn contents(files: &[ExportFile]) -> Vec<String> {
             .collect()
     });
     texts.collect()
-}
-
-fn single_file(downloads: Vec<ExportFile>) -> Outcome<ExportFile> {
-    let [file] = <[ExportFile; 1]>::try_from(downloads)
-        .map_err(|_| incomplete_file("the node sent several files instead of one"))?;
-    Ok(file)
 }
 
 /// Fetches the files of a request from the first node that answers. There is at least one.
@@ -327,7 +311,7 @@ async fn open_stream(
     connections: &Connections,
     channel: Channel,
     request: &v1::GetExportRequest,
-) -> Result<tonic::Response<Streaming<v1::ExportChunk>>, tonic::Status> {
+) -> CallResult<Streaming<v1::ExportChunk>> {
     let mut client = v1::exports_client::ExportsClient::new(channel);
     client
         .get_export(connections.request(request.clone()))

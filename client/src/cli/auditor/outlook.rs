@@ -131,7 +131,7 @@ fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
     sections.join("\n\n")
 }
 
-/// `outcome` is absent for a district, and with nodes of earlier releases.
+/// `outcome` is absent for a district.
 fn area_text(
     area: &v1::ContestOutlook,
     outcome: Option<&v1::Outcome>,

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use caucus::{GroupId, ResultRow, Rules};
 use clap::Args;
-use client_core::connection::Connections;
+use client_core::connection::{CallResult, Connections};
 use export::{Official, percent_rounded_down};
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
@@ -87,7 +87,13 @@ impl Results {
             contest: self.contest.id(),
             all_contests: false,
         };
-        let snapshot = fetch_compared(&connections, request).await?;
+        let mut snapshot = Snapshot::from(fetch(&connections, request.clone()).await?);
+        if snapshot.wire.linearizable {
+            let figures = figures_in(snapshot.wire.clone());
+            let ask = |channel| ask(&connections, channel, &request);
+            let agreement = Agreement::count(&connections, ask, |it| figures_in(it) == figures);
+            snapshot.agreement = Some(agreement.await);
+        }
         let wording = snapshot.wording(output, &self.network).await;
         output.result("tally.results/v1", &snapshot, || {
             let (wire, text) = (&snapshot.wire, snapshot.to_text(self.areas, &wording));
@@ -108,26 +114,11 @@ pub(crate) async fn fetch(
         .map_err(|error| contest::no_answer("fetch the results", &error))
 }
 
-/// As [`fetch`], and counts the nodes that have the same figures.
-pub(crate) async fn fetch_compared(
-    connections: &Connections,
-    request: v1::GetResultsRequest,
-) -> Outcome<Snapshot> {
-    let mut snapshot = Snapshot::from(fetch(connections, request.clone()).await?);
-    if snapshot.wire.linearizable {
-        let figures = figures_in(snapshot.wire.clone());
-        let ask = |channel| ask(connections, channel, &request);
-        let agreement = Agreement::count(connections, ask, |it| figures_in(it) == figures);
-        snapshot.agreement = Some(agreement.await);
-    }
-    Ok(snapshot)
-}
-
 pub(crate) async fn ask(
     connections: &Connections,
     channel: Channel,
     request: &v1::GetResultsRequest,
-) -> Result<tonic::Response<v1::ResultsSnapshot>, tonic::Status> {
+) -> CallResult<v1::ResultsSnapshot> {
     v1::results_client::ResultsClient::new(channel)
         .max_decoding_message_size(MAX_ANSWER_BYTES)
         .get_results(connections.request(request.clone()))
@@ -204,19 +195,16 @@ impl Snapshot {
     }
 
     pub(crate) fn to_text(&self, areas: bool, wording: &Wording) -> String {
-        if self.wire.embargoed && !self.wire.unreleased {
-            return self.heading(wording);
-        }
         let wire = &self.wire;
-        let ranking = wire.summary.as_ref();
-        let ranking = ranking.and_then(|it| it.ranking.as_ref().zip(headline(it)));
         let progress = progress(wire);
         // Zeros would look like a count.
-        if progress.not_published > 0
-            && progress.not_published == wire.units_total.saturating_sub(progress.not_reported)
-        {
+        let is_all_withheld = progress.not_published > 0
+            && progress.not_published == wire.units_total.saturating_sub(progress.not_reported);
+        if is_all_withheld || wire.embargoed && !wire.unreleased {
             return self.heading(wording);
         }
+        let ranking = wire.summary.as_ref();
+        let ranking = ranking.and_then(|it| it.ranking.as_ref().zip(headline(it)));
         let mut sections = vec![
             self.heading(wording),
             ranked_table(ranking, [&wire.statewide, &wire.recomputed, &wire.verified]),
@@ -461,31 +449,27 @@ pub(crate) fn contest_totals<'r>(
 
 pub(crate) fn row_json(rules: &Rules, row: &ResultRow) -> Value {
     let group = row.group.as_ref().map(ToString::to_string);
-    match (rules.award(), &row.group) {
-        (Some(award), _) => json!({
+    let result = || row.of(rules, rules.form().result());
+    if let Some(award) = rules.award() {
+        return json!({
             "group": group,
             "first_alignment": row.of(rules, &award.reads().first),
             "final_alignment": row.of(rules, &award.reads().last),
-            "delegates": row.of(rules, rules.form().result()),
+            "delegates": result(),
             "sde": row.sde.decimal(4),
-        }),
-        (None, group_id) => {
-            let columns = match group_id {
-                Some(_) => rules.form().columns(),
-                None => rules.form().room(),
-            };
-            let numbers = columns.iter().zip(&row.numbers);
-            let numbers = numbers.map(|(column, number)| (column.id.as_str(), *number));
-            let result = group_id
-                .as_ref()
-                .map(|_| row.of(rules, rules.form().result()));
-            without_nulls(json!({
-                "group": group,
-                "numbers": numbers.collect::<Value>(),
-                "result": result,
-            }))
-        }
+        });
     }
+    let columns = match group {
+        Some(_) => rules.form().columns(),
+        None => rules.form().room(),
+    };
+    let numbers = columns.iter().zip(&row.numbers);
+    let numbers = numbers.map(|(column, number)| (column.id.as_str(), *number));
+    without_nulls(json!({
+        "group": group,
+        "numbers": numbers.collect::<Value>(),
+        "result": group.is_some().then(result),
+    }))
 }
 
 #[cfg(test)]

@@ -19,7 +19,7 @@ use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::card_addresses::ReadersFlag;
 use crate::cli::shared::output::warn;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, names};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, names, without_nulls};
 
 /// Print the certified result as a PDF that anybody can make again from the log.
 #[derive(Debug, Args)]
@@ -77,7 +77,8 @@ impl PrintStatement {
         self.write(&pdf, &log)?;
         let (file, hash) = (self.out.display(), merkle::sha256(&pdf).to_hex());
         let (summary, outlook) = (&document.canvass.summary, &document.canvass.lead.outlook);
-        let mut value = json!({
+        let contests = &document.canvass.contests;
+        let value = without_nulls(json!({
             "file": file.to_string(),
             "sha256": hash,
             "leaves": log.size.get(),
@@ -87,11 +88,8 @@ impl PrintStatement {
             "time_zone": zone_name(&zone),
             "summary": summary,
             "outlook": outlook,
-        });
-        let contests = &document.canvass.contests;
-        if let Some(fields) = value.as_object_mut().filter(|_| !contests.is_empty()) {
-            fields.insert("contests".to_owned(), json!(contests));
-        }
+            "contests": (!contests.is_empty()).then_some(contests),
+        }));
         output.result("tally.statement/v1", &value, || {
             let status_text = status_text(official, &document);
             let canvass = summary_text(&document.canvass);

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use client_core::connection::{Connections, Error};
+use client_core::verify_receipt;
 use proto::v1;
 use receipt::Election;
 use serde::Serialize;
@@ -99,13 +100,7 @@ impl Trace {
             save(folder, &wire, &lookup)?;
             output.say(&format!("saved in {}", folder.display()));
         }
-        let exit = match &receipt_state {
-            ReceiptState::Invalid { .. } => Exit::Invalid,
-            ReceiptState::NoCurrentReport
-            | ReceiptState::Pending
-            | ReceiptState::NotVerified
-            | ReceiptState::Verified { .. } => Exit::Done,
-        };
+        let is_invalid = matches!(receipt_state, ReceiptState::Invalid { .. });
         let trace = TracedUnit {
             // Units without a report also have a row.
             unit: wire.result.take().unwrap_or_default(),
@@ -118,7 +113,7 @@ impl Trace {
         output.result("tally.trace/v1", &trace, || {
             trace.to_text(election, wording)
         })?;
-        Ok(exit)
+        Ok(Exit::Invalid.or_done_if(!is_invalid))
     }
 
     async fn fetch(
@@ -172,23 +167,18 @@ fn check_receipt(
     let Some(election) = election else {
         return ReceiptState::NotVerified;
     };
-    let verification = unverified.verify(election);
-    match verification.receipt() {
-        Some(receipt)
-            if receipt.leaf_hash().as_bytes().as_slice() == current_report.leaf_hash.as_ref() =>
-        {
+    match verify_receipt(unverified, election) {
+        Ok(receipt) if *receipt.leaf_hash().as_bytes() == *current_report.leaf_hash => {
             let signers = receipt.signers().iter();
             ReceiptState::Verified {
                 code: receipt.code().to_string(),
                 cosigned_by: signers.map(|it| it.id.as_str().to_owned()).collect(),
             }
         }
-        Some(_) => ReceiptState::Invalid {
+        Ok(_) => ReceiptState::Invalid {
             why: "it is a receipt for another leaf".to_owned(),
         },
-        None => ReceiptState::Invalid {
-            why: verification.summary(),
-        },
+        Err(why) => ReceiptState::Invalid { why },
     }
 }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use clap::Args;
-use client_core::connection::{Connections, Error};
+use client_core::connection::Connections;
 use proto::v1;
 
 use super::contest::{self, ContestFlag};
@@ -49,8 +49,8 @@ impl Watch {
         let mut tries = 0;
         loop {
             match self.follow(output, &connections, &mut state).await {
-                Ok(StreamEnd::Complete) => return Ok(Exit::Done),
-                Ok(StreamEnd::Interrupted) => tries = 0,
+                Ok(()) if self.is_complete(&state) => return Ok(Exit::Done),
+                Ok(()) => tries = 0,
                 Err(failure)
                     if tries >= MAX_TRIES
                         || matches!(failure.exit, Exit::Refused | Exit::Usage) =>
@@ -64,13 +64,17 @@ impl Watch {
         }
     }
 
-    /// Follows one node until its stream ends.
+    fn is_complete(&self, state: &ShownChanges) -> bool {
+        self.changes.is_some_and(|changes| state.changes >= changes)
+    }
+
+    /// Follows one node until its stream ends, or the requested number of changes was shown.
     async fn follow(
         &self,
         output: Output,
         connections: &Connections,
         state: &mut ShownChanges,
-    ) -> Outcome<StreamEnd> {
+    ) -> Outcome<()> {
         let request = v1::WatchResultsRequest {
             units: self.units,
             unreleased: self.unreleased,
@@ -84,11 +88,10 @@ impl Watch {
                     .await
             })
             .await
-            .map_err(|error: Error| contest::no_answer("follow the results", &error))?;
-        while self.changes.is_none_or(|changes| state.changes < changes) {
-            let Ok(Some(wire)) = stream.message().await else {
-                return Ok(StreamEnd::Interrupted);
-            };
+            .map_err(|error| contest::no_answer("follow the results", &error))?;
+        while !self.is_complete(state)
+            && let Ok(Some(wire)) = stream.message().await
+        {
             // After a change to a node that is behind, older results are not shown.
             if wire.tree_size < state.tree_size {
                 continue;
@@ -109,7 +112,7 @@ impl Watch {
             output.result("tally.results/v1", &snapshot, || snapshot.heading(&wording))?;
             state.wording = Some(wording);
         }
-        Ok(StreamEnd::Complete)
+        Ok(())
     }
 }
 
@@ -120,11 +123,4 @@ struct ShownChanges {
     tree_size: u64,
     /// Kept, so that the nodes are asked for the time zone once.
     wording: Option<Wording>,
-}
-
-/// Why the stream of a node ended.
-enum StreamEnd {
-    /// The requested number of changes was shown.
-    Complete,
-    Interrupted,
 }

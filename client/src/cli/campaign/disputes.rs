@@ -97,8 +97,8 @@ pub(super) async fn raise(
         Exit::NoAnswer.or_done_if(plan.unsent_cells == 0),
         Exit::Failed.or_done_if(plan.changed_units.is_empty()),
     ];
-    let mut exits = results.iter().map(|it| it.exit).chain(plan_exits);
-    Ok(exits.find(|exit| *exit != Exit::Done).unwrap_or(Exit::Done))
+    let exits = results.iter().map(|it| it.exit);
+    Ok(Exit::first_failure(exits.chain(plan_exits)))
 }
 
 impl Plan {

@@ -18,7 +18,7 @@ use proto::v1;
 use receipt::Election;
 use receipt::leaf::StatedReason;
 
-use super::shared::args::MAX_ANSWER_BYTES;
+use super::auditor::results;
 use super::shared::{
     Advise, Exit, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
     Passphrases, RetryFlag, SendOptions, SignerFlags, SigningSession, current_report, files,
@@ -155,14 +155,12 @@ impl Compare {
             passphrases: std::mem::take(&mut self.passphrases),
         };
         let keys = Vec::from_iter(self.key.take().filter(|_| self.dispute.is_some()));
-        let cards = Vec::new();
-        SignerFlags {
+        let signers = SignerFlags {
             keys,
-            cards,
+            cards: Vec::new(),
             options,
-        }
-        .open(output)
-        .await
+        };
+        signers.open(output).await
     }
 
     /// The contest that `--contest` names.
@@ -276,13 +274,7 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
         ..v1::GetResultsRequest::default()
     };
     // All units take a node as long as a file does.
-    let results = connections.any_file(|channel| async {
-        let client = v1::results_client::ResultsClient::new(channel);
-        client
-            .max_decoding_message_size(MAX_ANSWER_BYTES)
-            .get_results(request.clone())
-            .await
-    });
+    let results = connections.any_file(|channel| results::ask(connections, channel, &request));
     let results = results
         .await
         .map_err(|error| trust::no_answer("fetch the results", &error))?;

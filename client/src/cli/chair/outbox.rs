@@ -1,6 +1,6 @@
 //! `tally outbox`: lists, sends and copies the signed notes on this machine.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::{Args, Subcommand};
@@ -171,11 +171,8 @@ impl Send {
     async fn send(self, output: Output) -> Outcome {
         let outbox = self.outbox.open()?;
         let mut entries = find_entries(&outbox, &self.prefix)?;
-        entries.retain(|entry| match &entry.state {
-            State::Waiting | State::Recorded(_) => true,
-            State::Refused(_) => self.refused,
-            State::Receipted { .. } => false,
-        });
+        let is_refused = |entry: &Entry| matches!(entry.state, State::Refused(_));
+        entries.retain(|entry| entry.state.is_open() || self.refused && is_refused(entry));
         if entries.is_empty() {
             output.say("there is nothing to send");
             return print_results(output, &[]);
@@ -318,17 +315,13 @@ impl ExportOutbox {
         for entry in find_entries(&outbox, &self.prefix)? {
             let (note, receipt) = outbox.files(&entry);
             for name in std::iter::once(note).chain(receipt) {
-                copied.push(copy(outbox.disk().path(), &self.folder, &name)?);
+                let target = self.folder.join(&name);
+                let bytes = files::read(&outbox.disk().path().join(name))?;
+                // An earlier copy has the same or an older answer, so it may be overwritten.
+                std::fs::write(&target, bytes).or_unwritable(&target)?;
+                copied.push(target.display().to_string());
             }
         }
         output.files(&copied)
     }
-}
-
-fn copy(source_dir: &Path, target_dir: &Path, name: &str) -> Outcome<String> {
-    let target = target_dir.join(name);
-    let bytes = files::read(&source_dir.join(name))?;
-    // An earlier copy has the same or an older answer, so it may be overwritten.
-    std::fs::write(&target, bytes).or_unwritable(&target)?;
-    Ok(target.display().to_string())
 }

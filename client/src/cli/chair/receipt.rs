@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 use client_core::form::{self, FormError, Handed};
 use client_core::text_repair::as_written;
+use client_core::verify_receipt;
 use receipt::{CheckResult, Leaf, Receipt, ShortCode, UnverifiedReceipt, Verdict, Verification};
 use serde::Serialize;
 use serde_json::json;
@@ -122,7 +123,7 @@ impl ReceiptCommand {
             ReceiptCommand::Code(code) => code.run(output),
             ReceiptCommand::Current(current) => block_on(current.run(output)),
             ReceiptCommand::Page(page) => page.run(output),
-            ReceiptCommand::Convert(convert) => convert.run(output),
+            ReceiptCommand::Convert(convert) => convert.run(),
             ReceiptCommand::Upgrade(upgrade) => block_on(upgrade.run(output)),
             ReceiptCommand::Fetch(fetch) => block_on(fetch.run(output)),
         }
@@ -132,8 +133,7 @@ impl ReceiptCommand {
 impl VerifyReceipts {
     fn run(self, output: Output) -> Outcome {
         self.trust.warn_if_short_fingerprint(output);
-        let opened = trust::open_bundle(&self.trust)?;
-        let election = &opened.election;
+        let election = &trust::open_bundle(&self.trust)?.election;
         let note = self.note.as_deref().map(read_note).transpose()?;
         let verify_file = |file: &PathBuf| {
             let bytes = files::read(file)?;
@@ -292,18 +292,15 @@ fn read_whole_receipt(file: &Path) -> Outcome<UnverifiedReceipt> {
     }
 }
 
-/// Verifies a receipt; fails if it is not valid.
+/// Verifies a receipt; fails with this advice if it is not valid.
 fn require_valid(
     file: &Path,
     receipt: &UnverifiedReceipt,
     election: &receipt::Election,
-) -> Outcome<(Verification, Receipt)> {
+    advice: &str,
+) -> Outcome<Receipt> {
     trust::require_known_leaf_kind(receipt, election)?;
-    let verification = receipt.verify(election);
-    match verification.receipt().cloned() {
-        Some(valid) => Ok((verification, valid)),
-        None => Err(trust::invalid_receipt(file, verification.summary())),
-    }
+    verify_receipt(receipt, election).map_err(|it| trust::invalid_receipt(file, it).advise(advice))
 }
 
 /// The figures of a report, to compare with the paper sheet.

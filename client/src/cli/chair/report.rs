@@ -54,8 +54,6 @@ pub(crate) struct ReportSession {
     raw_sheet: Option<RawWorksheet>,
     /// The draft with the answers to the questions.
     draft: Option<Draft>,
-    /// The findings for the sheet that is being sent.
-    findings: Vec<Finding>,
 }
 
 impl ReportSession {
@@ -69,27 +67,17 @@ impl ReportSession {
         let voucher = signing.voucher.read(output, channel, sheet)?;
         check_channel(channel, voucher.as_ref(), &photos)?;
         let session = signing.signers.open(output).await?;
-        let raw_sheet = sheet.map(sheet_file::read);
-        let (unit, raw_sheet) = match (channel, raw_sheet.transpose()?) {
-            (None, raw_sheet) => (chair_unit(&session).await?, raw_sheet),
-            (Some(_), Some(raw_sheet)) => {
-                let unit = sheet_file::unit_of_sheet(&session, &raw_sheet.unit).await?;
-                (unit, Some(raw_sheet))
-            }
+        let raw_sheet = sheet.map(sheet_file::read).transpose()?;
+        let unit = match (channel, &raw_sheet) {
+            (None, _) => chair_unit(&session).await?,
+            (Some(_), Some(sheet)) => sheet_file::unit_of_sheet(&session, &sheet.unit).await?,
             (Some(_), None) => {
                 let id = unit.map(|it| unit_name::unit_id(session.election.latest().roster(), &it));
-                (
-                    sheet_file::require_unit(&session, id.transpose()?).await?,
-                    None,
-                )
+                sheet_file::require_unit(&session, id.transpose()?).await?
             }
         };
-        let is_settled = match session.reachable_connections() {
-            Some(connections) => current_report::is_settled(connections, &unit.id).await,
-            None => false,
-        };
         Ok(ReportSession {
-            is_settled,
+            is_settled: session.is_settled(&unit.id).await,
             evidence: evidence::from_files(&photos)?,
             session,
             unit,
@@ -97,7 +85,6 @@ impl ReportSession {
             voucher,
             raw_sheet,
             draft: None,
-            findings: Vec::new(),
         })
     }
 
@@ -109,13 +96,8 @@ impl ReportSession {
         };
         let rules = self.session.rules();
         raw.check(&self.unit, rules).map_err(|problems| {
-            let failure = sheet_file::invalid_cells(&problems);
-            match &self.draft {
-                Some(draft) => failure.advise(draft_advice(draft)),
-                None => {
-                    failure.advise("correct these cells and send the sheet again; nothing was sent")
-                }
-            }
+            let advice = "correct these cells and send the sheet again; nothing was sent";
+            self.with_draft_advice(sheet_file::invalid_cells(&problems).advise(advice))
         })
     }
 
@@ -132,16 +114,24 @@ impl ReportSession {
             ));
         }
         let rules = self.session.rules();
-        let raw_sheet = prompts::ask_sheet(
-            &mut terminal,
-            &self.unit,
-            rules,
-            old_answers.unwrap_or_default(),
-            |raw| draft.save(raw),
-        );
-        let raw_sheet = raw_sheet.map_err(|failure| failure.advise(draft_advice(&draft)))?;
+        let old_answers = old_answers.unwrap_or_default();
+        let save = |raw: &RawWorksheet| draft.save(raw);
+        let raw_sheet = prompts::ask_sheet(&mut terminal, &self.unit, rules, old_answers, save);
         self.draft = Some(draft);
-        Ok(raw_sheet)
+        raw_sheet.map_err(|failure| self.with_draft_advice(failure))
+    }
+
+    /// Tells the user where the draft is and how to continue, if there is one.
+    fn with_draft_advice(&self, failure: Failure) -> Failure {
+        let Some(path) = self.draft.as_ref().map(Draft::path) else {
+            return failure;
+        };
+        failure.advise(format!(
+            "your answers are saved in {}\n\
+             `tally submit` asks again and offers them; `tally submit {}` sends them unchanged",
+            path.display(),
+            shell::path(&path)
+        ))
     }
 
     /// Finds a note in the outbox with the same figures for this unit, so that running the same command twice does not
@@ -257,20 +247,24 @@ impl ReportSession {
             self.session.print_leaf(&leaf);
         }
         early_report::confirm_if_early(&self.session).await?;
-        self.confirm(worksheet)?;
-        let Some(result) = self.session.sign_and_send(&leaf, Vec::new()).await? else {
+        let findings = self.confirm(worksheet)?;
+        let Some(mut result) = self.session.sign_and_send(&leaf).await? else {
             return Ok(None);
         };
         // The report is in the outbox now, even if sending failed.
         if let Some(draft) = self.draft.take() {
             draft.delete();
         }
-        Ok(Some(self.with_findings(result)))
+        let finding =
+            |it: &Finding| json!({ "code": it.code.as_str(), "sentence": it.for_chair() });
+        let findings: Vec<Value> = findings.iter().map(finding).collect();
+        result.facts = result.facts.with_nonempty("findings", findings);
+        Ok(Some(result))
     }
 
     /// Shows the findings and asks whether to send the sheet. Without a terminal, a sheet that contradicts the rules is
     /// sent only with `--yes`.
-    fn confirm(&mut self, worksheet: &Worksheet) -> Outcome<()> {
+    fn confirm(&self, worksheet: &Worksheet) -> Outcome<Vec<Finding>> {
         let (output, options) = (self.session.prompt_output(), &self.session.options);
         let rules = self.session.rules();
         let findings = caucus::findings(&self.unit, rules, worksheet);
@@ -306,13 +300,9 @@ impl ReportSession {
         };
         if !skips_question && output.can_ask() && !output.ask(&question)? {
             let failure = Failure::new(Exit::Interrupted, "nothing was sent");
-            return Err(match &self.draft {
-                Some(draft) => failure.advise(draft_advice(draft)),
-                None => failure,
-            });
+            return Err(self.with_draft_advice(failure));
         }
-        self.findings = findings;
-        Ok(())
+        Ok(findings)
     }
 
     /// Asks whether to send a rival report again as a correction of the current one.
@@ -329,14 +319,6 @@ impl ReportSession {
             "Leaf {} counts for this unit. Send your figures as its correction?",
             current_report.index
         ))
-    }
-
-    /// Adds the findings to the outcome.
-    pub(crate) fn with_findings(&self, mut result: SendResult) -> SendResult {
-        let finding = |finding: &Finding| json!({ "code": finding.code.as_str(), "sentence": finding.for_chair() });
-        let findings: Vec<Value> = self.findings.iter().map(finding).collect();
-        result.facts = result.facts.with_nonempty("findings", findings);
-        result
     }
 }
 
@@ -377,16 +359,6 @@ async fn chair_unit(session: &SigningSession) -> Outcome<Unit> {
         None => None,
     };
     unit.ok_or_else(|| foreign_key_failure(key.verifier()))
-}
-
-/// Tells the user where the draft is and how to continue.
-fn draft_advice(draft: &Draft) -> String {
-    format!(
-        "your answers are saved in {}\n\
-         `tally submit` asks again and offers them; `tally submit {}` sends them unchanged",
-        draft.path().display(),
-        shell::path(draft.path())
-    )
 }
 
 /// The unit in the name of a chair's key: `<election>/<unit>/<slot>`.

@@ -58,7 +58,7 @@ impl Submit {
         let result = match reporter.find_same_report(&worksheet).await? {
             Some(note) => {
                 output.say("this report is already in the outbox; sending it again unchanged");
-                Some(reporter.with_findings(reporter.session.send(&note).await?))
+                Some(reporter.session.send(&note).await?)
             }
             None => reporter.report(1, None, &worksheet).await?,
         };

@@ -92,7 +92,7 @@ pub(super) async fn send(
 ) -> Outcome<SendOutcome> {
     let (mut people, mut exit) = (Vec::with_capacity(enrolments.len()), Exit::Done);
     for enrolment in enrolments {
-        match session.sign_and_send(&enrolment.leaf, Vec::new()).await? {
+        match session.sign_and_send(&enrolment.leaf).await? {
             // If the nodes refuse one key, continue with the others.
             Some(result) if result.refusal.is_some() => {
                 warn(&format!("{}: {}", enrolment.label, result.message));

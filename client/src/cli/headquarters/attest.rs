@@ -1,8 +1,8 @@
 //! `tally attest`: makes a second record of a sheet, independent of the first.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use caucus::{Slot, Unit, UnitId};
+use caucus::{Slot, UnitId};
 use clap::Args;
 use client_core::attested::AttestedSheet;
 use receipt::Leaf;
@@ -52,16 +52,18 @@ impl Act for Attest {
                 .advise("say where the figures came from: paper, phone, photo or room")
         })?;
         let (unit, sheet) = match &self.sheet {
-            Some(file) => read_sheet(session, file).await?,
+            Some(file) => {
+                let sheet = AttestedSheet::parse(&files::read_text(file)?)
+                    .map_err(|error| sheet_file::unreadable(file, &error))?;
+                let unit = sheet_file::unit_of_sheet(session, &sheet.unit).await?;
+                (unit, sheet)
+            }
             None => {
-                ask_sheet(
-                    session,
-                    session
-                        .optional_unit_id(self.unit.as_deref())
-                        .await?
-                        .or(own_unit),
-                )
-                .await?
+                let id = session.optional_unit_id(self.unit.as_deref()).await?;
+                let unit = sheet_file::require_unit(session, id.or(own_unit)).await?;
+                let mut terminal = Terminal::new(session.output)?;
+                let sheet = prompts::ask_second_entry(&mut terminal, &unit, session.rules())?;
+                (unit, sheet)
             }
         };
         let rules = session.rules();
@@ -80,20 +82,6 @@ impl Act for Attest {
             figures,
         })))
     }
-}
-
-async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, AttestedSheet)> {
-    let sheet = AttestedSheet::parse(&files::read_text(file)?)
-        .map_err(|error| sheet_file::unreadable(file, &error))?;
-    let unit = sheet_file::unit_of_sheet(session, &sheet.unit).await?;
-    Ok((unit, sheet))
-}
-
-async fn ask_sheet(session: &SigningSession, id: Option<UnitId>) -> Outcome<(Unit, AttestedSheet)> {
-    let unit = sheet_file::require_unit(session, id).await?;
-    let rules = session.rules();
-    let sheet = prompts::ask_second_entry(&mut Terminal::new(session.output)?, &unit, rules)?;
-    Ok((unit, sheet))
 }
 
 /// The unit of the first key, if it is a secretary's.

@@ -14,7 +14,6 @@ use receipt::leaf::Role;
 
 use super::admit::{self, Enrolment, SendOutcome};
 use super::{desk_failure, restore};
-use crate::cli::block_on;
 use crate::cli::shared::card_addresses::{CardAddresses, SecondPagesFlag};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
@@ -86,44 +85,41 @@ pub(crate) struct StaffCards {
 }
 
 impl StaffCards {
-    pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
+    pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
         let people = read_people(&self.list, warn)?;
         let registrars = self.passphrases.signers(output, &self.keys)?;
         let election = trust::open_bundle(&self.remote.trust)?.election;
-        let (assignees, signing) = block_on(async {
-            let desks = self.remote.network.desk_client()?;
-            let no_key = || Failure::usage("no registrar's key was given");
-            let registrar = registrars.first().ok_or_else(no_key)?;
-            let holders = card_holders(&desks, &election, registrar).await?;
-            let time = fetch_time_for_card_proofs(&desks).await.ok_or_else(|| {
-                Failure::new(Exit::NoAnswer, "no card was made")
-                    .why("no node says that it checks the proofs of cards")
-                    .advise("check the nodes and their rule level with `tally cluster status`")
-            })?;
-            let assignees = card_numbers::assign(people, self.first, &holders)?;
-            warn_of_key_holders(&election, &assignees);
-            self.confirm(output, &assignees)?;
-            self.confirm_roles(output, &assignees)?;
-            let cards = self.write_cards(&election, &assignees)?;
-            let staff_lists = notes_with_keys(&election, &cards, time, registrar);
-            let staff_lists = staff_lists.or_fail(Exit::Usage, "the list cannot be signed")?;
-            for list in &staff_lists {
-                let answer = desks.ask(None, list).await;
-                answer.map_err(|error| {
-                    desk_failure("the cards do not work yet", &error).advise(format!(
-                        "delete `{}` and run the command again",
-                        self.out.display()
-                    ))
-                })?;
-            }
-            restore::save_lists(&staff_lists, &self.lists_file())?;
-            let signing = if registrars.len() > 1 {
-                self.admit_keys(output, &cards, registrars).await?
-            } else {
-                SigningStart::Later
-            };
-            Ok((assignees, signing))
+        let desks = self.remote.network.desk_client()?;
+        let no_key = || Failure::usage("no registrar's key was given");
+        let registrar = registrars.first().ok_or_else(no_key)?;
+        let holders = card_holders(&desks, &election, registrar).await?;
+        let time = fetch_time_for_card_proofs(&desks).await.ok_or_else(|| {
+            Failure::new(Exit::NoAnswer, "no card was made")
+                .why("no node says that it checks the proofs of cards")
+                .advise("check the nodes and their rule level with `tally cluster status`")
         })?;
+        let assignees = card_numbers::assign(people, self.first, &holders)?;
+        warn_of_key_holders(&election, &assignees);
+        self.confirm(output, &assignees)?;
+        self.confirm_roles(output, &assignees)?;
+        let cards = self.write_cards(&election, &assignees)?;
+        let staff_lists = notes_with_keys(&election, &cards, time, registrar);
+        let staff_lists = staff_lists.or_fail(Exit::Usage, "the list cannot be signed")?;
+        for list in &staff_lists {
+            let answer = desks.ask(None, list).await;
+            answer.map_err(|error| {
+                desk_failure("the cards do not work yet", &error).advise(format!(
+                    "delete `{}` and run the command again",
+                    self.out.display()
+                ))
+            })?;
+        }
+        restore::save_lists(&staff_lists, &self.lists_file())?;
+        let signing = if registrars.len() > 1 {
+            self.admit_keys(output, &cards, registrars).await?
+        } else {
+            SigningStart::Later
+        };
         self.report(output, &assignees, signing)
     }
 
@@ -215,12 +211,8 @@ impl StaffCards {
         let cards: Vec<Card> = assignees.iter().map(card).collect();
         let url = self.pages.as_ref();
         let addresses = url.map(|url| self.second_pages.addresses(url, election));
-        let pdf = draw(
-            election,
-            &cards,
-            addresses.transpose()?.as_ref(),
-            self.paper,
-        )?;
+        let addresses = addresses.transpose()?;
+        let pdf = draw(election, &cards, addresses.as_ref(), self.paper)?;
         files::write_private(&self.out, &pdf)?;
         Ok(cards)
     }
@@ -280,9 +272,8 @@ async fn card_holders(
     let mut holders = None;
     for request in &empty_staff_lists {
         let answer = desks.ask(None, request).await;
-        holders = answer
-            .map_err(|error| desk_failure("no card was made", &error))?
-            .cards;
+        let desk = answer.map_err(|error| desk_failure("no card was made", &error))?;
+        holders = desk.cards;
     }
     holders.ok_or_else(|| {
         Failure::new(Exit::NoAnswer, "no card was made")

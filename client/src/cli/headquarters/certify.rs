@@ -55,11 +55,15 @@ impl Act for Certify {
         let results = fetch_results(connections, None).await?;
         let certified = newest_totals(connections, results.tree_size).await?;
         show_results(session, connections, &certified, results).await?;
-        Ok(Leaf::Close(Close {
-            header: session.header(),
-            reason: certified.reason(),
-        }))
+        Ok(certification(session, &certified))
     }
+}
+
+fn certification(session: &SigningSession, totals: &CertifiedTotals) -> Leaf {
+    Leaf::Close(Close {
+        header: session.header(),
+        reason: totals.reason(),
+    })
 }
 
 /// Shows the figures of a note that certifies results, before another person signs it.
@@ -151,10 +155,7 @@ async fn show_results(
     })?;
     let contests = contests_text(session, connections, &totals, &results).await?;
     // The check comes second, so it notices every change that the fetched figures include.
-    let close = Leaf::Close(Close {
-        header: session.header(),
-        reason: certified.reason(),
-    });
+    let close = certification(session, certified);
     match effect::fetch_for_text(connections, &close.text()).await {
         Some(effect) if effect.totals_outdated => return Err(no_totals_failure(RESULTS_CHANGED)),
         Some(_) => {}
@@ -168,7 +169,6 @@ async fn show_results(
     match canvass::fetch(connections, false).await {
         Ok(canvass) if canvass.has_paper => session.explain(&canvass::summary_text(&canvass)),
         Ok(_) => {}
-        // Nodes of earlier releases have no canvass, and their results can still be certified.
         Err(_) => warn("cannot show which precincts agree with paper; `tally canvass` says why"),
     }
     Ok(())

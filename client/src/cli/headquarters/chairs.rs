@@ -13,7 +13,6 @@ use lists::import::{Choice, Clock, ColumnKind};
 use receipt::{Election, ElectionKind};
 
 use super::desk_failure;
-use crate::cli::block_on;
 use crate::cli::shared::zone_flag::parse_zone;
 use crate::cli::shared::{
     Exit, Facts, NetworkAndBundleFlags, OrFail, Outcome, Output, Passphrases, Progress,
@@ -78,31 +77,28 @@ pub(crate) struct SendChairList {
 }
 
 impl SendChairList {
-    pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
+    pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
         let election = trust::open_bundle(&self.remote.trust)?.election;
-        let time_context = self.time_context(&election)?;
+        let time_context = self.time_context(&election).await?;
         let chairs = self.chairs(output, &election, &time_context)?;
         let registrar = self.passphrases.signer(output, &self.key)?;
-        block_on(async {
-            let desks = self.remote.network.desk_client()?;
-            let desk_state = desks.desk(None).await;
-            let desk_state =
-                desk_state.map_err(|error| desk_failure("the list was not loaded", &error))?;
-            let progress =
-                Progress::start(output, "loading the chairs of", chairs.len(), "precincts");
-            let time = desk_state.time.unwrap_or_default();
-            let requests = chair_lists(&election, chairs.clone(), time, &registrar);
-            let requests = requests.or_fail(Exit::Usage, "the list cannot be signed")?;
-            for (index, request) in requests.iter().enumerate() {
-                progress.set(index * chairs.len() / requests.len());
-                let answer = desks.ask(None, request).await;
-                answer.map_err(|error| {
-                    desk_failure("the list was not loaded, or only in part", &error)
-                        .advise("run the command again")
-                })?;
-            }
-            Ok(())
-        })?;
+        let desks = self.remote.network.desk_client()?;
+        let desk_state = desks.desk(None).await;
+        let desk_state =
+            desk_state.map_err(|error| desk_failure("the list was not loaded", &error))?;
+        let progress = Progress::start(output, "loading the chairs of", chairs.len(), "precincts");
+        let time = desk_state.time.unwrap_or_default();
+        let requests = chair_lists(&election, chairs.clone(), time, &registrar);
+        let requests = requests.or_fail(Exit::Usage, "the list cannot be signed")?;
+        for (index, request) in requests.iter().enumerate() {
+            progress.set(index * chairs.len() / requests.len());
+            let answer = desks.ask(None, request).await;
+            answer.map_err(|error| {
+                desk_failure("the list was not loaded, or only in part", &error)
+                    .advise("run the command again")
+            })?;
+        }
+        drop(progress);
         let precincts = election.latest().roster().precincts().count();
         let people = chairs.iter().map(|chair| chair.people.len()).sum::<usize>();
         let with_chair = chairs.iter().filter(|chair| !chair.people.is_empty());
@@ -119,13 +115,13 @@ impl SendChairList {
     }
 
     /// Times are in the zone of the flag, else in the election's, else in this machine's.
-    fn time_context(&self, election: &Election) -> Outcome<Clock> {
+    async fn time_context(&self, election: &Election) -> Outcome<Clock> {
         let zone = match &self.time_zone {
             Some(zone) => Some(zone.clone()),
-            None => block_on(async {
+            None => {
                 let name = self.remote.network.desk_client()?.time_zone().await;
-                Ok(name.and_then(|name| parse_zone(&name).ok()))
-            })?,
+                name.and_then(|name| parse_zone(&name).ok())
+            }
         };
         let manifest = election.latest().manifest();
         Ok(Clock {

@@ -1,8 +1,6 @@
 //! What people must see before they certify: the outcome by a log that this computer has verified, and the changes that
 //! cards have made.
 
-use std::slice;
-
 use auditor::log::folder::Folder;
 use auditor::log::source::Source;
 use auditor::log::verify::verify_and_read;
@@ -25,21 +23,12 @@ pub(super) async fn describe(
     totals: &CertifiedTotals,
 ) -> Outcome<String> {
     let temporary = temporary_folder()?;
-    let (path, fingerprint) = (
-        temporary.path(),
-        Fingerprint::of(*session.election.genesis()),
-    );
+    let path = temporary.path();
+    let fingerprint = Fingerprint::of(*session.election.genesis());
     // Every node is asked, because one may hold back the newest leaves.
     let mut downloads = Vec::new();
-    for node in 0..connections.addresses().count() {
-        let connections = connections.clone();
-        let source = Source::Node { connections, node };
-        let download = download_log(
-            path,
-            slice::from_ref(&source),
-            fingerprint,
-            ActivationProof::ByReplay,
-        );
+    for source in Source::nodes(connections).chunks(1) {
+        let download = download_log(path, source, fingerprint, ActivationProof::ByReplay);
         downloads.push(download.await.map(drop));
     }
     downloads.into_iter().reduce(Result::or).transpose()?;

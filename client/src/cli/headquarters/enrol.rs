@@ -50,11 +50,8 @@ impl Act for Enrol {
     const READS_FIGURES: bool = false;
 
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        let place = match (
-            session.optional_unit_id(self.unit.as_deref()).await?,
-            self.slot,
-            self.role,
-        ) {
+        let unit = session.optional_unit_id(self.unit.as_deref()).await?;
+        let place = match (unit, self.slot, self.role) {
             (Some(unit), Some(slot), _) => Place::Slot { unit, slot },
             (_, _, Some(role)) => Place::Role(role),
             (_, _, None) => {

@@ -72,26 +72,16 @@ const COPY_LOCATIONS: [&str; 5] = [
 
 impl Forget {
     pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
-        let Self {
-            note,
-            check,
-            save_photographs,
-            discard_photographs,
-            signers,
-        } = *self;
-        let wait = Duration::from_secs(signers.options.retry.wait);
-        let desks = signers.options.remote.network.desk_client()?;
-        let session = signers.open_with_locked_keys(output).await?;
+        let desks = self.signers.options.remote.network.desk_client()?;
+        let session = self.signers.open_with_locked_keys(output).await?;
         let deletion_count = count_deletions(&desks).await;
-        if check {
+        if self.check {
             return match deletion_count? {
                 0 => Err(Failure::usage("nothing was deleted so far")),
-                deletion_number => {
-                    print_status(output, &desks, &session.election, deletion_number, wait).await
-                }
+                deletion_number => print_status(&session, &desks, deletion_number).await,
             };
         }
-        let (text, signatures) = match note {
+        let (text, signatures) = match self.note {
             Some(file) => {
                 let (_, text, signatures) =
                     read_half_signed::<ForgetRequest>(&file, &session.election)?;
@@ -100,8 +90,8 @@ impl Forget {
             None => (request_text(deletion_count?, &session.election), Vec::new()),
         };
         check_preconditions(&session, &desks, signatures.len()).await?;
-        if !discard_photographs {
-            offer_to_save(&session, &desks, save_photographs).await?;
+        if !self.discard_photographs {
+            offer_to_save(&session, &desks, self.save_photographs).await?;
         }
         let deletion_number =
             parse_signed_text::<ForgetRequest>(&text).map_or(0, |request| request.time);
@@ -122,7 +112,7 @@ impl Forget {
         };
         let answer = desks.ask(None, &request).await;
         answer.map_err(|error| desk_failure("nothing was deleted", &error))?;
-        print_status(output, &desks, &session.election, deletion_number, wait).await
+        print_status(&session, &desks, deletion_number).await
     }
 }
 
@@ -193,15 +183,26 @@ fn copy_locations(election: &Election) -> Vec<String> {
     locations.chain(disks).collect()
 }
 
-/// Prints which nodes have carried out the deletion with this number.
-async fn print_status(
-    output: Output,
-    desks: &Desks,
-    election: &Election,
-    deletion_number: u64,
-    wait: Duration,
-) -> Outcome {
-    let (deleted, missing) = wait_for_deletion(desks, election, deletion_number, wait).await;
+/// Waits until every node of the manifest has carried out the deletion with this number, or until `--wait` has passed.
+/// Prints which nodes have.
+async fn print_status(session: &SigningSession, desks: &Desks, deletion_number: u64) -> Outcome {
+    let nodes = &session.election.latest().manifest().nodes;
+    let mut missing: BTreeSet<String> = nodes.iter().map(|node| node.id.to_string()).collect();
+    let mut deleted = BTreeSet::new();
+    let timeout = Duration::from_secs(session.options.retry.wait);
+    let start = Instant::now();
+    loop {
+        let desk_states = desks.each().await;
+        for deletion in desk_states.into_iter().filter_map(|state| state.forgotten) {
+            if deletion.is_off_disk && deletion.times >= deletion_number {
+                deleted.extend(missing.take(&deletion.node));
+            }
+        }
+        if missing.is_empty() || start.elapsed() > timeout {
+            break;
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
     let headline = if missing.is_empty() {
         "Every node has deleted the data. Delete the copies yourself; files of `tally backup` do not contain it."
     } else {
@@ -211,8 +212,10 @@ async fn print_status(
     let facts = Facts::default()
         .with("deleted", deleted)
         .with("missing", missing)
-        .with("copies", copy_locations(election));
-    output.facts("tally.headquarters-forgotten/v1", headline, &facts)
+        .with("copies", copy_locations(&session.election));
+    session
+        .output
+        .facts("tally.headquarters-forgotten/v1", headline, &facts)
 }
 
 /// How many deletions the nodes know.
@@ -235,33 +238,4 @@ fn request_text(count: u64, election: &Election) -> String {
         genesis: b64::encode_hash(election.genesis()),
         time: count.saturating_add(1),
     })
-}
-
-/// Waits until every node of the manifest has deleted the data, or until `timeout` has passed. Returns the nodes that
-/// have deleted it, and those that have not.
-async fn wait_for_deletion(
-    desks: &Desks,
-    election: &Election,
-    deletion_number: u64,
-    timeout: Duration,
-) -> (BTreeSet<String>, BTreeSet<String>) {
-    let nodes = &election.latest().manifest().nodes;
-    let mut missing: BTreeSet<String> = nodes.iter().map(|node| node.id.to_string()).collect();
-    let mut deleted = BTreeSet::new();
-    let start = Instant::now();
-    loop {
-        let desk_states = desks.each().await;
-        for deletion in desk_states.into_iter().filter_map(|state| state.forgotten) {
-            if deletion.is_off_disk
-                && deletion.times >= deletion_number
-                && missing.remove(&deletion.node)
-            {
-                deleted.insert(deletion.node);
-            }
-        }
-        if missing.is_empty() || start.elapsed() > timeout {
-            return (deleted, missing);
-        }
-        tokio::time::sleep(POLL_INTERVAL).await;
-    }
 }

@@ -42,28 +42,22 @@ pub(crate) struct PlanHotline {
 
 impl HotlineCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let HotlineCommand::Plan(command) = self;
-        command.plan(output)
-    }
-}
-
-impl PlanHotline {
-    fn plan(self, output: Output) -> Outcome {
+        let HotlineCommand::Plan(flags) = self;
         let plan = Plan {
-            calls: self.calls,
-            within: self.within,
-            length: self.length,
-            stations: self.stations,
+            calls: flags.calls,
+            within: flags.within,
+            length: flags.length,
+            stations: flags.stations,
         };
         let forecast = plan.forecast();
-        let stations_needed = plan.stations_for(self.patience).map(NonZeroU32::get);
+        let stations_needed = plan.stations_for(flags.patience).map(NonZeroU32::get);
         let facts = Facts::default()
-            .with("calls", self.calls)
-            .with("stations", self.stations)
+            .with("calls", flags.calls)
+            .with("stations", flags.stations)
             .with("cleared_after_seconds", forecast.cleared.as_secs())
             .with("median_wait_seconds", forecast.median_wait.as_secs())
             .with("longest_wait_seconds", forecast.longest_wait.as_secs())
-            .with("patience_seconds", self.patience.as_secs())
+            .with("patience_seconds", flags.patience.as_secs())
             // `None` if no possible number of stations is enough.
             .with("stations_for_patience", stations_needed);
         output.result("tally.hotline-plan/v1", &facts, || {
@@ -75,12 +69,12 @@ impl PlanHotline {
                 "{} stations answer {} calls within {} of the first\n\
                  half of the callers wait up to {}, the last up to {}\n\
                  so that no caller waits longer than {}: {stations_needed}",
-                self.stations,
-                self.calls,
+                flags.stations,
+                flags.calls,
                 duration_text(forecast.cleared),
                 duration_text(forecast.median_wait),
                 duration_text(forecast.longest_wait),
-                duration_text(self.patience),
+                duration_text(flags.patience),
             )
         })
     }

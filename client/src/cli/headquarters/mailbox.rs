@@ -15,7 +15,6 @@ use mailbox::imap::{Address, Mailbox, Marks, SignIn, TokenFile};
 
 use super::desk_failure;
 use super::uploader::Uploader;
-use crate::cli::block_on;
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, causes, secrets, warn};
 use poll::{PollError, Poller};
@@ -72,27 +71,24 @@ enum Credentials {
 }
 
 impl PollMailbox {
-    pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
-        block_on(async {
-            let credentials = self.credentials()?;
-            let connections = self.reader.connect(output, &self.remote.network)?;
-            let uploader = Uploader::open(&self.card_file, &self.remote, connections).await?;
-            let outcome = tokio::select! {
-                outcome = self.poll_forever(&uploader, &credentials, output) => outcome,
-                _ = tokio::signal::ctrl_c() => Ok(Exit::Done),
-            };
-            // Sign out, so that the nodes raise no alert for an unread mailbox.
-            if outcome.is_ok() {
-                let _ = uploader.send_act(Act::SignOut).await;
-            }
-            outcome
-        })
+    pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
+        let credentials = self.credentials()?;
+        let connections = self.reader.connect(output, &self.remote.network)?;
+        let uploader = Uploader::open(&self.card_file, &self.remote, connections).await?;
+        let outcome = tokio::select! {
+            outcome = self.poll_forever(&uploader, &credentials, output) => outcome,
+            _ = tokio::signal::ctrl_c() => Ok(Exit::Done),
+        };
+        // Sign out, so that the nodes raise no alert for an unread mailbox.
+        if outcome.is_ok() {
+            let _ = uploader.send_act(Act::SignOut).await;
+        }
+        outcome
     }
 
     fn credentials(&self) -> Outcome<Credentials> {
         let text = secrets::read_text(&self.password_file)?;
-        let is_token_file = TokenFile::is_one(&text);
-        if !is_token_file {
+        if !TokenFile::is_one(&text) {
             let password = text.lines().next().unwrap_or_default();
             return Ok(Credentials::Password(password.trim().to_owned()));
         }
@@ -131,13 +127,12 @@ impl PollMailbox {
             match polling.await {
                 Ok(()) => {
                     let counts = &poller.counts;
-                    output.result("tally.mailbox/v1", counts, || {
+                    return output.result("tally.mailbox/v1", counts, || {
                         format!(
                             "{} messages with {} photographs are at headquarters",
                             counts.messages, counts.photographs
                         )
-                    })?;
-                    return Ok(Exit::Done);
+                    });
                 }
                 Err(PollError::Desk(error))
                     if self.once || matches!(error, NotDone::Refused { .. }) =>

@@ -56,12 +56,12 @@ pub(crate) enum HeadquartersCommand {
 impl HeadquartersCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            HeadquartersCommand::Cards(cards) => cards.run(output),
-            HeadquartersCommand::Chairs(chairs) => chairs.run(output),
+            HeadquartersCommand::Cards(cards) => block_on(cards.run(output)),
+            HeadquartersCommand::Chairs(chairs) => block_on(chairs.run(output)),
             HeadquartersCommand::Admit(admit) => block_on(admit.run(output)),
-            HeadquartersCommand::Mailbox(mailbox) => mailbox.run(output),
+            HeadquartersCommand::Mailbox(mailbox) => block_on(mailbox.run(output)),
             HeadquartersCommand::Forget(forget) => block_on(forget.run(output)),
-            HeadquartersCommand::Restore(restore) => restore.run(output),
+            HeadquartersCommand::Restore(restore) => block_on(restore.run(output)),
             HeadquartersCommand::ReadMessage => {
                 let result = subprocess::serve(std::io::stdin().lock(), std::io::stdout().lock());
                 result

@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 
 use caucus::UnitId;
+use client_core::chair::read_request;
 use client_core::clock::timestamp;
 use desk_client::{Desks, NotDone};
 use headquarters::Photograph;
 use merkle::{Hash, sha256};
-use note::{SignerKey, UnixSeconds, b64};
-use receipt::ReadRequest;
+use note::{UnixSeconds, b64};
 
 use super::desk_failure;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Progress, SigningSession, files};
@@ -24,7 +24,9 @@ pub(super) async fn save(session: &SigningSession, desks: &Desks, folder: &Path)
     let registrar = session.first_key()?;
     let what = "the photographs were not saved, and nothing was deleted";
     let failure = |error: NotDone| desk_failure(what, &error);
-    let request = || signed_request(session, registrar);
+    // A request expires after some minutes, so each call gets its own.
+    let request =
+        || read_request(session.header(), registrar).or_fail(Exit::Usage, "this cannot be signed");
     let photographs = desks.photographs(&request()?).await.map_err(failure)?;
     files::make_private_folder(folder)?;
     let _progress = Progress::start(session.output, "saving", photographs.len(), "photographs");
@@ -42,13 +44,6 @@ pub(super) async fn save(session: &SigningSession, desks: &Desks, folder: &Path)
     }
     write_list(&folder.join(LIST_FILE), &rows)?;
     Ok(photographs.len())
-}
-
-/// A request expires after some minutes, so each call gets its own.
-fn signed_request(session: &SigningSession, registrar: &SignerKey) -> Outcome<note::SignedNote> {
-    let text = ReadRequest::new(session.header()).to_string();
-    note::SignedNote::assemble(&text, vec![registrar.sign(&text)])
-        .or_fail(Exit::Usage, "this cannot be signed")
 }
 
 /// The name of a photograph's folder. A node's answer must not lead out of the folder that the person has named.

@@ -113,30 +113,21 @@ impl Act for Hold {
 
 impl PublishOrHoldArgs {
     async fn read(self, session: &SigningSession) -> Outcome<Gate> {
+        let roster = session.election.latest().roster();
+        let scope = match (self.scope.county, self.scope.unit) {
+            (Some(name), _) => Scope::County(require_county_in(roster, &name)?),
+            (None, Some(unit)) => Scope::Unit(session.unit_id(&unit).await?),
+            (None, None) => Scope::All,
+        };
         Ok(Gate {
-            scope: self.scope.read(session).await?,
+            scope,
             header: session.header(),
             reason: self.why.reason,
         })
     }
 }
 
-impl ScopeArgs {
-    async fn read(self, session: &SigningSession) -> Outcome<Scope> {
-        match (self.county, self.unit) {
-            (Some(name), _) => require_county(session, &name).map(Scope::County),
-            (None, Some(unit)) => session.unit_id(&unit).await.map(Scope::Unit),
-            (None, None) => Ok(Scope::All),
-        }
-    }
-}
-
 /// The county that a person has named; fails with the similar names.
-pub(super) fn require_county(session: &SigningSession, name: &str) -> Outcome<CountyId> {
-    require_county_in(session.election.latest().roster(), name)
-}
-
-/// As [`require_county`], for a command that signs nothing.
 pub(crate) fn require_county_in(roster: &Roster, name: &str) -> Outcome<CountyId> {
     find_county(roster, name).ok_or_else(|| {
         let labels: Vec<String> = roster.counties().map(county_label).collect();

@@ -75,22 +75,16 @@ impl Act for Recanvass {
             Some(entry) => read_entry(session, entry).await?,
             None => read_sheet(session, &self.sheet.unwrap_or_default()).await?,
         };
-        let recount = self
-            .flags
-            .into_count_again(session, unit, worksheet)
-            .await?;
-        Ok(Leaf::Recanvass(Box::new(recount)))
+        let recount = self.flags.into_count_again(session, unit, worksheet);
+        Ok(Leaf::Recanvass(Box::new(recount.await?)))
     }
 }
 
 impl Act for Recount {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let (unit, worksheet) = read_sheet(session, &self.sheet).await?;
-        let recount = self
-            .flags
-            .into_count_again(session, unit, worksheet)
-            .await?;
-        Ok(Leaf::Recount(Box::new(recount)))
+        let recount = self.flags.into_count_again(session, unit, worksheet);
+        Ok(Leaf::Recount(Box::new(recount.await?)))
     }
 }
 

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use clap::{ArgGroup, Args};
 use desk_client::{Desks, NotDone};
 use dialoguer::Input;
-use headquarters::{DeskRequest, ImageInfo, Mail, PersonNumber, Staff, parse_signed_text};
+use headquarters::{Act, DeskRequest, ImageInfo, Mail, PersonNumber, Staff, parse_signed_text};
 use lists::people::role_name;
 use merkle::{Hash, sha256};
 use note::b64;
@@ -17,7 +17,6 @@ use serde::Serialize;
 
 use super::desk_failure;
 use super::uploader::Uploader;
-use crate::cli::block_on;
 use crate::cli::shared::{
     Exit, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output, ReadKeyFlag,
     files, table, warn,
@@ -72,33 +71,22 @@ struct RestoreCounts {
 }
 
 impl RestoreData {
-    pub(super) fn run(self, output: Output) -> Outcome {
-        let counts = block_on(async {
-            let mut counts = RestoreCounts::default();
-            if !self.lists.is_empty() {
-                let lists = read_lists(&self.lists)?;
-                let lost = self.lost_cards(output, &lists)?;
-                let desks = self.remote.network.desk_client()?;
-                counts.lists = resend_lists(&desks, lists, &lost).await?;
-            }
-            if let (Some(images), Some(card)) = (&self.images, &self.card_file) {
-                let connections = self.reader.connect(output, &self.remote.network)?;
-                let uploader = Uploader::open(card, &self.remote, connections).await?;
-                let list = reported_photographs_file(&self.outbox.folder()?, &uploader.election);
-                let reported = list
-                    .is_file()
-                    .then(|| files::read_text(&list))
-                    .transpose()?;
-                restore_photographs(
-                    &uploader,
-                    images,
-                    &reported.unwrap_or_default(),
-                    &mut counts,
-                )
-                .await?;
-            }
-            Ok(counts)
-        })?;
+    pub(super) async fn run(self, output: Output) -> Outcome {
+        let mut counts = RestoreCounts::default();
+        if !self.lists.is_empty() {
+            let lists = read_lists(&self.lists)?;
+            let lost = self.lost_cards(output, &lists)?;
+            let desks = self.remote.network.desk_client()?;
+            counts.lists = resend_lists(&desks, lists, &lost).await?;
+        }
+        if let (Some(images), Some(card)) = (&self.images, &self.card_file) {
+            let connections = self.reader.connect(output, &self.remote.network)?;
+            let uploader = Uploader::open(card, &self.remote, connections).await?;
+            let list = reported_photographs_file(&self.outbox.folder()?, &uploader.election);
+            let reported = list.is_file().then(|| files::read_text(&list));
+            let reported = reported.transpose()?.unwrap_or_default();
+            restore_photographs(&uploader, images, &reported, &mut counts).await?;
+        }
         output.result("tally.headquarters-restored/v1", &counts, || {
             let (lists, known) = (counts.lists, counts.known);
             let queued = counts.photographs;
@@ -260,8 +248,9 @@ async fn restore_photographs(
             warn(&format!("`{name}` is damaged and was skipped"));
             continue;
         }
-        let upload = uploader.enqueue_photograph(restored_mail(&name, &bytes), &bytes);
-        upload.await.map_err(failure)?;
+        let item = Act::Mail(restored_mail(&name, &bytes));
+        uploader.send_act(item).await.map_err(failure)?;
+        uploader.desks.send_image(&bytes).await.map_err(failure)?;
         counts.photographs = counts.photographs.saturating_add(1);
     }
     Ok(())

@@ -1,6 +1,6 @@
 //! `tally review`: a reviewer's decision about a unit's current report.
 
-use caucus::{FindingCode, UnitId};
+use caucus::{Cell, FindingCode, UnitId};
 use clap::{ArgGroup, Args};
 use receipt::Leaf;
 use receipt::leaf::{ClaimedCell, Correction, Decision, Figures, FindingName};
@@ -73,12 +73,10 @@ impl Act for Review {
             })?;
             let cells = checked_cells(session, &unit, self.correct, Some(&current))?;
             let worksheet = current.worksheet;
-            let was = cells.iter().map(|it| {
-                (
-                    it.cell.clone(),
-                    worksheet.get(&it.cell).copied().unwrap_or(0),
-                )
-            });
+            let old_number = |cell: &Cell| worksheet.get(cell).copied().unwrap_or(0);
+            let was = cells
+                .iter()
+                .map(|it| (it.cell.clone(), old_number(&it.cell)));
             return Ok(Leaf::Correction(Box::new(Correction {
                 header: session.header(),
                 unit,
@@ -146,8 +144,7 @@ fn check_chosen_figures(
     let figures =
         figures.ok_or_else(|| no_figures(format!("that leaf is of kind {}", leaf.kind())))?;
     let rules = session.rules();
-    let listed_unit = session.election.latest().roster().unit(unit);
-    if let Some(listed_unit) = listed_unit {
+    if let Some(listed_unit) = session.election.latest().roster().unit(unit) {
         let summary = describe::summary(rules, listed_unit, &figures);
         session.explain(&format!("New figures: {summary}"));
     }

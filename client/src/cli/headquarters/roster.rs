@@ -235,19 +235,15 @@ impl AddUnit {
                 .why(what)
                 .advise("a name is printable, without spaces at its ends, at most 120 characters")
         })?;
-        let version = session.election.latest();
-        let (roster, rules) = (version.roster(), version.rules());
-        let unknown_pool = match &unit.kind {
-            Kind::Satellite { pool } if rules.pool(pool).is_none() => {
-                Some(format!("there is no pool `{pool}`"))
-            }
-            Kind::Precinct { .. } | Kind::Satellite { .. } => None,
-        };
-        let duplicate = roster.unit(&unit.id);
-        let duplicate = duplicate.map(|unit| format!("`{}` is already on the roster", unit.id));
-        if let Some(problem) = duplicate.or(unknown_pool) {
-            return Err(Failure::usage(problem)
-                .advise("`tally election show --units` lists counties, pools and units"));
+        let advice = "`tally election show --units` lists counties, pools and units";
+        if session.election.latest().roster().unit(&unit.id).is_some() {
+            let what = format!("`{}` is already on the roster", unit.id);
+            return Err(Failure::usage(what).advise(advice));
+        }
+        if let Kind::Satellite { pool } = &unit.kind
+            && session.rules().pool(pool).is_none()
+        {
+            return Err(Failure::usage(format!("there is no pool `{pool}`")).advise(advice));
         }
         Ok(unit)
     }
@@ -262,10 +258,8 @@ impl Act for CloseUnit {
 
 impl Act for Merge {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        let (from, into) = (
-            session.unit_id(&self.from).await?,
-            session.unit_id(&self.into).await?,
-        );
+        let from = session.unit_id(&self.from).await?;
+        let into = session.unit_id(&self.into).await?;
         if from == into {
             return Err(Failure::usage("a precinct cannot be merged with itself")
                 .advise("give the precinct that no longer reports, then the one that does"));

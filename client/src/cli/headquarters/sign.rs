@@ -72,7 +72,7 @@ impl SignNote {
         for acts in &notes {
             // If one note is refused, continue with the others: a stolen key must be revoked.
             let act_exit = add_signature(&mut session, acts).await?;
-            exit = if exit == Exit::Done { act_exit } else { exit };
+            exit = Exit::first_failure([exit, act_exit]);
             // If a unit was not added, the keys that follow could go to another unit with its id.
             let adds_unit = matches!(&acts.first.leaf, Leaf::Roster(it) if matches!(it.amendment, Amendment::Add(_)));
             if adds_unit && act_exit != Exit::Done && notes.len() > 1 {
@@ -162,8 +162,8 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
         session.unlock_read_key().await?;
     }
     certify::show_certified(session, leaf).await?;
-    if let (Leaf::Submission(report), Some(connections)) = (leaf, session.reachable_connections())
-        && current_report::is_settled(connections, &report.unit).await
+    if let Leaf::Submission(report) = leaf
+        && session.is_settled(&report.unit).await
     {
         warn(current_report::SETTLED_WARNING);
     }

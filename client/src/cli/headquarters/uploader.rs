@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use caucus::Roster;
 use client_core::bundle::fetch_newer;
 use client_core::connection::Connections;
 use desk_client::{Desks, MALFORMED, NotDone, Session, reported_images};
@@ -24,7 +23,6 @@ pub(super) struct Uploader {
     pub(super) desks: Desks,
     pub(super) election: Arc<Election>,
     session: Session,
-    roster: Roster,
     /// The hashes of photographs whose sheets are in a recovered log.
     reported_hashes: BTreeSet<String>,
 }
@@ -52,7 +50,6 @@ impl Uploader {
         Ok(Self {
             session: sign_in(card, &desks, &election).await?,
             desks,
-            roster: election.latest().roster().clone(),
             election,
             reported_hashes,
         })
@@ -60,7 +57,8 @@ impl Uploader {
 
     /// Puts a message into the queue. Returns the number of its photographs.
     pub(super) async fn enqueue_message(&self, bytes: &[u8]) -> Result<usize, NotDone> {
-        let mut parsed = take_apart(bytes, &self.roster).await.map_err(|error| {
+        let roster = self.election.latest().roster();
+        let mut parsed = take_apart(bytes, roster).await.map_err(|error| {
             let why = format!("a message cannot be read now: {error}");
             NotDone::Unavailable(why)
         })?;
@@ -81,17 +79,6 @@ impl Uploader {
             self.desks.send_image(image).await?;
         }
         Ok(parsed.images.len())
-    }
-
-    /// Puts one photograph into the queue.
-    pub(super) async fn enqueue_photograph(
-        &self,
-        mail: headquarters::Mail,
-        image: &[u8],
-    ) -> Result<(), NotDone> {
-        self.send_act(Act::Mail(mail)).await?;
-        self.desks.send_image(image).await?;
-        Ok(())
     }
 
     pub(super) async fn send_act(&self, act: Act) -> Result<(), NotDone> {
@@ -124,15 +111,10 @@ impl Uploader {
 async fn sign_in(file: &Path, desks: &Desks, election: &Election) -> Outcome<Session> {
     let advice =
         "print a card of the role `mailbox` and write its code into the file for --card-file";
-    let card = VoucherCode::parse(&first_line(file)?)
+    let text = secrets::read_text(file)?;
+    let card = VoucherCode::parse(text.lines().next().unwrap_or_default().trim())
         .or_fail(Exit::Refused, "the card's code cannot be read")
         .advise(advice)?;
     let session = Session::begin(desks, election, &card, MAILBOX_PIN, "mailbox").await;
     session.map_err(|error| desk_failure("the program cannot sign in", &error).advise(advice))
-}
-
-/// The first line of a secret file. Warns if other users of the machine can read it.
-fn first_line(path: &Path) -> Outcome<String> {
-    let text = secrets::read_text(path)?;
-    Ok(text.lines().next().unwrap_or_default().trim().to_owned())
 }

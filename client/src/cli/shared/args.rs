@@ -1,12 +1,14 @@
 //! Flags that several commands share. Each can be given by an environment variable.
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use caucus::Telephone;
 use clap::Args;
 use client_core::connection::{Connections, NodeAddress};
 use client_core::disk::Directory;
 use client_core::outbox::Outbox;
+use client_core::retry::Schedule;
 use desk_client::Desks;
 use receipt::Fingerprint;
 
@@ -187,10 +189,10 @@ pub(crate) struct RetryFlag {
 
 impl RetryFlag {
     /// The schedule of retries within these seconds.
-    pub(crate) fn schedule(self) -> client_core::retry::Schedule {
-        client_core::retry::Schedule {
-            budget: std::time::Duration::from_secs(self.wait),
-            ..client_core::retry::Schedule::default()
+    pub(crate) fn schedule(self) -> Schedule {
+        Schedule {
+            budget: Duration::from_secs(self.wait),
+            ..Schedule::default()
         }
     }
 }

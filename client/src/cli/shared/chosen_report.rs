@@ -28,31 +28,26 @@ impl ChosenReport {
             Some(name) => Some(name.find(session).await?.hash),
             None => None,
         };
-        match (given_hash, &session.connections) {
-            (Some(hash), None) => Ok((hash, None)),
+        let current = match (given_hash, &session.connections) {
+            (Some(hash), None) => return Ok((hash, None)),
             (Some(hash), Some(connections)) => {
                 // The hash was given, so the act can be signed even if no node responds.
                 let current = current_report::find(connections, unit).await.ok().flatten();
-                match current {
-                    Some(current) if current.hash == hash => {
-                        session.explain(&current.describe(session.rules()));
-                        Ok((hash, Some(current)))
-                    }
-                    Some(_) | None => {
-                        warn(&format!("that leaf is not the current report of {unit}"));
-                        Ok((hash, None))
-                    }
-                }
+                let Some(current) = current.filter(|it| it.hash == hash) else {
+                    warn(&format!("that leaf is not the current report of {unit}"));
+                    return Ok((hash, None));
+                };
+                current
             }
-            (None, Some(connections)) => {
-                let current = current_report::require(connections, unit).await?;
-                session.explain(&current.describe(session.rules()));
-                Ok((current.hash, Some(current)))
+            (None, Some(connections)) => current_report::require(connections, unit).await?,
+            (None, None) => {
+                let what =
+                    "this act must name the unit's current report, and no node was given to ask";
+                let advice = "give --nodes host:port,…, or --of with the leaf's hash or receipt";
+                return Err(Failure::usage(what).advise(advice));
             }
-            (None, None) => Err(Failure::usage(
-                "this act must name the unit's current report, and no node was given to ask",
-            )
-            .advise("give --nodes host:port,…, or --of with the leaf's hash or receipt")),
-        }
+        };
+        session.explain(&current.describe(session.rules()));
+        Ok((current.hash, Some(current)))
     }
 }

@@ -117,8 +117,7 @@ pub(crate) fn sheets(rules: &Rules, roster: &Roster) -> Vec<String> {
     lines.collect()
 }
 
-/// The words for a contest's outcome. Nodes of earlier releases say only who leads.
+/// The words for a contest's outcome.
 pub(crate) fn headline(summary: &v1::Summary) -> Option<&String> {
-    let outcome = summary.outcome.as_ref().map(|it| &it.text);
-    outcome.or_else(|| Some(&summary.ranking.as_ref()?.headline))
+    summary.outcome.as_ref().map(|it| &it.text)
 }

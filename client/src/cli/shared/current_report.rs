@@ -1,6 +1,6 @@
 //! Fetches a unit's current report from the nodes.
 
-use caucus::{Difference, Rules, Unit, UnitId, Worksheet};
+use caucus::{Rules, Unit, UnitId, Worksheet};
 use client_core::answer::Trouble;
 use client_core::connection::{Connections, Error};
 use merkle::{LeafHash, leaf_hash};
@@ -90,8 +90,7 @@ pub(crate) async fn fetch_unit(connections: &Connections, id: &UnitId) -> Option
     let trace = fetch_trace(connections, id, true).await.ok()?;
     let unit = Unit::parse_line(&trace.roster_line).ok();
     let unit = unit.filter(|unit| unit.id == *id)?;
-    let is_on_roster = trace.open;
-    if !is_on_roster {
+    if !trace.open {
         warn(&format!(
             "{} ({id}) was closed or meets with another precinct; its figures do not count",
             unit.name
@@ -100,15 +99,9 @@ pub(crate) async fn fetch_unit(connections: &Connections, id: &UnitId) -> Option
     Some(unit)
 }
 
-/// What to say before a report is signed for a unit that [is settled](is_settled).
+/// What to say before a report is signed for a unit that [is settled](super::SigningSession::is_settled).
 pub(crate) const SETTLED_WARNING: &str = "this precinct's figures were confirmed, or the results are certified: this report \
      changes no figure unless reviewers at headquarters decide so";
-
-/// Whether a node says that a report for this unit would wait for reviewers.
-pub(crate) async fn is_settled(connections: &Connections, id: &UnitId) -> bool {
-    let trace = fetch_trace(connections, id, true).await;
-    trace.is_ok_and(|it| it.settled)
-}
 
 /// Whether the nodes say that the election has no such unit.
 pub(crate) async fn is_unknown(connections: &Connections, id: &UnitId) -> bool {
@@ -124,7 +117,7 @@ pub(crate) fn says_unknown(error: &Error) -> bool {
     matches!(error, Error::AllFailed(errors) if errors.iter().any(|(_, it)| is_unknown(it)))
 }
 
-async fn fetch_trace(
+pub(super) async fn fetch_trace(
     connections: &Connections,
     id: &UnitId,
     allow_stale: bool,
@@ -259,13 +252,8 @@ pub(crate) fn changes(rules: &Rules, before: &Worksheet, after: &Worksheet) -> V
     differences.sort_by(|one, other| one.cell.group.cmp(&other.cell.group));
     let wording = Wording::from_rules(rules);
     let changes = differences.iter().map(|difference| {
-        let Difference {
-            cell,
-            head: old,
-            other: new,
-        } = difference;
-        let cell_name = describe::cell(rules, cell, &wording);
-        format!("{cell_name}: {old} -> {new}")
+        let cell = describe::cell(rules, &difference.cell, &wording);
+        format!("{cell}: {} -> {}", difference.head, difference.other)
     });
     let ties = (before.ties != after.ties).then(|| "games of chance".to_owned());
     let added = before.missing_groups(rules).into_iter();

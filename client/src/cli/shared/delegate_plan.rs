@@ -52,40 +52,27 @@ pub(crate) fn delegate_plan(rule: &DelegateRule, rules: &Rules, roster: &Roster)
             sum.1.zip(it.1).map(|(sum, it)| sum.saturating_add(it)),
         )
     });
-    let districts = rule.districts.iter().map(|(id, seats)| {
-        (
-            format!("district {id}"),
-            sizes.get(&Some(id)).unwrap_or(&whole),
-            *seats,
-        )
-    });
-    let no_district = sizes
-        .get(&None)
-        .filter(|_| rule.districts.iter().any(|(id, _)| !id.is_state()));
-    let no_district = no_district.map(|it| ("in no district".to_owned(), it, Delegates::ZERO));
+    let row = |name: String, (precincts, voters): &(u64, Option<u64>), seats: Delegates| {
+        let voters = voters.map_or_else(|| "?".to_owned(), |it| it.to_string());
+        [name, precincts.to_string(), voters, seats.to_string()]
+    };
+    let mut rows = Vec::new();
+    for (id, seats) in &rule.districts {
+        let size = sizes.get(&Some(id)).unwrap_or(&whole);
+        rows.push(row(format!("district {id}"), size, *seats));
+    }
+    let has_districts = rule.districts.iter().any(|(id, _)| !id.is_state());
+    if let Some(size) = sizes.get(&None).filter(|_| has_districts) {
+        rows.push(row("in no district".to_owned(), size, Delegates::ZERO));
+    }
     let others = [
         ("at large", rule.at_large),
         ("party leaders", rule.party_leaders),
         ("total", rule.total()),
     ];
-    let others = others
-        .into_iter()
-        .filter(|(_, seats)| *seats > Delegates::ZERO)
-        .map(|(name, seats)| (name.to_owned(), &whole, seats));
-    let rows =
-        districts
-            .chain(no_district)
-            .chain(others)
-            .map(|(name, (precincts, voters), seats)| {
-                [
-                    name,
-                    precincts.to_string(),
-                    voters.map_or_else(|| "?".to_owned(), |it| it.to_string()),
-                    seats.to_string(),
-                ]
-            });
-    format!(
-        "{}\n{CANNOT_APPLY}",
-        table(["part", "precincts", "voters", "delegates"], rows)
-    )
+    for (name, seats) in others {
+        rows.extend((seats > Delegates::ZERO).then(|| row(name.to_owned(), &whole, seats)));
+    }
+    let table = table(["part", "precincts", "voters", "delegates"], rows);
+    format!("{table}\n{CANNOT_APPLY}")
 }

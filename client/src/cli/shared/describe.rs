@@ -122,13 +122,10 @@ pub(crate) fn scope(election: &Election, scope: &Scope, wording: &Wording) -> St
         Scope::All => wording
             .screen_or_json("all precincts", "all units")
             .to_owned(),
-        Scope::County(id) => {
-            let county = election.latest().roster().county(id);
-            county.map_or_else(
-                || format!("county {id}"),
-                |county| format!("county {} ({id})", county.name),
-            )
-        }
+        Scope::County(id) => match election.latest().roster().county(id) {
+            Some(county) => format!("county {} ({id})", county.name),
+            None => format!("county {id}"),
+        },
         Scope::Unit(id) => unit(election, id),
     }
 }
@@ -282,14 +279,12 @@ impl Describer<'_> {
 
     fn dispute(&self, dispute: &Dispute) -> Vec<String> {
         let heading = format!("Dispute the current report of {}", self.unit(&dispute.unit));
-        let cells = dispute.cells.iter().map(|ClaimedCell { cell, claimed }| {
+        let mut lines = vec![heading, row("disputed", leaf_code(&dispute.of))];
+        for ClaimedCell { cell, claimed } in &dispute.cells {
             let cell = self::cell(self.rules(), cell, self.wording);
-            row("should be", format!("{cell}: {claimed}"))
-        });
-        [heading, row("disputed", leaf_code(&dispute.of))]
-            .into_iter()
-            .chain(cells)
-            .collect()
+            lines.push(row("should be", format!("{cell}: {claimed}")));
+        }
+        lines
     }
 
     fn hold(&self, held_scope: &Scope) -> Vec<String> {
@@ -311,13 +306,11 @@ impl Describer<'_> {
             }
         };
         let verb = self.wording.screen_or_json("Add", "Enrol");
-        let replaces = enrol.replaces.as_ref();
-        let replaces = replaces.map(|key| row("replaces", key.to_string()));
         let key = format!("{} {}", enrol.key.name(), enrol.key.id());
-        [format!("{verb} a key for {holder_text}"), row("key", key)]
-            .into_iter()
-            .chain(replaces)
-            .collect()
+        let mut lines = vec![format!("{verb} a key for {holder_text}"), row("key", key)];
+        let replaces = enrol.replaces.iter();
+        lines.extend(replaces.map(|key| row("replaces", key.to_string())));
+        lines
     }
 
     fn submission(&self, submission: &Submission) -> Vec<String> {
@@ -394,14 +387,10 @@ impl Describer<'_> {
         let after = &correction.figures.worksheet;
         let before = after.clone().with(correction.was.iter().cloned());
         let changes = super::current_report::changes(self.rules(), &before, after);
-        let heading = format!(
-            "Correct these figures of {}; all others stay",
-            self.unit(&correction.unit)
-        );
-        [heading]
-            .into_iter()
-            .chain(changes.iter().map(|change| row("change", change)))
-            .collect()
+        let unit = self.unit(&correction.unit);
+        let mut lines = vec![format!("Correct these figures of {unit}; all others stay")];
+        lines.extend(changes.iter().map(|change| row("change", change)));
+        lines
     }
 
     /// These lines, followed by a whole sheet with its evidence.

@@ -7,27 +7,28 @@ use serde::Serialize;
 /// How a command ended.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[serde(into = "u8")]
+#[repr(u8)]
 pub(crate) enum Exit {
     #[default]
-    Done,
+    Done = 0,
     /// The command failed; the message says why.
-    Failed,
+    Failed = 1,
     /// The command line, a file given to it or the sheet is wrong; nothing was sent.
-    Usage,
+    Usage = 2,
     /// No node could be reached, or none answered in time. The signed report stays in the outbox.
-    NoAnswer,
+    NoAnswer = 3,
     /// The cluster refused the report or act.
-    Refused,
+    Refused = 4,
     /// The cluster answers, but is not healthy.
-    Unhealthy,
+    Unhealthy = 5,
     /// Recorded as a rival: a report with other figures counts for the unit.
-    Conflict,
+    Conflict = 6,
     /// A receipt, bundle or log is not valid.
-    Invalid,
+    Invalid = 10,
     /// Data needed to verify it was missing; it may still be valid.
-    CannotVerify,
+    CannotVerify = 11,
     /// Stopped at a question.
-    Interrupted,
+    Interrupted = 130,
 }
 
 impl Exit {
@@ -35,22 +36,18 @@ impl Exit {
     pub(crate) const fn or_done_if(self, is_ok: bool) -> Exit {
         if is_ok { Exit::Done } else { self }
     }
+
+    /// The first of these exits that is not [`Exit::Done`], if there is one.
+    pub(crate) fn first_failure(exits: impl IntoIterator<Item = Exit>) -> Exit {
+        let failure = exits.into_iter().find(|exit| *exit != Exit::Done);
+        failure.unwrap_or(Exit::Done)
+    }
 }
 
 impl From<Exit> for u8 {
+    #[expect(clippy::as_conversions, reason = "the discriminants are the codes")]
     fn from(exit: Exit) -> u8 {
-        match exit {
-            Exit::Done => 0,
-            Exit::Failed => 1,
-            Exit::Usage => 2,
-            Exit::NoAnswer => 3,
-            Exit::Refused => 4,
-            Exit::Unhealthy => 5,
-            Exit::Conflict => 6,
-            Exit::Invalid => 10,
-            Exit::CannotVerify => 11,
-            Exit::Interrupted => 130,
-        }
+        exit as u8
     }
 }
 

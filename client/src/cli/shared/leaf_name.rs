@@ -9,7 +9,8 @@ use merkle::{Hash, LeafHash, leaf_hash};
 use proto::v1;
 use receipt::{Election, Leaf, UnverifiedReceipt};
 
-use super::{Advise, Exit, Failure, OrFail, Outcome, SigningSession, current_report, files, trust};
+use super::current_report::fetch_entry;
+use super::{Advise, Exit, Failure, OrFail, Outcome, SigningSession, files, trust};
 
 /// A leaf as named on the command line.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -60,7 +61,7 @@ impl LeafName {
             }),
             (LeafName::Hash(hash), Some(connections)) => fetch_by_hash(hash, connections).await,
             (LeafName::Index(index), Some(connections)) => {
-                let entry = current_report::fetch_entry(connections, *index).await?;
+                let entry = fetch_entry(connections, *index).await?;
                 Ok(FoundLeaf::from_entry(&entry))
             }
             (LeafName::Index(index), None) => Err(Failure::usage(format!(
@@ -128,14 +129,12 @@ pub(crate) fn selector_for_hash(hash: &LeafHash) -> v1::get_receipt_request::Lea
 }
 
 async fn fetch_by_hash(hash: &LeafHash, connections: &Connections) -> Outcome<FoundLeaf> {
-    let entry =
-        match fetch_receipt(connections, selector_for_hash(hash), v1::Level::Receipt).await? {
-            FoundReceipt::Receipt(receipt) => Some(receipt.entry().to_vec()),
-            FoundReceipt::Pending(index) => {
-                Some(current_report::fetch_entry(connections, index).await?)
-            }
-            FoundReceipt::Unknown => None,
-        };
+    let selector = selector_for_hash(hash);
+    let entry = match fetch_receipt(connections, selector, v1::Level::Receipt).await? {
+        FoundReceipt::Receipt(receipt) => Some(receipt.entry().to_vec()),
+        FoundReceipt::Pending(index) => Some(fetch_entry(connections, index).await?),
+        FoundReceipt::Unknown => None,
+    };
     entry
         .map(|entry| FoundLeaf::from_entry(&entry))
         .filter(|found| found.hash == *hash)

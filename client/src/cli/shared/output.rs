@@ -154,10 +154,9 @@ pub(crate) fn print_bytes(bytes: &[u8]) -> Outcome {
     match stdout.write_all(bytes).and_then(|()| stdout.flush()) {
         // The reader closed the pipe early, as in `tally results | head`. That is not an error.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(Exit::Done),
-        Err(error) => {
-            Err(Failure::new(Exit::Failed, "cannot write to standard output").caused_by(&error))
-        }
-        Ok(()) => Ok(Exit::Done),
+        written => written
+            .map(|()| Exit::Done)
+            .or_fail(Exit::Failed, "cannot write to standard output"),
     }
 }
 

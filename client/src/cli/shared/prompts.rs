@@ -39,8 +39,7 @@ pub(crate) fn ask_sheet(
     };
     prompter.say(&format!("{} ({})", unit.name, unit.id));
     let form = rules.form();
-    let precinct_columns = form.room();
-    for column in precinct_columns {
+    for column in form.room() {
         let default = raw.room.get(column.id.as_str()).copied();
         let number = prompter.number(&column.name, default)?;
         raw.room.insert(column.id.to_string(), number);
@@ -108,8 +107,7 @@ fn ask_contests(
         }
         let (id, name) = (contest.id.row(), contest.name.clone());
         let contest_row = caucus::Group { id, name };
-        let contest_columns = contest_rules.per_contest_columns();
-        for column in contest_columns {
+        for column in contest_rules.per_contest_columns() {
             ask_cell(prompter, &mut raw, &contest_row, column)?;
             save(&raw)?;
         }
@@ -186,16 +184,11 @@ fn ties_still_apply(unit: &Unit, rules: &Rules, counts: &Worksheet) -> bool {
     }
     let mut without_games = counts.clone();
     without_games.ties.clear();
-    match caucus::award(rules, unit, &without_games) {
-        Award::TieToBreak(tie) => counts
-            .ties
-            .iter()
-            .any(|game| game.kind() == tie.kind && game.groups() == tie.groups),
-        Award::Settled { .. }
-        | Award::OneDelegate { .. }
-        | Award::NobodyViable { .. }
-        | Award::Nothing => false,
-    }
+    let Award::TieToBreak(tie) = caucus::award(rules, unit, &without_games) else {
+        return false;
+    };
+    let mut games = counts.ties.iter();
+    games.any(|game| game.kind() == tie.kind && game.groups() == tie.groups)
 }
 
 /// The counts so far as a sheet, with zeros for delegates and for missing answers.
@@ -260,12 +253,11 @@ pub(crate) fn ask_second_entry(
         unit: unit.id.to_string(),
         ..AttestedSheet::default()
     };
-    let precinct_columns = rules.form().room();
-    for column in precinct_columns {
+    let form = rules.form();
+    for column in form.room() {
         let cell = prompter.cell(&column.name)?;
         sheet.room.insert(column.id.to_string(), cell);
     }
-    let form = rules.form();
     for contest_rules in rules.of_unit(unit).parts() {
         if let Some(contest) = contest_rules.contest() {
             prompter.say(&contest.name);

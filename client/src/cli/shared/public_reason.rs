@@ -1,12 +1,13 @@
 //! Stops an act whose reason has private data, before it is signed. The nodes refuse such an act too.
 
 use caucus::Refusal;
-use note::{SignedNote, UnixSeconds};
+use client_core::chair;
+use note::UnixSeconds;
 use proto::v1::GetEffectRequest;
 use proto::warning::Code;
-use receipt::{Leaf, ReadRequest};
+use receipt::Leaf;
 
-use super::{Exit, Failure, OrFail, Outcome, SessionKey, SigningSession, effect};
+use super::{Exit, Failure, OrFail, Outcome, SessionKey, SigningSession, effect, warnings};
 
 /// A request to read is valid for ten minutes. Dating it back lets this machine's clock be ahead as well as behind.
 const BACKDATE_SECONDS: u64 = 240;
@@ -44,8 +45,7 @@ impl SigningSession {
         let key = self.first_key()?;
         let mut header = self.header();
         header.time = UnixSeconds::new(header.time.get().saturating_sub(BACKDATE_SECONDS));
-        let text = ReadRequest::new(header).to_string();
-        let note = SignedNote::assemble(&text, vec![key.sign(&text)])
+        let note = chair::read_request(header, key)
             .or_fail(Exit::Failed, "cannot ask the nodes about the reason")?;
         let request = GetEffectRequest {
             text: leaf.text(),
@@ -62,10 +62,7 @@ impl SigningSession {
 }
 
 fn private_data() -> Failure {
-    Failure::new(
-        Exit::Refused,
-        "this act cannot be recorded, so nothing was signed",
-    )
-    .why(Refusal::PrivateData.to_string())
-    .advise(Refusal::PrivateData.advice())
+    Failure::new(Exit::Refused, warnings::NOT_RECORDABLE)
+        .why(Refusal::PrivateData.to_string())
+        .advise(Refusal::PrivateData.advice())
 }

@@ -115,37 +115,30 @@ pub(crate) async fn fetch_status(
 }
 
 impl RivalStatus {
-    pub(crate) const fn exit(self) -> Exit {
-        match self {
-            RivalStatus::Current | RivalStatus::SameFigures { .. } | RivalStatus::Replaced => {
-                Exit::Done
+    /// The exit, and the first line that the chair reads.
+    pub(crate) fn verdict(self) -> (Exit, String) {
+        let (exit, text) = match self {
+            Self::Current => (Exit::Done, "Received: it counts for this unit."),
+            Self::SameFigures { current_leaf } => {
+                let place = format!("leaf {current_leaf} counts for this unit");
+                let text = format!("Already reported with the same figures: {place}.");
+                return (Exit::Done, text);
             }
-            RivalStatus::Rival | RivalStatus::AwaitsReview | RivalStatus::NotCounted => {
-                Exit::Conflict
-            }
-        }
-    }
-
-    /// The first line that the chair reads.
-    pub(crate) fn verdict(self) -> String {
-        match self {
-            RivalStatus::Current => "Received: it counts for this unit.".to_owned(),
-            RivalStatus::SameFigures { current_leaf } => format!(
-                "Already reported with the same figures: leaf {current_leaf} counts for this unit."
+            Self::Replaced => (Exit::Done, "Received before: a correction has replaced it."),
+            Self::Rival => (
+                Exit::Conflict,
+                "Received, but another report counts for this unit. Headquarters will look at both.",
             ),
-            RivalStatus::Replaced => "Received before: a correction has replaced it.".to_owned(),
-            RivalStatus::Rival => {
-                "Received, but another report counts for this unit. Headquarters will look at both."
-                    .to_owned()
-            }
-            RivalStatus::AwaitsReview => {
-                "Received, but it does not count yet: reviewers at headquarters decide.".to_owned()
-            }
-            RivalStatus::NotCounted => {
+            Self::AwaitsReview => (
+                Exit::Conflict,
+                "Received, but it does not count yet: reviewers at headquarters decide.",
+            ),
+            Self::NotCounted => (
+                Exit::Conflict,
                 "Received before, but it does not count: it waits for reviewers or was voided, or this \
-                                unit does not meet. Call headquarters."
-                    .to_owned()
-            }
-        }
+                 unit does not meet. Call headquarters.",
+            ),
+        };
+        (exit, text.to_owned())
     }
 }

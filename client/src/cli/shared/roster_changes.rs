@@ -38,11 +38,7 @@ pub(crate) fn added_units<'l>(leaves: impl Iterator<Item = &'l Leaf>) -> Vec<Uni
         let Leaf::Amend(amend) = leaf else { continue };
         for unit in &mut units {
             let subject = EditSubject::Unit(unit.id.clone());
-            if let Some(edit) = amend
-                .edits
-                .iter()
-                .find(|edit| *edit.subject() == subject && edit.moved_unit().is_none())
-            {
+            if let Some(edit) = amend.edits.iter().find(|it| *it.subject() == subject) {
                 edit.text().clone_into(&mut unit.name);
             }
         }

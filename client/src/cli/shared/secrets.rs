@@ -72,19 +72,17 @@ impl Passphrases {
         if sources.is_empty() {
             return ask_and_open(output, path, &file);
         }
-        let mut last_error = None;
+        let mut last_failure = None;
         for source in sources {
             let passphrase = read_passphrase(&source)?;
             match read_without_warning(path)?.open(Some(&passphrase)) {
-                Ok(key) => return Ok(key),
-                Err(error @ keyfile::Error::WrongPassphrase { .. }) => last_error = Some(error),
-                Err(error) => return Err(failure(path, &error)),
+                Err(error @ keyfile::Error::WrongPassphrase { .. }) => {
+                    last_failure = Some(failure(path, &error));
+                }
+                opened => return opened.map_err(|error| failure(path, &error)),
             }
         }
-        Err(last_error.map_or_else(
-            || passphrase_needed(path, &file),
-            |error| failure(path, &error),
-        ))
+        Err(last_failure.unwrap_or_else(|| passphrase_needed(path, &file)))
     }
 
     /// Whether a person must type them, because no file has one.

@@ -64,6 +64,13 @@ impl SendResult {
         }
     }
 
+    /// Ends the facts of a note that has neither a receipt nor a refusal.
+    pub(super) fn with_attempts(mut self, attempts: u32) -> SendResult {
+        self.facts = self.facts.with("state", self.state);
+        self.facts = self.facts.with("attempts", attempts);
+        self
+    }
+
     /// Appends a line to the text for people.
     pub(crate) fn add_line(&mut self, line: &str) {
         self.message = format!("{}\n{line}", self.message);
@@ -115,12 +122,8 @@ pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> Outcome<Ent
 
 /// Whether the entry has the same text, with any signatures.
 fn has_same_text(outbox: &Outbox<Directory>, name: &EntryName, note: &SignedNote) -> bool {
-    let entries = outbox.find(name.as_str()).unwrap_or_default();
-    entries
-        .iter()
-        .filter(|entry| entry.name == *name)
-        .filter_map(|entry| SignedNote::parse(&entry.note).ok())
-        .any(|saved| saved.text() == note.text())
+    let saved = outbox.note(name).ok().flatten();
+    saved.is_some_and(|bytes| SignedNote::parse(&bytes).is_ok_and(|it| it.text() == note.text()))
 }
 
 /// Sends a saved note and saves the outcome beside it.
@@ -182,7 +185,7 @@ fn receipted_result(
 ) -> SendResult {
     let proof = &receipted.receipt;
     let (exit, verdict) = match rival_status {
-        Some(rival_status) => (rival_status.exit(), rival_status.verdict()),
+        Some(rival_status) => rival_status.verdict(),
         None => verdict(receipted.effect, proof.leaf().unit().is_some()),
     };
     // A rival stays a rival, even if the node only answers that it is already recorded.
@@ -238,7 +241,7 @@ fn verdict(effect: Effect, has_unit: bool) -> (Exit, String) {
             Exit::Done,
             "Received late: a correction has already replaced it.",
         ),
-        (Effect::Rival, _) => return (RivalStatus::Rival.exit(), RivalStatus::Rival.verdict()),
+        (Effect::Rival, _) => return RivalStatus::Rival.verdict(),
         (Effect::Trial, _) => (
             Exit::Conflict,
             "Received as a trial: it does not count, because it was signed before the day of the election.\n\
@@ -281,36 +284,28 @@ fn refused_result(
     }
 }
 
-fn pending_result(result: SendResult, not_yet: &NotYet, connections: &Connections) -> SendResult {
-    let (state, mut facts, mut lines) = match &not_yet.recorded {
-        Some((effect, leaf)) => (
-            "recorded",
-            result
-                .facts
-                .with("effect", effect)
-                .with("leaf_index", leaf.index.get())
-                .with("leaf_hash", leaf.hash.to_hex()),
-            vec![format!(
-                "Recorded as leaf {}; too few nodes have confirmed it for a receipt.",
-                leaf.index
-            )],
-        ),
-        None => (result.state, result.facts, Vec::new()),
-    };
-    facts = facts
-        .with("state", state)
-        .with("attempts", not_yet.attempts);
-    lines.push(result.message);
+fn pending_result(
+    mut result: SendResult,
+    not_yet: &NotYet,
+    connections: &Connections,
+) -> SendResult {
+    if let Some((effect, leaf)) = &not_yet.recorded {
+        result.state = "recorded";
+        result.facts = result
+            .facts
+            .with("effect", effect)
+            .with("leaf_index", leaf.index.get())
+            .with("leaf_hash", leaf.hash.to_hex());
+        result.message = format!(
+            "Recorded as leaf {}; too few nodes have confirmed it for a receipt.\n{}",
+            leaf.index, result.message
+        );
+    }
     for (node, error) in &not_yet.troubles {
-        lines.push(format!("  {}: {error}", node_name(connections, *node)));
+        result.add_line(&format!("  {}: {error}", node_name(connections, *node)));
     }
-    lines.push("Try again with `tally outbox send`; sending twice is harmless.".to_owned());
-    SendResult {
-        facts,
-        state,
-        message: lines.join("\n"),
-        ..result
-    }
+    result.add_line("Try again with `tally outbox send`; sending twice is harmless.");
+    result.with_attempts(not_yet.attempts)
 }
 
 fn node_name(connections: &Connections, node: usize) -> &str {

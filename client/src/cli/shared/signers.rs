@@ -66,12 +66,9 @@ pub(crate) fn check(
             return Err(Failure::usage(format!("`{name}` would sign twice"))
                 .advise("the second person must sign with another key"));
         }
-        let holder = match find_key(election, name) {
-            Some((known, holder)) if known == *key.verifier() => Some(holder),
-            Some(_) | None => {
-                slot_of(election, name).map(|(unit, slot)| Place::Slot { unit, slot })
-            }
-        };
+        let listed = find_key(election, name).filter(|(known, _)| known == key.verifier());
+        let by_name = || slot_of(election, name).map(|(unit, slot)| Place::Slot { unit, slot });
+        let holder = listed.map(|(_, holder)| holder).or_else(by_name);
         if let Some(holder) = holder {
             check_allowed(&required, leaf.unit(), &holder, name)?;
         }

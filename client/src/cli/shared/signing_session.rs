@@ -240,6 +240,15 @@ impl SigningSession {
         current.or_else(|| self.election.latest().roster().unit(id).cloned())
     }
 
+    /// Whether a node says that a report for this unit would wait for reviewers.
+    pub(crate) async fn is_settled(&self, id: &UnitId) -> bool {
+        let Some(connections) = self.reachable_connections() else {
+            return false;
+        };
+        let trace = current_report::fetch_trace(connections, id, true).await;
+        trace.is_ok_and(|it| it.settled)
+    }
+
     /// The signers of this leaf, checked as far as the bundle has their keys.
     pub(crate) fn check_signers(
         &self,
@@ -280,17 +289,13 @@ impl SigningSession {
     }
 
     /// Signs a leaf and sends it. With `--dry-run` or `--sign-only` it sends nothing and returns `None`.
-    pub(crate) async fn sign_and_send(
-        &self,
-        leaf: &Leaf,
-        earlier: Vec<SignatureLine>,
-    ) -> Outcome<Option<SendResult>> {
-        let signers = self.check_signers(leaf, &earlier)?;
+    pub(crate) async fn sign_and_send(&self, leaf: &Leaf) -> Outcome<Option<SendResult>> {
+        let signers = self.check_signers(leaf, &[])?;
         if self.options.dry_run {
             self.print_dry_run(leaf, &self.leaf_lines(leaf), &signers, None)?;
             return Ok(None);
         }
-        let note = self.sign(leaf, earlier)?;
+        let note = self.sign(leaf, Vec::new())?;
         if let Some(file) = &self.options.sign_only {
             self.write_notes(file, leaf, &[note], &signers)?;
             return Ok(None);
@@ -331,8 +336,7 @@ impl SigningSession {
     ) -> Outcome<SendResult> {
         let name = send::save(&self.outbox, note)?;
         let Some(connections) = &self.connections else {
-            let mut result = SendResult::unsent(&self.outbox, &name, note);
-            result.facts = result.facts.with("state", result.state).with("attempts", 0);
+            let mut result = SendResult::unsent(&self.outbox, &name, note).with_attempts(0);
             result.add_line("Send it with `tally outbox send`.");
             return Ok(result);
         };

@@ -19,17 +19,6 @@ pub(crate) struct VerifiedElection {
     /// The bundle as it was read.
     pub(crate) bundle: Bundle,
     pub(crate) election: Arc<Election>,
-    /// Whether the fingerprint came from outside the bundle.
-    pub(crate) fingerprint_source: FingerprintSource,
-}
-
-/// Where the fingerprint came from.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum FingerprintSource {
-    /// It was given by the user.
-    Given,
-    /// It was computed from the bundle itself, so the bundle is trusted without a check.
-    FromBundle,
 }
 
 pub(crate) fn open_bundle(trust: &BundleFlags) -> Outcome<VerifiedElection> {
@@ -43,14 +32,11 @@ pub(crate) fn open_bundle(trust: &BundleFlags) -> Outcome<VerifiedElection> {
 
 /// The fingerprint to check against: the given one, else that of the bundle in `--bundle`.
 pub(crate) fn expected_fingerprint(trust: &BundleFlags) -> Outcome<Option<Fingerprint>> {
-    match (trust.fingerprint, &trust.bundle) {
-        (Some(fingerprint), _) => Ok(Some(fingerprint)),
-        (None, Some(_)) => {
-            let opened = open_bundle(trust)?;
-            Ok(Some(Fingerprint::of(*opened.election.genesis())))
-        }
-        (None, None) => Ok(None),
+    if trust.fingerprint.is_some() || trust.bundle.is_none() {
+        return Ok(trust.fingerprint);
     }
+    let election = open_bundle(trust)?.election;
+    Ok(Some(Fingerprint::of(*election.genesis())))
 }
 
 /// Opens the bundle in a folder. Without a fingerprint it is checked against its own first
@@ -63,8 +49,6 @@ pub(crate) fn open_at(
     let bundle = bundle::read_folder(folder)
         .or_fail(Exit::Usage, format!("cannot read the bundle in `{name}`"))
         .advise("`tally election bundle DIR` fetches one from a node")?;
-    let fingerprint_source =
-        fingerprint.map_or(FingerprintSource::FromBundle, |_| FingerprintSource::Given);
     let expected = fingerprint
         .or_else(|| bundle_fingerprint(&bundle))
         .ok_or_else(|| Failure::usage(format!("there is no manifest in `{name}`")))?;
@@ -72,11 +56,8 @@ pub(crate) fn open_at(
     let election = Election::open(&bundle, expected)
         .or_fail(Exit::Invalid, what)
         .advise("compare the fingerprint with the one published; fetch the bundle again")?;
-    Ok(VerifiedElection {
-        bundle,
-        election: Arc::new(election),
-        fingerprint_source,
-    })
+    let election = Arc::new(election);
+    Ok(VerifiedElection { bundle, election })
 }
 
 /// The fingerprint of the bundle's own first manifest.
@@ -115,31 +96,25 @@ pub(crate) async fn open_for_sending(
         other => other,
     };
     let connections = network.connect()?;
-    match bundle::fetch(&connections, expected).await {
-        Ok((bundle, election)) => {
-            save_bundle(&bundle, &expected, outbox);
-            let opened = VerifiedElection {
-                bundle,
-                election: Arc::new(election),
-                fingerprint_source: FingerprintSource::Given,
-            };
+    match (bundle::fetch(&connections, expected).await, saved) {
+        (Ok((bundle, election)), _) => {
+            // The copy is for use without a network. An error is ignored, because the bundle can be fetched again.
+            let _ = bundle::write_folder(&bundle, &cache_folder(outbox, &expected));
+            let election = Arc::new(election);
+            let opened = VerifiedElection { bundle, election };
             Ok((opened, Some(connections), true))
         }
-        Err(error) => match (saved, error) {
-            (Some(opened), error) => {
-                explain_fallback(output, &error);
-                Ok((opened, Some(connections), false))
-            }
-            (None, FetchError::NoAnswer(error)) => {
-                Err(no_answer("fetch the election bundle", &error))
-            }
-            (None, error @ (FetchError::Malformed | FetchError::Untrusted(_))) => {
-                let what = "the nodes serve another election; nothing was sent";
-                Err(Failure::invalid(what)
-                    .caused_by(&error)
-                    .advise(OTHER_ELECTION_ADVICE))
-            }
-        },
+        (Err(error), Some(opened)) => {
+            explain_fallback(output, &error);
+            Ok((opened, Some(connections), false))
+        }
+        (Err(FetchError::NoAnswer(error)), None) => {
+            Err(no_answer("fetch the election bundle", &error))
+        }
+        (Err(error @ (FetchError::Malformed | FetchError::Untrusted(_))), None) => {
+            let failure = Failure::invalid("the nodes serve another election; nothing was sent");
+            Err(failure.caused_by(&error).advise(OTHER_ELECTION_ADVICE))
+        }
     }
 }
 
@@ -173,11 +148,6 @@ fn saved_bundle(trust: &BundleFlags, outbox: &Path) -> Outcome<Option<VerifiedEl
     };
     // A saved bundle may be damaged or incomplete; then it is fetched again.
     Ok(open_at(&cache_folder(outbox, &fingerprint), Some(fingerprint)).ok())
-}
-
-/// Saves a bundle for use without a network. Errors are ignored, because the bundle can be fetched again.
-fn save_bundle(bundle: &Bundle, fingerprint: &Fingerprint, outbox: &Path) {
-    let _ = bundle::write_folder(bundle, &cache_folder(outbox, fingerprint));
 }
 
 const OTHER_ELECTION_ADVICE: &str =
@@ -240,8 +210,10 @@ pub(crate) fn embargo_failure(action: &str, notice: &str) -> Failure {
 pub(crate) fn invalid_receipt(file: &Path, why: String) -> Failure {
     Failure::invalid(format!("the receipt `{}` is not valid", file.display()))
         .why(why)
-        .advise("`tally receipt verify FILE` shows every check")
+        .advise(VERIFY_ADVICE)
 }
+
+pub(crate) const VERIFY_ADVICE: &str = "`tally receipt verify FILE` shows every check";
 
 /// What to do about a leaf of a later release.
 pub(crate) const UPDATE_ADVICE: &str =

@@ -13,6 +13,8 @@ pub(crate) const EARLY_REMEDY: &str =
 /// What to do if there are no current totals to certify.
 pub(crate) const CLOSE_FIRST: &str = "two publishers must run `tally close --reason TEXT` first; then begin again with `tally certify`";
 
+pub(super) const NOT_RECORDABLE: &str = "this act cannot be recorded, so nothing was signed";
+
 /// Prints a warning with what to do about it, also with `--quiet`.
 pub(crate) fn print(warning: &Warning, wording: &Wording) {
     warn(&describe(warning, wording));
@@ -38,8 +40,7 @@ pub(crate) fn failure(warning: &Warning, wording: &Wording) -> Failure {
     let failure = if warning.is(Code::TotalsOutdated) || warning.is(Code::TestLineVotes) {
         Failure::usage(sentence(warning, wording))
     } else {
-        let what = "this act cannot be recorded, so nothing was signed";
-        Failure::new(Exit::Refused, what).why(sentence(warning, wording))
+        Failure::new(Exit::Refused, NOT_RECORDABLE).why(sentence(warning, wording))
     };
     match Code::parse(&warning.code).map(remedy) {
         Some(remedy) => failure.advise(remedy),

@@ -43,9 +43,7 @@ impl Wording {
         let rows = qualified_ids.chain(contests.map(|contest| contest.id.row()));
         let rows = rows.filter_map(|id| Some((id.to_string(), rules.row_name(&id)?.to_owned())));
         let form = rules.form();
-        let (precinct_columns, contest_columns) = (form.room(), form.each());
-        let columns = precinct_columns.iter().chain(form.columns());
-        let columns = columns.chain(contest_columns);
+        let columns = form.room().iter().chain(form.columns()).chain(form.each());
         Self {
             rows: rows.collect(),
             columns: columns

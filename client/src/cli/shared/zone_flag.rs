@@ -3,7 +3,7 @@
 
 use ceremony::Written;
 use clap::Args;
-use client_core::clock::timestamp;
+use client_core::clock::{timestamp, zone_name};
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
@@ -41,8 +41,7 @@ impl ZoneFlag {
     pub(crate) fn day_and_zone(&self, opens: UnixSeconds) -> Option<(String, String)> {
         let zone = self.time_zone.as_ref()?;
         let day = timestamp(opens).to_zoned(zone.clone()).date();
-        let name = zone.iana_name().unwrap_or("UTC");
-        Some((day.to_string(), name.to_owned()))
+        Some((day.to_string(), zone_name(zone).to_owned()))
     }
 }
 

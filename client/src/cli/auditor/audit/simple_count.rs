@@ -1,5 +1,6 @@
 //! Audits a simple count in published files: checks every sheet against its own sums.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use caucus::{Basis, Finding, Results, Severity, Standing, UnitId, findings};
@@ -7,10 +8,7 @@ use client_core::disk::folder_of;
 use release::{CountSnapshot, Equivalents, NightCount, has_vote_files, is_vote_file};
 use serde_json::{Value, json};
 
-use super::super::results::contest_totals;
-use crate::cli::shared::{
-    Exit, Failure, OrFail as _, Outcome, Output, describe, table, warn, without_nulls,
-};
+use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, table, warn, without_nulls};
 
 /// Whether a file is one snapshot of a simple count.
 pub(super) fn is_snapshot_file(file: &Path) -> bool {
@@ -79,9 +77,7 @@ impl<'c> CountAudit<'c> {
     fn units_with_errors(&self) -> u64 {
         let errors = self.findings.iter();
         let errors = errors.filter(|(_, finding)| finding.severity() == Severity::Error);
-        let mut units: Vec<&UnitId> = errors.map(|(unit, _)| *unit).collect();
-        units.sort();
-        units.dedup();
+        let units: BTreeSet<&UnitId> = errors.map(|(unit, _)| *unit).collect();
         u64::try_from(units.len()).unwrap_or(u64::MAX)
     }
 
@@ -126,13 +122,8 @@ impl<'c> CountAudit<'c> {
             roster.unit_count(),
             export::percent_rounded_down(errors, units)
         );
-        let mut rows: Vec<_> = self.results.statewide.iter().collect();
-        rows.sort_by(|one, other| other.sde.cmp(&one.sde));
-        let name = |group: &caucus::GroupId| describe::group(rules, group);
-        let mut sections = vec![
-            heading,
-            contest_totals(rules, rows, Equivalents::Present, name),
-        ];
+        let totals = super::totals_table(rules, &self.results, Equivalents::Present);
+        let mut sections = vec![heading, totals];
         if !self.findings.is_empty() {
             let counts = self.finding_counts().into_iter();
             let counts = counts.map(|(code, count)| [code.to_owned(), count.to_string()]);

@@ -51,13 +51,8 @@ impl Archive {
         if is_secret {
             files::restrict_folder(&self.folder)?;
         }
-        let (archive, old_size) = download_log(
-            &self.folder,
-            &sources,
-            fingerprint,
-            ActivationProof::ByReceipt,
-        )
-        .await?;
+        let proof = ActivationProof::ByReceipt;
+        let (archive, old_size) = download_log(&self.folder, &sources, fingerprint, proof).await?;
         if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await {
             time_zone::write(&Folder::at(&self.folder), &zone).or_unwritable(&self.folder)?;
         }

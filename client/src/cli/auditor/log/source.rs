@@ -26,13 +26,7 @@ pub(in crate::cli) fn sources(
     reader: &ReadKeyFlag,
 ) -> Outcome<Vec<Source>> {
     if addresses.is_empty() {
-        let connections = reader.connect(output, network)?;
-        let nodes = 0..connections.addresses().count();
-        let node = |node| Source::Node {
-            connections: connections.clone(),
-            node,
-        };
-        return Ok(nodes.map(node).collect());
+        return Ok(Source::nodes(&reader.connect(output, network)?));
     }
     let servers = web_servers(addresses, network)?;
     Ok(servers.into_iter().map(Source::Web).collect())

@@ -4,10 +4,10 @@ use std::path::Path;
 
 use auditor::log::folder::{FileError, Folder};
 use auditor::log::packed;
-use auditor::log::verify::{Level, Verified, VerifyError, verify};
+use auditor::log::verify::{Verified, VerifyError, verify};
 use caucus::{ResultRow, Rules};
 use clap::Args;
-use receipt::{Bundle, Election, Fingerprint};
+use receipt::{Bundle, Election, Fingerprint, ReceiptLevel};
 use release::Equivalents;
 use serde_json::{Value, json};
 
@@ -15,7 +15,7 @@ use super::archive;
 use super::source::{self, ActivationProof};
 use crate::cli::auditor::results::{contest_totals, row_json};
 use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, trust};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, trust, without_nulls};
 
 /// Verify the whole log from its leaves: every signature, every rule, every total.
 #[derive(Debug, Args)]
@@ -74,17 +74,12 @@ impl LogSource {
             return read(Path::new(folder), trust);
         }
         let temporary = source::temporary_folder()?;
-        let fingerprint = source::expected_fingerprint(trust, temporary.path())?;
-        let addresses: Vec<String> = self.from.iter().cloned().collect();
-        let sources = source::sources(output, &addresses, &self.remote.network, &self.reader)?;
-        archive::download_log(
-            temporary.path(),
-            &sources,
-            fingerprint,
-            ActivationProof::ByReplay,
-        )
-        .await?;
-        read(temporary.path(), trust)
+        let path = temporary.path();
+        let fingerprint = source::expected_fingerprint(trust, path)?;
+        let addresses = self.from.as_slice();
+        let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
+        archive::download_log(path, &sources, fingerprint, ActivationProof::ByReplay).await?;
+        read(path, trust)
     }
 }
 
@@ -97,34 +92,29 @@ pub(in crate::cli) struct VerifiedLog {
 impl VerifiedLog {
     /// The result as JSON.
     pub(in crate::cli) fn verdict(&self, trust: &BundleFlags) -> Value {
-        let Verified {
-            size, root, level, ..
-        } = &self.verified;
+        let verified = &self.verified;
         let rules = self.election.latest().rules();
         let row = |row: &ResultRow| row_json(rules, row);
-        let mut verdict = json!({
-            "holds": true,
-            "leaves": size.get(),
-            "root": root.to_hex(),
-            "checkpoint_size": size.get(),
-            "level": level.word(),
-            "signers": self.signers(),
-            "manifest": self.verified.manifest,
-            "pinned": trust.fingerprint.is_some(),
-            "units_reported": self.verified.reported,
-            "units_held": self.verified.held,
-            "statewide": self.verified.statewide.iter().map(row).collect::<Vec<_>>(),
-            "sentences": self.verdict_lines(trust),
-        });
         let contests = rules.parts().filter_map(|contest_rules| {
             let contest = contest_rules.contest()?;
             let rows: Value = self.rows_of(contest_rules).map(|row| row_json(contest_rules, &row)).collect();
             Some(json!({ "contest": contest.id.as_str(), "contest_name": contest.name, "statewide": rows }))
         });
-        if let Some(fields) = verdict.as_object_mut().filter(|_| rules.has_contests()) {
-            fields.insert("contests".to_owned(), contests.collect());
-        }
-        verdict
+        without_nulls(json!({
+            "holds": true,
+            "leaves": verified.size.get(),
+            "root": verified.root.to_hex(),
+            "checkpoint_size": verified.size.get(),
+            "level": verified.level.as_str(),
+            "signers": self.signers(),
+            "manifest": verified.manifest,
+            "pinned": trust.fingerprint.is_some(),
+            "units_reported": verified.reported,
+            "units_held": verified.held,
+            "statewide": verified.statewide.iter().map(row).collect::<Vec<_>>(),
+            "sentences": self.verdict_lines(trust),
+            "contests": rules.has_contests().then(|| contests.collect::<Value>()),
+        }))
     }
 
     /// The result for people.
@@ -184,8 +174,8 @@ impl VerifiedLog {
     fn verdict_lines(&self, trust: &BundleFlags) -> Vec<String> {
         let (leaves, manifest) = (self.verified.size, self.verified.manifest);
         let cosigners = match self.verified.level {
-            Level::Receipt => "a majority of the nodes",
-            Level::Final => "a final quorum of nodes and outside witnesses",
+            ReceiptLevel::Receipt => "a majority of the nodes",
+            ReceiptLevel::Final => "a final quorum of nodes and outside witnesses",
         };
         let mut sentences = vec![
             format!(
@@ -249,6 +239,6 @@ pub(in crate::cli) fn verify_failure(path: &Path, error: &VerifyError) -> Failur
         | VerifyError::Rules { .. }
         | VerifyError::Bundle(_) => failure(Exit::Invalid, "is not valid")
             .advise("keep this log and your receipts; they prove what was changed"),
-        VerifyError::Fault(_) | VerifyError::Stopped => failure(Exit::Failed, "cannot be verified"),
+        VerifyError::Fault(_) => failure(Exit::Failed, "cannot be verified"),
     }
 }

@@ -84,8 +84,7 @@ impl TracedUnit {
                 format!("{} of county {name}", wire.kind)
             }
         };
-        let is_on_roster = wire.open;
-        let roster_suffix = if is_on_roster {
+        let roster_suffix = if wire.open {
             ""
         } else {
             "; no longer on the roster"
@@ -95,17 +94,13 @@ impl TracedUnit {
         } else {
             "not published"
         };
-        let marks = self.unit.marks.join(", ");
-        let marks = if marks.is_empty() {
-            marks
-        } else {
-            format!(", {marks}")
-        };
+        let mut state = vec![describe::state_text(&self.unit.standing)];
+        state.extend(self.unit.marks.iter().map(String::as_str));
         format!(
-            "{rehearsal}{}  {} ({area}){roster_suffix}\n{}{marks}; {publication}; log of {} leaves",
+            "{rehearsal}{}  {} ({area}){roster_suffix}\n{}; {publication}; log of {} leaves",
             self.unit.unit,
             self.unit.name,
-            describe::state_text(&self.unit.standing),
+            state.join(", "),
             self.wire.tree_size
         )
     }
@@ -160,13 +155,13 @@ impl TracedUnit {
             "worth",
         ];
         let row = |row: &v1::GroupResult| {
-            let delegates = recomputed_delegates(unit, row);
+            let recomputed = unit.recomputed.iter().find(|it| it.group == row.group);
             [
                 wording.row_name(&row.group).to_owned(),
                 row.first_alignment.to_string(),
                 row.final_alignment.to_string(),
                 row.delegates.to_string(),
-                delegates.map_or_else(|| "-".to_owned(), |count| count.to_string()),
+                recomputed.map_or_else(|| "-".to_owned(), |it| it.delegates.to_string()),
                 row.sde.clone(),
             ]
         };
@@ -362,12 +357,6 @@ fn row_summary(row: &v1::GroupResult, wording: &Wording) -> String {
         "{name} {}/{}/{}",
         row.first_alignment, row.final_alignment, row.delegates
     )
-}
-
-fn recomputed_delegates(unit: &v1::UnitResult, row: &v1::GroupResult) -> Option<u64> {
-    let mut rows = unit.recomputed.iter();
-    let matching_row = rows.find(|other| other.group == row.group);
-    matching_row.map(|row| row.delegates)
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use client_core::verify_receipt;
 use receipt::UnverifiedReceipt;
 
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, print, trust};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, print, trust};
 
 /// Write a receipt in another form, with the same content.
 #[derive(Debug, Args)]
@@ -45,22 +45,22 @@ enum TargetForm {
 }
 
 impl Convert {
-    pub(crate) fn run(self, _output: Output) -> Outcome {
+    pub(crate) fn run(self) -> Outcome {
         let receipt = self.read_receipt()?;
         let text = match self.to {
             TargetForm::File => String::from_utf8_lossy(&receipt.to_bytes()).into_owned(),
             TargetForm::Json => {
-                let opened = trust::open_bundle(&self.trust)?;
-                trust::require_known_leaf_kind(&receipt, &opened.election)?;
-                let valid = verify_receipt(&receipt, &opened.election).map_err(|why| {
+                let election = trust::open_bundle(&self.trust)?.election;
+                trust::require_known_leaf_kind(&receipt, &election)?;
+                let valid = verify_receipt(&receipt, &election).map_err(|why| {
                     let what = "the receipt is not valid, so it has no level";
                     Failure::invalid(what).why(why)
                 })?;
                 form::to_json(&receipt, valid.level())
             }
             TargetForm::Qr => {
-                let opened = trust::open_bundle(&self.trust)?;
-                super::qr::encode(&receipt, &opened.election)?.0
+                let election = trust::open_bundle(&self.trust)?.election;
+                super::qr::encode(&receipt, &election)?.0
             }
         };
         print(&text)
@@ -72,9 +72,9 @@ impl Convert {
             (Handed::Compact(_), None) => Err(Failure::usage("a QR code has only the hash of its report")
                 .advise("give the signed report with --note FILE; the outbox has every report that was sent")),
             (Handed::Compact(compact), Some(note)) => {
-                let opened = trust::open_bundle(&self.trust)?;
+                let election = trust::open_bundle(&self.trust)?.election;
                 compact
-                    .expand(&opened.election, super::read_note(note)?)
+                    .expand(&election, super::read_note(note)?)
                     .or_fail(Exit::Invalid, "cannot make a receipt from the QR code")
             }
         }

@@ -62,9 +62,9 @@ struct CurrentReportAnswer {
 
 impl Current {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_bundle(&self.remote.trust)?;
+        let saved = trust::open_bundle(&self.remote.trust)?.election;
         let unverified = super::read_whole_receipt(&self.file)?;
-        let (_, receipt) = super::require_valid(&self.file, &unverified, &opened.election)?;
+        let receipt = super::require_valid(&self.file, &unverified, &saved, trust::VERIFY_ADVICE)?;
         let unit = receipt.leaf().unit().ok_or_else(|| {
             let kind = receipt.leaf().kind();
             Failure::usage(format!("the {kind} of this receipt does not belong to a unit"))
@@ -72,9 +72,9 @@ impl Current {
         })?;
         let connections = self.reader.connect(output, &self.remote.network)?;
         // Only the newest bundle says which leaves a recovered log lacks.
-        let newer_election = bundle::fetch_newer(&connections, &opened.election).await;
+        let newer_election = bundle::fetch_newer(&connections, &saved).await;
         let newer_election = newer_election.ok().flatten().map(|(_, election)| election);
-        let election = newer_election.as_ref().unwrap_or(&opened.election);
+        let election = newer_election.as_ref().unwrap_or(&saved);
         let index = receipt.index().get();
         let current_index = find_leaf_index(&connections, election, receipt.leaf_hash()).await?;
         let verification = unverified.verify(election);
@@ -143,7 +143,8 @@ impl CurrentReportAnswer {
                 self.leaf_index
             );
         };
-        let old_index = self.old_index_text();
+        let old_index = format!(". Before the loss it was leaf {}", self.leaf_index);
+        let old_index = if self.lost { old_index.as_str() } else { "" };
         let status = match (self.is_current, self.head_leaf_index, self.head_seq) {
             (true, ..) => {
                 let state = describe::state_text(self.unit_state.as_deref().unwrap_or("received"));
@@ -169,13 +170,5 @@ impl CurrentReportAnswer {
             .map(|it| format!(" ({it})"));
         let relation = relation.unwrap_or_default();
         format!("{status}; leaf {index} stays recorded{relation}{old_index}")
-    }
-
-    /// The leaf's number in the lost log, if it differs.
-    fn old_index_text(&self) -> String {
-        if !self.lost {
-            return String::new();
-        }
-        format!(". Before the loss it was leaf {}", self.leaf_index)
     }
 }

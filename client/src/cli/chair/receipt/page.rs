@@ -3,11 +3,10 @@
 //! The page is one HTML file without external resources. It has the figures, the code in large letters, the QR code,
 //! the checks, and the receipt file itself, so that the paper is enough to verify the receipt.
 
-use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use clap::Args;
-use receipt::{ElectionKind, Receipt, ReceiptLevel, Verification};
+use receipt::{Check, Election, ElectionKind, Receipt, ReceiptLevel};
 use serde_json::json;
 
 use super::{figures_text, qr};
@@ -34,22 +33,15 @@ pub(crate) struct Page {
 
 impl Page {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_bundle(&self.trust)?;
+        let election = &trust::open_bundle(&self.trust)?.election;
         let unverified = super::read_whole_receipt(&self.file)?;
-        trust::require_known_leaf_kind(&unverified, &opened.election)?;
-        let result = super::require_valid(&self.file, &unverified, &opened.election);
-        let (verification, receipt) = result.map_err(|failure| {
-            failure.advise("`tally receipt verify FILE` shows every check; no page was written")
-        })?;
-        let (_, qr_code) = qr::encode(&unverified, &opened.election)?;
-        let page = PageContent {
-            election: &opened.election,
-            verification: &verification,
-            receipt: &receipt,
-            qr: qr::to_svg(&qr_code),
-        };
-        files::write_new(&self.out, page.html().as_bytes())?;
-        if opened.election.latest().rules().has_embargo() {
+        let advice = "`tally receipt verify FILE` shows every check; no page was written";
+        let receipt = super::require_valid(&self.file, &unverified, election, advice)?;
+        let (_, qr_code) = qr::encode(&unverified, election)?;
+        let checks = unverified.verify(election).checks;
+        let html = html(election, &receipt, &checks, &qr::to_svg(&qr_code));
+        files::write_new(&self.out, html.as_bytes())?;
+        if election.latest().rules().has_embargo() {
             output.say("this election has an embargo; show the page only after its end");
         }
         let file = self.out.display().to_string();
@@ -58,56 +50,43 @@ impl Page {
     }
 }
 
-struct PageContent<'r> {
-    election: &'r receipt::Election,
-    verification: &'r Verification,
-    receipt: &'r Receipt,
-    qr: String,
-}
-
-impl PageContent<'_> {
-    fn html(&self) -> String {
-        let (receipt, election) = (self.receipt, self.election);
-        let subject = match receipt.leaf().unit() {
-            Some(unit) => format!("{} of unit {unit}", receipt.leaf().kind()),
-            None => receipt.leaf().kind().to_string(),
-        };
-        let banner = match election.kind() {
-            ElectionKind::Rehearsal => "<p class=\"rehearsal\">REHEARSAL: does not count</p>\n",
-            ElectionKind::Live => "",
-        };
-        let level_text = match receipt.level() {
-            ReceiptLevel::Receipt => "a majority of the nodes has stored it",
-            ReceiptLevel::Final => "final: the strong quorum and an outside witness have signed it",
-        };
-        let mut checks = String::new();
-        for check in &self.verification.checks {
-            // Writing to a string cannot fail.
-            let _ = writeln!(checks, "<li>\u{2713} {}</li>", escape(&check.sentence));
-        }
-        let fingerprint = receipt::Fingerprint::of(*election.genesis());
-        let file = String::from_utf8_lossy(&receipt.to_bytes()).into_owned();
-        format!(
-            "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n\
-             <title>Receipt {code}</title>\n<style>{STYLE}</style></head><body>\n{banner}\
-             <h1>Receipt: {subject}</h1>\n\
-             <p>Election <b>{id}</b>, fingerprint <b>{fingerprint}</b>; leaf {index} of the log; {level_text}.</p>\n\
-             <div class=\"top\"><div><p class=\"code\">{code}</p>\n<pre>{figures}</pre></div>\n{qr}</div>\n\
-             <h2>What was checked</h2>\n<ul>\n{checks}</ul>\n\
-             <p>This proves that the report was recorded. It does not prove that the report still counts for the unit; only the log shows that.</p>\n\
-             <h2>To check it again</h2>\n\
-             <p>Scan the code, or copy the lines below into a file, and run <code>tally receipt verify FILE --bundle DIR</code> \
-             with the election's bundle, whose fingerprint was published before the night.</p>\n\
-             <pre class=\"file\">{file}</pre>\n</body></html>\n",
-            code = receipt.code(),
-            subject = escape(&subject),
-            id = escape(election.id().as_str()),
-            index = receipt.index(),
-            figures = escape(&figures_text(receipt.leaf(), election)),
-            qr = self.qr.trim_start_matches(XML_PROLOG),
-            file = escape(&file),
-        )
-    }
+fn html(election: &Election, receipt: &Receipt, checks: &[Check], qr_svg: &str) -> String {
+    let subject = match receipt.leaf().unit() {
+        Some(unit) => format!("{} of unit {unit}", receipt.leaf().kind()),
+        None => receipt.leaf().kind().to_string(),
+    };
+    let banner = match election.kind() {
+        ElectionKind::Rehearsal => "<p class=\"rehearsal\">REHEARSAL: does not count</p>\n",
+        ElectionKind::Live => "",
+    };
+    let level_text = match receipt.level() {
+        ReceiptLevel::Receipt => "a majority of the nodes has stored it",
+        ReceiptLevel::Final => "final: the strong quorum and an outside witness have signed it",
+    };
+    let item = |check: &Check| format!("<li>\u{2713} {}</li>\n", escape(&check.sentence));
+    let checks: String = checks.iter().map(item).collect();
+    let fingerprint = receipt::Fingerprint::of(*election.genesis());
+    let file = String::from_utf8_lossy(&receipt.to_bytes()).into_owned();
+    format!(
+        "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n\
+         <title>Receipt {code}</title>\n<style>{STYLE}</style></head><body>\n{banner}\
+         <h1>Receipt: {subject}</h1>\n\
+         <p>Election <b>{id}</b>, fingerprint <b>{fingerprint}</b>; leaf {index} of the log; {level_text}.</p>\n\
+         <div class=\"top\"><div><p class=\"code\">{code}</p>\n<pre>{figures}</pre></div>\n{qr}</div>\n\
+         <h2>What was checked</h2>\n<ul>\n{checks}</ul>\n\
+         <p>This proves that the report was recorded. It does not prove that the report still counts for the unit; only the log shows that.</p>\n\
+         <h2>To check it again</h2>\n\
+         <p>Scan the code, or copy the lines below into a file, and run <code>tally receipt verify FILE --bundle DIR</code> \
+         with the election's bundle, whose fingerprint was published before the night.</p>\n\
+         <pre class=\"file\">{file}</pre>\n</body></html>\n",
+        code = receipt.code(),
+        subject = escape(&subject),
+        id = escape(election.id().as_str()),
+        index = receipt.index(),
+        figures = escape(&figures_text(receipt.leaf(), election)),
+        qr = qr_svg.trim_start_matches(XML_PROLOG),
+        file = escape(&file),
+    )
 }
 
 /// An SVG inside HTML has no XML declaration.

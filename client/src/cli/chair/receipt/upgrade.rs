@@ -86,25 +86,16 @@ struct PendingReceipt {
 
 impl UpgradeReceipt {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_bundle(&self.remote.trust)?;
+        let election = &trust::open_bundle(&self.remote.trust)?.election;
         let connections = self.reader.connect(output, &self.remote.network)?;
         let (mut upgraded, mut waiting) = (Vec::new(), Vec::new());
         for file in &self.files {
             let unverified = super::read_whole_receipt(file)?;
-            trust::require_known_leaf_kind(&unverified, &opened.election)?;
-            let old_receipt = super::require_valid(file, &unverified, &opened.election);
-            let (_, old_receipt) = old_receipt.map_err(|failure| {
-                failure
-                    .advise("`tally receipt verify FILE` names every check; nothing was replaced")
-            })?;
-            match fetch_final(&connections, &opened.election, file, &old_receipt).await? {
-                Ok(upgrade) => {
-                    if let Some(receipt) = upgrade {
-                        replace_file(file, &receipt.to_bytes())?;
-                    }
-                    upgraded.push(file.display().to_string());
-                }
-                Err(why) => waiting.push(why),
+            let advice = "`tally receipt verify FILE` names every check; nothing was replaced";
+            let receipt = super::require_valid(file, &unverified, election, advice)?;
+            match upgrade(&connections, election, file, &receipt).await? {
+                None => upgraded.push(file.display().to_string()),
+                Some(pending) => waiting.push(pending),
             }
         }
         let answer = json!({ "final": upgraded, "waiting": waiting });
@@ -121,24 +112,22 @@ impl UpgradeReceipt {
 
 impl Fetch {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_bundle(&self.remote.trust)?;
+        let election = &trust::open_bundle(&self.remote.trust)?.election;
         let connections = self.reader.connect(output, &self.remote.network)?;
         let selector = parse_leaf_name(&self.name)?;
-        let level = match self.level {
-            Level::Receipt => v1::Level::Receipt,
-            Level::Final => v1::Level::Final,
+        let (level, wire_level) = match self.level {
+            Level::Receipt => (ReceiptLevel::Receipt, v1::Level::Receipt),
+            Level::Final => (ReceiptLevel::Final, v1::Level::Final),
         };
-        let election = &opened.election;
         if self.level == Level::Final && election.latest().final_policy().is_none() {
             return Err(
                 Failure::new(Exit::CannotVerify, NO_WITNESS).advise("ask for --level receipt")
             );
         }
-        let unverified = match fetch_receipt(&connections, selector.clone(), level).await? {
+        let unverified = match fetch_receipt(&connections, selector.clone(), wire_level).await? {
             FoundReceipt::Receipt(unverified) => unverified,
             FoundReceipt::Pending(index) => {
                 let index = LeafIndex::new(index);
-                let level = self.level.into();
                 let missing =
                     MissingSignatures::fetch(&connections, election, index, level, None).await;
                 return Err(pending_failure(level, &missing));
@@ -150,8 +139,8 @@ impl Fetch {
                 );
             }
         };
-        trust::require_known_leaf_kind(&unverified, &opened.election)?;
-        let receipt = verify_receipt(&unverified, &opened.election)
+        trust::require_known_leaf_kind(&unverified, election)?;
+        let receipt = verify_receipt(&unverified, election)
             .map_err(|why| Failure::invalid("a node sent a receipt that is not valid").why(why))?;
         if !is_receipt_of(&selector, &receipt) {
             return Err(Failure::invalid("a node sent the receipt of another leaf"));
@@ -186,15 +175,6 @@ fn pending_failure(level: ReceiptLevel, missing: &MissingSignatures) -> Failure 
         .advise(advice)
 }
 
-impl From<Level> for ReceiptLevel {
-    fn from(level: Level) -> ReceiptLevel {
-        match level {
-            Level::Receipt => ReceiptLevel::Receipt,
-            Level::Final => ReceiptLevel::Final,
-        }
-    }
-}
-
 fn receipt_text(receipt: &Receipt) -> String {
     format!(
         "the {} with the code {} is leaf {}, level {}",
@@ -208,24 +188,23 @@ fn receipt_text(receipt: &Receipt) -> String {
 /// The reason why no receipt of this election can be final.
 const NO_WITNESS: &str = "the manifest names no outside witness, so no receipt can be final";
 
-/// Fetches the final form of a receipt. Returns `None` if it is final already, and an error with the missing signatures
-/// if it is not final yet.
-async fn fetch_final(
+/// Replaces a receipt's file by its final form, unless it is final already. Returns the reason if it is not final yet.
+async fn upgrade(
     connections: &Connections,
     election: &Election,
     file: &Path,
     old_receipt: &Receipt,
-) -> Outcome<Result<Option<Receipt>, PendingReceipt>> {
+) -> Outcome<Option<PendingReceipt>> {
     let pending = |sentence: String, missing| {
         let file = file.display().to_string();
-        Ok(Err(PendingReceipt {
+        Ok(Some(PendingReceipt {
             file,
             sentence,
             missing,
         }))
     };
     if old_receipt.level() == ReceiptLevel::Final {
-        return Ok(Ok(None));
+        return Ok(None);
     }
     if election.latest().final_policy().is_none() {
         return pending(NO_WITNESS.to_owned(), None);
@@ -249,7 +228,7 @@ async fn fetch_final(
             "a node sent the receipt of another leaf".to_owned()
         }
         Ok(new_receipt) if new_receipt.level() == ReceiptLevel::Final => {
-            return Ok(Ok(Some(new_receipt)));
+            return replace_file(file, &new_receipt.to_bytes()).map(|()| None);
         }
         Ok(_) => "a node sent a receipt that is not final".to_owned(),
     };

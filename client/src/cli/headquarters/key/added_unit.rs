@@ -16,7 +16,6 @@ use receipt::{Leaf, VoucherCode};
 
 use super::cards::CardLayout;
 use super::{card_text, lookup};
-use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, SigningSession, amendments, files};
 
 const SCHEMA: &str = "tally.unit-added/v1";
@@ -186,7 +185,7 @@ async fn show_acts(session: &SigningSession, leaves: &[Leaf]) -> Outcome<()> {
         session.check_signers(leaf, &[])?;
         session.print_leaf(leaf);
         if session.options.dry_run {
-            session.sign_and_send(leaf, Vec::new()).await?;
+            session.sign_and_send(leaf).await?;
         }
     }
     if let Some(first) = leaves.first() {
@@ -205,41 +204,36 @@ async fn send(
 ) -> Outcome {
     let mut results = Vec::new();
     let mut exit = Exit::Done;
-    let mut headline = format!(
-        "The unit is on the roster, and its cards work. Print them, then delete the file.\n{}",
-        amendments::advice_on_sheet(&unit.id)
-    );
     for note in notes {
         let outcome = session.send(note).await?;
         exit = outcome.exit;
-        if exit != Exit::Done {
-            headline = unfinished_advice(&outcome, note_files);
-        }
         results.push(outcome);
         if exit != Exit::Done {
             break;
         }
     }
-    if exit == Exit::Done {
+    let headline = if let Some(failed) = results.last().filter(|_| exit != Exit::Done) {
+        format!(
+            "{}\nDo not hand out the cards yet. Once the cause is fixed, send all their acts with\n  `{}`",
+            failed.message,
+            sign_command(note_files)
+        )
+    } else {
         // The outbox has them now, and a copy that remains does no harm.
         for file in note_files {
             let _ = std::fs::remove_file(file);
         }
-    }
+        format!(
+            "The unit is on the roster, and its cards work. Print them, then delete the file.\n{}",
+            amendments::advice_on_sheet(&unit.id)
+        )
+    };
     let text = format!("{headline}\n{}", facts.lines().join("\n"));
     let facts = facts
         .with("sent", results)
         .with_nonempty("notes", (exit != Exit::Done).then_some(note_files));
     session.output.result(SCHEMA, &facts, || text)?;
     Ok(exit)
-}
-
-fn unfinished_advice(outcome: &SendResult, note_files: &[PathBuf]) -> String {
-    format!(
-        "{}\nDo not hand out the cards yet. Once the cause is fixed, send all their acts with\n  `{}`",
-        outcome.message,
-        sign_command(note_files)
-    )
 }
 
 fn sign_command(note_files: &[PathBuf]) -> String {

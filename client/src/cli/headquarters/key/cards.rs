@@ -111,8 +111,7 @@ pub(crate) struct FromCard {
 
 impl KeyCards {
     pub(super) fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_bundle(&self.trust)?;
-        let election = &opened.election;
+        let election = &trust::open_bundle(&self.trust)?.election;
         let units = self.units(election)?;
         let pages = self.layout.addresses(election)?;
         let mut cards = Vec::new();

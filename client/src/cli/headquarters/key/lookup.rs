@@ -10,7 +10,7 @@ use receipt::{Election, Leaf};
 use crate::cli::shared::{Output, amendments};
 
 /// The keys of a place by the bundle and these leaves, in the order in which they were added.
-pub(in crate::cli::headquarters) fn current_keys(
+pub(crate) fn current_keys(
     election: &Election,
     leaves: &[Leaf],
     owner: &Place,
@@ -42,10 +42,7 @@ pub(in crate::cli::headquarters) fn current_keys(
 }
 
 /// The keys of the bundle, and those that these leaves enrol or replace.
-pub(in crate::cli::headquarters) fn known_keys(
-    election: &Election,
-    leaves: &[Leaf],
-) -> Vec<KeyReference> {
+pub(crate) fn known_keys(election: &Election, leaves: &[Leaf]) -> Vec<KeyReference> {
     let latest = election.latest();
     let role_keys = Role::ALL
         .iter()
@@ -65,10 +62,7 @@ pub(in crate::cli::headquarters) fn known_keys(
 }
 
 /// The key that `key` has replaced, unless its signatures are in doubt already.
-pub(in crate::cli::headquarters) fn undoubted_predecessor(
-    leaves: &[Leaf],
-    key: &KeyReference,
-) -> Option<KeyReference> {
+pub(crate) fn undoubted_predecessor(leaves: &[Leaf], key: &KeyReference) -> Option<KeyReference> {
     let mut predecessor = None;
     for leaf in leaves {
         if let Leaf::Enrol(enrol) = leaf
@@ -85,10 +79,7 @@ pub(in crate::cli::headquarters) fn undoubted_predecessor(
 
 /// Fetches the log's leaves from the first node that sends them. If none does, tells the user that only the bundle is
 /// used. That is safe, because the nodes check the note against the log.
-pub(in crate::cli::headquarters) async fn fetch_leaves(
-    output: Output,
-    connections: Option<&Connections>,
-) -> Vec<Leaf> {
+pub(crate) async fn fetch_leaves(output: Output, connections: Option<&Connections>) -> Vec<Leaf> {
     if let Some(connections) = connections
         && let Some(leaves) = amendments::fetch_leaves(connections).await
     {

@@ -21,10 +21,8 @@ use crate::cli::block_on;
 use crate::cli::chair::sheet::unknown_unit;
 use crate::cli::shared::{
     Exit, Facts, Failure, Outcome, Output, Passphrases, ReasonFlag, SignerFlags, SigningSession,
-    files, key_flags, send, warn,
+    files, key_flags, secrets, send, warn,
 };
-
-use crate::cli::shared::secrets;
 
 const SCHEMA: &str = "tally.key-replaced/v1";
 
@@ -165,7 +163,7 @@ impl ReplaceKey {
         }
         if session.options.dry_run {
             for leaf in &leaves {
-                session.sign_and_send(leaf, Vec::new()).await?;
+                session.sign_and_send(leaf).await?;
             }
             return Ok(Exit::Done);
         }
@@ -278,11 +276,10 @@ async fn send(session: &SigningSession, notes: &[SignedNote], facts: Facts) -> O
     for result in &results {
         lines.push(format!("{}: {}", result.outbox_name, result.message));
     }
-    let mut exits = results.iter().map(|result| result.exit);
-    let exit = exits.find(|exit| *exit != Exit::Done);
+    let exit = Exit::first_failure(results.iter().map(|result| result.exit));
     let facts = facts.with("sent", results);
-    let printed_exit = session.output.result(SCHEMA, &facts, || lines.join("\n"))?;
-    Ok(exit.unwrap_or(printed_exit))
+    session.output.result(SCHEMA, &facts, || lines.join("\n"))?;
+    Ok(exit)
 }
 
 /// Writes the notes for the second registrar: `new.note` and `new.revoke.note`.

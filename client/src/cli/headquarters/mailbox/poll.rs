@@ -111,8 +111,7 @@ impl Poller {
             }
         }
         junk_result?;
-        let keep_alive = Act::Stay;
-        Ok(uploader.send_act(keep_alive).await?)
+        Ok(uploader.send_act(Act::Stay).await?)
     }
 
     /// Records that headquarters has a message that the server has not marked. A server that cannot mark messages can

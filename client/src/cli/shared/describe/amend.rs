@@ -15,23 +15,16 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
         let edit = edit.clone();
         lines.push(format!("  {}", AppliedEdit { edit, before }.words(&rules)));
     }
-    for unit in amend
-        .edits
-        .iter()
-        .filter_map(|it| roster.unit(it.moved_unit()?))
-    {
+    let subjects = amend.edits.iter().map(Edit::subject);
+    for unit in subjects.filter_map(|it| roster.unit(it.moved_unit()?)) {
         let county = export::page::area_name(&roster, &rules, unit);
         lines.push(format!(
             "  {} will count for {county}. Its cards stay valid.",
             unit.name
         ));
     }
-    for (before, after) in latest
-        .rules()
-        .parts()
-        .zip(rules.parts())
-        .filter(|(before, after)| kind_of(before) != kind_of(after))
-    {
+    let contests = latest.rules().parts().zip(rules.parts());
+    for (before, after) in contests.filter(|(before, after)| kind_of(before) != kind_of(after)) {
         let name = after.contest().map_or_else(|| after.title(), |it| &it.name);
         lines.push(format!(
             "  WARNING: `{name}` is {} now, and would become {}.",
@@ -69,6 +62,7 @@ fn consequence(edit: &Edit) -> Option<&'static str> {
             Some("  Printed cards and guides do not have this number. Tell the chairs.")
         }
         EditSubject::County(_)
+        | EditSubject::District(_)
         | EditSubject::Group(_)
         | EditSubject::Title
         | EditSubject::Unit(_) => None,
