@@ -48,7 +48,7 @@ pub fn read_people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
             line_error(line, &why)
                 .advise("a role is operator, reviewer, supervisor, publisher or mailbox")
         })?;
-        let number = row.optional("number").filter(|number| !number.is_empty());
+        let number = Some(row.text("number")).filter(|number| !number.is_empty());
         let number = number.map(|number| {
             let parsed = number.parse().ok().filter(|it| (1..=MAX_CARD).contains(it));
             parsed

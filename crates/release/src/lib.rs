@@ -33,13 +33,11 @@ mod sheets;
 mod snapshot;
 
 pub use arrivals::{Arrival, arrivals};
-pub use audit::{
-    Audit, CountedUnits, ExactSdes, FindingSubject, Fraction, LocatedFinding, ReproducedAwards,
-};
+pub use audit::{Audit, ExactSdes, FindingSubject, Fraction, LocatedFinding, ReproducedAwards};
 pub use batch_time::BatchTime;
 pub use night_count::{CountSnapshot, NightCount, has_vote_files, is_vote_file};
 pub use published::PublishedUnit;
-pub use roster_files::{RosterFiles, UnitLabel};
+pub use roster_files::RosterFiles;
 pub use series::{Series, Step, snapshot_files};
 pub use sheets::Sheets;
 pub use snapshot::{Equivalents, Snapshot};

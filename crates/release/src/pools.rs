@@ -18,18 +18,28 @@ pub(crate) fn infer_attendance(
     roster: &Roster,
     snapshot: &Snapshot,
 ) -> BTreeMap<PoolId, People> {
-    let mut sites: BTreeMap<&PoolId, Vec<&PublishedUnit>> = BTreeMap::new();
-    for (id, published) in &snapshot.units {
-        match roster.unit(id).map(|unit| &unit.kind) {
-            Some(Kind::Satellite { pool }) => sites.entry(pool).or_default().push(published),
-            Some(Kind::Precinct { .. }) | None => {}
+    let pools = sites_by_pool(roster, snapshot).into_iter();
+    let attendances = pools.filter_map(|(id, sites)| {
+        let sites: Vec<&PublishedUnit> = sites.into_iter().flatten().collect();
+        let attendance = best_attendance(rules, rules.pool(id)?, &sites);
+        (!sites.is_empty()).then(|| (id.clone(), People::of_sum(attendance)))
+    });
+    attendances.collect()
+}
+
+/// The figures of each pool's sites; `None` for a site that the snapshot does not show.
+pub(crate) fn sites_by_pool<'a>(
+    roster: &'a Roster,
+    snapshot: &'a Snapshot,
+) -> BTreeMap<&'a PoolId, Vec<Option<&'a PublishedUnit>>> {
+    let mut sites: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for unit in roster.units() {
+        if let Kind::Satellite { pool } = &unit.kind {
+            let published = snapshot.units.get(&unit.id);
+            sites.entry(pool).or_default().push(published);
         }
     }
-    let pool_attendance = |(id, sites): (&PoolId, Vec<&PublishedUnit>)| {
-        let attendance = best_attendance(rules, rules.pool(id)?, &sites);
-        Some((id.clone(), People::of_sum(attendance)))
-    };
-    sites.into_iter().filter_map(pool_attendance).collect()
+    sites
 }
 
 /// The number by which most sites' figures were divided. If several numbers explain as many sites, it is
@@ -58,10 +68,22 @@ fn best_attendance(rules: &Rules, pool: &Pool, sites: &[&PublishedUnit]) -> u64 
 
 /// Whether a pool of `attendance` people explains every figure of a site.
 fn fits_site(rules: &Rules, pool: &Pool, attendance: u64, site: &PublishedUnit) -> bool {
+    let worth = delegate_worth(rules, pool, attendance, site);
+    worth.is_some_and(|it| {
+        site.cells
+            .values()
+            .all(|cell| it.exactly(cell.sde).is_some())
+    })
+}
+
+/// The worth of one delegate of a site, in a pool of `attendance` people.
+pub(crate) fn delegate_worth(
+    rules: &Rules,
+    pool: &Pool,
+    attendance: u64,
+    site: &PublishedUnit,
+) -> Option<DelegateWorth> {
     let attendees = site.head_count();
     let delegates = rules.satellite_delegates(attendees).get();
-    let numerator = [pool.worth.get(), attendees.get()];
-    let delegate_worth = DelegateWorth::new(numerator, [attendance, delegates]);
-    let is_exact = |it: DelegateWorth, sde| it.exactly(sde).is_some();
-    delegate_worth.is_some_and(|it| site.cells.values().all(|cell| is_exact(it, cell.sde)))
+    DelegateWorth::new([pool.worth.get(), attendees.get()], [attendance, delegates])
 }

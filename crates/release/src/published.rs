@@ -8,8 +8,6 @@ use crate::batch_time::BatchTime;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PublishedUnit {
-    /// The id in the party's feed.
-    pub precinct_id: String,
     /// When the batch that first showed the unit was published.
     pub first_published_at: BatchTime,
     /// Attendance, if the file has that column. The releases of 2020 do not have it.

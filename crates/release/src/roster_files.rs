@@ -43,14 +43,14 @@ pub struct RosterFiles {
 
 /// How a release names a unit.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct UnitLabel {
-    pub unit: UnitId,
+pub(crate) struct UnitLabel {
+    pub(crate) unit: UnitId,
     /// The county or, for a satellite, the pool, as the release names it.
-    pub county: String,
+    pub(crate) county: String,
     /// The unit's code in its county.
-    pub code: String,
+    pub(crate) code: String,
     /// When the batch that first showed the unit was published.
-    pub first_published_at: BatchTime,
+    pub(crate) first_published_at: BatchTime,
 }
 
 impl RosterFiles {
@@ -96,16 +96,10 @@ impl RosterFiles {
         })
     }
 
-    /// Finds a unit by its id in the party's feed.
-    pub fn label(&self, precinct_id: &str) -> Option<&UnitLabel> {
-        self.find_label(precinct_id).map(|(_, label)| label)
-    }
-
-    /// Like [`Self::label`], but also returns the id as it is listed. Programs without whole numbers
-    /// write 11 as 11.0.
-    pub(crate) fn find_label(&self, precinct_id: &str) -> Option<(&String, &UnitLabel)> {
-        let exact = self.labels.get_key_value(precinct_id);
-        exact.or_else(|| self.labels.get_key_value(precinct_id.strip_suffix(".0")?))
+    /// Finds a unit by its id in the party's feed. Programs without whole numbers write 11 as 11.0.
+    pub(crate) fn label(&self, precinct_id: &str) -> Option<&UnitLabel> {
+        let exact = self.labels.get(precinct_id);
+        exact.or_else(|| self.labels.get(precinct_id.strip_suffix(".0")?))
     }
 }
 
@@ -115,8 +109,8 @@ fn parse_counties(table: &Table) -> Result<BTreeMap<CountyId, County>, TableErro
         let county = County {
             id: row.parse("county_fips", CountyId::parse, FieldError::NotAnId)?,
             worth: CountyWorth::Delegates {
-                convention: row.delegates("county_convention_delegates", 1)?,
-                state: row.delegates("state_delegates", 0)?,
+                convention: row.delegates("county_convention_delegates", 1..)?,
+                state: row.delegates("state_delegates", 0..)?,
             },
             district: parse_district(row)?,
             name: row.parse("county", parse_name, FieldError::NotAName)?,
@@ -155,12 +149,7 @@ fn parse_precinct(row: Row<'_>, counties: &BTreeMap<CountyId, County>) -> Result
     if !counties.contains_key(&county) {
         return Err(row.wrong("county_fips", FieldError::UnknownPlace(county.to_string())));
     }
-    let delegates = row.delegates("delegates", 1)?;
-    if delegates.get() > MAX_DELEGATES {
-        let text = row.text("delegates").to_owned();
-        return Err(row.wrong("delegates", FieldError::NotDelegates(text)));
-    }
-    let size = Some(delegates.get());
+    let size = Some(row.delegates("delegates", 1..=MAX_DELEGATES)?.get());
     Ok(Kind::Precinct {
         county,
         size,

@@ -80,16 +80,15 @@ struct PublishedCells {
 /// ones.
 fn cells_after(before: &CellsByUnit, snapshot: &Snapshot) -> CellsByUnit {
     let units = snapshot.units.iter().map(|(id, published)| {
-        let earlier = match snapshot.equivalents {
-            Equivalents::Present => None,
-            Equivalents::Absent => before.get(id),
-        };
-        let cells = PublishedCells {
-            cells: match earlier {
-                Some(earlier) => merge_equivalents(&published.cells, &earlier.cells),
-                None => published.cells.clone(),
+        let cells = match (snapshot.equivalents, before.get(id)) {
+            (Equivalents::Absent, Some(earlier)) => PublishedCells {
+                cells: merge_equivalents(&published.cells, &earlier.cells),
+                equivalents: earlier.equivalents,
             },
-            equivalents: earlier.map_or(snapshot.equivalents, |earlier| earlier.equivalents),
+            (equivalents, _) => PublishedCells {
+                cells: published.cells.clone(),
+                equivalents,
+            },
         };
         (id.clone(), cells)
     });
@@ -107,15 +106,11 @@ fn merge_equivalents(counts: &PublishedRow, other: &PublishedRow) -> PublishedRo
 
 /// The changed figures. Equivalents that are published for the first time are not a change.
 fn change_finding(before: &PublishedCells, after: &PublishedCells) -> Option<Finding> {
-    match (before.equivalents, after.equivalents) {
-        (Equivalents::Absent, Equivalents::Present) => changed_after_publication(
-            &merge_equivalents(&before.cells, &after.cells),
-            &after.cells,
-        ),
-        (Equivalents::Present, _) | (Equivalents::Absent, Equivalents::Absent) => {
-            changed_after_publication(&before.cells, &after.cells)
-        }
-    }
+    let earlier_cells = match before.equivalents {
+        Equivalents::Present => &before.cells,
+        Equivalents::Absent => &merge_equivalents(&before.cells, &after.cells),
+    };
+    changed_after_publication(earlier_cells, &after.cells)
 }
 
 impl Step {

@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 
 use caucus::{
     Alignments, County, DelegateWorth, Delegates, Finding, Kind, People, Pool, PoolId,
-    PublishedSite, Reported, Roster, Rules, Unit, UnitId, Worksheet, published_precinct,
-    published_site,
+    PublishedSite, Reported, Roster, Rules, UnitId, Worksheet, published_precinct, published_site,
 };
 
 use crate::pools;
@@ -34,50 +33,31 @@ impl Sheets {
             findings: BTreeMap::new(),
         };
         for (id, published) in &snapshot.units {
-            let Some(unit) = roster.unit(id) else {
-                continue;
-            };
-            match snapshot.equivalents {
-                Equivalents::Present => sheets.add(rules, roster, unit, published),
-                Equivalents::Absent => {
-                    let delegates = nearest_delegates(None, published);
-                    let sheet = worksheet(published, published.head_count(), delegates);
-                    sheets.units.insert(id.clone(), sheet);
+            let inferred = roster.unit(id).and_then(|unit| match &unit.kind {
+                _ if snapshot.equivalents == Equivalents::Absent => {
+                    let sheet = worksheet(published, None, nearest_delegates(None, published));
+                    Some((sheet, None))
                 }
+                Kind::Precinct { county, .. } => {
+                    Some(infer_precinct(roster.section(county)?, published))
+                }
+                Kind::Satellite { pool } => {
+                    let attendance = sheets.pools.get(pool).copied().unwrap_or_default();
+                    Some(infer_site(rules, rules.pool(pool)?, attendance, published))
+                }
+            });
+            // This always succeeds: a roster has the counties of its precincts, and satellites were
+            // read with the rules' pools.
+            if let Some((sheet, finding)) = inferred {
+                sheets.units.insert(id.clone(), sheet);
+                sheets.findings.extend(finding.map(|it| (id.clone(), it)));
             }
         }
         sheets
     }
-
-    fn add(&mut self, rules: &Rules, roster: &Roster, unit: &Unit, published: &PublishedUnit) {
-        let report = match &unit.kind {
-            Kind::Precinct { county, .. } => roster
-                .section(county)
-                .map(|county| infer_precinct(county, published)),
-            Kind::Satellite { pool } => rules.pool(pool).map(|pool| {
-                let pool_attendance = self.pools.get(&pool.id).copied().unwrap_or_default();
-                infer_site(rules, pool, pool_attendance, published)
-            }),
-        };
-        // This always succeeds: a roster has the counties of its precincts, and satellites were
-        // read with the rules' pools.
-        let Some(report) = report else { return };
-        if let Some(finding) = report.finding {
-            self.findings.insert(unit.id.clone(), finding);
-        }
-        let sheet = worksheet(published, report.attendees, report.delegates);
-        self.units.insert(unit.id.clone(), sheet);
-    }
 }
 
-/// The inferred report behind a unit's published figures.
-struct InferredReport {
-    attendees: People,
-    delegates: Reported,
-    finding: Option<Finding>,
-}
-
-fn infer_precinct(county: &County, published: &PublishedUnit) -> InferredReport {
+fn infer_precinct(county: &County, published: &PublishedUnit) -> (Worksheet, Option<Finding>) {
     let (delegates, finding) = match published_precinct(county, &published.cells) {
         Ok(delegates) => (delegates, None),
         Err(finding) => {
@@ -86,11 +66,7 @@ fn infer_precinct(county: &County, published: &PublishedUnit) -> InferredReport 
             (nearest_delegates(worth, published), Some(finding))
         }
     };
-    InferredReport {
-        attendees: published.head_count(),
-        delegates,
-        finding,
-    }
+    (worksheet(published, None, delegates), finding)
 }
 
 fn infer_site(
@@ -98,30 +74,20 @@ fn infer_site(
     pool: &Pool,
     pool_attendance: People,
     published: &PublishedUnit,
-) -> InferredReport {
+) -> (Worksheet, Option<Finding>) {
     let site = published_site(rules, pool, pool_attendance, &[], &published.cells);
     let finding = site.finding();
-    let head_count = published.head_count();
     let (attendees, delegates) = match site {
-        PublishedSite::AsCounted { given } | PublishedSite::Stale { given, .. } => {
-            (head_count, given)
-        }
+        PublishedSite::AsCounted { given } | PublishedSite::Stale { given, .. } => (None, given),
         PublishedSite::OtherAttendance {
             given, attendees, ..
-        } => (attendees, given),
+        } => (Some(attendees), given),
         PublishedSite::NotMultiple => {
-            let site_delegates = rules.satellite_delegates(head_count).get();
-            let numerator = [pool.worth.get(), head_count.get()];
-            let worth = DelegateWorth::new(numerator, [pool_attendance.get(), site_delegates]);
-            (head_count, nearest_delegates(worth, published))
+            let worth = pools::delegate_worth(rules, pool, pool_attendance.get(), published);
+            (None, nearest_delegates(worth, published))
         }
     };
-    InferredReport {
-        // An attendance in the file takes precedence over an inferred one.
-        attendees: published.attendees.unwrap_or(attendees),
-        delegates,
-        finding,
-    }
+    (worksheet(published, attendees, delegates), finding)
 }
 
 /// The nearest whole numbers of delegates, if no whole number has the published equivalents.
@@ -133,10 +99,12 @@ fn nearest_delegates(worth: Option<DelegateWorth>, published: &PublishedUnit) ->
         .collect()
 }
 
-fn worksheet(published: &PublishedUnit, attendees: People, reported: Reported) -> Worksheet {
+/// An attendance in the file takes precedence over the `implied` one, and that over the total of an alignment.
+fn worksheet(published: &PublishedUnit, implied: Option<People>, reported: Reported) -> Worksheet {
+    let attendees = published.attendees.or(implied);
     let cells = || published.cells.iter();
     let alignments = Alignments {
-        attendees,
+        attendees: attendees.unwrap_or_else(|| published.head_count()),
         first: cells().map(|(id, it)| (id.clone(), it.first)).collect(),
         last: cells().map(|(id, it)| (id.clone(), it.last)).collect(),
         reported,

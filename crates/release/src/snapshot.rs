@@ -63,13 +63,12 @@ impl Snapshot {
         };
         let mut units: BTreeMap<UnitId, (PublishedUnit, Row<'_>)> = BTreeMap::new();
         for row in table.rows() {
-            let (precinct_id, label) = find_unit(row, roster_files)?;
-            let attendees = parse_attendees(row)?;
+            let label = find_unit(row, roster_files)?;
+            let attendees = row.optional_count("attendees")?.and_then(People::new);
             let cell = parse_figures(row, attendees, equivalents)?;
             let group = find_group(row, rules)?;
             let (published, last_row) = units.entry(label.unit.clone()).or_insert_with(|| {
                 let published = PublishedUnit {
-                    precinct_id: precinct_id.clone(),
                     first_published_at: label.first_published_at.clone(),
                     attendees,
                     cells: PublishedRow::new(),
@@ -113,16 +112,13 @@ impl Snapshot {
 
 /// Finds the row's unit. The row's county and code must match it, because a wrong id with valid
 /// figures would pass every other check.
-fn find_unit<'a>(
-    row: Row<'_>,
-    roster_files: &'a RosterFiles,
-) -> Result<(&'a String, &'a UnitLabel), TableError> {
+fn find_unit<'a>(row: Row<'_>, roster_files: &'a RosterFiles) -> Result<&'a UnitLabel, TableError> {
     let id = row.text("precinct_id");
     if id.is_empty() {
         return Err(row.wrong("precinct_id", FieldError::NoUnit));
     }
-    let unknown = || row.wrong("precinct_id", FieldError::UnknownUnit(id.to_owned()));
-    let (listed_id, label) = roster_files.find_label(id).ok_or_else(unknown)?;
+    let label = roster_files.label(id);
+    let label = row.parse("precinct_id", |_| label, FieldError::UnknownUnit)?;
     for (field, listed) in [("county", &label.county), ("code", &label.code)] {
         let here = row.text(field);
         if !matches_listed(here, listed) {
@@ -133,7 +129,7 @@ fn find_unit<'a>(
             return Err(row.wrong(field, error));
         }
     }
-    Ok((listed_id, label))
+    Ok(label)
 }
 
 /// Whether a field matches the listed one. Spreadsheets remove the leading zeros of a code such as
@@ -150,16 +146,8 @@ fn find_group(row: Row<'_>, rules: &Rules) -> Result<GroupId, TableError> {
     let id = text.to_lowercase();
     let matches_name = |group: &&caucus::Group| group.id.as_str() == id || group.name == text;
     let group = rules.groups().iter().find(matches_name);
-    group
-        .map(|group| group.id.clone())
-        .ok_or_else(|| row.wrong("candidate", FieldError::UnknownGroup(text.to_owned())))
-}
-
-fn parse_attendees(row: Row<'_>) -> Result<Option<People>, TableError> {
-    match row.optional("attendees") {
-        None | Some("") => Ok(None),
-        Some(_) => row.count("attendees").map(People::new),
-    }
+    let id = group.map(|group| group.id.clone());
+    row.parse("candidate", |_| id, FieldError::UnknownGroup)
 }
 
 fn parse_figures(

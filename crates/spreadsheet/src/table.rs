@@ -21,6 +21,7 @@ mod xml;
 
 use std::fs::File;
 use std::io::Read as _;
+use std::ops::RangeBounds;
 use std::path::{Path, PathBuf};
 
 use caucus::{Delegates, MAX_WRITTEN};
@@ -30,7 +31,8 @@ use crate::error::{FieldError, Location, SkippedLines, TableError, has_exponent}
 use body::Body;
 pub use header::Likeness;
 use header::{HeaderMatcher, normalize};
-pub use metadata::column_letters;
+use metadata::MAX_LISTED;
+pub use metadata::{column_letters, short_list};
 use record::Record;
 use source::Source;
 
@@ -174,18 +176,13 @@ impl Table {
     /// What was left out of the file: other sheets, and lines above the header. Also what is read differently from how a
     /// spreadsheet shows it: hidden rows and columns, formulas without a value, and numbers without their format.
     pub fn warnings(&self) -> impl Iterator<Item = String> {
-        const MAX_LISTED: usize = 8;
-        let lines: Vec<String> = self
-            .short_lines
-            .iter()
-            .take(MAX_LISTED)
-            .map(u64::to_string)
-            .collect();
+        let lines = self.short_lines.iter().take(MAX_LISTED);
+        let lines: Vec<String> = lines.map(u64::to_string).collect();
         let short_rows = (!lines.is_empty()).then(|| {
             let (count, lines) = (caucus::counted(self.short_lines.len(), "line"), lines.join(", "));
             format!("the last cells are missing in {count}, and are read as empty; check that none is missing further left, first in line {lines}")
         });
-        let source_warnings = self.source.warnings().iter().cloned();
+        let source_warnings = self.source.warnings.iter().cloned();
         source_warnings
             .chain(short_rows)
             .map(|warning| format!("`{}`: {warning}", self.file))
@@ -194,10 +191,7 @@ impl Table {
 
     /// The name of the workbook's sheet. `None` for a CSV file and for joined sheets.
     pub fn sheet(&self) -> Option<&str> {
-        match &self.source {
-            Source::Workbook { sheet, .. } => sheet.as_deref(),
-            Source::Csv { .. } => None,
-        }
+        self.source.sheet.as_deref()
     }
 
     /// Whether a row with the names of the columns was found.
@@ -312,21 +306,22 @@ impl<'a> Row<'a> {
         self.table.source.decimal_mark()
     }
 
-    /// The value in a column. None if the file has no such column.
-    pub fn optional(self, field: &str) -> Option<&'a str> {
-        let column = self.table.columns.iter().position(|name| name == field)?;
-        self.cells.get(column).map(String::as_str)
-    }
-
-    /// The value in a required column.
+    /// The value in a column; empty if the file has no such column.
     pub fn text(self, field: &str) -> &'a str {
-        self.optional(field).unwrap_or_default()
+        let column = self.table.columns.iter().position(|name| name == field);
+        column.map_or("", |column| self.cell(column))
     }
 
     /// A count, as [`whole_number_digits`] reads it.
     pub fn count(self, field: &str) -> Result<u64, TableError> {
         parse_count(self.text(field), self.table.decimal_mark)
             .map_err(|wrong| self.wrong(field, wrong))
+    }
+
+    /// The same for a column that may be empty or missing.
+    pub fn optional_count(self, field: &str) -> Result<Option<u64>, TableError> {
+        let is_stated = !self.text(field).is_empty();
+        is_stated.then(|| self.count(field)).transpose()
     }
 
     /// The count in the column with this index, with the decimal mark that the file's separator implies.
@@ -350,12 +345,15 @@ impl<'a> Row<'a> {
         self.parse(field, name, FieldError::NotAName)
     }
 
-    /// A number of delegates that is at least `minimum`.
-    pub fn delegates(self, field: &str, minimum: u64) -> Result<Delegates, TableError> {
+    /// A number of delegates in this range.
+    pub fn delegates(
+        self,
+        field: &str,
+        range: impl RangeBounds<u64>,
+    ) -> Result<Delegates, TableError> {
         let number = self.count(field)?;
-        Delegates::new(number)
-            .filter(|_| number >= minimum)
-            .ok_or_else(|| self.wrong(field, FieldError::NotDelegates(self.text(field).to_owned())))
+        let delegates = Delegates::new(number).filter(|_| range.contains(&number));
+        self.parse(field, |_| delegates, FieldError::NotDelegates)
     }
 
     /// Parses a field. If `parse` returns nothing, `wrong` makes an error from the field's text.

@@ -1,14 +1,12 @@
 //! Counts over all units: awards that the rules reproduce, and equivalents that are exact.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use caucus::{
-    Alignments, FindingCode, Kind, People, Roster, Rules, Totals, UnitId, delegates_to_elect,
-    permitted, unit_sdes,
+    Alignments, FindingCode, Kind, People, Totals, delegates_to_elect, permitted, unit_sdes,
 };
 
-use crate::sheets::Sheets;
-use crate::snapshot::Snapshot;
+use super::findings::{FindingsByCode, SnapshotChecks};
 
 /// How many out of how many.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, derive_more::Display)]
@@ -59,61 +57,49 @@ const UNCLEAN_CODES: [FindingCode; 7] = [
     FindingCode::UnderAwarded,
 ];
 
-pub(super) fn reproduction(
-    rules: &Rules,
-    roster: &Roster,
-    sheets: &Sheets,
-    codes_by_unit: &BTreeMap<&UnitId, Vec<FindingCode>>,
-) -> ReproducedAwards {
-    let mut reproduction = ReproducedAwards::default();
-    for (id, sheet) in &sheets.units {
-        let Some(unit) = roster.unit(id) else {
-            continue;
-        };
-        let alignments = Alignments::of(rules, sheet);
-        let is_nonzero = |total| total > People::ZERO;
-        let has_both = is_nonzero(alignments.first.total()) && is_nonzero(alignments.last.total());
-        if !has_both || !matches!(unit.kind, Kind::Precinct { .. }) {
-            continue;
+impl SnapshotChecks<'_> {
+    pub(super) fn reproduction(self, findings: &FindingsByCode) -> ReproducedAwards {
+        let rules = self.rules;
+        let located = findings.values().flatten();
+        let unit_codes = located.filter_map(|it| Some((it.subject.unit()?, it.finding.code)));
+        let unit_codes: BTreeSet<_> = unit_codes.collect();
+        let mut reproduction = ReproducedAwards::default();
+        for (unit, _, sheet) in self.units() {
+            let alignments = Alignments::of(rules, sheet);
+            let has_both = alignments.first.total().min(alignments.last.total()) > People::ZERO;
+            if !has_both || !matches!(unit.kind, Kind::Precinct { .. }) {
+                continue;
+            }
+            let has = |code| unit_codes.contains(&(&unit.id, code));
+            let is_reproduced = permitted(rules, unit, sheet, &alignments.reported)
+                && !has(FindingCode::SingleDelegateNotTop);
+            reproduction.all.record(is_reproduced);
+            let elects_several = delegates_to_elect(rules, unit, alignments.attendees).get() > 1;
+            if elects_several && !UNCLEAN_CODES.into_iter().any(has) {
+                reproduction.clean.record(is_reproduced);
+            }
         }
-        let codes = codes_by_unit.get(id).map_or(&[][..], Vec::as_slice);
-        let is_reproduced = permitted(rules, unit, sheet, &alignments.reported)
-            && !codes.contains(&FindingCode::SingleDelegateNotTop);
-        reproduction.all.record(is_reproduced);
-        let elects_several = delegates_to_elect(rules, unit, alignments.attendees).get() > 1;
-        if elects_several && UNCLEAN_CODES.iter().all(|code| !codes.contains(code)) {
-            reproduction.clean.record(is_reproduced);
-        }
+        reproduction
     }
-    reproduction
-}
 
-pub(super) fn exact_sdes(
-    rules: &Rules,
-    roster: &Roster,
-    snapshot: &Snapshot,
-    sheets: &Sheets,
-    totals: &Totals,
-) -> ExactSdes {
-    let mut exact_sdes = ExactSdes::default();
-    for (id, sheet) in &sheets.units {
-        let (Some(unit), Some(published)) = (roster.unit(id), snapshot.units.get(id)) else {
-            continue;
-        };
-        if sheet.total(rules.form().result()) == 0 {
-            continue;
+    pub(super) fn exact_sdes(self, totals: &Totals) -> ExactSdes {
+        let mut exact_sdes = ExactSdes::default();
+        for (unit, published, sheet) in self.units() {
+            if sheet.total(self.rules.form().result()) == 0 {
+                continue;
+            }
+            let sdes = unit_sdes(unit, sheet, totals, self.roster, self.rules);
+            let is_exact = published.cells.iter().all(|(group, cell)| {
+                let computed = sdes.get(group).map(|sde| sde.decimal(4));
+                computed == Some(cell.sde.to_string())
+            });
+            match unit.kind {
+                Kind::Precinct { .. } => exact_sdes.precincts.record(is_exact),
+                Kind::Satellite { .. } => exact_sdes.satellites.record(is_exact),
+            }
         }
-        let sdes = unit_sdes(unit, sheet, totals, roster, rules);
-        let is_exact = published.cells.iter().all(|(group, cell)| {
-            let computed = sdes.get(group).map(|sde| sde.decimal(4));
-            computed == Some(cell.sde.to_string())
-        });
-        match unit.kind {
-            Kind::Precinct { .. } => exact_sdes.precincts.record(is_exact),
-            Kind::Satellite { .. } => exact_sdes.satellites.record(is_exact),
-        }
+        exact_sdes
     }
-    exact_sdes
 }
 
 #[cfg(test)]

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    ColumnId, Finding, FindingCode, Kind, People, PoolId, Prints, PublishedRow, Roster, Rules,
-    UnitId, Worksheet, findings, published_empty, published_pool,
+    Finding, FindingCode, People, Prints, Roster, Rules, Unit, UnitId, Worksheet, findings,
+    published_empty, published_pool,
 };
 
 use super::{FindingSubject, LocatedFinding};
+use crate::pools::sites_by_pool;
 use crate::published::PublishedUnit;
 use crate::series::Series;
 use crate::sheets::Sheets;
@@ -63,15 +64,24 @@ pub(super) struct SnapshotChecks<'a> {
     pub(super) sheets: &'a Sheets,
 }
 
-type FindingsByCode = BTreeMap<FindingCode, Vec<LocatedFinding>>;
+pub(super) type FindingsByCode = BTreeMap<FindingCode, Vec<LocatedFinding>>;
 
-impl SnapshotChecks<'_> {
+impl<'a> SnapshotChecks<'a> {
+    /// Each unit of the snapshot, with its published figures and its inferred sheet.
+    pub(super) fn units(
+        self,
+    ) -> impl Iterator<Item = (&'a Unit, &'a PublishedUnit, &'a Worksheet)> {
+        self.sheets.units.iter().filter_map(move |(id, sheet)| {
+            Some((self.roster.unit(id)?, self.snapshot.units.get(id)?, sheet))
+        })
+    }
+
     /// The findings by code, with an entry for every code.
     pub(super) fn all_findings(self) -> FindingsByCode {
         let mut by_code = FindingsByCode::from(FindingCode::ALL.map(|code| (code, Vec::new())));
-        for (id, worksheet) in &self.sheets.units {
-            for finding in self.sheet_findings(id, worksheet) {
-                self.add_finding(&mut by_code, id, finding);
+        for (unit, published, sheet) in self.units() {
+            for finding in self.sheet_findings(unit, published, sheet) {
+                self.add_finding(&mut by_code, &unit.id, finding);
             }
         }
         self.add_duplicates(&mut by_code);
@@ -109,12 +119,13 @@ impl SnapshotChecks<'_> {
         unanswerable
     }
 
-    fn sheet_findings(self, id: &UnitId, worksheet: &Worksheet) -> Vec<Finding> {
-        let (Some(unit), Some(published)) = (self.roster.unit(id), self.snapshot.units.get(id))
-        else {
-            return Vec::new();
-        };
-        let mut sheet_findings = findings(unit, self.rules, worksheet);
+    fn sheet_findings(
+        self,
+        unit: &Unit,
+        published: &PublishedUnit,
+        sheet: &Worksheet,
+    ) -> Vec<Finding> {
+        let mut sheet_findings = findings(unit, self.rules, sheet);
         if published.attendees.is_none() {
             sheet_findings.retain(|finding| !ATTENDANCE_CHECKS.contains(&finding.code));
         }
@@ -130,30 +141,17 @@ impl SnapshotChecks<'_> {
 
     /// Finds sheets with the same counts.
     fn add_duplicates(self, by_code: &mut FindingsByCode) {
-        // The key is a fingerprint with the column that it covers, or with none if it covers all
-        // columns.
-        let mut units_by_fingerprint: BTreeMap<(String, Option<ColumnId>), Vec<UnitId>> =
-            BTreeMap::new();
+        // The key is a fingerprint with the column that it covers, or with none if it covers all columns.
+        let mut by_print: BTreeMap<_, Vec<UnitId>> = BTreeMap::new();
         for (id, worksheet) in &self.sheets.units {
             let Prints { all, columns } = Prints::of(self.rules, worksheet);
-            let column_keys = columns
-                .into_iter()
-                .map(|(id, fingerprint)| (fingerprint, Some(id)));
-            for key in all
-                .map(|fingerprint| (fingerprint, None))
-                .into_iter()
-                .chain(column_keys)
-            {
-                units_by_fingerprint
-                    .entry(key)
-                    .or_default()
-                    .push(id.clone());
+            let keys = columns.into_iter().map(|(id, print)| (print, Some(id)));
+            for key in keys.chain(all.map(|print| (print, None))) {
+                by_print.entry(key).or_default().push(id.clone());
             }
         }
-        for ((_, column), units) in units_by_fingerprint
-            .into_iter()
-            .filter(|(_, units)| units.len() > 1)
-        {
+        by_print.retain(|_, units| units.len() > 1);
+        for ((_, column), units) in by_print {
             for unit in &units {
                 let duplicates = units.iter().filter(|other| *other != unit);
                 let duplicates: Vec<UnitId> = duplicates.cloned().collect();
@@ -168,19 +166,11 @@ impl SnapshotChecks<'_> {
 
     /// Checks the pools whose sites are all published.
     fn add_pool_findings(self, by_code: &mut FindingsByCode) {
-        let mut sites: BTreeMap<&PoolId, (bool, Vec<&PublishedRow>)> = BTreeMap::new();
-        for unit in self.roster.units() {
-            if let Kind::Satellite { pool } = &unit.kind {
-                let (is_complete, rows) = sites.entry(pool).or_insert_with(|| (true, Vec::new()));
-                match self.snapshot.units.get(&unit.id) {
-                    Some(published) => rows.push(&published.cells),
-                    None => *is_complete = false,
-                }
-            }
-        }
-        for (id, (is_complete, rows)) in sites {
-            let pool = self.rules.pool(id).filter(|_| is_complete);
-            if let Some(finding) = pool.and_then(|pool| published_pool(pool, rows)) {
+        for (id, sites) in sites_by_pool(self.roster, self.snapshot) {
+            let rows: Option<Vec<_>> = sites.into_iter().map(|it| Some(&it?.cells)).collect();
+            let complete_pool = self.rules.pool(id).zip(rows);
+            if let Some(finding) = complete_pool.and_then(|(pool, rows)| published_pool(pool, rows))
+            {
                 let subject = FindingSubject::Pool(id.clone());
                 let entries = by_code.entry(finding.code).or_default();
                 entries.push(LocatedFinding { subject, finding });

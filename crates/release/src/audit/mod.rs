@@ -57,43 +57,25 @@ pub enum FindingSubject {
     Pool(caucus::PoolId),
 }
 
-/// The units that a line of the published analysis counts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum CountedUnits {
-    Units,
-    /// Only precincts: the analysis did not judge the alignments of satellites.
-    Precincts,
-}
+/// The published analysis did not judge the alignments of satellites. It is of 2020, so no later code belongs here.
+const PRECINCT_ONLY_CODES: [FindingCode; 10] = [
+    FindingCode::DropOverTenth,
+    FindingCode::ViableLostVotes,
+    FindingCode::ViableToZero,
+    FindingCode::ZeroToViable,
+    FindingCode::NonviableRemainder,
+    FindingCode::MoreGroupsThanDelegates,
+    FindingCode::NoViableGroup,
+    FindingCode::ThresholdRoundedDown,
+    FindingCode::Distribution,
+    FindingCode::GameOfChance,
+];
 
-impl CountedUnits {
-    /// The units that the published analysis counts for a code.
-    pub const fn of(code: FindingCode) -> Self {
-        // The analysis is of 2020, so no later code belongs in this list.
-        let is_precinct_only = matches!(
-            code,
-            FindingCode::DropOverTenth
-                | FindingCode::ViableLostVotes
-                | FindingCode::ViableToZero
-                | FindingCode::ZeroToViable
-                | FindingCode::NonviableRemainder
-                | FindingCode::MoreGroupsThanDelegates
-                | FindingCode::NoViableGroup
-                | FindingCode::ThresholdRoundedDown
-                | FindingCode::Distribution
-                | FindingCode::GameOfChance
-        );
-        if is_precinct_only {
-            Self::Precincts
-        } else {
-            Self::Units
-        }
-    }
-
-    const fn includes(self, subject: &FindingSubject) -> bool {
-        !matches!(
-            (self, subject),
-            (Self::Precincts, FindingSubject::Satellite(_))
-        )
+impl LocatedFinding {
+    /// Whether the published analysis counts it.
+    fn is_in_analysis(&self) -> bool {
+        let is_satellite = matches!(self.subject, FindingSubject::Satellite(_));
+        !is_satellite || !PRECINCT_ONLY_CODES.contains(&self.finding.code)
     }
 }
 
@@ -123,7 +105,6 @@ impl Audit {
             sheets,
         };
         let findings = checks.all_findings();
-        let codes_by_unit = group_by_unit(&findings);
         Ok(Some(Self {
             name: snapshot.name.clone(),
             units: Fraction {
@@ -132,10 +113,10 @@ impl Audit {
             },
             equivalents: snapshot.equivalents,
             reproduction: match snapshot.equivalents {
-                Equivalents::Present => counts::reproduction(rules, roster, sheets, &codes_by_unit),
+                Equivalents::Present => checks.reproduction(&findings),
                 Equivalents::Absent => ReproducedAwards::default(),
             },
-            exact_sdes: counts::exact_sdes(rules, roster, snapshot, sheets, &totals),
+            exact_sdes: checks.exact_sdes(&totals),
             results: totals.results(Basis::Reported, roster.sections(), rules, &scale)?,
             unanswerable: checks.unanswerable(),
             findings,
@@ -144,13 +125,8 @@ impl Audit {
 
     /// How many places trip a check, counted as the published analysis counts them.
     pub fn count(&self, code: FindingCode) -> u64 {
-        let counted_units = CountedUnits::of(code);
         let located = self.findings.get(&code).into_iter().flatten();
-        to_u64(
-            located
-                .filter(|it| counted_units.includes(&it.subject))
-                .count(),
-        )
+        to_u64(located.filter(|it| it.is_in_analysis()).count())
     }
 
     /// How many satellites trip a check that the published analysis counts only by precinct.
@@ -160,29 +136,19 @@ impl Audit {
     }
 
     /// Units with any error, counted as the published analysis counts them.
-    pub fn error_units(&self) -> Vec<&UnitId> {
-        self.units_with_errors(CountedUnits::includes)
+    pub fn error_units(&self) -> BTreeSet<&UnitId> {
+        let counted = self.errors().filter(|it| it.is_in_analysis());
+        counted.filter_map(|it| it.subject.unit()).collect()
     }
 
     /// Units with any error, including satellites that the published analysis does not count.
-    pub fn error_units_with_satellites(&self) -> Vec<&UnitId> {
-        self.units_with_errors(|_, _| true)
+    pub fn error_units_with_satellites(&self) -> BTreeSet<&UnitId> {
+        self.errors().filter_map(|it| it.subject.unit()).collect()
     }
 
-    fn units_with_errors(
-        &self,
-        is_counted: impl Fn(CountedUnits, &FindingSubject) -> bool,
-    ) -> Vec<&UnitId> {
-        let mut units = BTreeSet::new();
-        for (code, located) in &self.findings {
-            if code.severity() == Severity::Error {
-                let subjects = located.iter().map(|located| &located.subject);
-                let counted =
-                    subjects.filter(|subject| is_counted(CountedUnits::of(*code), subject));
-                units.extend(counted.filter_map(FindingSubject::unit));
-            }
-        }
-        units.into_iter().collect()
+    fn errors(&self) -> impl Iterator<Item = &LocatedFinding> {
+        let located = self.findings.values().flatten();
+        located.filter(|it| it.finding.code.severity() == Severity::Error)
     }
 }
 
@@ -209,19 +175,6 @@ impl FindingSubject {
             Some(Kind::Precinct { .. }) | None => Self::Precinct(id.clone()),
         }
     }
-}
-
-/// The codes that each unit trips.
-fn group_by_unit(
-    findings: &BTreeMap<FindingCode, Vec<LocatedFinding>>,
-) -> BTreeMap<&UnitId, Vec<FindingCode>> {
-    let mut units: BTreeMap<&UnitId, Vec<FindingCode>> = BTreeMap::new();
-    for (code, located) in findings {
-        for unit in located.iter().filter_map(|located| located.subject.unit()) {
-            units.entry(unit).or_default().push(*code);
-        }
-    }
-    units
 }
 
 fn to_u64(number: usize) -> u64 {

@@ -19,10 +19,8 @@ pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), 
         let position = index.find(row, &votes.precincts);
         match position.and_then(|position| votes.precincts.get_mut(position)) {
             Some(precinct) if precinct.turnout.is_some() => {
-                return Err(row.wrong(
-                    "",
-                    FieldError::Twice(precinct.row.text("precinct").to_owned()),
-                ));
+                let name = precinct.row.text("precinct").to_owned();
+                return Err(row.wrong("", FieldError::Twice(name)));
             }
             Some(precinct) => precinct.turnout = Some(parse_turnout(row)?),
             None if has_sum_label(row) => sum_lines.push(row.line()),
@@ -49,10 +47,7 @@ pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), 
 }
 
 fn parse_turnout(row: Row<'_>) -> Result<Turnout, TableError> {
-    let number = |field: &str| match row.text(field) {
-        "" => Ok(None),
-        _ => row.count(field).map(Some),
-    };
+    let number = |field| row.optional_count(field);
     Ok(Turnout {
         registered: number("registered")?,
         attended: number("attended")?.or(number("voters")?),
@@ -87,12 +82,9 @@ impl PrecinctIndex {
         let mut positions: BTreeMap<_, Vec<usize>> = BTreeMap::new();
         for (position, precinct) in precincts.iter().enumerate() {
             for county in [precinct.county.as_str(), ""] {
+                let id = PrecinctKey::id(precinct.id());
                 let name = PrecinctKey::Name(precinct.name.clone());
-                for precinct_key in [
-                    PrecinctKey::id(precinct.id()),
-                    name,
-                    PrecinctKey::WholeCounty,
-                ] {
+                for precinct_key in [id, name, PrecinctKey::WholeCounty] {
                     let key = (county.to_owned(), precinct_key);
                     positions.entry(key).or_default().push(position);
                 }

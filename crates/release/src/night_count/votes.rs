@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use spreadsheet::{FieldError, Row, Table, TableError};
+use spreadsheet::{FieldError, Row, Table, TableError, short_list};
 use text::words;
 
 use crate::paths::stem_of;
@@ -117,17 +117,10 @@ fn rows_of_office<'a>(
 /// A warning about these lines of a file; `None` if there are none.
 pub(super) fn line_warning(file: &str, mut lines: Vec<u64>, message: &str) -> Option<String> {
     lines.sort_unstable();
-    let listed: Vec<String> = lines.iter().take(MAX_LINES).map(u64::to_string).collect();
-    let listed = listed.join(", ");
-    match lines.len() {
-        0 => None,
-        1 => Some(format!("`{file}`, line {listed}: {message}")),
-        2..=MAX_LINES => Some(format!("`{file}`, lines {listed}: {message}")),
-        count => Some(format!(
-            "`{file}`, lines {listed} and {} more: {message}",
-            count.saturating_sub(MAX_LINES)
-        )),
-    }
+    let numbers: Vec<String> = lines.iter().map(u64::to_string).collect();
+    let list = short_list(&numbers, MAX_LINES);
+    let noun = if lines.len() == 1 { "line" } else { "lines" };
+    (!lines.is_empty()).then(|| format!("`{file}`, {noun} {list}: {message}"))
 }
 
 /// A name in the form in which it is compared.

@@ -9,8 +9,8 @@ pub(super) struct Body {
     pub(super) skipped: Option<(u64, u64)>,
     /// All its cells are empty if no header was found.
     pub(super) header: Record,
-    /// How many of its names are known exactly.
-    pub(super) exact_name_count: usize,
+    /// How many of its names are known exactly; `None` if no header was found.
+    pub(super) exact_name_count: Option<usize>,
     pub(super) rows: Vec<Record>,
 }
 
@@ -32,7 +32,7 @@ impl Body {
         Self {
             skipped: skipped.map(|(first, last)| (first.line, last.line)),
             header,
-            exact_name_count: found_header.map_or(0, |header| header.exact_name_count),
+            exact_name_count: found_header.map(|header| header.exact_name_count),
             rows,
         }
     }

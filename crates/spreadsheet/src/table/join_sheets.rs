@@ -6,13 +6,12 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use super::body::Body;
-use super::header::{HeaderMatcher, normalize};
+use super::header::normalize;
 use super::limits::Budget;
-use super::metadata::PendingWarning;
 use super::one_line;
 use super::record::{Record, clean_cell};
-use super::workbook::{WorkbookSheet, sheet_list, sheet_warnings};
-use crate::error::{Limit, WorkbookError};
+use super::workbook::{WorkbookSheet, sheet_list};
+use crate::error::WorkbookError;
 
 /// The name of the added last column, which has each row's sheet.
 const SHEET_COLUMN: &str = "Sheet";
@@ -20,32 +19,17 @@ const SHEET_COLUMN: &str = "Sheet";
 /// The lines of one sheet, unless a sheet has more rows.
 const MIN_LINES_PER_SHEET: u64 = 1_000;
 
-/// A sheet whose header is known.
-struct SheetTable {
-    name: String,
-    number: u64,
-    body: Body,
-    pending_warnings: Vec<PendingWarning>,
-    /// The names of its columns, normalised and ascending.
-    columns: Vec<String>,
-}
-
 /// Joins the most sheets that have the same column names. Also returns the warnings.
-pub(super) fn join(
-    sheets: Vec<WorkbookSheet>,
-    matcher: HeaderMatcher<'_>,
-) -> Result<(Body, Vec<String>), WorkbookError> {
-    let tables = sheets.into_iter().map(|it| SheetTable::new(it, matcher));
-    let tables: Vec<SheetTable> = tables.collect();
-    let columns = usual_columns(&tables).ok_or(WorkbookError::NoColumnNames)?;
-    let (tables, odd_sheets): (Vec<SheetTable>, Vec<SheetTable>) =
-        tables.into_iter().partition(|it| it.columns == columns);
-    let stride = line_stride(&tables);
-    let mut messages = Vec::from_iter(tables.last().map(|last| {
+pub(super) fn join(sheets: Vec<WorkbookSheet>) -> Result<(Body, Vec<String>), WorkbookError> {
+    let columns = usual_columns(&sheets).ok_or(WorkbookError::NoColumnNames)?;
+    let (sheets, odd_sheets): (Vec<_>, Vec<_>) =
+        sheets.into_iter().partition(|it| it.columns() == columns);
+    let stride = line_stride(&sheets);
+    let mut messages = Vec::from_iter(sheets.last().map(|last| {
         let row = last.body.header.line.saturating_add(1);
         format!(
             "joined {} and added the column `{SHEET_COLUMN}`; a line such as {} is row {row} of sheet {}, `{}`",
-            sheet_list(tables.iter().map(|it| &it.name)),
+            sheet_list(sheets.iter().map(|it| &it.name)),
             last.joined_line(row, stride),
             last.number,
             last.name
@@ -55,36 +39,24 @@ pub(super) fn join(
         let names = sheet_list(odd_sheets.iter().map(|it| &it.name));
         messages.push(format!("left out for other column names: {names}"));
     }
-    let titled_sheets = || tables.iter().filter(|it| it.body.skipped.is_some());
+    let titled_sheets = || sheets.iter().filter(|it| it.body.skipped.is_some());
     if titled_sheets().next().is_some() {
         let names = sheet_list(titled_sheets().map(|it| &it.name));
         messages.push(format!(
             "skipped the rows above the column names in {names}"
         ));
     }
-    for sheet in &tables {
-        messages.extend(sheet_warnings(
-            &sheet.name,
-            &sheet.pending_warnings,
-            &sheet.body,
-            matcher,
-        ));
-    }
-    Ok((stack_sheets(tables, stride)?, messages))
+    messages.extend(sheets.iter().flat_map(WorkbookSheet::warnings));
+    Ok((stack_sheets(sheets, stride)?, messages))
 }
 
-impl SheetTable {
-    fn new(sheet: WorkbookSheet, matcher: HeaderMatcher<'_>) -> Self {
-        let body = Body::new(sheet.records, matcher);
-        let mut columns: Vec<String> = body.header.values().map(|it| column_key(it.1)).collect();
+impl WorkbookSheet {
+    /// The names of its columns, normalised and ascending.
+    fn columns(&self) -> Vec<String> {
+        let names = self.body.header.values();
+        let mut columns: Vec<String> = names.map(|(_, name)| column_key(name)).collect();
         columns.sort_unstable();
-        Self {
-            name: sheet.name,
-            number: sheet.number,
-            body,
-            pending_warnings: sheet.pending_warnings,
-            columns,
-        }
+        columns
     }
 
     const fn joined_line(&self, row: u64, stride: u64) -> u64 {
@@ -104,26 +76,23 @@ fn column_key(name: &str) -> String {
 }
 
 /// The column names that the most sheets have. A summary may have more known names than the parts.
-fn usual_columns(tables: &[SheetTable]) -> Option<Vec<String>> {
-    let mut counts: BTreeMap<&[String], usize> = BTreeMap::new();
-    for sheet in tables {
-        *counts.entry(sheet.columns.as_slice()).or_default() += 1;
+fn usual_columns(sheets: &[WorkbookSheet]) -> Option<Vec<String>> {
+    let mut counts: BTreeMap<Vec<String>, usize> = BTreeMap::new();
+    for sheet in sheets {
+        *counts.entry(sheet.columns()).or_default() += 1;
     }
-    let named = tables.iter().filter(|sheet| !sheet.columns.is_empty());
-    let best = named.min_by_key(|sheet| {
-        let counts = counts.get(&sheet.columns.as_slice()).copied();
-        Reverse((
-            sheet.body.exact_name_count > 0,
-            counts,
-            sheet.body.exact_name_count,
-        ))
+    let ranked = sheets.iter().filter_map(|sheet| {
+        let known_names = sheet.body.exact_name_count?;
+        let rank = (known_names > 0, counts.get(&sheet.columns()), known_names);
+        Some((sheet, rank))
     });
-    best.map(|sheet| sheet.columns.clone())
+    let (best, _) = ranked.min_by_key(|(_, rank)| Reverse(*rank))?;
+    Some(best.columns())
 }
 
 /// A power of ten above every row's number.
-fn line_stride(tables: &[SheetTable]) -> u64 {
-    let last_rows = tables.iter().filter_map(|sheet| sheet.body.rows.last());
+fn line_stride(sheets: &[WorkbookSheet]) -> u64 {
+    let last_rows = sheets.iter().filter_map(|sheet| sheet.body.rows.last());
     let last = last_rows.map(|row| row.line).max().unwrap_or(0);
     let mut stride = MIN_LINES_PER_SHEET;
     while stride <= last {
@@ -133,21 +102,17 @@ fn line_stride(tables: &[SheetTable]) -> u64 {
 }
 
 /// Puts the rows of all sheets below the header of the first.
-fn stack_sheets(tables: Vec<SheetTable>, stride: u64) -> Result<Body, Limit> {
-    let widths = tables.iter().map(|sheet| sheet.body.header.cells.len());
+fn stack_sheets(sheets: Vec<WorkbookSheet>, stride: u64) -> Result<Body, WorkbookError> {
+    let widths = sheets.iter().map(|sheet| sheet.body.header.cells.len());
     let width = widths.max().unwrap_or(0);
-    let (mut header, target_order, exact_name_count) = match tables.first() {
-        Some(it @ SheetTable { body, .. }) => (
-            body.header.cells.clone(),
-            it.column_order(width),
-            body.exact_name_count,
-        ),
-        None => (Vec::new(), Vec::new(), 0),
-    };
+    let first = sheets.first().ok_or(WorkbookError::NoColumnNames)?;
+    let target_order = first.column_order(width);
+    let exact_name_count = first.body.exact_name_count;
+    let mut header = first.body.header.cells.clone();
     header.resize(width, String::new());
     header.push(SHEET_COLUMN.to_owned());
     let (mut rows, mut budget) = (Vec::new(), Budget::default());
-    for mut sheet in tables {
+    for mut sheet in sheets {
         let count = sheet.body.rows.len().saturating_add(1);
         let bytes = count.saturating_mul(sheet.name.len());
         budget.spend_cells_and_bytes(count.saturating_mul(header.len()), bytes)?;

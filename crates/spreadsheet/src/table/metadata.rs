@@ -8,7 +8,7 @@ use super::header::HeaderMatcher;
 use super::record::Record;
 
 /// How many rows, columns or sheets a message names.
-const MAX_LISTED: usize = 8;
+pub(super) const MAX_LISTED: usize = 8;
 
 /// The longest code of a format that only adds zeros and dashes.
 const MAX_FORMAT_CODE: usize = 32;
@@ -35,15 +35,8 @@ pub(super) struct SheetMetadata {
     changed_values: BTreeMap<WarningTopic, (Position, String, usize)>,
 }
 
-/// A warning that depends on the names of the columns.
-pub(super) struct PendingWarning {
-    topic: WarningTopic,
-    text: String,
-}
-
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum WarningTopic {
-    Sheet,
     /// The numbers in the column with this index.
     Numbers(usize),
     Times(usize),
@@ -79,37 +72,42 @@ impl SheetMetadata {
     }
 
     /// The doubts about a sheet that has these rows with values.
-    pub(super) fn into_warnings(self, rows: &BTreeMap<usize, Record>) -> Vec<PendingWarning> {
-        let formula_warning = self.formula_warning(rows);
-        let hidden_rows = within_ranges(self.hidden_rows, rows.keys().copied());
-        let hidden_rows = hidden_rows.into_iter().map(|row| (row + 1).to_string());
+    pub(super) fn sheet_warnings(&self, rows: &BTreeMap<usize, Record>) -> Vec<String> {
+        let hidden_rows = within_ranges(&self.hidden_rows, rows.keys().copied());
+        let hidden_rows = hidden_rows.map(|row| (row + 1).to_string());
         let mut filled_columns = BTreeSet::new();
         if !self.hidden_columns.is_empty() {
             filled_columns.extend(rows.values().flat_map(Record::values).map(|it| it.0));
         }
-        let hidden_columns = within_ranges(self.hidden_columns, filled_columns.into_iter());
-        let hidden_columns: Vec<_> = hidden_columns.into_iter().map(column_letters).collect();
-        let sheet_warnings = [
-            hidden_warning("row", &hidden_rows.collect::<Vec<_>>()),
-            hidden_warning("column", &hidden_columns),
-            formula_warning,
+        let hidden_columns = within_ranges(&self.hidden_columns, filled_columns.into_iter());
+        let warnings = [
+            hidden_warning("row", hidden_rows),
+            hidden_warning("column", hidden_columns.map(column_letters)),
+            self.formula_warning(rows),
         ];
-        let sheet_warnings = sheet_warnings
-            .into_iter()
-            .flatten()
-            .map(|text| PendingWarning {
-                topic: WarningTopic::Sheet,
-                text,
-            });
-        let changed_values = self.changed_values.into_iter();
-        let changed_values = changed_values.map(|(topic, (first, text, count))| PendingWarning {
-            topic,
-            text: format!(
-                "{}: {text}; if it is a name or a code, format the column as text and type it again",
-                describe_cells(first, count)
-            ),
+        warnings.into_iter().flatten().collect()
+    }
+
+    /// Formats matter only in columns that may be read: prices and opening hours are ordinary.
+    pub(super) fn format_warnings(
+        self,
+        header: &Record,
+        matcher: HeaderMatcher<'_>,
+    ) -> Vec<String> {
+        let is_read = |name: &str| name.is_empty() || matcher(name).is_some();
+        let mut changed_values = self.changed_values;
+        changed_values.retain(|topic, _| match *topic {
+            WarningTopic::Numbers(column) => is_read(header.cell(column)),
+            WarningTopic::Times(column) => {
+                let name = header.cell(column);
+                is_read(name) && !has_listed_word(&words(name), TIME_WORDS)
+            }
         });
-        sheet_warnings.chain(changed_values).collect()
+        let advice = "if it is a name or a code, format the column as text and type it again";
+        let warnings = changed_values.into_values().map(|(first, text, count)| {
+            format!("{}: {text}; {advice}", describe_cells(first, count))
+        });
+        warnings.collect()
     }
 
     /// If one formula has another value, a spreadsheet has calculated the sheet, and its zeros are true.
@@ -126,27 +124,6 @@ impl SheetMetadata {
                 describe_cells(first, self.formulas.len())
             )
         })
-    }
-}
-
-impl PendingWarning {
-    /// The warning. Formats matter only in columns that may be read: prices and opening hours are ordinary.
-    pub(super) fn warning(
-        &self,
-        sheet: &str,
-        header: &Record,
-        matcher: HeaderMatcher<'_>,
-    ) -> Option<String> {
-        let name = |column: usize| header.cell(column);
-        let is_read = |column: usize| name(column).is_empty() || matcher(name(column)).is_some();
-        let is_relevant = match self.topic {
-            WarningTopic::Sheet => true,
-            WarningTopic::Numbers(column) => is_read(column),
-            WarningTopic::Times(column) => {
-                is_read(column) && !has_listed_word(&words(name(column)), TIME_WORDS)
-            }
-        };
-        is_relevant.then(|| format!("sheet `{sheet}`, {}", self.text))
     }
 }
 
@@ -183,22 +160,22 @@ fn apply_format(number: &str, format: &str) -> Option<String> {
 
 /// Those of the ascending indexes that are in one of the ranges.
 fn within_ranges(
-    mut ranges: Vec<(usize, usize)>,
+    ranges: &[(usize, usize)],
     indexes: impl Iterator<Item = usize>,
-) -> Vec<usize> {
-    ranges.sort_unstable();
-    let mut ranges = ranges.into_iter().peekable();
-    let is_covered = |index: &usize| {
+) -> impl Iterator<Item = usize> {
+    let mut ranges = BTreeSet::from_iter(ranges).into_iter().peekable();
+    indexes.filter(move |index| {
         while ranges.next_if(|range| range.1 < *index).is_some() {}
         ranges.peek().is_some_and(|range| range.0 <= *index)
-    };
-    indexes.filter(is_covered).collect()
+    })
 }
 
-fn hidden_warning(noun: &str, names: &[String]) -> Option<String> {
+fn hidden_warning(noun: &str, names: impl Iterator<Item = String>) -> Option<String> {
+    let names: Vec<String> = names.collect();
     let plural = if names.len() == 1 { "" } else { "s" };
+    let list = short_list(&names, MAX_LISTED);
     let advice = "hidden, but read; delete what does not belong to the table";
-    (!names.is_empty()).then(|| format!("{noun}{plural} {}: {advice}", short_list(names)))
+    (!names.is_empty()).then(|| format!("{noun}{plural} {list}: {advice}"))
 }
 
 /// `cell B4 and 2 more`
@@ -217,10 +194,10 @@ pub fn column_letters(column: usize) -> String {
     letters.collect::<Vec<_>>().into_iter().rev().collect()
 }
 
-/// The first names, and how many follow.
-pub(super) fn short_list(names: &[String]) -> String {
-    let first = names.get(..MAX_LISTED).unwrap_or(names).join(", ");
-    match names.len().saturating_sub(MAX_LISTED) {
+/// The first `max` names, and how many follow.
+pub fn short_list(names: &[String], max: usize) -> String {
+    let first = names.get(..max).unwrap_or(names).join(", ");
+    match names.len().saturating_sub(max) {
         0 => first,
         more => format!("{first} and {more} more"),
     }

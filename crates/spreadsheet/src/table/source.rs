@@ -9,7 +9,7 @@ use super::header::{Header, HeaderMatcher, MAX_HEADER_ROWS};
 use super::join_sheets::join;
 use super::limits;
 use super::record::{Record, csv_records};
-use super::workbook::{Workbook, WorkbookSheet, sheet_list, sheet_warnings};
+use super::workbook::{Workbook, WorkbookSheet, sheet_list};
 use crate::error::{Limit, WorkbookError};
 
 /// The separators that spreadsheets use: usually a comma, a semicolon in countries with decimal commas,
@@ -26,16 +26,14 @@ const ALL_SHEETS: &str = "all";
 const MAX_WARNINGS: usize = 20;
 
 /// Where the rows of a table come from.
-#[derive(Debug)]
-pub(super) enum Source {
-    Csv {
-        separator: u8,
-    },
-    Workbook {
-        warnings: Vec<String>,
-        /// The name of the sheet, unless all were joined.
-        sheet: Option<String>,
-    },
+#[derive(Debug, Default)]
+pub(super) struct Source {
+    /// `None` for a workbook.
+    separator: Option<u8>,
+    /// The name of a workbook's sheet, unless all were joined.
+    pub(super) sheet: Option<String>,
+    /// What was left out of a workbook, and what is read differently from how a person sees it.
+    pub(super) warnings: Vec<String>,
 }
 
 impl Source {
@@ -44,7 +42,11 @@ impl Source {
         let separator = detect_separator(text, matcher)?;
         limits::check_text(text, separator)?;
         let records = non_blank_records(text, separator).collect::<Result<_, _>>()?;
-        Ok((Self::Csv { separator }, Body::new(records, matcher)))
+        let source = Self {
+            separator: Some(separator),
+            ..Self::default()
+        };
+        Ok((source, Body::new(records, matcher)))
     }
 
     /// Takes the chosen sheet, all sheets, or the one with the best header.
@@ -53,7 +55,7 @@ impl Source {
         sheet_name: Option<&str>,
         matcher: HeaderMatcher<'_>,
     ) -> Result<(Self, Body), WorkbookError> {
-        let Workbook { sheets, hidden } = Workbook::read(bytes)?;
+        let Workbook { sheets, hidden } = Workbook::read(bytes, matcher)?;
         if sheets.is_empty() {
             return Err(WorkbookError::Empty);
         }
@@ -61,10 +63,10 @@ impl Source {
         let joins_sheets =
             sheet_name.is_some_and(means_all) && !sheets.iter().any(|it| means_all(&it.name));
         let (sheet, (body, mut warnings)) = if joins_sheets {
-            (None, join(sheets, matcher)?)
+            (None, join(sheets)?)
         } else {
-            let (name, body, warnings) = choose_sheet(sheets, sheet_name, matcher)?;
-            (Some(name), (body, warnings))
+            let (sheet, warnings) = choose_sheet(sheets, sheet_name)?;
+            (Some(sheet.name), (sheet.body, warnings))
         };
         let omitted = warnings.len().saturating_sub(MAX_WARNINGS);
         warnings.truncate(MAX_WARNINGS);
@@ -73,31 +75,26 @@ impl Source {
             let names = sheet_list(hidden.iter());
             warnings.push(format!("hidden sheets are not read: {names}"));
         }
-        Ok((Self::Workbook { warnings, sheet }, body))
+        let source = Self {
+            separator: None,
+            sheet,
+            warnings,
+        };
+        Ok((source, body))
     }
 
     pub(super) const fn decimal_mark(&self) -> Option<DecimalMark> {
-        match self {
-            Self::Csv { separator: b',' } | Self::Workbook { .. } => Some(DecimalMark::Point),
-            Self::Csv { separator: b';' } => Some(DecimalMark::Comma),
-            Self::Csv { .. } => None,
-        }
-    }
-
-    /// What was left out of a workbook, and what is read differently from how a person sees it.
-    pub(super) fn warnings(&self) -> &[String] {
-        match self {
-            Self::Workbook { warnings, .. } => warnings,
-            Self::Csv { .. } => &[],
+        match self.separator {
+            None | Some(b',') => Some(DecimalMark::Point),
+            Some(b';') => Some(DecimalMark::Comma),
+            Some(_) => None,
         }
     }
 
     /// Whether a cell holds further rows of a table with this many columns, because a quotation mark is missing.
     pub(super) fn has_rows_in(&self, cell: &str, columns: usize) -> bool {
-        match self {
-            Self::Csv { separator } => cell.split(char::from(*separator)).count() >= columns,
-            Self::Workbook { .. } => false,
-        }
+        let separator = self.separator.map(char::from);
+        separator.is_some_and(|separator| cell.split(separator).count() >= columns)
     }
 }
 
@@ -128,15 +125,12 @@ fn is_same_name(one: &str, other: &str) -> bool {
     text::normalize_name(one).eq_ignore_ascii_case(&text::normalize_name(other))
 }
 
-/// A sheet with its name and its warnings. Equally good sheets may be parts of one list, so none of them is taken.
+/// A sheet and the warnings. Equally good sheets may be parts of one list, so none of them is taken.
 fn choose_sheet(
     sheets: Vec<WorkbookSheet>,
     sheet_name: Option<&str>,
-    matcher: HeaderMatcher<'_>,
-) -> Result<(String, Body, Vec<String>), WorkbookError> {
-    let known_names = |sheet: &WorkbookSheet| {
-        Header::find(&sheet.records, matcher).map(|header| header.exact_name_count)
-    };
+) -> Result<(WorkbookSheet, Vec<String>), WorkbookError> {
+    let known_names = |sheet: &WorkbookSheet| sheet.body.exact_name_count;
     let most_known_names = sheets.iter().filter_map(known_names).max();
     let (matches, other_sheets): (Vec<WorkbookSheet>, Vec<WorkbookSheet>) =
         sheets.into_iter().partition(|sheet| match sheet_name {
@@ -151,17 +145,11 @@ fn choose_sheet(
         }
         Err(several) => return Err(WorkbookError::SeveralSheets(names(&several))),
     };
-    let body = Body::new(sheet.records, matcher);
     let mut messages = Vec::new();
     if sheet_name.is_none() && !other_sheets.is_empty() {
         let (name, other_sheets) = (&sheet.name, names(&other_sheets));
         messages.push(format!("read the sheet `{name}`, and not {other_sheets}"));
     }
-    messages.extend(sheet_warnings(
-        &sheet.name,
-        &sheet.pending_warnings,
-        &body,
-        matcher,
-    ));
-    Ok((sheet.name, body, messages))
+    messages.extend(sheet.warnings());
+    Ok((sheet, messages))
 }

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Cursor;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use calamine::{
     Data, ExcelDateTime, Ods, Reader as _, SheetType, SheetVisible, Sheets, Xls, XlsError,
@@ -13,7 +14,7 @@ use zip::ZipArchive;
 use super::body::Body;
 use super::header::HeaderMatcher;
 use super::limits::{self, Budget, MAX_CELLS, MAX_COLUMNS, check_limit};
-use super::metadata::{PendingWarning, Position, SheetMetadata, short_list};
+use super::metadata::{MAX_LISTED, Position, SheetMetadata, short_list};
 use super::record::{Record, clean_cell};
 use super::{ods, xls, xlsx};
 use crate::error::{Limit, WorkbookError};
@@ -31,37 +32,35 @@ pub(super) struct WorkbookSheet {
     pub(super) name: String,
     /// Its place among the visible sheets, from 1.
     pub(super) number: u64,
-    /// Its rows with a value, all of one length.
-    pub(super) records: Vec<Record>,
-    pub(super) pending_warnings: Vec<PendingWarning>,
+    pub(super) body: Body,
+    warnings: Vec<String>,
 }
 
 type OpenWorkbook<'a> = Sheets<Cursor<&'a [u8]>>;
 
 impl Workbook {
-    pub(super) fn read(bytes: &[u8]) -> Result<Self, WorkbookError> {
+    pub(super) fn read(bytes: &[u8], matcher: HeaderMatcher<'_>) -> Result<Self, WorkbookError> {
         // The library indexes by offsets from the file, so a damaged one can make it panic.
-        std::panic::catch_unwind(|| read(bytes)).unwrap_or(Err(WorkbookError::Damaged))
+        let outcome = catch_unwind(AssertUnwindSafe(|| read(bytes, matcher)));
+        outcome.unwrap_or(Err(WorkbookError::Damaged))
     }
 }
 
-/// The warnings about a sheet that is read.
-pub(super) fn sheet_warnings(
-    name: &str,
-    pending_warnings: &[PendingWarning],
-    body: &Body,
-    matcher: HeaderMatcher<'_>,
-) -> Vec<String> {
-    let warning = |pending: &PendingWarning| pending.warning(name, &body.header, matcher);
-    pending_warnings.iter().filter_map(warning).collect()
+impl WorkbookSheet {
+    /// Where a person sees other values than Tally reads.
+    pub(super) fn warnings(&self) -> impl Iterator<Item = String> {
+        let warnings = self.warnings.iter();
+        warnings.map(|warning| format!("sheet `{}`, {warning}", self.name))
+    }
 }
 
 /// The first of these sheets, for a message.
 pub(super) fn sheet_list<'a>(names: impl Iterator<Item = &'a String>) -> String {
-    short_list(&names.map(|name| format!("`{name}`")).collect::<Vec<_>>())
+    let names: Vec<String> = names.map(|name| format!("`{name}`")).collect();
+    short_list(&names, MAX_LISTED)
 }
 
-fn read(bytes: &[u8]) -> Result<Workbook, WorkbookError> {
+fn read(bytes: &[u8], matcher: HeaderMatcher<'_>) -> Result<Workbook, WorkbookError> {
     let (mut reader, metadata) = open(bytes)?;
     let sheet_entries = reader.sheets_metadata().to_vec();
     let (mut workbook, mut budget) = (Workbook::default(), Budget::default());
@@ -79,17 +78,22 @@ fn read(bytes: &[u8]) -> Result<Workbook, WorkbookError> {
         if !names.insert(name.clone()) {
             return Err(WorkbookError::Damaged);
         }
-        if has_cells {
-            let records = read_records(&mut reader, &name, &mut metadata, &mut budget)?;
+        if !has_cells {
+            continue;
+        }
+        let records = read_records(&mut reader, &name, &mut metadata, &mut budget)?;
+        if !records.is_empty() {
+            let mut warnings = metadata.sheet_warnings(&records);
+            let body = Body::new(records.into_values().collect(), matcher);
+            warnings.extend(metadata.format_warnings(&body.header, matcher));
             workbook.sheets.push(WorkbookSheet {
                 name,
                 number,
-                pending_warnings: metadata.into_warnings(&records),
-                records: records.into_values().collect(),
+                body,
+                warnings,
             });
         }
     }
-    workbook.sheets.retain(|sheet| !sheet.records.is_empty());
     Ok(workbook)
 }
 
@@ -117,7 +121,7 @@ fn open(bytes: &[u8]) -> Result<(OpenWorkbook<'_>, Vec<SheetMetadata>), Workbook
     Ok((Sheets::Xlsx(reader), metadata))
 }
 
-/// The rows with a value, by their index.
+/// The rows with a value, by their index. All have one length.
 fn read_records(
     reader: &mut OpenWorkbook<'_>,
     sheet: &str,
