@@ -168,7 +168,7 @@ impl<'a> CountsReader<'a> {
     }
 
     fn leave_out(&mut self, row: Row<'_>, why: impl Into<String>) {
-        self.remarks.leave_out([row.line()], why.into());
+        self.remarks.leave_out([row.line()], why);
     }
 
     /// Whether a cell has a number of the room or of a contest, and not of a candidate.
@@ -304,8 +304,7 @@ impl<'a> CountsReader<'a> {
             if write_ins.is_some_and(|it| self.partial_write_ins.contains(&it)) {
                 let why = "the sheet's write-ins may include the votes for names that are not known; correct those \
                            names, or add their votes here";
-                self.remarks
-                    .leave_out(line_numbers(&occurrences), why.to_owned());
+                self.remarks.leave_out(line_numbers(&occurrences), why);
                 continue;
             }
             let is_shared_figure = self.is_shared_figure(&cell);
@@ -314,17 +313,13 @@ impl<'a> CountsReader<'a> {
             if let Some((row, _)) = gaps.into_iter().flatten().find(is_missing) {
                 let why = "a part of this figure is hidden or cannot be read, so the figure is not compared; write every \
                            part as a number, also 0";
-                self.remarks.leave_out(
-                    line_numbers(&occurrences).chain([row.line()]),
-                    why.to_owned(),
-                );
+                let lines = line_numbers(&occurrences).chain([row.line()]);
+                self.remarks.leave_out(lines, why);
                 continue;
             }
             // A party beside a shared number is that of the row's candidate, or has its own primary.
-            let columns: &[usize] = match (
-                is_shared_figure,
-                shared_columns_by_mode.contains(&cell.column),
-            ) {
+            let is_split_by_mode = shared_columns_by_mode.contains(&cell.column);
+            let columns: &[usize] = match (is_shared_figure, is_split_by_mode) {
                 (false, _) => &split_columns,
                 (true, true) => &layout.splits.modes,
                 (true, false) => &[],

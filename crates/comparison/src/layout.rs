@@ -9,14 +9,11 @@ use spreadsheet::{Row, Table};
 use super::headings::{Heading, Headings, PLACE_KINDS, cell_name, is_contest_heading};
 use super::splits::{SplitColumns, is_split_heading};
 
-/// Tally's own tables: headings that only they have, and the columns that name a precinct.
+/// Tally's own tables: headings that only they have, and their columns for [`PLACE_KINDS`].
 const EXPORT_LAYOUTS: [([&str; 2], [&str; 3]); 3] = [
-    (["log_size", "place"], ["id=place", "county=", "name="]),
-    (["log_size", "unit"], ["id=unit", "county=", "name="]),
-    (
-        ["Level", "Precincts included"],
-        ["id=", "county=County", "name=Precinct"],
-    ),
+    (["log_size", "place"], ["place", "", ""]),
+    (["log_size", "unit"], ["unit", "", ""]),
+    (["Level", "Precincts included"], ["", "County", "Precinct"]),
 ];
 
 /// The names of a column that completes the name of the row's contest.
@@ -68,12 +65,11 @@ impl<'a> Layout<'a> {
         let export = EXPORT_LAYOUTS
             .iter()
             .find(|(own_headings, _)| own_headings.iter().all(has_heading));
-        let export_choices = export.iter().flat_map(|(_, defaults)| defaults);
-        let export_choices =
-            export_choices.filter_map(|choice| Choice::among(PLACE_KINDS, choice).ok());
-        let chosen: Vec<Choice> = export_choices
-            .chain(choices.places.iter().cloned())
-            .collect();
+        let export_columns = export
+            .iter()
+            .flat_map(|(_, columns)| PLACE_KINDS.iter().zip(columns));
+        let export_choices = export_columns.map(|(kind, header)| Choice::new(*kind, header));
+        let chosen: Vec<Choice> = export_choices.chain(choices.places.clone()).collect();
         let precinct_columns = guess_precinct_columns(table, headings, &chosen)?;
         let key_column = precinct_columns.place(precinct_columns.key());
         if key_column.is_none() {
@@ -280,9 +276,7 @@ fn guess_precinct_columns(
     let misread_kinds = PLACE_KINDS.iter().filter(|kind| {
         guess.places(**kind).iter().any(has_figures) || (has_splits && **kind == ColumnKind::County)
     });
-    let opt_outs: Vec<Choice> = misread_kinds
-        .filter_map(|kind| Choice::among(PLACE_KINDS, &format!("{kind}=")).ok())
-        .collect();
+    let opt_outs: Vec<Choice> = misread_kinds.map(|kind| Choice::new(*kind, "")).collect();
     if opt_outs.is_empty() {
         return Ok(guess);
     }

@@ -53,8 +53,12 @@ pub(super) struct FigureResolver<'a> {
 type AddedLine = (usize, u64, bool);
 
 impl RowRemarks {
-    pub(super) fn leave_out(&mut self, lines: impl IntoIterator<Item = u64>, why: String) {
-        self.left_out.entry(why).or_default().extend(lines);
+    pub(super) fn leave_out(
+        &mut self,
+        lines: impl IntoIterator<Item = u64>,
+        why: impl Into<String>,
+    ) {
+        self.left_out.entry(why.into()).or_default().extend(lines);
     }
 }
 
@@ -79,7 +83,7 @@ impl FigureResolver<'_> {
             return None;
         }
         if figure > MAX_WRITTEN {
-            let why = "the sum of these rows is too large; look for a digit too many".to_owned();
+            let why = "the sum of these rows is too large; look for a digit too many";
             self.remarks.leave_out(line_numbers(occurrences), why);
             return None;
         }
@@ -167,15 +171,9 @@ impl FigureResolver<'_> {
     fn possible_split_column(&self, one: Row<'_>, other: Row<'_>) -> Option<usize> {
         let differs = |index: &usize| words(one.cell(*index)) != words(other.cell(*index));
         let bracketed = |row: Row<'_>, index: usize| words(&split_brackets(row.cell(index)).1);
-        let unclassified = self
-            .layout
-            .splits
-            .unclassified
-            .iter()
-            .copied()
-            .find(differs);
+        let mut unclassified = self.layout.splits.unclassified.iter().copied();
         let name_column = self.layout.group_column;
-        unclassified.or_else(|| {
+        unclassified.find(differs).or_else(|| {
             name_column.filter(|index| bracketed(one, *index) != bracketed(other, *index))
         })
     }

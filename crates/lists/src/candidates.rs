@@ -80,25 +80,19 @@ pub fn rules_of_one_contest(
 pub type LineKinds = BTreeMap<String, LineKind>;
 
 fn with_kinds(rules: Rules, kinds: &LineKinds) -> Rules {
-    rules.with_line_kinds(|it| {
-        kinds
-            .get(&it.name)
-            .copied()
-            .unwrap_or_else(|| proposed_kind(&it.name))
+    rules.with_line_kinds(|line| {
+        let stated = kinds.get(&line.name).copied();
+        stated.unwrap_or_else(|| proposed_kind(&line.name))
     })
 }
 
 /// Names the lines that do not become candidates, and those that perhaps should not.
 fn warn_of_non_candidates(contests: &[&[String]], kinds: &LineKinds, warn: Warn) {
     let unsettled = contests.iter().map(|names| {
-        names
-            .iter()
-            .filter(|it| !kinds.contains_key(*it))
-            .cloned()
-            .collect()
+        let names = names.iter().filter(|it| !kinds.contains_key(*it));
+        names.cloned().collect()
     });
     let unsettled: Vec<Vec<String>> = unsettled.collect();
-    let unsettled: Vec<&[String]> = unsettled.iter().map(Vec::as_slice).collect();
     for warning in doubtful_line_warnings(&unsettled) {
         warn(&warning);
     }

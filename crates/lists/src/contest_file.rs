@@ -4,13 +4,13 @@ use std::path::Path;
 
 use spreadsheet::Table;
 
+use crate::Warn;
 use crate::error::{ListError, Result};
 use crate::import::{
-    self, Choice, ColumnKind, Columns, Contest, ContestColumns, ContestMarks, List, Problem,
+    self, Choice, ColumnKind, Columns, Contest, ContestColumns, ContestMarks, Precinct, Problem,
     SheetProblems, Sheets,
 };
 use crate::table::{check_table, has_several_tabs, problems_error};
-use crate::{Warn, names};
 
 pub type ContestsAndSheets = (Vec<Contest>, Sheets);
 
@@ -40,8 +40,8 @@ impl<'f> ContestFile<'f> {
                 "write `Contest` and `Candidate` above the columns, and give each candidate a row; if all run for one office, give the file with --candidates instead",
             )
         })?;
-        let contests = import::contests(&table, &columns, names::find_fault)
-            .map_err(|problems| lines_error(file, &problems))?;
+        let contests =
+            import::contests(&table, &columns).map_err(|problems| lines_error(file, &problems))?;
         let unused = columns.unused(&table);
         if !unused.is_empty() {
             let (file, unused) = (file.display(), unused.join(", "));
@@ -66,7 +66,7 @@ impl<'f> ContestFile<'f> {
         columns: &mut Columns,
         overrides: &[Choice],
     ) -> Result<ContestMarks> {
-        let is_chosen = overrides.iter().any(|it| it.kind() == ColumnKind::Contests);
+        let is_chosen = overrides.iter().any(|it| it.kind == ColumnKind::Contests);
         if is_chosen && columns.place(ColumnKind::Contests).is_none() {
             return Ok(ContestMarks::default());
         }
@@ -89,18 +89,16 @@ impl<'f> ContestFile<'f> {
     pub(crate) fn assign_sheets(
         &self,
         list_file: &Path,
-        list: &mut List,
+        precincts: &mut [Precinct],
         columns: &Columns,
         marks: &ContestMarks,
     ) -> Result<ContestsAndSheets> {
         let mut contests = self.contests.clone();
-        let sheets = import::assign_sheets(&mut list.precincts, columns, marks, &mut contests);
-        sheets
-            .map(|sheets| (contests, sheets))
-            .map_err(|problems| match problems {
-                SheetProblems::OfPrecincts(problems) => lines_error(list_file, &problems),
-                SheetProblems::OfContests(problems) => lines_error(self.file, &problems),
-            })
+        match import::assign_sheets(precincts, columns, marks, &mut contests) {
+            Ok(sheets) => Ok((contests, sheets)),
+            Err(SheetProblems::OfPrecincts(problems)) => Err(lines_error(list_file, &problems)),
+            Err(SheetProblems::OfContests(problems)) => Err(lines_error(self.file, &problems)),
+        }
     }
 }
 

@@ -2,54 +2,51 @@
 
 use caucus::{Roster, Unit, counted};
 use client_core::shell;
-use spreadsheet::Table;
 
-use crate::import::{self, Choice, Columns, JoinRows, Night, Precinct, Separation};
+use crate::import::{self, Choice, Columns, JoinRows, Precinct, Separation};
 use crate::names;
+use crate::precinct_file::PrecinctFile;
 
 /// The advice if no column tells the lines apart.
 const ADD_IDS_ADVICE: &str = "if these lines are different precincts, give each its own name, or its own code in a column `id`";
 
-/// A list with the options that it was read with.
-pub(crate) struct ImportAttempt<'a> {
-    pub(crate) table: &'a Table,
-    pub(crate) night: Night,
-    pub(crate) choices: &'a [Choice],
-    pub(crate) join: Option<JoinRows>,
-}
-
-impl ImportAttempt<'_> {
+impl PrecinctFile<'_> {
     /// The further options with which the list can be read, one on each line. `None` if there are none.
-    pub(crate) fn advice(&self, columns: &Columns, precincts: &[Precinct]) -> Option<String> {
-        if columns.repeats(self.table) == 0 {
+    pub(crate) fn duplicate_advice(
+        &self,
+        join: Option<JoinRows>,
+        precincts: &[Precinct],
+    ) -> Option<String> {
+        if self.columns.repeats(&self.table) == 0 {
             return None;
         }
-        let separations = import::separations(self.table, columns, precincts);
+        let separations = import::separations(&self.table, &self.columns, precincts);
         let separation_advice = separations
             .iter()
-            .find_map(|it| Some((self.separation_advice(it)?, it.is_certain)));
+            .find_map(|it| Some((self.separation_advice(it, join)?, it.is_certain)));
+        let join_advice = || join.map_or_else(|| self.join_advice(), |_| Vec::new());
         let (first_line, join_advice) = match separation_advice {
             Some((line, true)) => return Some(line),
-            Some((line, false)) => (line, self.join_advice()),
+            Some((line, false)) => (line, join_advice()),
             None => (
                 ADD_IDS_ADVICE.to_owned(),
-                Some(self.join_advice()).filter(|lines| !lines.is_empty())?,
+                Some(join_advice()).filter(|lines| !lines.is_empty())?,
             ),
         };
         let mut lines = vec![first_line];
         lines.extend(join_advice);
-        lines.extend(self.advice_without_area(columns));
+        lines.extend(self.advice_without_area());
         Some(lines.join("\n"))
     }
 
     /// The guess may have put an area in front of the name that is only the town of a polling place.
-    fn advice_without_area(&self, columns: &Columns) -> Option<String> {
-        let kind = columns.key();
-        let [_, .., key_index] = columns.places(kind) else {
+    fn advice_without_area(&self) -> Option<String> {
+        let kind = self.columns.key();
+        let [_, .., key_index] = self.columns.places(kind) else {
             return None;
         };
-        let header = Columns::label(self.table, *key_index);
-        let choice = Choice::parse(&format!("{kind}={header}")).ok()?;
+        let header = Columns::label(&self.table, *key_index);
+        let choice = Choice::new(kind, &header);
         let summary = self.describe(&self.roster(Some(&choice), Some(JoinRows::Once))?);
         Some(format!(
             "if `{header}` alone names a precinct in its county, add --column {kind}={} --join-rows once; that gives {summary}",
@@ -57,14 +54,18 @@ impl ImportAttempt<'_> {
         ))
     }
 
-    fn separation_advice(&self, separation: &Separation) -> Option<String> {
+    fn separation_advice(
+        &self,
+        separation: &Separation,
+        given_join: Option<JoinRows>,
+    ) -> Option<String> {
         let Separation { kind, header, .. } = separation;
-        let choice = Choice::parse(&format!("{kind}={header}")).ok()?;
+        let choice = Choice::new(*kind, header);
         // The precincts that are now apart may still have several lines each.
-        let (roster, join) = [self.join, Some(JoinRows::Once), Some(JoinRows::Add)]
+        let (roster, join) = [given_join, Some(JoinRows::Once), Some(JoinRows::Add)]
             .into_iter()
             .find_map(|join| Some((self.roster(Some(&choice), join)?, join)))?;
-        let join = join.filter(|_| join != self.join);
+        let join = join.filter(|_| join != given_join);
         let join = join.map_or_else(String::new, |mode| format!(" --join-rows {mode}"));
         Some(format!(
             "if these lines are different precincts, add --column {kind}={}{join}; that gives {}, such as `{}`",
@@ -76,9 +77,6 @@ impl ImportAttempt<'_> {
 
     /// The ways to join lines. The second is left out if it gives the same roster.
     fn join_advice(&self) -> Vec<String> {
-        if self.join.is_some() {
-            return Vec::new();
-        }
         let once_roster = self.roster(None, Some(JoinRows::Once));
         let add_roster = self.roster(None, Some(JoinRows::Add));
         let add_roster = add_roster.filter(|add_roster| once_roster.as_ref() != Some(add_roster));
@@ -97,10 +95,10 @@ impl ImportAttempt<'_> {
 
     fn roster(&self, extra_choice: Option<&Choice>, join: Option<JoinRows>) -> Option<Roster> {
         let choices: Vec<Choice> = self.choices.iter().chain(extra_choice).cloned().collect();
-        let columns = Columns::guess(self.table, self.night, &choices).ok()?;
+        let columns = Columns::guess(&self.table, self.night, &choices).ok()?;
         let reading =
-            import::read_precincts(self.table, &columns, self.night, join, names::find_fault);
-        import::roster(&reading.ok()?.list.precincts, self.night, None).ok()
+            import::read_precincts(&self.table, &columns, self.night, join, names::find_fault);
+        import::roster(&reading.ok()?.precincts, self.night, None).ok()
     }
 
     /// `6 precincts with 1200 voters`.

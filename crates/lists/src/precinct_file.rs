@@ -7,7 +7,6 @@ use client_core::cause::causes;
 use spreadsheet::Table;
 
 use crate::contest_file::{ContestFile, ContestsAndSheets};
-use crate::duplicate_advice::ImportAttempt;
 use crate::error::{ListError, Result};
 use crate::import::{
     self, Choice, ColumnKind, Columns, ContestMarks, Doubt, JoinRows, Night, Precinct, Problem,
@@ -25,10 +24,10 @@ const MAX_LISTED: usize = 8;
 #[derive(Debug)]
 pub struct PrecinctFile<'a> {
     file: &'a Path,
-    table: Table,
-    night: Night,
-    choices: Vec<Choice>,
-    columns: Columns,
+    pub(crate) table: Table,
+    pub(crate) night: Night,
+    pub(crate) choices: Vec<Choice>,
+    pub(crate) columns: Columns,
     contests: Option<(&'a ContestFile<'a>, ContestMarks)>,
 }
 
@@ -78,11 +77,12 @@ impl<'a> PrecinctFile<'a> {
     pub fn settle(&mut self, kind: ColumnKind, index: Option<usize>) {
         self.columns.set(kind, Vec::from_iter(index));
         let header = index.map(|index| Columns::label(&self.table, index));
-        self.choices.push(Choice::new(kind, header));
+        self.choices
+            .push(Choice::new(kind, &header.unwrap_or_default()));
     }
 
     fn is_chosen(&self, kind: ColumnKind) -> bool {
-        self.choices.iter().any(|it| it.kind() == kind)
+        self.choices.iter().any(|it| it.kind == kind)
     }
 
     /// Finds the congressional districts under a heading such as `CONGDIST`. They divide counties, so they are read only
@@ -117,10 +117,10 @@ impl<'a> PrecinctFile<'a> {
             reading.district_columns = Columns::district_rivals(&self.table);
         }
         let sheets = match &self.contests {
-            Some((it, marks)) => it.assign_sheets(file, &mut reading.list, columns, marks)?,
+            Some((it, marks)) => it.assign_sheets(file, &mut reading.precincts, columns, marks)?,
             None => ContestsAndSheets::default(),
         };
-        let precincts = &reading.list.precincts;
+        let precincts = &reading.precincts;
         let roster = import::roster(precincts, night, previous)
             .map_err(|problems| self.roster_error(join, precincts, &problems))?;
         // Checks the names as `tally election new` will.
@@ -143,13 +143,7 @@ impl<'a> PrecinctFile<'a> {
         } else {
             lines_error(self.file, problems)
         };
-        let attempt = ImportAttempt {
-            table,
-            night: self.night,
-            choices: &self.choices,
-            join,
-        };
-        match attempt.advice(columns, precincts) {
+        match self.duplicate_advice(join, precincts) {
             Some(advice) => failure.advise(advice),
             None => failure,
         }
@@ -171,15 +165,13 @@ fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Result<Colu
     };
     let columns = Columns::guess(table, night, choices)
         .map_err(|what| column_error(&what, "correct --column WHAT=HEADER or leave it out"))?;
+    let remedy = if table.sheet().is_some() {
+        "if another sheet has the list, give --sheet NAME; otherwise add the column, or name it with --column WHAT=HEADER"
+    } else {
+        "add the column to the list, or name it with --column WHAT=HEADER"
+    };
     match columns.missing(night) {
-        Some(what) if table.sheet().is_some() => Err(column_error(
-            what,
-            "if another sheet has the list, give --sheet NAME; otherwise add the column, or name it with --column WHAT=HEADER",
-        )),
-        Some(what) => Err(column_error(
-            what,
-            "add the column to the list, or name it with --column WHAT=HEADER",
-        )),
+        Some(what) => Err(column_error(what, remedy)),
         None => Ok(columns),
     }
 }

@@ -286,8 +286,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             let table = table_of(text, ColumnKind::OF_PRECINCTS);
             let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
             let list = crate::import::read_precincts(&table, &columns, Night::Vote, None, |_| None)
-                .unwrap()
-                .list;
+                .unwrap();
             let roster = roster(&list.precincts, Night::Vote, None).unwrap();
             let columns = Columns::among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
             let chairs = read_chairs(&table, &columns, &roster, &clock())

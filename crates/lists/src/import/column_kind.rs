@@ -157,11 +157,9 @@ impl ColumnKind {
 
     /// How much a header looks like the name of such a column.
     pub(super) fn likeness(self, header: &[String]) -> Option<Likeness> {
-        let is_exact = self.match_rank(header)? < EXTRA_WORDS_PENALTY;
-        Some(if is_exact {
-            Likeness::Exact
-        } else {
-            Likeness::Partial
+        Some(match self.match_rank(header)? {
+            ..EXTRA_WORDS_PENALTY => Likeness::Exact,
+            _ => Likeness::Partial,
         })
     }
 

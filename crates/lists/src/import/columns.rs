@@ -13,7 +13,7 @@ use super::profile::{ColumnProfile, is_wordlike};
 /// A column that a person has chosen.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Choice {
-    pub(super) kind: ColumnKind,
+    pub(crate) kind: ColumnKind,
     /// Its name in the header; `None` if no column has it.
     header: Option<String>,
 }
@@ -26,7 +26,9 @@ pub struct Columns(BTreeMap<ColumnKind, Vec<usize>>);
 const MAX_HEADER_WORDS: usize = 6;
 
 impl Choice {
-    pub(crate) const fn new(kind: ColumnKind, header: Option<String>) -> Self {
+    /// An empty `header` says that no column has this kind.
+    pub fn new(kind: ColumnKind, header: &str) -> Self {
+        let header = Some(header.trim().to_owned()).filter(|header| !header.is_empty());
         Self { kind, header }
     }
 
@@ -35,29 +37,21 @@ impl Choice {
         Self::among(&[Contests], text).or_else(|_| Self::among(ColumnKind::OF_PRECINCTS, text))
     }
 
-    /// What its column contains.
-    pub const fn kind(&self) -> ColumnKind {
-        self.kind
-    }
-
     /// The same for a list with columns of these kinds.
     pub fn among(kinds: &[ColumnKind], text: &str) -> Result<Self, String> {
         let (word, header) = text.split_once('=').unwrap_or((text, ""));
-        let word = if word.trim() == "precinct" {
-            "name"
-        } else {
-            word
+        let word = match word.trim() {
+            "precinct" => "name",
+            word => word,
         };
-        let kind_names: Vec<String> = kinds.iter().map(ToString::to_string).collect();
-        let kind_names = kind_names.join(", ");
-        let is_named = |kind: &ColumnKind| text.contains('=') && kind.to_string() == word.trim();
-        let kind = kinds
-            .iter()
-            .copied()
-            .find(is_named)
-            .ok_or_else(|| format!("write WHAT=HEADER, with one of {kind_names} for WHAT"))?;
-        let header = Some(header.trim().to_owned()).filter(|header| !header.is_empty());
-        Ok(Self { kind, header })
+        match kinds.iter().find(|kind| kind.to_string() == word) {
+            Some(kind) if text.contains('=') => Ok(Self::new(*kind, header)),
+            Some(_) | None => {
+                let names: Vec<String> = kinds.iter().map(ToString::to_string).collect();
+                let names = names.join(", ");
+                Err(format!("write WHAT=HEADER, with one of {names} for WHAT"))
+            }
+        }
     }
 
     /// For the joined sheets of a workbook: their names as the counties, unless a column or a choice has the counties.

@@ -173,9 +173,9 @@ fn divided_contests<'r>(cells: &[(&str, &ParsedRow<'r>)]) -> Vec<&'r str> {
 }
 
 /// Warnings about the lines of these contests that may not be people.
-pub fn doubtful_line_warnings(contests: &[&[String]]) -> Vec<String> {
+pub fn doubtful_line_warnings(contests: &[Vec<String>]) -> Vec<String> {
     let races = || contests.iter().filter(|names| !is_question(names));
-    let lines = || races().flat_map(|it| *it);
+    let lines = || races().flatten();
     let has_full_names = lines().any(|it| is_electable_name(it) && outside_brackets(it).len() > 1);
     let is_doubtful = |name: &&String| {
         let name_words = outside_brackets(name);

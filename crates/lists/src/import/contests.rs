@@ -25,6 +25,7 @@ use super::delegates::DelegateSettings;
 use super::list::invalid_name_reason;
 use super::mangled_cells::describe_mangling;
 use super::winning::Winning;
+use crate::names::find_fault;
 
 /// A contest that has no id yet.
 #[derive(Default)]
@@ -39,28 +40,23 @@ struct DraftContest {
     counties: BTreeSet<Vec<String>>,
 }
 
-/// The contests in the order of their first rows. `name_fault` says why a name cannot be used in an election.
-pub fn contests(
-    table: &Table,
-    columns: &ContestColumns,
-    name_fault: impl Fn(&str) -> Option<String>,
-) -> Result<Vec<Contest>, Vec<Problem>> {
+/// The contests in the order of their first rows.
+pub fn contests(table: &Table, columns: &ContestColumns) -> Result<Vec<Contest>, Vec<Problem>> {
     let (mut drafts, mut problems) = (Vec::new(), Vec::new());
     for row in columns.rows(table) {
-        let outcome = check_cells(&row, &name_fault).and_then(|()| add_row(&mut drafts, &row));
+        let outcome = check_cells(&row).and_then(|()| add_row(&mut drafts, &row));
         problems.extend(outcome.err().map(|what| Problem::new(row.line, what)));
     }
     // A refused row would cause further problems that are not the table's.
     if problems.is_empty() {
         problems.extend(drafts.iter().filter_map(check_candidates));
-        for it in drafts
-            .iter_mut()
-            .filter(|_| columns.has_unqualified_threshold)
-        {
-            it.delegates.move_threshold_from(&mut it.winning.needs);
-        }
-        for it in &mut drafts {
-            problems.extend(add_winning_from_name(it).err());
+        for draft in &mut drafts {
+            if columns.has_unqualified_threshold {
+                draft
+                    .delegates
+                    .move_threshold_from(&mut draft.winning.needs);
+            }
+            problems.extend(add_winning_from_name(draft).err());
         }
         problems.extend(check_contests(&drafts));
     }
@@ -89,25 +85,18 @@ pub fn contests(
     Ok(contests.collect())
 }
 
-fn check_cells(
-    row: &ContestRow,
-    name_fault: impl Fn(&str) -> Option<String>,
-) -> Result<(), String> {
+fn check_cells(row: &ContestRow) -> Result<(), String> {
     if row.inherits_district {
         return Err(format!(
             "it may belong to `{}` or to no district; write its district, or `at large`",
             row.name
         ));
     }
-    let cells = [&row.code, &row.name, &row.candidate];
-    for cell in cells.into_iter().filter(|cell| !cell.is_empty()) {
-        if let Some(fault) = invalid_name_reason(cell, |cell| {
-            describe_mangling(cell).or_else(|| name_fault(cell))
-        }) {
-            return Err(fault);
-        }
-    }
-    Ok(())
+    let fault = |cell: &str| describe_mangling(cell).or_else(|| find_fault(cell));
+    let cells = [&row.code, &row.name, &row.candidate].into_iter();
+    let mut filled_cells = cells.filter(|cell| !cell.is_empty());
+    let reason = filled_cells.find_map(|cell| invalid_name_reason(cell, fault));
+    reason.map_or(Ok(()), Err)
 }
 
 fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), String> {

@@ -1,6 +1,6 @@
 //! Reads what cells and options say about the national delegates of a contest.
 
-use caucus::{Base, DelegateRounding, DelegateRule, DistrictId};
+use caucus::{DelegateRounding, DelegateRule, DistrictId};
 use text::{has_listed_word, is_listed_word, words};
 
 use super::winning::Threshold;
@@ -31,11 +31,8 @@ impl DelegateSettings {
             takes_all: None,
             rounding: rounding.map(Self::parse_rounding).transpose()?,
         };
-        Ok(takes_all
-            .map(Self::parse_takes_all)
-            .transpose()?
-            .unwrap_or_default()
-            .or(others))
+        let from_takes_all = takes_all.map(Self::parse_takes_all).transpose()?;
+        Ok(from_takes_all.unwrap_or_default().or(others))
     }
 
     /// Reads who takes all delegates: a share, `never`, `most votes` or `most votes in each district`.
@@ -81,13 +78,7 @@ impl DelegateSettings {
             _ if ["never", "no", "0", "00", "na"].contains(&words(text).concat().as_str()) => {
                 Ok(Threshold::Plurality)
             }
-            Ok(share)
-                if share
-                    .required_share()
-                    .is_none_or(|it| it.base == Base::Votes) =>
-            {
-                Ok(share)
-            }
+            Ok(share) if share.is_of_votes() => Ok(share),
             _ if has_listed_word(&words(text), CONDITION_WORDS) => Err(format!(
                 "`{text}` has a condition, and Tally cannot apply one; without it the delegates may be wrong, \
                  so read \"What Tally cannot apply\" in the manual's page on delegates"
@@ -130,8 +121,7 @@ impl DelegateSettings {
     /// In a contest with delegates, a column that is only called `threshold` has theirs.
     pub(super) fn move_threshold_from(&mut self, threshold: &mut Option<Threshold>) {
         if self.parts.is_some() && self.threshold.is_none() {
-            self.threshold =
-                threshold.take_if(|it| it.required_share().is_none_or(|it| it.base == Base::Votes));
+            self.threshold = threshold.take_if(|it| it.is_of_votes());
         }
     }
 

@@ -14,6 +14,8 @@ const DISTRICT_NOUNS: &str = "district dist distrito ward hd sd cd ld";
 /// Offices whose number is a district even without such a noun: `State House 12`.
 const CHAMBERS: [&str; 5] = ["house", "senate", "assembly", "congress", "legislature"];
 
+const CONGRESS_WORDS: &str = "cd cg cong congdist congdistrict congressional congressionaldistrict us uscd uscong ushouse united";
+
 /// One district of an office.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct District {
@@ -26,16 +28,10 @@ impl District {
     /// Reads `State House, district 12`, `Council Ward 3` or `4th District Delegate`. `Question 2` is no district.
     pub(super) fn from_name(name: &str) -> Option<Self> {
         let mut words = name_key(name.split(['(', '[']).next()?);
-        let is_number = |index: &usize| {
-            words
-                .get(*index)
-                .and_then(|it| district_number(it))
-                .is_some()
-        };
-        let index = match words
-            .iter()
-            .rposition(|it| is_listed_word(it, DISTRICT_NOUNS))
-        {
+        let number_at = |index: usize| district_number(words.get(index)?);
+        let is_number = |index: &usize| number_at(*index).is_some();
+        let is_noun = |word: &String| is_listed_word(word, DISTRICT_NOUNS);
+        let index = match words.iter().rposition(is_noun) {
             Some(noun) => {
                 let neighbours = [noun.checked_add(1), noun.checked_sub(1)];
                 neighbours.into_iter().flatten().find(is_number)?
@@ -102,11 +98,11 @@ pub(super) fn unify_districts(precincts: &mut [Precinct]) -> Vec<NamedLine> {
         let count = counts.entry(precinct.district.clone()).or_default();
         *count = count.saturating_add(1);
     }
-    let numbered = counts
-        .iter()
-        .filter(|(cell, _)| numbered_district(cell).is_some());
-    let is_numbered =
-        numbered.map(|(_, count)| count).sum::<usize>() > counts.values().sum::<usize>() / 2;
+    let most_cells_are = |fits: &dyn Fn(&str) -> bool| {
+        let fitting = counts.iter().filter(|(cell, _)| fits(cell));
+        fitting.map(|(_, count)| count).sum::<usize>() > counts.values().sum::<usize>() / 2
+    };
+    let is_numbered = most_cells_are(&|cell| numbered_district(cell).is_some());
     // `North 1` and `South 1` are two districts, but `IA-01` and `1` are one.
     let prefixed: BTreeSet<_> = counts
         .keys()
@@ -115,11 +111,8 @@ pub(super) fn unify_districts(precincts: &mut [Precinct]) -> Vec<NamedLine> {
         .collect();
     // `Senate 7` among plain numbers is a district of another kind.
     let is_stray = |prefix: &str| {
-        let same = counts
-            .iter()
-            .filter(|(cell, _)| numbered_district(cell).is_some_and(|it| it.1 == prefix));
-        CHAMBERS.contains(&prefix)
-            && same.map(|(_, count)| count).sum::<usize>() <= counts.values().sum::<usize>() / 2
+        let has_prefix = |cell: &str| numbered_district(cell).is_some_and(|it| it.1 == prefix);
+        CHAMBERS.contains(&prefix) && !most_cells_are(&has_prefix)
     };
     let key = |cell: &str| match numbered_district(cell) {
         Some((_, prefix)) if is_stray(&prefix) => None,
@@ -181,18 +174,7 @@ fn office_words(words: &[String]) -> BTreeSet<String> {
         "hd" | "rep" | "representative" | "representatives" => Some("house"),
         "sd" | "senator" => Some("senate"),
         "ld" | "leg" | "legis" | "legislative" => Some("legislature"),
-        "cd"
-        | "cg"
-        | "cong"
-        | "congdist"
-        | "congdistrict"
-        | "congressional"
-        | "congressionaldistrict"
-        | "us"
-        | "uscd"
-        | "uscong"
-        | "ushouse"
-        | "united" => Some("congress"),
+        word if is_listed_word(word, CONGRESS_WORDS) => Some("congress"),
         other => Some(other),
     });
     let mut words: BTreeSet<String> = normalized.map(str::to_owned).collect();

@@ -96,11 +96,8 @@ pub(super) fn generate_id(precinct: &Precinct) -> Option<UnitId> {
 pub(super) fn hashed_id(precinct: &Precinct) -> Option<UnitId> {
     let words = id_words(precinct)?;
     let joined_words = words.join("-");
-    let number = u32::from_be_bytes(
-        *merkle::sha256(joined_words.as_bytes())
-            .as_bytes()
-            .first_chunk()?,
-    ) % 1_000_000;
+    let hash = merkle::sha256(joined_words.as_bytes());
+    let number = u32::from_be_bytes(*hash.as_bytes().first_chunk()?) % 1_000_000;
     let start: String = joined_words.chars().take(MAX_ID_LENGTH).collect();
     let id = UnitId::parse(&format!("{}-{number:06}", start.trim_end_matches('-')));
     id.ok()

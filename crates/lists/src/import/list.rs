@@ -15,20 +15,15 @@ use super::profile::is_placeholder;
 use super::row_kinds::{ClassifiedRow, RowKind, classify_rows};
 use super::sums::{self, SumLine};
 
+/// A list, and what a person should know about how it was read.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct List {
+pub struct Reading {
     /// The precincts, in the order of the list.
     pub precincts: Vec<Precinct>,
     /// Lines that are sums of others, and not precincts.
     pub sums: Vec<SumLine>,
     /// How many lines are further parts of a precinct in an earlier line.
     pub splits: usize,
-}
-
-/// A list, and what a person should know about how it was read.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Reading {
-    pub list: List,
     /// Headings and notes.
     pub left_out: Vec<NamedLine>,
     /// Precincts that may be headings or notes, because their lines have only a name.
@@ -99,11 +94,9 @@ pub fn read_precincts(
         .iter()
         .filter(|it| it.kind == RowKind::Doubtful);
     Ok(Reading {
-        list: List {
-            precincts,
-            sums,
-            splits,
-        },
+        precincts,
+        sums,
+        splits,
         left_out: left_out.map(named_line).collect(),
         doubtful: doubtful.map(named_line).collect(),
         headings: heading_use(&classified_rows, columns),
@@ -258,11 +251,11 @@ mod tests {
     use crate::import::table_of;
 
     /// Reads a file for a night of votes: its precincts, or its problems.
-    fn read(text: &str) -> Result<List, Vec<Problem>> {
+    fn read(text: &str) -> Result<Reading, Vec<Problem>> {
         let table = table_of(text, ColumnKind::OF_PRECINCTS);
         let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
         let fault = |name: &str| name.starts_with('=').then(|| "a formula".to_owned());
-        read_precincts(&table, &columns, Night::Vote, None, fault).map(|it| it.list)
+        read_precincts(&table, &columns, Night::Vote, None, fault)
     }
 
     /// One list as different spreadsheets save it, with titles, notes and sums around it.

@@ -65,7 +65,7 @@ pub use contests::contests;
 pub use delegates::DelegateSettings;
 pub use ids::unusable_code;
 pub use joined_rows::JoinRows;
-pub use list::{HeadingUse, List, Reading, read_precincts};
+pub use list::{HeadingUse, Reading, read_precincts};
 pub use night::{Ballot, Night};
 pub use phone::numbers as phone_numbers;
 pub use precinct::NamedLine;

@@ -69,7 +69,7 @@ impl Columns {
         let reading = super::read_precincts(table, &columns, night, None, |_| None).ok();
         let is_of_precinct = matches!(kind, ColumnKind::Voters | ColumnKind::Delegates);
         if let Some(reading) = reading.filter(|_| is_of_precinct) {
-            let sizes = reading.list.precincts.iter().filter_map(|it| it.size);
+            let sizes = reading.precincts.iter().filter_map(|it| it.size);
             return format!("{} in all", sizes.fold(0, u64::saturating_add));
         }
         let first = table.rows().next().map_or("", |row| row.cell(index));

@@ -169,21 +169,19 @@ impl<'a> ListedCounty<'a> {
         column: &str,
         number: impl Fn(&Precinct) -> Option<u64>,
     ) -> Result<Option<(u64, u64)>, Problem> {
-        let mut stated_value = None;
-        for precinct in &self.precincts {
-            match (number(precinct), stated_value) {
-                (Some(value), Some((before, line))) if value != before => {
-                    let what = format!(
-                        "`{column}` of {} is {value} here and {before} in line {line}; write one number into all its rows",
-                        self.name()
-                    );
-                    return Err(Problem::new(precinct.line, what));
-                }
-                (Some(value), None) => stated_value = Some((value, precinct.line)),
-                (Some(_) | None, _) => {}
-            }
-        }
-        Ok(stated_value)
+        let rows = self.precincts.iter();
+        let mut stated = rows.filter_map(|it| Some((number(it)?, it.line)));
+        let Some((first, first_line)) = stated.next() else {
+            return Ok(None);
+        };
+        let Some((other, line)) = stated.find(|(other, _)| *other != first) else {
+            return Ok(Some((first, first_line)));
+        };
+        let what = format!(
+            "`{column}` of {} is {other} here and {first} in line {first_line}; write one number into all its rows",
+            self.name()
+        );
+        Err(Problem::new(line, what))
     }
 
     /// The county that a precinct counts for. A county in several districts is listed once for each.

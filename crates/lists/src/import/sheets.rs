@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{ContestId, Kind, Roster, Rules, SheetId};
 use spreadsheet::Table;
+use text::is_listed_word;
 
 use super::Problem;
 use super::column_kind::ColumnKind;
@@ -174,32 +175,21 @@ fn sheet_ids<'k>(
     distinct_lists: &BTreeSet<&'k Vec<SheetContest>>,
 ) -> BTreeMap<&'k Vec<SheetContest>, SheetId> {
     let mut used_ids = BTreeSet::new();
-    let named = (1_usize..)
-        .zip(distinct_lists)
-        .filter_map(|(number, list)| {
-            let is_distinctive = |entry: &&SheetContest| {
-                !distinct_lists
-                    .iter()
-                    .all(|other| has_contest(other, entry.id))
-            };
-            let distinctive = list.iter().filter(is_distinctive);
-            let mut parts: Vec<&str> = distinctive.map(|it| it.id.as_str()).collect();
-            parts.extend(list.iter().any(|it| it.is_split).then_some("split"));
-            let name = if parts.is_empty() {
-                "common".to_owned()
-            } else {
-                parts.join("_")
-            };
-            let full_id = SheetId::parse(&name).ok();
-            let free_id = full_id.filter(|id| used_ids.insert(id.clone()));
-            let id = free_id.or_else(|| {
-                // No contest's id has a dot, so this id is not taken.
-                let start: String = name.chars().take(24).collect();
-                SheetId::parse(&format!("{start}.{number}")).ok()
-            });
-            Some((*list, id?))
-        });
-    named.collect()
+    let is_everywhere = |id| distinct_lists.iter().all(|list| has_contest(list, id));
+    let mut ids = BTreeMap::new();
+    for (number, list) in (1_usize..).zip(distinct_lists) {
+        let distinctive = list.iter().filter(|it| !is_everywhere(it.id));
+        let mut parts: Vec<&str> = distinctive.map(|it| it.id.as_str()).collect();
+        parts.extend(list.iter().any(|it| it.is_split).then_some("split"));
+        parts.extend(parts.is_empty().then_some("common"));
+        let name = parts.join("_");
+        let full_id = SheetId::parse(&name).ok();
+        let free_id = full_id.filter(|id| used_ids.insert(id.clone()));
+        // No contest's id has a dot, so the second id is not taken.
+        let id = free_id.or_else(|| SheetId::parse(&format!("{name:.24}.{number}")).ok());
+        ids.extend(id.map(|id| (*list, id)));
+    }
+    ids
 }
 
 /// The name of a column that seems to say which contests a precinct has, and is not read as that.
@@ -276,12 +266,7 @@ impl<'c> ContestNames<'c> {
         for fragment in cell.split([';', '|']) {
             match self.read_fragment(fragment) {
                 Ok(entries) => found.extend(entries.into_iter().map(|it| (it.id, it.is_split))),
-                Err(_)
-                    if matches!(
-                        name_key(fragment).concat().as_str(),
-                        "all" | "todas" | "todos"
-                    ) =>
-                {
+                Err(_) if is_listed_word(&name_key(fragment).concat(), "all todas todos") => {
                     for id in all.clone() {
                         found.entry(id).or_insert(false);
                     }

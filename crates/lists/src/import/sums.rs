@@ -93,6 +93,12 @@ pub(super) fn split_off_sums(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>)
     (lines, precincts.into_iter().cloned().collect())
 }
 
+/// Whether a row is a sum, judged without the other rows.
+pub(super) fn is_sum(row: &Precinct) -> bool {
+    let (sums, _) = split_off_sums(std::slice::from_ref(row));
+    !sums.is_empty()
+}
+
 fn is_labelled_sum(row: &Precinct, counties: &BTreeSet<&str>) -> bool {
     let words = [words(&row.name), words(&row.code), words(&row.county)].concat();
     // Results have a row of percentages beside their totals.

@@ -64,13 +64,7 @@ impl<'a> UnitFinder<'a> {
         });
         match matched {
             Ok(unit) => RowSubject::Unit(unit),
-            Err(_)
-                if !sums::split_off_sums(std::slice::from_ref(precinct))
-                    .0
-                    .is_empty() =>
-            {
-                RowSubject::Sum
-            }
+            Err(_) if sums::is_sum(precinct) => RowSubject::Sum,
             Err(_) if precinct.name.is_empty() && precinct.code.is_empty() => RowSubject::Unknown(
                 "no precinct is named; write its name or id in every row".to_owned(),
             ),

@@ -47,6 +47,12 @@ impl Threshold {
         })
     }
 
+    /// Whether it needs no number of ballots.
+    pub(super) fn is_of_votes(self) -> bool {
+        let needs = self.required_share();
+        needs.is_none_or(|it| it.base == Base::Votes)
+    }
+
     pub(super) const fn required_share(self) -> Option<Needs> {
         match self {
             Self::Plurality => None,

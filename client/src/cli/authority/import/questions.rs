@@ -121,8 +121,7 @@ pub(super) fn ask_telephone(dialogue: Dialogue) -> Outcome<Option<Telephone>> {
 }
 
 pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, night: Night) {
-    let list = &reading.list;
-    let sizes = list.precincts.iter().map(|precinct| precinct.size);
+    let sizes = reading.precincts.iter().map(|precinct| precinct.size);
     let total = sizes.clone().flatten().fold(0, u64::saturating_add);
     let noun = if night.awards() {
         "delegates"
@@ -154,13 +153,13 @@ pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, n
         };
         output.say(&format!(
             "lines joined to an earlier line of the same precinct: {}; its {noun} are {method}",
-            list.splits
+            reading.splits
         ));
     }
-    if !list.sums.is_empty() {
-        let listed = list.sums.iter().take(MAX_LISTED);
+    if !reading.sums.is_empty() {
+        let listed = reading.sums.iter().take(MAX_LISTED);
         let lines: Vec<String> = listed.map(sum_line_text).collect();
-        let more = match list.sums.len().saturating_sub(MAX_LISTED) {
+        let more = match reading.sums.len().saturating_sub(MAX_LISTED) {
             0 => String::new(),
             more => format!(" and {more} more"),
         };

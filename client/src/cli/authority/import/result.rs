@@ -29,7 +29,7 @@ impl ImportResult {
         for (name, text) in [
             (ROSTER_FILE, self.roster.to_string()),
             (RULES_FILE, self.rules.to_string()),
-            (STAFF_FILE, staff(self.reading.list.precincts.len())),
+            (STAFF_FILE, staff(self.reading.precincts.len())),
         ] {
             files::write_new(&folder.join(name), text.as_bytes())?;
         }
@@ -72,7 +72,7 @@ impl ImportResult {
         folder: &Path,
     ) -> Outcome {
         let groups = self.rules.groups().iter().map(|group| group.id.as_str());
-        let sums = self.reading.list.sums.iter().map(|sum| sum.line);
+        let sums = self.reading.sums.iter().map(|sum| sum.line);
         let other_lines = self.reading.left_out.iter().map(|it| it.line);
         let mut left_out: Vec<u64> = sums.chain(other_lines).collect();
         left_out.sort_unstable();
@@ -80,7 +80,7 @@ impl ImportResult {
         let counties: BTreeSet<&str> = precincts.map(|unit| self.roster.area_of(unit)).collect();
         let facts = Facts::default()
             .with("night", self.night.as_str())
-            .with("precincts", self.reading.list.precincts.len())
+            .with("precincts", self.reading.precincts.len())
             .with("counties", counties.len())
             .with("groups", groups.collect::<Vec<_>>());
         let facts = with_contests(facts, &self.rules, &self.roster)
