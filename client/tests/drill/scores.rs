@@ -214,7 +214,7 @@ fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
         let mut played = Played::of(night_kind);
         let export = played.export(None);
         let differences = |records: &Records, csv: &str| {
-            TotalsCheck::compute(records, csv.as_bytes()).differences
+            TotalsCheck::for_contest(records, None, csv.as_bytes()).differences
         };
         assert_eq!(differences(&played.records, &export), [""; 0]);
         for level in [",state,", ",county,"] {

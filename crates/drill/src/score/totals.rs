@@ -32,12 +32,8 @@ struct ExportRow {
 type Sums = BTreeMap<[String; 4], u128>;
 
 impl TotalsCheck {
-    /// `records` and `export` must be of the same size of the log.
-    pub fn compute(records: &Records, export: &[u8]) -> Self {
-        Self::for_contest(records, None, export)
-    }
-
-    /// The same for the export of one contest. As in exports, the default is the first.
+    /// Checks the export of one contest; as in exports, the default is the first. `records` and `export` must be of
+    /// the same size of the log.
     pub fn for_contest(records: &Records, contest: Option<ContestId>, export: &[u8]) -> Self {
         let rules = &records.rules;
         let part = contest.and_then(|id| rules.part(id)).map(AsRef::as_ref);
@@ -88,11 +84,8 @@ fn sum_reports(records: &Records, part: &Rules) -> (usize, Sums) {
                 continue;
             }
             let group = cell.group.as_ref().map_or("", GroupId::as_str);
-            let state = is_precinct.then_some(("state", ""));
-            for (level, area) in state
-                .into_iter()
-                .chain([(level, records.roster.area_of(unit))])
-            {
+            let state = is_precinct.then_some(("state", "")).into_iter();
+            for (level, area) in state.chain([(level, records.roster.area_of(unit))]) {
                 let key = [level, area, group, cell.column.as_str()].map(str::to_owned);
                 *sums.entry(key).or_default() += u128::from(*number);
             }

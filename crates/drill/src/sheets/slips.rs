@@ -2,7 +2,7 @@
 
 use std::ops::RangeBounds;
 
-use caucus::{Cell, ColumnId, Finding, GroupId, Rules, Severity, Unit, Worksheet, findings};
+use caucus::{Cell, ColumnId, Finding, Rules, Severity, Unit, Worksheet, findings};
 
 use crate::random::Random;
 
@@ -59,9 +59,9 @@ pub fn plant_slip(
     for _ in 0..40 {
         let index = random.weighted(&weights)?;
         let (slip, _) = FREQUENCIES.get(index)?;
-        let mut wrong = Columns::from_sheet(worksheet);
-        wrong.apply(*slip, random);
-        let wrong = wrong.into_worksheet(worksheet);
+        let mut cells = worksheet.cells().to_vec();
+        apply(*slip, &mut cells, random);
+        let wrong = worksheet.clone().with(cells);
         if first_error(unit, rules, &wrong).is_some() {
             *worksheet = wrong;
             return Some(*slip);
@@ -98,85 +98,55 @@ fn plant_slip_without_alignments(
     Some(slip)
 }
 
-/// The columns of a sheet as plain numbers, by row.
-struct Columns {
-    groups: Vec<GroupId>,
-    first_alignment: Vec<u64>,
-    final_alignment: Vec<u64>,
-    awarded: Vec<u64>,
+/// Makes a mistake in the cells of a sheet with Iowa's form.
+fn apply(slip: Slip, cells: &mut [(Cell, u64)], random: &mut Random) {
+    const FINAL: ColumnId = ColumnId::FINAL;
+    const DELEGATES: ColumnId = ColumnId::DELEGATES;
+    match slip {
+        Slip::PeopleJoined => {
+            let cell = pick_cell(cells, FINAL, random, 1..);
+            edit_cell(cell, |count| count + random.between(1, 9));
+        }
+        Slip::GroupShrank => {
+            let cell = pick_cell(cells, FINAL, random, 2..);
+            edit_cell(cell, |count| count - random.between(1, count.min(6)));
+        }
+        Slip::NonviableAwarded => {
+            edit_cell(pick_cell(cells, DELEGATES, random, 1..), |it| it - 1);
+            edit_cell(pick_cell(cells, DELEGATES, random, 0..=0), |it| it + 1);
+        }
+        Slip::OneTooMany => edit_cell(pick_cell(cells, DELEGATES, random, 1..), |it| it + 1),
+        Slip::OneTooFew => edit_cell(pick_cell(cells, DELEGATES, random, 1..), |it| it - 1),
+        Slip::WrongSplit => {
+            edit_cell(pick_cell(cells, DELEGATES, random, 2..), |it| it - 1);
+            edit_cell(pick_cell(cells, DELEGATES, random, 1..), |it| it + 1);
+        }
+        Slip::WrongRow => {
+            let moved = pick_cell(cells, FINAL, random, 1..).map_or(0, std::mem::take);
+            edit_cell(pick_cell(cells, FINAL, random, 0..=0), |it| it + moved);
+        }
+        Slip::FirstColumnMissing => numbers_in(cells, ColumnId::FIRST).for_each(|it| *it = 0),
+        Slip::DelegatesMissing => numbers_in(cells, DELEGATES).for_each(|it| *it = 0),
+        Slip::WrongTotal => {}
+    }
 }
 
-impl Columns {
-    fn from_sheet(worksheet: &Worksheet) -> Self {
-        let column = |id| worksheet.column(id).iter();
-        let numbers = |id| column(id).map(|(_, number)| *number).collect();
-        let groups = column(ColumnId::FINAL).filter_map(|(cell, _)| cell.group.clone());
-        Self {
-            groups: groups.collect(),
-            first_alignment: numbers(ColumnId::FIRST),
-            final_alignment: numbers(ColumnId::FINAL),
-            awarded: numbers(ColumnId::DELEGATES),
-        }
-    }
-
-    fn into_worksheet(self, original: &Worksheet) -> Worksheet {
-        let columns = [
-            (ColumnId::FIRST, &self.first_alignment),
-            (ColumnId::FINAL, &self.final_alignment),
-            (ColumnId::DELEGATES, &self.awarded),
-        ];
-        let cells = columns.into_iter().flat_map(|(column, numbers)| {
-            let groups = self.groups.iter().zip(numbers);
-            groups.map(move |(group, number)| (Cell::of(column, group), *number))
-        });
-        original.clone().with(cells)
-    }
-
-    fn apply(&mut self, slip: Slip, random: &mut Random) {
-        let (final_alignment, awarded) = (&mut self.final_alignment, &mut self.awarded);
-        match slip {
-            Slip::PeopleJoined => {
-                edit_cell(pick_cell(final_alignment, random, 1..), |it| {
-                    it + random.between(1, 9)
-                });
-            }
-            Slip::GroupShrank => edit_cell(pick_cell(final_alignment, random, 2..), |it| {
-                it - random.between(1, it.min(6))
-            }),
-            Slip::NonviableAwarded => {
-                edit_cell(pick_cell(awarded, random, 1..), |count| count - 1);
-                edit_cell(pick_cell(awarded, random, 0..=0), |count| count + 1);
-            }
-            Slip::OneTooMany => edit_cell(pick_cell(awarded, random, 1..), |count| count + 1),
-            Slip::OneTooFew => edit_cell(pick_cell(awarded, random, 1..), |count| count - 1),
-            Slip::WrongSplit => {
-                edit_cell(pick_cell(awarded, random, 2..), |count| count - 1);
-                edit_cell(pick_cell(awarded, random, 1..), |count| count + 1);
-            }
-            Slip::WrongRow => {
-                let moved = pick_cell(final_alignment, random, 1..).map_or(0, std::mem::take);
-                edit_cell(pick_cell(final_alignment, random, 0..=0), |count| {
-                    count + moved
-                });
-            }
-            Slip::FirstColumnMissing => self.first_alignment.fill(0),
-            Slip::DelegatesMissing => self.awarded.fill(0),
-            Slip::WrongTotal => {}
-        }
-    }
+fn numbers_in(cells: &mut [(Cell, u64)], column: ColumnId) -> impl Iterator<Item = &mut u64> {
+    let cells = cells.iter_mut();
+    cells.filter_map(move |(cell, number)| (cell.column == column).then_some(number))
 }
 
 /// A random cell of a column, among those whose number is in `range`.
 fn pick_cell<'a>(
-    column: &'a mut [u64],
+    cells: &'a mut [(Cell, u64)],
+    column: ColumnId,
     random: &mut Random,
     range: impl RangeBounds<u64>,
 ) -> Option<&'a mut u64> {
-    let rows: Vec<usize> = (0..column.len())
-        .filter(|row| column.get(*row).is_some_and(|count| range.contains(count)))
-        .collect();
-    let row = random.pick(&rows)?;
-    column.get_mut(*row)
+    let mut numbers: Vec<&mut u64> = numbers_in(cells, column).collect();
+    numbers.retain(|number| range.contains(&**number));
+    let index = random.index(numbers.len());
+    numbers.into_iter().nth(index)
 }
 
 fn edit_cell(cell: Option<&mut u64>, change: impl FnOnce(u64) -> u64) {
