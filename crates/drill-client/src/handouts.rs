@@ -26,19 +26,6 @@ pub(crate) fn document(footer: &str, blocks: Vec<Block>) -> Statement {
     }
 }
 
-/// A table of texts. Each column has its heading and its relative width.
-pub(crate) fn text_table<const N: usize>(
-    columns: [(&str, u8); N],
-    rows: impl IntoIterator<Item = [String; N]>,
-) -> Block {
-    Block::Table {
-        columns: columns
-            .map(|(heading, width)| Column::Text(heading.to_owned(), width))
-            .into(),
-        rows: rows.into_iter().map(Vec::from).collect(),
-    }
-}
-
 /// The printed pages of a drill.
 #[derive(Debug)]
 pub struct Handouts<'a> {
@@ -123,8 +110,8 @@ impl Handouts<'_> {
                 counted(plan.minutes, "minute"),
                 plan.seed
             )),
-            text_table([("Time", 1), ("What to do", 8)], rows),
-            text_table(
+            Block::text_table([("Time", 1), ("What to do", 8)], rows),
+            Block::text_table(
                 [
                     ("Planted mistake", 3),
                     ("Number", 1),
@@ -150,7 +137,7 @@ impl Handouts<'_> {
             return Vec::new();
         }
         let columns = [("Time", 1), ("Precinct", 4), ("Id", 3), ("Mistake", 3)];
-        let table = text_table(columns, rows);
+        let table = Block::text_table(columns, rows);
         vec![Block::Title("The answers".to_owned()), table]
     }
 

@@ -13,7 +13,7 @@ use pdf::statement::{Block, Column, Statement};
 
 use crate::drill_folder::Drill;
 use crate::error::FolderError;
-use crate::handouts::{document, text_table};
+use crate::handouts::document;
 use crate::words::{self, first_few, format_clock, unit_label};
 
 const SCORE_FILE: &str = "score.pdf";
@@ -102,7 +102,7 @@ impl ScorePage<'_> {
         let misses = &self.score.misses;
         let rows = misses.iter().take(max_misses).map(|it| self.miss_cells(it));
         let columns = [("Wrong or missing", 3), ("What happened", 3), ("State", 6)];
-        blocks.push(text_table(columns, rows));
+        blocks.push(Block::text_table(columns, rows));
         if misses.len() > max_misses {
             let remark = format!("The drill's leader has the list of all {}.", misses.len());
             blocks.push(Block::Paragraph(remark));

@@ -1,8 +1,9 @@
 //! Guides: one page of instructions for people who are in a hurry.
 
+use qrcode::types::QrResult;
+
 use crate::fonts::{Fonts, Typeface};
 use crate::page::{MARGIN, Page};
-use crate::qr::QrTooLarge;
 use crate::{PageContent, Paper};
 
 /// The tasks of one role on caucus night, on one page in one language.
@@ -42,7 +43,7 @@ impl PageContent for Guide {
         texts.chain(titles).map(String::as_str).collect()
     }
 
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge> {
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>> {
         let mut size = MAX_TYPE_SIZE;
         loop {
             let mut page = Page::new(paper, fonts);

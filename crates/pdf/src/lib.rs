@@ -9,14 +9,13 @@ mod card_sides;
 mod fonts;
 mod guide;
 mod page;
-mod qr;
 mod sheet;
 pub mod statement;
 
 use pdf_writer::{Name, Pdf, Rect, Ref};
+use qrcode::types::QrResult;
 
 use self::fonts::{Fonts, OBJECTS_PER_FONT, Typeface};
-use self::qr::QrTooLarge;
 
 pub use guide::{Guide, Section};
 pub use sheet::{PrintedSheets, ReportingSheet, banner, sheets, sheets_with_spare_kinds};
@@ -111,7 +110,7 @@ pub enum NoticeKind {
 trait PageContent {
     /// The texts that are refused if no font has their letters.
     fn texts_to_check(&self) -> Vec<&str>;
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge>;
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>>;
 }
 
 impl PageContent for Card {
@@ -131,7 +130,7 @@ impl PageContent for Card {
             .collect()
     }
 
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge> {
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>> {
         page::draw(self, paper, fonts)
     }
 }
@@ -172,11 +171,13 @@ pub fn unprintable_chars(text: &str) -> Vec<char> {
     Fonts::new().missing_letters(text)
 }
 
-const CATALOG_ID: i32 = 1;
-const PAGE_TREE_ID: i32 = 2;
-const PLAIN_FONT_ID: i32 = 3;
-const BOLD_FONT_ID: i32 = 4;
-const MONO_FONT_ID: i32 = 5;
+const CATALOG_ID: Ref = Ref::new(1);
+const PAGE_TREE_ID: Ref = Ref::new(2);
+const STANDARD_FONTS: [(Ref, Typeface, &str); 3] = [
+    (Ref::new(3), Typeface::Plain, "Helvetica"),
+    (Ref::new(4), Typeface::Bold, "Helvetica-Bold"),
+    (Ref::new(5), Typeface::Monospace, "Courier-Bold"),
+];
 /// From here on, each page has two objects: itself and its content.
 const FIRST_PAGE_ID: i32 = 6;
 
@@ -205,39 +206,26 @@ fn document(paper: Paper, pages: &[impl PageContent]) -> Result<Vec<u8>, Error> 
         .zip(fonts.used_fonts())
         .collect();
     let mut pdf = Pdf::new();
-    pdf.catalog(Ref::new(CATALOG_ID))
-        .pages(Ref::new(PAGE_TREE_ID));
-    pdf.pages(Ref::new(PAGE_TREE_ID))
+    pdf.catalog(CATALOG_ID).pages(PAGE_TREE_ID);
+    pdf.pages(PAGE_TREE_ID)
         .kids(page_ids.clone().map(Ref::new))
         .count(count);
-    for (id, base) in [
-        (PLAIN_FONT_ID, "Helvetica"),
-        (BOLD_FONT_ID, "Helvetica-Bold"),
-        (MONO_FONT_ID, "Courier-Bold"),
-    ] {
-        pdf.type1_font(Ref::new(id))
+    for (id, _, base) in STANDARD_FONTS {
+        pdf.type1_font(id)
             .base_font(Name(base.as_bytes()))
             .encoding_predefined(Name(b"WinAnsiEncoding"));
     }
     let (width, height) = paper.size();
     for (content, id) in contents.iter().zip(page_ids) {
         let content_id = Ref::new(id.saturating_add(1));
-        let mut page = pdf.page(Ref::new(id));
-        page.media_box(Rect::new(0.0, 0.0, width, height))
-            .parent(Ref::new(PAGE_TREE_ID))
-            .contents(content_id);
-        let mut resources = page.resources();
-        let mut font_dict = resources.fonts();
-        font_dict
-            .pair(Typeface::Plain.name(), Ref::new(PLAIN_FONT_ID))
-            .pair(Typeface::Bold.name(), Ref::new(BOLD_FONT_ID))
-            .pair(Typeface::Monospace.name(), Ref::new(MONO_FONT_ID));
-        for (id, font) in &embedded {
-            font_dict.pair(font.name, Ref::new(*id));
-        }
-        drop(font_dict);
-        drop(resources);
-        drop(page);
+        pdf.page(Ref::new(id))
+            .media_box(Rect::new(0.0, 0.0, width, height))
+            .parent(PAGE_TREE_ID)
+            .contents(content_id)
+            .resources()
+            .fonts()
+            .pairs(STANDARD_FONTS.map(|(id, typeface, _)| (typeface.name(), id)))
+            .pairs(embedded.iter().map(|(id, font)| (font.name, Ref::new(*id))));
         pdf.stream(content_id, content);
     }
     for (id, font) in embedded {
@@ -261,7 +249,7 @@ fn draw_pages(
     }
     let drawn = (1..).zip(pages).map(|(number, page)| {
         let drawn = page.draw(paper, fonts);
-        drawn.map_err(|QrTooLarge| Error::QrTooLarge { page: number })
+        drawn.map_err(|_| Error::QrTooLarge { page: number })
     });
     drawn.collect()
 }

@@ -1,9 +1,10 @@
 //! One page, drawn from the top down.
 
 use pdf_writer::Content;
+use qrcode::types::QrResult;
+use qrcode::{Color, EcLevel, QrCode};
 
 use crate::fonts::{Fonts, Typeface};
-use crate::qr::{self, QrTooLarge};
 use crate::{Card, Notice, NoticeKind, Paper};
 
 /// The margin at every edge, because printers cannot print there.
@@ -36,7 +37,7 @@ const CHUNK_TYPE_SIZE: f32 = 20.0;
 const COURIER_WIDTH: f32 = 0.6;
 
 /// Draws a card and returns the content of its page.
-pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge> {
+pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>> {
     let mut page = Page::new(paper, fonts);
     if !card.banner.is_empty() {
         // The banner must not be cut off at the edge.
@@ -92,7 +93,7 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
 }
 
 /// Draws the instructions and the second code. They need a smaller type to share the page.
-fn draw_foot(page: &mut Page<'_>, card: &Card) -> Result<(), QrTooLarge> {
+fn draw_foot(page: &mut Page<'_>, card: &Card) -> QrResult<()> {
     let (size, gap) = if card.second_qr.is_some() {
         (10.5, 4.0)
     } else {
@@ -211,10 +212,14 @@ impl<'f> Page<'f> {
     }
 
     /// Draws a QR code as filled squares, with its upper left corner at the margin.
-    pub(crate) fn draw_qr(&mut self, text: &str, width: f32) -> Result<(), QrTooLarge> {
-        let (dark_squares, side) = qr::dark_squares(text)?;
+    pub(crate) fn draw_qr(&mut self, text: &str, width: f32) -> QrResult<()> {
+        // With level M, a scanner can read the code if up to 15 % of it is dirty.
+        let qr = QrCode::with_error_correction_level(text, EcLevel::M)?;
+        let side = u16::try_from(qr.width()).unwrap_or(u16::MAX);
         let square = width / f32::from(side);
-        for (column, row) in dark_squares {
+        let positions = (0..side).flat_map(|row| (0..side).map(move |column| (column, row)));
+        let squares = positions.zip(qr.into_colors());
+        for ((column, row), _) in squares.filter(|(_, color)| *color == Color::Dark) {
             let x = MARGIN + f32::from(column) * square;
             let y = self.y - (f32::from(row) + 1.0) * square;
             self.content.rect(x, y, square, square);

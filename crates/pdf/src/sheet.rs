@@ -14,12 +14,12 @@ mod voting_rules;
 mod words;
 
 use caucus::{Cell, County, Rules, Unit, Worksheet};
+use qrcode::types::QrResult;
 use receipt::{Election, ElectionKind};
 
 use self::canvas::Canvas;
 use self::layout::Grid;
 use crate::fonts::Fonts;
-use crate::qr::QrTooLarge;
 use crate::{Error, PageContent, Paper};
 
 /// The sheet of one unit. The default is a blank spare.
@@ -141,7 +141,7 @@ impl PageContent for SheetPage<'_> {
         Vec::new()
     }
 
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge> {
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>> {
         let mut canvas = Canvas::new(paper, fonts);
         self.draw_marks_and_qr(&mut canvas)?;
         self.draw_heading(&mut canvas);

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use caucus::{Cell, Rules, UnitId, counted_as, with_commas};
 use ledger::{ContraryRecord, Fault, RecordKind};
 use merkle::LeafIndex;
-use pdf::statement::{Block, Column};
+use pdf::statement::Block;
 use receipt::Leaf;
 use receipt::leaf::{Answered, Decision, LeafKind};
 
@@ -100,7 +100,7 @@ impl DifferingRecords {
                 settled = format!("{settled}\nThe record's figures would change {outcome}.");
             }
             let kind = capitalise(&record.kind.to_string());
-            rows.push(vec![
+            rows.push([
                 source.unit_name(&record.unit),
                 format!("{kind}, entry {}", record.leaf),
                 describe_cells(&source.night.rules, record),
@@ -113,15 +113,12 @@ impl DifferingRecords {
             ("It says (what counts)", 5),
             ("Settled by", 6),
         ];
-        let columns = columns
-            .map(|(name, relative_width)| Column::Text(name.to_owned(), relative_width))
-            .into();
         let heading =
             Block::Heading("Signed records that differ from the figures that count".to_owned());
         Ok(if rows.is_empty() {
             Vec::new()
         } else {
-            vec![heading, Block::Table { columns, rows }]
+            vec![heading, Block::text_table(columns, rows)]
         })
     }
 }

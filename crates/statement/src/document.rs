@@ -98,25 +98,18 @@ impl<'v> Document<'v> {
     /// What was recorded after the certification, and whether it leaves an outcome open.
     fn later_records_text(&self) -> Option<String> {
         const MAX_NAMED: usize = 4;
-        let CoveredLog {
-            later_records,
-            outcomes,
-            ..
-        } = self.covered;
+        let later_records = &self.covered.later_records;
         let mut names: Vec<String> = later_records.iter().take(MAX_NAMED).cloned().collect();
         let more = later_records.len() - names.len();
         names.extend((more > 0).then(|| format!("{more} more")));
-        let contests = self.source.contests.iter().zip(outcomes);
+        let contests = self.source.contests.iter().zip(&self.covered.outcomes);
         let open: Vec<_> = contests
             .filter(|(_, it)| it.can_change)
             .map(|it| it.0)
             .collect();
-        let consequence = (!open.is_empty()).then(|| {
-            format!(
-                " Open precincts could now change {}.",
-                self.source.outcome_phrase(&open)
-            )
-        });
+        let outcome = self.source.outcome_phrase(&open);
+        let consequence =
+            (!open.is_empty()).then(|| format!(" Open precincts could now change {outcome}."));
         (!names.is_empty()).then(|| {
             format!(
                 "Recorded since, and not in this statement: {}.{}",
@@ -215,6 +208,8 @@ impl<'v> Document<'v> {
 
     fn how_to_check(&self, paper: Paper) -> [Block; 2] {
         let log = self.source.night.log;
+        let precincts = self.lists_precincts.then_some(" --precincts");
+        let readers = self.readers.as_ref().map(|it| format!(" --readers {it}"));
         let text = format!(
             "Election {}, fingerprint {fingerprint}. Tally {} made this file from the first {} entries of the log. Their root hash is\n{}\n\
              Times are those that the signers state, in the zone {zone}. With the same version of Tally, these commands copy the log, verify every signature and make the \
@@ -228,16 +223,8 @@ impl<'v> Document<'v> {
             fingerprint = self.fingerprint,
             zone = zone_name(self.source.zone),
             paper = paper.name(),
-            readers = self
-                .readers
-                .as_ref()
-                .map(|it| format!(" --readers {it}"))
-                .unwrap_or_default(),
-            precincts = if self.lists_precincts {
-                " --precincts"
-            } else {
-                ""
-            },
+            readers = readers.unwrap_or_default(),
+            precincts = precincts.unwrap_or_default(),
         );
         [
             Block::Heading("How to check this statement".to_owned()),

@@ -71,15 +71,20 @@ pub(crate) fn evidence_section(
         ("Stolen keys", history.stolen_keys_text()),
     ];
     let rows = rows.into_iter().filter(|(_, text)| !text.is_empty());
+    Ok(labelled_section("What it rests on", rows))
+}
+
+fn labelled_section(
+    heading: &str,
+    rows: impl Iterator<Item = (impl Into<String>, String)>,
+) -> [Block; 2] {
     let rows = rows.map(|(label, text)| LabelledRow {
-        label: label.to_owned(),
+        label: label.into(),
         text,
         ..LabelledRow::default()
     });
-    Ok([
-        Block::Heading("What it rests on".to_owned()),
-        Block::LabelledRows(rows.collect()),
-    ])
+    let heading = Block::Heading(heading.to_owned());
+    [heading, Block::LabelledRows(rows.collect())]
 }
 
 fn precincts_text(source: &Source<'_>) -> Result<String, Fault> {
@@ -213,13 +218,9 @@ pub(crate) fn unchecked_precincts(
     if names.is_empty() {
         return Ok(Vec::new());
     }
-    let rows = names.into_iter().map(|(label, names)| LabelledRow {
-        label: format!("{label}: {}", with_commas(&names.len())),
-        text: names.join("; "),
-        ..LabelledRow::default()
+    let rows = names.into_iter().map(|(label, names)| {
+        let count = with_commas(&names.len());
+        (format!("{label}: {count}"), names.join("; "))
     });
-    Ok(vec![
-        Block::Heading("Precincts that are missing or not checked".to_owned()),
-        Block::LabelledRows(rows.collect()),
-    ])
+    Ok(labelled_section("Precincts that are missing or not checked", rows).into())
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use caucus::{Ranking, counted_as};
 use ledger::{Fault, Scenario, UnitChange, UnitEvent};
 use merkle::LeafIndex;
-use pdf::statement::{Block, Column};
+use pdf::statement::Block;
 use receipt::leaf::{Amendment, Answered, Earlier};
 use receipt::{Leaf, ShortCode};
 
@@ -14,8 +14,8 @@ use crate::source::{Changes, Contest, Source, capitalise, change, ending_with_re
 #[derive(Debug, Default)]
 pub(crate) struct History {
     /// The time and the words of each event, the newest first.
-    after_close: Vec<Vec<String>>,
-    before_close: Vec<Vec<String>>,
+    after_close: Vec<[String; 3]>,
+    before_close: Vec<[String; 3]>,
     /// The sentences about the newest earlier certification. Empty if there is none.
     pub(crate) predecessor_text: String,
     stolen_keys: u64,
@@ -55,7 +55,7 @@ impl History {
                     &mut history.before_close
                 };
                 let time = source.date_and_time(header.time);
-                rows.push(vec![time, index.to_string(), events.join(" ")]);
+                rows.push([time, index.to_string(), events.join(" ")]);
             }
         }
         Ok(history)
@@ -80,16 +80,10 @@ impl History {
             ("What happened after the close", self.after_close),
         ];
         let tables = tables.into_iter().filter(|(_, rows)| !rows.is_empty());
-        let blocks = tables.flat_map(|(heading, mut rows)| {
-            rows.reverse();
+        let blocks = tables.flat_map(|(heading, rows)| {
             let columns = [("Signed", 3), ("Entry", 1), ("Event", 10)];
-            let columns = columns
-                .map(|(name, relative_width)| Column::Text(name.to_owned(), relative_width))
-                .into();
-            [
-                Block::Heading(heading.to_owned()),
-                Block::Table { columns, rows },
-            ]
+            let table = Block::text_table(columns, rows.into_iter().rev());
+            [Block::Heading(heading.to_owned()), table]
         });
         blocks.collect()
     }
@@ -189,15 +183,7 @@ fn undo_and_describe(
     }
     let mut sentences = Vec::new();
     for change in source.view.unit_changes(index)? {
-        let name = || {
-            Ok::<_, Fault>(
-                source
-                    .view
-                    .unit(&change.unit)?
-                    .map(|it| source.unit_name(&it.unit))
-                    .unwrap_or_default(),
-            )
-        };
+        let name = || source.name_of(&change.unit);
         if units.contains(&change.unit) && !matches!(leaf, Leaf::Roster(_)) {
             sentences.push(describe_change(&change, &name()?));
         }
@@ -249,17 +235,13 @@ fn describe_change(change: &UnitChange, unit_name: &str) -> String {
 }
 
 fn describe_roster_change(source: &Source<'_>, amendment: &Amendment) -> Result<String, Fault> {
-    let unit_name = |id| {
-        let name = source.view.unit(id)?.map(|it| source.unit_name(&it.unit));
-        Ok::<_, Fault>(name.unwrap_or_default())
-    };
     Ok(match amendment {
         Amendment::Add(unit) => format!("the precinct {} was added", source.unit_name(unit)),
-        Amendment::Close(unit) => format!("the precinct {} was closed", unit_name(unit)?),
+        Amendment::Close(unit) => format!("the precinct {} was closed", source.name_of(unit)?),
         Amendment::Merge { from, into, .. } => format!(
             "the precinct {} was merged into {}",
-            unit_name(from)?,
-            unit_name(into)?
+            source.name_of(from)?,
+            source.name_of(into)?
         ),
         Amendment::Withdraw(group) => {
             let name = source.night.rules.row_name(group);

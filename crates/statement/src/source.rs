@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Ranking, Sentence, Unit, listed};
+use caucus::{Ranking, Sentence, Unit, UnitId, listed};
 use client_core::clock::timestamp;
 use export::page::area_name;
 use export::{Announcement, Night, Shown, Summary};
@@ -102,6 +102,12 @@ impl<'v> Source<'v> {
             area if self.is_multi_area && area != unit.name => format!("{area}: {}", unit.name),
             _ => unit.name.clone(),
         }
+    }
+
+    /// The same by its id, also for a precinct that has left the roster.
+    pub(crate) fn name_of(&self, id: &UnitId) -> Result<String, Fault> {
+        let name = self.view.unit(id)?.map(|it| self.unit_name(&it.unit));
+        Ok(name.unwrap_or_default())
     }
 
     /// `the outcome of A and B`. Without contests, or if they are many, it has no names.

@@ -107,11 +107,12 @@ pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<
 
 /// The rule, the table of the parts if there are several, and the figures of each district. Empty without delegates.
 pub(crate) fn delegate_section(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> {
-    let Some(rule) = contest.summary.rules().national_rule() else {
+    let rules = contest.summary.rules();
+    let Some(rule) = rules.national_rule() else {
         return Vec::new();
     };
     let mut heading = vec!["National delegates"];
-    heading.extend(contest.summary.rules().contest().map(|it| it.name.as_str()));
+    heading.extend(rules.contest().map(|it| it.name.as_str()));
     let mut blocks = vec![
         Block::Heading(heading.join(": ")),
         Block::SmallPrint(format!(
@@ -119,19 +120,13 @@ pub(crate) fn delegate_section(source: &Source<'_>, contest: &Contest<'_>) -> Ve
             rule.in_words()
         )),
     ];
-    let delegates = contest
-        .announcement
-        .ranking
-        .delegates()
-        .filter(|_| rule.total() != rule.at_large);
+    let delegates = contest.announcement.ranking.delegates();
+    let delegates = delegates.filter(|_| rule.total() != rule.at_large);
     blocks.extend(delegates.iter().flat_map(|it| delegate_table(contest, it)));
-    let measure = contest
-        .summary
-        .rules()
+    let measure = rules
         .award()
         .map_or("Votes", |_| "State delegate equivalents");
     let districts = District::all(&contest.summary);
-    let rules = contest.summary.rules();
     let roster = source.night.roster.part(&source.night.rules, rules);
     let outside = roster.precincts();
     let outside = outside.filter(|it| roster.district_of(rules, it).is_none());
@@ -153,11 +148,8 @@ pub(crate) fn delegate_section(source: &Source<'_>, contest: &Contest<'_>) -> Ve
             (false, once(it.name).chain(numbers).collect())
         });
         let headings = [measure, "Share", "Delegates"].map(str::to_owned);
-        blocks.push(table(
-            &format!("District {}", district.id),
-            headings.into_iter(),
-            rows,
-        ));
+        let name = format!("District {}", district.id);
+        blocks.push(table(&name, headings.into_iter(), rows));
     }
     blocks
 }
@@ -269,10 +261,8 @@ pub(crate) fn area_tables(
 
 /// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
 fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<Block> {
-    let (rules, lines) = (
-        contest.summary.rules(),
-        contest.announcement.ranking.lines(),
-    );
+    let rules = contest.summary.rules();
+    let lines = contest.announcement.ranking.lines();
     let statewide = contest.summary.results().map(|it| it.statewide.clone());
     let total = ("Total".to_owned(), statewide.unwrap_or_default());
     let (measures, sheet_wide) = match rules.award() {

@@ -28,10 +28,9 @@ use receipt::Fingerprint;
 use super::SheetPage;
 use super::canvas::{BLACK, Canvas};
 use super::layout::{Grid, HEIGHT, MARK_SIDE, QR_AREA, Rect, WIDTH, len_u16};
-use crate::qr::QrTooLarge;
 
 impl SheetPage<'_> {
-    pub(super) fn draw_marks_and_qr(&self, canvas: &mut Canvas<'_>) -> Result<(), QrTooLarge> {
+    pub(super) fn draw_marks_and_qr(&self, canvas: &mut Canvas<'_>) -> QrResult<()> {
         let corners = [(0, 0), (WIDTH, 0), (0, HEIGHT), (WIDTH, HEIGHT)];
         let mark = |(x, y)| {
             let [left, top] = [x, y].map(|centre: u16| f32::from(centre) - MARK_SIDE / 2.0);
@@ -40,7 +39,7 @@ impl SheetPage<'_> {
         canvas.fill(BLACK, corners.map(mark));
         // Version 4 has room for the longest id of a unit.
         let qr = self.qr_code(3).or_else(|_| self.qr_code(4));
-        canvas.fill(BLACK, dark_runs(&qr.map_err(|_| QrTooLarge)?));
+        canvas.fill(BLACK, dark_runs(&qr?));
         Ok(())
     }
 

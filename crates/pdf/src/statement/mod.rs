@@ -2,10 +2,11 @@
 
 mod layout;
 
+use qrcode::types::QrResult;
+
 use self::layout::{Element, Layout};
 use crate::fonts::{Fonts, Typeface};
 use crate::page::{MARGIN, Page};
-use crate::qr::QrTooLarge;
 use crate::{Error, PageContent, Paper};
 
 /// A document of several pages. Its texts were signed and cannot be changed, so no text is refused: a letter that no
@@ -80,6 +81,20 @@ pub enum Column {
     Numbers(String),
 }
 
+impl Block {
+    /// A table of texts. Each column has its heading and its relative width.
+    pub fn text_table<const N: usize>(
+        columns: [(&str, u8); N],
+        rows: impl IntoIterator<Item = [String; N]>,
+    ) -> Self {
+        let columns = columns.map(|(heading, width)| Column::Text(heading.to_owned(), width));
+        Self::Table {
+            columns: columns.into(),
+            rows: rows.into_iter().map(Vec::from).collect(),
+        }
+    }
+}
+
 impl Statement {
     /// How many pages it fills.
     pub fn page_count(&self, paper: Paper) -> usize {
@@ -111,7 +126,7 @@ impl PageContent for NumberedPage<'_> {
         vec![self.banner, &self.footer]
     }
 
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge> {
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>> {
         let mut page = Page::new(paper, fonts);
         page.y += 4.0;
         page.write_inline(Typeface::Bold, 18.0, MARGIN, self.banner);
