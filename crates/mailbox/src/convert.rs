@@ -2,7 +2,6 @@
 //! from Debian's packages `libheif-examples` and `poppler-utils`. They are started by the process that
 //! reads one message, and end with it or earlier.
 
-use std::ffi::OsStr;
 use std::fs;
 use std::io;
 use std::os::unix::fs::PermissionsExt as _;
@@ -101,19 +100,16 @@ impl ExternalFormat {
         fs::write(&input, bytes)?;
         let max_pages = max_pictures.to_string();
         let jpeg = folder.join("out.jpg");
-        let heif_args = [
-            OsStr::new("-q"),
-            "90".as_ref(),
-            input.as_ref(),
-            jpeg.as_ref(),
-        ];
-        let pdf_args = ["-jpeg", "-scale-to", "2600", "-l", &max_pages].map(OsStr::new);
-        let pdf_args = [&pdf_args[..], &[input.as_ref(), output.as_ref()]].concat();
-        let run = |program, args| run(program, args, time_limit, &folder.join(ERROR_FILE));
+        let errors = folder.join(ERROR_FILE);
+        let run = |program, options: &[&str], output: &Path| {
+            run(program, options, [&input, output], time_limit, &errors)
+        };
+        let pdf_options = ["-jpeg", "-scale-to", "2600", "-l", &max_pages];
+        let run_heif = |program| run(program, &["-q", "90"], &jpeg);
         let is_installed = match self {
             // Newer releases of libheif call it `heif-dec`.
-            Self::Heif => run("heif-dec", &heif_args[..])? || run("heif-convert", &heif_args[..])?,
-            Self::Pdf => run("pdftoppm", &pdf_args[..])?,
+            Self::Heif => run_heif("heif-dec")? || run_heif("heif-convert")?,
+            Self::Pdf => run("pdftoppm", &pdf_options, &output)?,
         };
         if !is_installed {
             return Ok(None);
@@ -126,11 +122,18 @@ impl ExternalFormat {
 
 /// Runs a program for at most this time. Returns false if it is not installed. The files that it has
 /// written show whether it succeeded.
-fn run(program: &str, args: &[&OsStr], time_limit: Duration, errors: &Path) -> io::Result<bool> {
+fn run(
+    program: &str,
+    options: &[&str],
+    files: [&Path; 2],
+    time_limit: Duration,
+    errors: &Path,
+) -> io::Result<bool> {
     let seconds = time_limit.as_secs().max(1).to_string();
     let status = Command::new("timeout")
         .args(["--kill-after=1", &seconds, program])
-        .args(args)
+        .args(options)
+        .args(files)
         .stdin(Stdio::null())
         .stdout(Stdio::null())
         .stderr(fs::File::create(errors)?)

@@ -8,35 +8,22 @@ pub(super) fn quoted(name: &str) -> String {
     format!("\"{escaped}\"")
 }
 
+/// Each run of characters that are not printable ASCII becomes base64 of UTF-16 without padding, and with a comma in
+/// place of a slash.
 fn to_utf7(name: &str) -> String {
-    let (mut text, mut utf16_bytes) = (String::new(), Vec::new());
-    for character in name.chars() {
-        if matches!(character, ' '..='~') {
-            flush_base64(&mut text, &mut utf16_bytes);
-            text.push(character);
-            if character == '&' {
-                text.push('-');
-            }
-        } else {
-            let mut units = [0; 2];
-            for unit in character.encode_utf16(&mut units) {
-                utf16_bytes.extend_from_slice(&unit.to_be_bytes());
-            }
+    let is_plain = |character: &char| matches!(character, ' '..='~');
+    let characters: Vec<char> = name.chars().collect();
+    let runs = characters.chunk_by(|one, next| is_plain(one) == is_plain(next));
+    let encoded = runs.map(|run| {
+        let text = String::from_iter(run);
+        if run.iter().all(is_plain) {
+            return text.replace('&', "&-");
         }
-    }
-    flush_base64(&mut text, &mut utf16_bytes);
-    text
-}
-
-/// Writes the characters that are not ASCII, if there are any: base64 of UTF-16 without padding, and with
-/// a comma in place of a slash.
-fn flush_base64(text: &mut String, utf16_bytes: &mut Vec<u8>) {
-    if !utf16_bytes.is_empty() {
-        let base64 = b64::encode(std::mem::take(utf16_bytes)).replace('/', ",");
-        text.push('&');
-        text.push_str(base64.trim_end_matches('='));
-        text.push('-');
-    }
+        let bytes: Vec<u8> = text.encode_utf16().flat_map(u16::to_be_bytes).collect();
+        let base64 = b64::encode(bytes).replace('/', ",");
+        format!("&{}-", base64.trim_end_matches('='))
+    });
+    encoded.collect()
 }
 
 #[cfg(test)]

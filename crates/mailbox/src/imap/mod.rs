@@ -158,16 +158,6 @@ impl Address {
 }
 
 impl Mailbox {
-    /// Opens the folder with a password, for a log that was never recovered.
-    pub async fn open(
-        address: &Address,
-        password: &str,
-        tls: Arc<rustls::ClientConfig>,
-    ) -> Result<Self, MailboxError> {
-        let sign_in = SignIn::Password(password.to_owned());
-        Self::open_for(Marks::default(), address, &sign_in, tls).await
-    }
-
     /// Opens the folder for the log that these marks belong to.
     pub async fn open_for(
         marks: Marks,
