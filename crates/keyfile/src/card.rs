@@ -163,10 +163,10 @@ pub fn card_chunks(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
     let (form, data) = match seed.strip_suffix(SEED_SUFFIX) {
         Some(secret) => {
             let mut symbols = fingerprint_prefix(genesis).to_vec();
-            symbols.extend(to_symbols(secret));
+            symbols.extend(regroup_bits(secret, 8, 5));
             (CardForm::Short, symbols)
         }
-        None => (CardForm::Long, to_symbols(seed)),
+        None => (CardForm::Long, regroup_bits(seed, 8, 5)),
     };
     let chunk = |(number, data): (usize, &[u8])| {
         let last = form.check_symbol(number, data);
@@ -243,38 +243,19 @@ fn fingerprint_prefix(genesis: &[u8; 32]) -> [u8; 2] {
     [first >> 3, ((first << 2) | (second >> 6)) & 31]
 }
 
-/// Splits bytes into symbols of five bits. The last one is padded with zero bits.
-fn to_symbols(bytes: &[u8]) -> Vec<u8> {
-    let (mut symbols, mut bits, mut bit_count) = (Vec::new(), 0_u32, 0_u32);
-    for byte in bytes {
-        bits = (bits << 8) | u32::from(*byte);
-        bit_count = bit_count.saturating_add(8);
-        while bit_count >= 5 {
-            bit_count = bit_count.saturating_sub(5);
-            symbols.push(u8::try_from((bits >> bit_count) & 31).unwrap_or(0));
-        }
-        bits &= (1 << bit_count) - 1;
-    }
-    if bit_count > 0 {
-        let last = bits << 5_u32.saturating_sub(bit_count);
-        symbols.push(u8::try_from(last).unwrap_or(0));
-    }
-    symbols
+/// Cuts values of `from` bits into values of `to` bits. The last one is padded with zero bits.
+fn regroup_bits(values: &[u8], from: usize, to: usize) -> Vec<u8> {
+    let bits_of = |value: u8| (0..from).rev().map(move |bit| (value >> bit) & 1);
+    let mut bits: Vec<u8> = values.iter().copied().flat_map(bits_of).collect();
+    bits.resize(bits.len().next_multiple_of(to), 0);
+    let value_of = |bits: &[u8]| bits.iter().fold(0, |value, bit| (value << 1) | bit);
+    bits.chunks(to).map(value_of).collect()
 }
 
-/// The reverse of [`to_symbols`]. `None` if the bits after the last byte are not zero.
+/// `None` if the bits after the last byte are not zero.
 fn to_bytes<const BYTES: usize>(symbols: &[u8]) -> Option<[u8; BYTES]> {
-    let (mut bytes, mut bits, mut bit_count) = (Vec::with_capacity(BYTES), 0_u32, 0_u32);
-    for symbol in symbols {
-        bits = (bits << 5) | u32::from(*symbol);
-        bit_count = bit_count.saturating_add(5);
-        if bit_count >= 8 {
-            bit_count = bit_count.saturating_sub(8);
-            bytes.push(u8::try_from((bits >> bit_count) & 255).unwrap_or(0));
-            bits &= (1 << bit_count) - 1;
-        }
-    }
-    bytes.try_into().ok().filter(|_| bits == 0)
+    let bytes = regroup_bits(symbols, 5, 8);
+    bytes.strip_suffix(&[0])?.try_into().ok()
 }
 
 /// The product in GF(32).

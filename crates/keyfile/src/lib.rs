@@ -140,10 +140,7 @@ impl KeyFile {
 
     /// Whether a passphrase is needed.
     pub fn is_sealed(&self) -> bool {
-        match self.content {
-            Content::Plain(_) => false,
-            Content::Sealed(_) => true,
-        }
+        matches!(self.content, Content::Sealed(_))
     }
 
     /// The secret key. A plain key needs no passphrase and ignores one.
@@ -210,16 +207,6 @@ impl SecretKey {
             Self::Cosigner(key) => key.to_secret_text(),
         };
         format!("{line}\n")
-    }
-
-    /// The text of a sealed file. Encrypting takes a moment and 32 MiB of memory. Each guess costs the same
-    /// for an attacker who has the file.
-    pub fn to_sealed(
-        &self,
-        passphrase: &Passphrase,
-        salt_and_iv: &SaltAndIv,
-    ) -> Result<String, Error> {
-        sealed::seal(self, passphrase, salt_and_iv)
     }
 
     pub(crate) fn seed(&self) -> [u8; 32] {

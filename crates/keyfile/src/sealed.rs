@@ -32,22 +32,26 @@ pub struct SaltAndIv {
     pub iv: [u8; 16],
 }
 
-pub(crate) fn seal(
-    key: &SecretKey,
-    passphrase: &Passphrase,
-    salt_and_iv: &SaltAndIv,
-) -> Result<String, Error> {
-    let encode_error = |_| Error::Damaged("it cannot be encoded");
-    let mut seed = Zeroizing::new(SEED_PREFIX.to_vec());
-    seed.extend_from_slice(&key.seed());
-    let algorithm = AlgorithmIdentifierRef {
-        oid: ED25519,
-        parameters: None,
-    };
-    let seed = pkcs8::der::asn1::OctetStringRef::new(&seed).map_err(encode_error)?;
-    let info = PrivateKeyInfoRef::new(algorithm, seed);
-    let pem = encrypt(&info, passphrase, salt_and_iv)?;
-    Ok(format!("{}\n{pem}", key.verifier()))
+impl SecretKey {
+    /// The text of a sealed file. Encrypting takes a moment and 32 MiB of memory. Each guess costs the same
+    /// for an attacker who has the file.
+    pub fn to_sealed(
+        &self,
+        passphrase: &Passphrase,
+        salt_and_iv: &SaltAndIv,
+    ) -> Result<String, Error> {
+        let encode_error = |_| Error::Damaged("it cannot be encoded");
+        let mut seed = Zeroizing::new(SEED_PREFIX.to_vec());
+        seed.extend_from_slice(&self.seed());
+        let algorithm = AlgorithmIdentifierRef {
+            oid: ED25519,
+            parameters: None,
+        };
+        let seed = pkcs8::der::asn1::OctetStringRef::new(&seed).map_err(encode_error)?;
+        let info = PrivateKeyInfoRef::new(algorithm, seed);
+        let pem = encrypt(&info, passphrase, salt_and_iv)?;
+        Ok(format!("{}\n{pem}", self.verifier()))
+    }
 }
 
 /// Encrypts the key of a TLS certificate, which is PKCS#8 in PEM.
