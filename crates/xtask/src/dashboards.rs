@@ -4,18 +4,18 @@
 //! with the metrics that the nodes have.
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
 use serde_json::{Value, json};
+use xshell::Shell;
 
 use crate::dashboard_contents;
 
 /// Writes every dashboard.
 pub fn write(root: &Path) -> anyhow::Result<()> {
     for (file, text) in generated(root)? {
-        fs::write(&file, text).with_context(|| format!("write `{}`", file.display()))?;
+        Shell::new()?.write_file(file, text)?;
     }
     Ok(())
 }
@@ -32,7 +32,6 @@ pub fn generated(root: &Path) -> anyhow::Result<Vec<(PathBuf, String)>> {
 
 /// Writes one rule file per dashboard into `folder`, each expression as a recording rule.
 pub fn write_rules(root: &Path, folder: &Path) -> anyhow::Result<()> {
-    fs::create_dir_all(folder).with_context(|| format!("create `{}`", folder.display()))?;
     for path in dashboard_files(root)? {
         let rule =
             |(n, expr)| json!({ "record": format!("dashboard:expression_{n}"), "expr": expr });
@@ -41,8 +40,7 @@ pub fn write_rules(root: &Path, folder: &Path) -> anyhow::Result<()> {
         let name = path.file_stem().unwrap_or_default().to_string_lossy();
         // JSON is YAML, so promtool reads it.
         let text = json!({ "groups": [{ "name": name, "rules": rules }] }).to_string();
-        let file = folder.join(format!("{name}.yml"));
-        fs::write(&file, text).with_context(|| format!("write `{}`", file.display()))?;
+        Shell::new()?.write_file(folder.join(format!("{name}.yml")), text)?;
     }
     Ok(())
 }
@@ -51,7 +49,7 @@ pub fn write_rules(root: &Path, folder: &Path) -> anyhow::Result<()> {
 pub fn referenced_metrics(root: &Path) -> anyhow::Result<BTreeSet<String>> {
     let mut texts = all_expressions(root)?;
     for path in files_with_extension(&root.join("ops/prometheus/rules"), "yml")? {
-        let rules = fs::read_to_string(&path)?;
+        let rules = Shell::new()?.read_file(path)?;
         let lines = rules.lines().map(str::trim);
         let expressions = lines.filter_map(|line| line.strip_prefix("expr:"));
         texts.extend(expressions.map(str::to_owned));
@@ -76,7 +74,7 @@ pub fn all_expressions(root: &Path) -> anyhow::Result<Vec<String>> {
 }
 
 fn expressions(path: &Path) -> anyhow::Result<Vec<String>> {
-    let text = fs::read_to_string(path).with_context(|| format!("read `{}`", path.display()))?;
+    let text = Shell::new()?.read_file(path)?;
     let board: Value =
         serde_json::from_str(&text).with_context(|| format!("parse `{}`", path.display()))?;
     Ok(json_array(&board, "panels")
@@ -101,15 +99,7 @@ fn dashboard_files(root: &Path) -> anyhow::Result<Vec<PathBuf>> {
 }
 
 fn files_with_extension(folder: &Path, extension: &str) -> anyhow::Result<Vec<PathBuf>> {
-    let mut paths = Vec::new();
-    for entry in
-        fs::read_dir(folder).with_context(|| format!("read folder `{}`", folder.display()))?
-    {
-        let path = entry?.path();
-        if path.extension().is_some_and(|e| e == extension) {
-            paths.push(path);
-        }
-    }
-    paths.sort();
+    let mut paths = Shell::new()?.read_dir(folder)?;
+    paths.retain(|path| path.extension().is_some_and(|it| it == extension));
     Ok(paths)
 }

@@ -1,10 +1,8 @@
 //! Checks that the crates which outsiders build stay small: the witness, and the library that sends reports.
 
 use std::collections::BTreeSet;
-use std::path::Path;
-use std::process::Command;
 
-use crate::command::stdout_of;
+use xshell::{Shell, cmd};
 
 const SMALL_CRATES: [&str; 2] = ["client-core", "witness-server"];
 
@@ -15,14 +13,14 @@ const MAX_PACKAGES: usize = 245;
 const FORBIDDEN_PACKAGES: [&str; 4] = ["async-imap", "image", "mail-parser", "pdf-writer"];
 
 /// One sentence for each crate that compiles too much.
-pub(crate) fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
+pub(crate) fn problems(shell: &Shell) -> anyhow::Result<Vec<String>> {
     let mut problems = Vec::new();
     for name in SMALL_CRATES {
-        let mut cargo = Command::new("cargo");
-        cargo.args(["tree", "--locked", "--edges", "no-dev"]);
-        cargo.args(["--prefix", "none", "--package", name]);
-        let tree = stdout_of(&mut cargo, root, "cargo tree")?;
-        problems.extend(tree_problems(name, &String::from_utf8(tree)?));
+        let cargo = cmd!(
+            shell,
+            "cargo tree --locked --edges no-dev --prefix none --package {name}"
+        );
+        problems.extend(tree_problems(name, &cargo.read()?));
     }
     Ok(problems)
 }

@@ -1,6 +1,5 @@
 //! The tasks behind `cargo xtask`, as functions, so that tests run the same ones.
 
-mod command;
 mod dashboard_contents;
 pub mod dashboards;
 mod dependency_limits;

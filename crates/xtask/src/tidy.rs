@@ -3,14 +3,12 @@
 //! compiler checks.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
 use std::path::Path;
-use std::process::Command;
 
 use anyhow::{Context, ensure};
 use serde_json::Value;
+use xshell::{Shell, cmd};
 
-use crate::command::stdout_of;
 use crate::dashboards::json_array;
 use crate::dependency_limits;
 
@@ -28,29 +26,27 @@ const MAX_SUBMISSION_FILES: usize = 21;
 
 /// One sentence for each difference; empty if the repository is tidy.
 pub fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
-    let document =
-        fs::read_to_string(root.join("docs/architecture.md")).context("read the architecture")?;
+    let shell = &Shell::new()?;
+    shell.change_dir(root);
+    let document = shell.read_file("docs/architecture.md")?;
     let documented = documented_dependencies(&document)?;
-    let actual = actual_dependencies(root)?;
+    let actual = actual_dependencies(shell)?;
     let mut problems = compare_dependencies(&documented, &actual);
     for name in NO_STD_CRATES {
-        let lib_source = fs::read_to_string(root.join(format!("crates/{name}/src/lib.rs")))?;
+        let lib_source = shell.read_file(format!("crates/{name}/src/lib.rs"))?;
         if !lib_source.contains("#![cfg_attr(not(test), no_std)]") {
             problems.push(format!("crates/{name} must be `no_std`"));
         }
     }
     problems.extend(submission_path_problems(root, &document)?);
-    let mut sources = Vec::new();
-    for path in tracked_files(root, "*.rs")? {
-        let text = fs::read_to_string(root.join(&path))?;
-        problems.extend(source_problems(&path, &text));
-        sources.push(path);
+    let sources = tracked_files(shell, "*.rs")?;
+    for path in &sources {
+        problems.extend(source_problems(path, &shell.read_file(path)?));
     }
-    for path in tracked_files(root, "*.md")? {
-        let text = fs::read_to_string(root.join(&path))?;
-        problems.extend(missing_sources(&path, &text, &sources));
+    for path in tracked_files(shell, "*.md")? {
+        problems.extend(missing_sources(&path, &shell.read_file(&path)?, &sources));
     }
-    problems.extend(dependency_limits::problems(root)?);
+    problems.extend(dependency_limits::problems(shell)?);
     Ok(problems)
 }
 
@@ -97,11 +93,13 @@ fn documented_dependencies(document: &str) -> anyhow::Result<BTreeMap<String, BT
 }
 
 /// The members that each member's manifest depends on, without the dependencies of its tests.
-fn actual_dependencies(root: &Path) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
-    let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    cargo.args(["metadata", "--format-version", "1"]);
-    cargo.args(["--locked", "--no-deps", "--offline"]);
-    let metadata: Value = serde_json::from_slice(&stdout_of(&mut cargo, root, "cargo metadata")?)?;
+fn actual_dependencies(shell: &Shell) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
+    let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
+    let command = cmd!(
+        shell,
+        "{cargo} metadata --format-version 1 --locked --no-deps --offline"
+    );
+    let metadata: Value = serde_json::from_str(&command.read()?)?;
     let packages = metadata.get("packages").and_then(Value::as_array);
     let packages = packages.context("no packages")?;
     let members: BTreeSet<String> = packages.iter().map(name).collect();
@@ -187,10 +185,8 @@ fn missing_sources(path: &str, text: &str, sources: &[String]) -> Vec<String> {
 }
 
 /// The hand-written files of a pattern that git tracks.
-fn tracked_files(root: &Path, pattern: &str) -> anyhow::Result<Vec<String>> {
-    let mut git = Command::new("git");
-    git.args(["ls-files", pattern]);
-    let paths = String::from_utf8(stdout_of(&mut git, root, "git ls-files")?)?;
+fn tracked_files(shell: &Shell, pattern: &str) -> anyhow::Result<Vec<String>> {
+    let paths = cmd!(shell, "git ls-files {pattern}").read()?;
     let paths = paths.lines().filter(|path| !path.contains("/gen/"));
     Ok(paths.map(str::to_owned).collect())
 }
