@@ -128,7 +128,7 @@ async fn go_on(stage: &Stage, copy: &Path) -> RecoveredNodes {
         connections,
     };
     let all_answer = cluster.wait("the new nodes", Duration::from_secs(20), async || {
-        let statuses = admin::cluster::statuses(&again.connections).await;
+        let statuses = admin::members::View::fetch(&again.connections).await.nodes;
         statuses
             .iter()
             .all(|(_, status)| status.is_ok())

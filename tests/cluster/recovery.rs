@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use admin::cluster;
+use admin::members::View;
 use client_core::Client;
 use client_core::connection::Connections;
 use ledger::RuleLevel;
@@ -151,7 +152,7 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
     for entry in &entries {
         frontier.push(leaf_hash(entry));
     }
-    for (_, status) in cluster::statuses(&connections).await {
+    for (_, status) in View::fetch(&connections).await.nodes {
         let status = status.unwrap();
         assert_eq!(status.root.as_ref(), frontier.root().as_bytes());
         assert_eq!(status.rule_level, RuleLevel::NEWEST.get());

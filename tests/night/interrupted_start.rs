@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use admin::cluster::{Start, statuses};
+use admin::cluster::Start;
+use admin::members::View;
 use client_core::clock::SystemClock;
 use client_core::connection::{self, Connections, NodeAddress};
 use ledger::RuleLevel;
@@ -30,7 +31,7 @@ async fn wait_for(
     is_ready: impl Fn(&v1::NodeStatus) -> bool,
 ) -> Vec<v1::NodeStatus> {
     let all_ready = async || {
-        let all = statuses(nodes).await.into_iter();
+        let all = View::fetch(nodes).await.nodes.into_iter();
         all.map(|(_, it)| it.ok().filter(&is_ready)).collect()
     };
     let patience = Duration::from_secs(40);
@@ -202,7 +203,8 @@ async fn init_starts_at_the_newest_level_if_the_cluster_was_founded_before() {
     });
     // The call is dropped while the new cluster elects its first leader.
     let is_founded = async {
-        while statuses(connections).await[0].1.as_ref().unwrap().role == "uninitialized" {}
+        let first_status = async || View::fetch(connections).await.nodes.remove(0).1.unwrap();
+        while first_status().await.role == "uninitialized" {}
     };
     tokio::select! {
         answer = founded => drop(answer.unwrap()),

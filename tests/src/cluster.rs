@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use admin::cluster::Start;
+use admin::members::View;
 use anyhow::{Context, bail, ensure};
 use caucus::{ContestId, ElectionId, Roster, Rules};
 use ceremony::{Keys, Made, NodePlan, Plan, WitnessPlan, Written};
@@ -336,7 +337,7 @@ impl Cluster {
 
     /// The status of every node, in the order of their ordinals. `None` for a node that does not answer.
     pub async fn statuses(&self) -> Vec<Option<v1::NodeStatus>> {
-        let answers = admin::cluster::statuses(&self.connections).await;
+        let answers = View::fetch(&self.connections).await.nodes;
         answers.into_iter().map(|(_, answer)| answer.ok()).collect()
     }
 

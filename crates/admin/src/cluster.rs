@@ -7,15 +7,15 @@ use std::time::Duration;
 use client_core::answer::Trouble;
 use client_core::bundle;
 use client_core::clock::Clock;
-use client_core::connection::{self, Connections, NodeAddress};
+use client_core::connection::{Connections, NodeAddress, election_client};
 use merkle::LeafHash;
 use note::SignerKey;
 use proto::v1;
 use receipt::founders::{Founder, founders_hash};
 use receipt::{Bundle, BundledManifest, Election, Manifest, NodeLine, OrderVerb};
 
-use crate::members::poll_until;
 use crate::members::view::STATUS_TIMEOUT;
+use crate::members::{View, poll_until, wait_for};
 use crate::order;
 
 /// How long the nodes may take to begin to answer.
@@ -25,7 +25,6 @@ const FIRST_LEAF_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long the first node may take with the largest manifest. It answers within 45 seconds.
 const INIT_TIMEOUT: Duration = Duration::from_secs(50);
 pub use crate::members::Error;
-pub use crate::members::view::statuses;
 
 /// What is needed to start an empty cluster.
 #[derive(Debug, Clone, Copy)]
@@ -55,11 +54,8 @@ impl Start<'_> {
             };
             let request = first_start.request(members, clock)?;
             admit_founders(connections, &request).await?;
-            let init = connections.one(0, INIT_TIMEOUT, |channel| {
-                let request = request.clone();
-                async move { connection::election_client(channel).init(request).await }
-            });
-            check_init_answer(connections, init.await)?;
+            let init = |channel| async { election_client(channel).init(request.clone()).await };
+            check_init_answer(connections, connections.one(0, INIT_TIMEOUT, init).await)?;
         }
         wait_until_started(connections, 1, clock).await
     }
@@ -87,7 +83,7 @@ impl Start<'_> {
             );
             let answer = connections.one(0, timeout, |channel| {
                 let requests = futures::stream::iter(requests.clone());
-                async move { connection::election_client(channel).recover(requests).await }
+                async move { election_client(channel).recover(requests).await }
             });
             check_init_answer(connections, answer.await)?;
         }
@@ -185,11 +181,8 @@ pub async fn retire(
     let request = v1::RetireRequest {
         bundle: Some(bundle::to_wire(bundle)),
     };
-    let answers = connections.all(STATUS_TIMEOUT, |channel| {
-        let request = request.clone();
-        async move { connection::election_client(channel).retire(request).await }
-    });
-    let answers = answers.await.into_iter();
+    let retire = |channel| async { election_client(channel).retire(request.clone()).await };
+    let answers = connections.all(STATUS_TIMEOUT, retire).await.into_iter();
     answers
         .map(|(address, it)| (address, it.map(drop)))
         .collect()
@@ -202,7 +195,7 @@ async fn fetch_members(
     clock: &impl Clock,
 ) -> Result<Vec<v1::Member>, Error> {
     let answers = async || {
-        let answers = statuses(connections).await.into_iter();
+        let answers = View::fetch(connections).await.nodes.into_iter();
         let answers = answers.map(|(address, status)| {
             status.map_err(|trouble| Error::NoAnswer { address, trouble })
         });
@@ -242,39 +235,28 @@ async fn wait_until_started(
     size: u64,
     clock: &impl Clock,
 ) -> Result<(), Error> {
-    let poll = async || has_started(connections, size).await.then_some(()).ok_or(());
-    poll_until(clock, FIRST_LEAF_TIMEOUT, poll)
-        .await
-        .map_err(|()| Error::NotInTime {
-            what: "every node to have the manifest".to_owned(),
-            patience: FIRST_LEAF_TIMEOUT,
-        })
+    let poll = async || has_started(connections, size).await.then_some(());
+    let what = "every node to have the manifest";
+    wait_for(clock, what, FIRST_LEAF_TIMEOUT, poll).await
 }
 
 /// Admits every node before any of them starts. It refuses if some nodes have leaves and another has
 /// none, because a node that lost its directory must not be readmitted in this way.
 async fn admit_founders(connections: &Connections, request: &v1::InitRequest) -> Result<(), Error> {
-    let statuses = statuses(connections).await;
-    let has_leaves = |status: &v1::NodeStatus| status.tree_size > 0;
-    let is_new = |status: &v1::NodeStatus| status.role == "uninitialized";
-    let is_running = statuses
-        .iter()
-        .any(|(_, status)| status.as_ref().is_ok_and(has_leaves));
-    let empty_node = statuses
-        .iter()
-        .find(|(_, status)| status.as_ref().is_ok_and(is_new));
-    if let (true, Some((address, _))) = (is_running, empty_node) {
-        return Err(Error::RunsWithout(address.clone()));
+    let view = View::fetch(connections).await;
+    if view.statuses().any(|status| status.tree_size > 0)
+        && let Some(empty) = view
+            .responding()
+            .find(|it| it.status.role == "uninitialized")
+    {
+        return Err(Error::RunsWithout(empty.address.clone()));
     }
     admit_all(connections, request).await
 }
 
 async fn admit_all(connections: &Connections, request: &v1::InitRequest) -> Result<(), Error> {
-    let answers = connections.all(FIRST_LEAF_TIMEOUT, |channel| {
-        let request = request.clone();
-        async move { connection::election_client(channel).admit(request).await }
-    });
-    for (address, answer) in answers.await {
+    let admit = |channel| async { election_client(channel).admit(request.clone()).await };
+    for (address, answer) in connections.all(FIRST_LEAF_TIMEOUT, admit).await {
         check_refusal(answer.map_err(|trouble| Error::NoAnswer { address, trouble })?)?;
     }
     Ok(())
@@ -305,8 +287,6 @@ fn check_refusal(response: v1::InitResponse) -> Result<(), Error> {
 
 /// Whether every node has applied that many leaves.
 async fn has_started(connections: &Connections, size: u64) -> bool {
-    let statuses = statuses(connections).await;
-    statuses
-        .iter()
-        .all(|(_, status)| status.as_ref().is_ok_and(|status| status.tree_size >= size))
+    let view = View::fetch(connections).await;
+    view.silent().next().is_none() && view.statuses().all(|status| status.tree_size >= size)
 }

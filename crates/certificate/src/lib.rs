@@ -23,8 +23,7 @@ use rcgen::{
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
-pub use self::server_chain::{Chain, Unfit, as_browsers};
-pub use self::server_chain::{platform_config, platform_config_with};
+pub use self::server_chain::{Chain, Unfit, platform_config, platform_config_with};
 
 /// A node certificate is valid for this many days: two years and a quarter, so that one made when
 /// planning begins is still valid on the night. Apple devices reject certificates that are valid for

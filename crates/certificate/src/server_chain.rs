@@ -15,7 +15,7 @@ use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use rustls::sign::CertifiedKey;
 use rustls::{CertificateError, ClientConfig, RootCertStore};
-use rustls_platform_verifier::{BuilderVerifierExt as _, Verifier};
+use rustls_platform_verifier::Verifier;
 
 /// A server's certificate, followed by the intermediate certificates up to an authority that clients
 /// trust.
@@ -108,21 +108,14 @@ impl Chain {
 impl Unfit {
     /// Why a client rejected a server of this name.
     pub fn of(error: rustls::Error, name: &str) -> Self {
+        use CertificateError::{
+            BadSignature, NotValidForName, NotValidForNameContext, UnknownIssuer,
+        };
         use rustls::Error::InvalidCertificate;
-        let is_other_name = matches!(
-            error,
-            InvalidCertificate(
-                CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. }
-            )
-        );
-        // If the authority has the same name but another key, the signature is bad.
-        let is_unknown = matches!(
-            error,
-            InvalidCertificate(CertificateError::UnknownIssuer | CertificateError::BadSignature)
-        );
-        if is_other_name {
+        if let InvalidCertificate(NotValidForName | NotValidForNameContext { .. }) = error {
             Self::OtherName(name.to_owned())
-        } else if is_unknown {
+        } else if let InvalidCertificate(UnknownIssuer | BadSignature) = error {
+            // If the authority has the same name but another key, the signature is bad.
             Self::UnknownAuthority
         } else {
             Self::Refused(error)
@@ -130,16 +123,9 @@ impl Unfit {
     }
 }
 
-/// TLS settings that accept the servers that this machine's browsers accept.
-pub fn as_browsers() -> Result<ClientConfig, Unfit> {
-    platform_config().map_err(|_| Unfit::NoAuthorities)
-}
-
 /// A configuration that trusts the public authorities of this machine.
 pub fn platform_config() -> Result<ClientConfig, rustls::Error> {
-    let builder = ClientConfig::builder_with_provider(provider());
-    let builder = builder.with_safe_default_protocol_versions()?;
-    Ok(builder.with_platform_verifier()?.with_no_client_auth())
+    platform_config_with(&[])
 }
 
 /// The same with further authorities, in PEM.

@@ -10,7 +10,7 @@ use admin::members::phones::{CertificateReader, machines_behind};
 use client_core::cause;
 use client_core::clock::{Clock as _, SystemClock};
 use futures::future::join_all;
-use reqwest::header::{HeaderName, HeaderValue};
+use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use reqwest::{Certificate, Client, ClientBuilder, Response};
 use runbooks::limits;
 use tokio::time::timeout;
@@ -71,16 +71,7 @@ impl Browser {
     }
 
     pub(crate) async fn probe_site(&self, site: &Site) -> SiteProbe {
-        let machines = match resolve(site).await {
-            Ok(addresses) => {
-                Ok(join_all(addresses.into_iter().map(|it| self.probe_machine(site, it))).await)
-            }
-            Err(cause) => Err(cause),
-        };
-        SiteProbe {
-            site: site.clone(),
-            machines,
-        }
+        probe_each(site, |address| self.probe_machine(site, address)).await
     }
 
     /// Reads only the certificates of the machines behind an address.
@@ -91,14 +82,7 @@ impl Browser {
             fault: None,
             expiry: self.expiry_at(site, address).await,
         };
-        let machines = match resolve(site).await {
-            Ok(addresses) => Ok(join_all(addresses.into_iter().map(probe)).await),
-            Err(cause) => Err(cause),
-        };
-        SiteProbe {
-            site: site.clone(),
-            machines,
-        }
+        probe_each(site, probe).await
     }
 
     async fn expiry_at(&self, site: &Site, address: SocketAddr) -> Option<u64> {
@@ -123,11 +107,9 @@ impl Browser {
 
     async fn load_page(&self, site: &Site, machine: SocketAddr) -> Result<(), String> {
         let page = self.get(site, machine, "/report").await?;
-        let elections = page
-            .headers()
-            .get("tally-genesis")
-            .zip(self.genesis.as_ref());
-        if elections.is_some_and(|(served, own)| served != own) {
+        if let Some(served) = page.headers().get("tally-genesis")
+            && self.genesis.as_ref().is_some_and(|own| served != own)
+        {
             return Err(admin::members::view::OTHER_ELECTION.to_owned());
         }
         let html = page.text().await.map_err(describe_error)?;
@@ -147,12 +129,11 @@ impl Browser {
     pub(crate) async fn results_age(&self, site: &Site) -> Result<u64, String> {
         let machines = resolve(site).await?;
         let ages = join_all(machines.iter().map(|it| self.results_age_at(site, *it))).await;
-        machines
-            .iter()
-            .zip(ages)
-            .try_fold(0, |oldest, (machine, age)| {
-                Ok(oldest.max(age.map_err(|cause| format!("at {}, {cause}", machine.ip()))?))
-            })
+        let mut oldest = 0;
+        for (machine, age) in machines.iter().zip(ages) {
+            oldest = oldest.max(age.map_err(|cause| format!("at {}, {cause}", machine.ip()))?);
+        }
+        Ok(oldest)
     }
 
     /// A cache keeps the header with the time at which a leader last confirmed the results.
@@ -194,17 +175,27 @@ impl Browser {
     pub(crate) fn builder(&self, site: &Site, machine: SocketAddr) -> ClientBuilder {
         let host = site.0.host_str().unwrap_or_default();
         // A node that is empty or behind redirects only a visitor, so it cannot pass for the node that it names.
-        let mode = (
-            HeaderName::from_static("sec-fetch-mode"),
-            HeaderValue::from_static("no-cors"),
-        );
+        let mode = HeaderValue::from_static("no-cors");
+        let headers = HeaderMap::from_iter([(HeaderName::from_static("sec-fetch-mode"), mode)]);
         let builder = Client::builder().no_proxy().resolve(host, machine);
-        let builder = builder.default_headers([mode].into_iter().collect());
+        let builder = builder.default_headers(headers);
         match site.0.scheme() {
             "http" => builder.tls_certs_only([]),
             _ => builder.tls_certs_merge(self.ca_certificates.clone()),
         }
     }
+}
+
+async fn probe_each<F>(site: &Site, probe: impl Fn(SocketAddr) -> F) -> SiteProbe
+where
+    F: Future<Output = MachineProbe>,
+{
+    let machines = match resolve(site).await {
+        Ok(addresses) => Ok(join_all(addresses.into_iter().map(probe)).await),
+        Err(cause) => Err(cause),
+    };
+    let site = site.clone();
+    SiteProbe { site, machines }
 }
 
 pub(crate) async fn resolve(site: &Site) -> Result<Vec<SocketAddr>, String> {
@@ -228,10 +219,8 @@ where
             answer => answer,
         }
     };
-    let late = || Err("it does not answer in time".to_owned());
-    timeout(PAGE_TIMEOUT, tries)
-        .await
-        .unwrap_or_else(|_| late())
+    let answer = timeout(PAGE_TIMEOUT, tries).await;
+    answer.map_err(|_| "it does not answer in time")?
 }
 
 pub(crate) fn describe_error(error: reqwest::Error) -> String {

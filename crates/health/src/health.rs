@@ -81,6 +81,14 @@ impl Badge {
     pub(crate) const GOOD: Self = State::Good.badge("Good");
     pub(crate) const NOT_CHECKED: Self = State::NotChecked.badge("Not checked");
 
+    pub(crate) fn panel(self, name: &str, lines: Vec<String>) -> NodePanel {
+        NodePanel {
+            name: name.to_owned(),
+            badge: self,
+            lines,
+        }
+    }
+
     pub(crate) fn row(self, name: impl Into<String>, message: impl Into<String>) -> Row {
         Row {
             name: name.into(),

@@ -1,17 +1,13 @@
 //! Which nodes to ask. The list follows the cluster's voters, so that a replacement needs no new setting.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
-use admin::members::View;
+use admin::members::view::{STATUS_TIMEOUT, View};
 use client_core::connection::{Connections, Error, NodeAddress};
 use proto::v1::activity_client::ActivityClient;
 use proto::v1::{GetActivityRequest, NodeStatus};
 
 use crate::observation::Observation;
-
-/// As long as a request for the status may take.
-const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// How often a node that is healthy tests the path of a report. Each test costs an entry of the Raft log.
 const MAX_SELF_TEST_AGE_SECONDS: u64 = 10;
@@ -50,10 +46,9 @@ impl Members {
     }
 
     pub(crate) async fn fetch_known(&self, test_age_seconds: u64) -> Observation {
-        let activity = |channel| async move {
-            let mut client = ActivityClient::new(channel);
-            client.get_activity(GetActivityRequest {}).await
-        };
+        let request = GetActivityRequest {};
+        let activity =
+            |channel| async move { ActivityClient::new(channel).get_activity(request).await };
         let (view, activities) = futures::join!(
             View::fetch_with_recent_self_test(&self.connections, test_age_seconds),
             self.connections.all(STATUS_TIMEOUT, activity)

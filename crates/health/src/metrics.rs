@@ -69,13 +69,9 @@ fn encode_verdict(verdict: &Verdict) -> String {
     });
     let problems: BTreeSet<_> = problems.collect();
     let help = "The health page's verdict: 0 is good, 1 a warning, 2 a failure.";
-    let state = gauge(
-        "tally_canary_verdict",
-        help,
-        [(headline, state)].into_iter(),
-    );
+    let state = gauge("tally_canary_verdict", help, [(headline, state)]);
     let help = "1 for each problem of the verdict.";
-    state + &gauge("tally_canary_problem", help, problems.into_iter())
+    state + &gauge("tally_canary_problem", help, problems)
 }
 
 /// A name that leads to no machine has one series, so that it raises the same alert.
@@ -100,8 +96,9 @@ fn labels(site_probe: &SiteProbe, machine: impl Display) -> String {
     format!("{{address={site:?},machine=\"{machine}\"}}")
 }
 
-fn gauge(name: &str, help: &str, series: impl Iterator<Item = (String, u64)>) -> String {
+fn gauge(name: &str, help: &str, series: impl IntoIterator<Item = (String, u64)>) -> String {
     let head = format!("# HELP {name} {help}\n# TYPE {name} gauge\n");
+    let series = series.into_iter();
     let lines = series.map(|(labels, value)| format!("{name}{labels} {value}\n"));
     std::iter::once(head).chain(lines).collect()
 }

@@ -15,7 +15,7 @@ use crate::browser::Browser;
 use crate::health::Health;
 use crate::history::History;
 use crate::members::Members;
-use crate::observation::{BackupState, CanaryState, Comparisons, ExternalChecks};
+use crate::observation::{BackupState, CanaryState, Comparison, Comparisons, ExternalChecks};
 use crate::server::LatestHealth;
 use crate::site::Site;
 use crate::verdict::Verdict;
@@ -70,9 +70,13 @@ impl Monitor {
         self.latest.clone()
     }
 
-    /// Where the caller puts the results of its own checks. Each poll shows the newest ones.
-    pub fn comparisons(&self) -> watch::Sender<Comparisons> {
-        self.comparisons.clone()
+    /// Takes the results of one of the caller's own checks. Each poll shows the newest one.
+    pub fn sink(
+        &self,
+        check: fn(&mut Comparisons) -> &mut Option<Comparison>,
+    ) -> impl Fn(Comparison) + use<> {
+        let comparisons = self.comparisons.clone();
+        move |result| comparisons.send_modify(|all| *check(all) = Some(result))
     }
 
     /// Polls every two seconds until it is dropped. `canary` gives the state of this process's own test reports.

@@ -58,7 +58,6 @@ impl Comparison {
 pub(crate) struct NodeObservation {
     /// Its id, or its address if no node has told the id.
     pub(crate) name: String,
-    /// Nodes of earlier releases send none.
     pub(crate) activity: Option<NodeActivity>,
 }
 

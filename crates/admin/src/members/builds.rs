@@ -27,7 +27,13 @@ pub struct FreezeResult {
 impl Controls<'_> {
     /// The voters that do not answer. They may run another build, and a freeze would keep them from starting again.
     pub async fn silent_voters(&self) -> Result<Vec<String>, Error> {
-        Ok(silent_voters(&self.led().await?))
+        let view = self.led().await?;
+        let responds = |ordinal| view.statuses().any(|it| it.ordinal == ordinal);
+        // The lists of all nodes count, so that no single node can leave a voter out.
+        let members = view.statuses().flat_map(|it| &it.members);
+        let silent = members.filter(|member| member.voter && !responds(member.ordinal));
+        let silent: BTreeMap<u64, &String> = silent.map(|it| (it.ordinal, &it.name)).collect();
+        Ok(silent.into_values().cloned().collect())
     }
 
     /// Allows only the build that the nodes run now. Fails if they run several, because then an upgrade
@@ -97,17 +103,6 @@ impl Controls<'_> {
             Some(_) | None => Ok(result),
         }
     }
-}
-
-/// Every voter that any node names and that does not answer. No single node can leave one out.
-fn silent_voters(view: &View) -> Vec<String> {
-    let responds = |ordinal| view.statuses().any(|it| it.ordinal == ordinal);
-    let members = view.statuses().flat_map(|it| &it.members);
-    let silent = members.filter(|member| member.voter && !responds(member.ordinal));
-    let silent: BTreeMap<u64, &String> = silent
-        .map(|member| (member.ordinal, &member.name))
-        .collect();
-    silent.into_values().cloned().collect()
 }
 
 /// The builds that the nodes run.

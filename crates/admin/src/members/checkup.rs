@@ -18,16 +18,14 @@ use super::{faults, health, links, slow_leader};
 /// others signs nothing.
 const MAX_SKEW_SECONDS: u64 = 60;
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Check {
     /// Its name, for programs.
     pub check: &'static str,
     pub verdict: Verdict,
     /// The result as a sentence.
-    #[serde(rename = "says")]
     pub message: String,
     /// What to do if the check did not pass.
-    #[serde(rename = "mend", skip_serializing_if = "Option::is_none")]
     pub remedy: Option<&'static str>,
 }
 
@@ -43,6 +41,44 @@ pub enum Verdict {
     Failed,
 }
 
+impl Check {
+    pub fn passed(check: &'static str, message: impl Into<String>) -> Self {
+        Self {
+            check,
+            verdict: Verdict::Passed,
+            message: message.into(),
+            remedy: None,
+        }
+    }
+
+    /// A check that is listed only if there are problems.
+    pub fn of_problems(
+        check: &'static str,
+        verdict: Verdict,
+        problems: impl IntoIterator<Item = String>,
+        remedy: &'static str,
+    ) -> Option<Self> {
+        let problems = Vec::from_iter(problems);
+        (!problems.is_empty()).then(|| Self {
+            check,
+            verdict,
+            message: problems.join("; "),
+            remedy: Some(remedy),
+        })
+    }
+
+    /// Replaces this result if there are problems.
+    #[must_use]
+    pub fn unless(
+        self,
+        verdict: Verdict,
+        problems: impl IntoIterator<Item = String>,
+        remedy: &'static str,
+    ) -> Self {
+        Self::of_problems(self.check, verdict, problems, remedy).unwrap_or(self)
+    }
+}
+
 /// Runs every check, in the order in which problems should be fixed. If no node answers, only the first
 /// check is returned. Certificates must be valid until the election `closes`.
 pub fn run(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<Check> {
@@ -50,7 +86,7 @@ pub fn run(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<Ch
         return vec![check_nodes(view)];
     }
     let outage = Outage::detect(view);
-    let mut checks: Vec<Check> = outage.iter().map(check_receipts).collect();
+    let mut checks: Vec<Check> = outage.iter().filter_map(check_receipts).collect();
     checks.push(check_nodes(view));
     let slow_leader = check_slow_leader(view);
     checks.extend(slow_leader.clone().or_else(|| check_links(view)));
@@ -72,48 +108,40 @@ pub fn run(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<Ch
     checks
 }
 
-fn check_receipts(outage: &Outage) -> Check {
-    let problems = (Verdict::Failed, vec![outage.to_string()]);
+fn check_receipts(outage: &Outage) -> Option<Check> {
     let remedy = "ops/runbooks/TallyReceiptsPending.md has the commands";
-    check("receipts", "", problems, remedy)
+    Check::of_problems("receipts", Verdict::Failed, [outage.to_string()], remedy)
 }
 
 fn check_slow_leader(view: &View) -> Option<Check> {
-    let problems = vec![slow_leader::sentence(slow_leader::detect(view)?)];
+    let problem = slow_leader::detect(view).map(slow_leader::sentence);
     let remedy = "ops/runbooks/TallyLeaderSlow.md has the commands";
-    Some(check("leader", "", (Verdict::Failed, problems), remedy))
+    Check::of_problems("leader", Verdict::Failed, problem, remedy)
 }
 
 fn check_drained(view: &View) -> Option<Check> {
     let drained = view.statuses().filter(|it| it.draining);
-    let sentences = drained.map(|it| format!("{} is drained, and takes no reports", it.node));
-    let problems = (Verdict::Warning, sentences.collect::<Vec<_>>());
+    let problems = drained.map(|it| format!("{} is drained, and takes no reports", it.node));
     let remedy = "after the maintenance, run `tally cluster resume ID --key ADMIN.key`";
-    (!problems.1.is_empty()).then(|| check("drained", "", problems, remedy))
+    Check::of_problems("drained", Verdict::Warning, problems, remedy)
 }
 
 /// While an embargo lasts: whether backups can be made, and whether the release is late.
 fn check_embargo(view: &View) -> Option<Check> {
     let newest = view.statuses().max_by_key(|it| it.tree_size)?;
     let embargo = newest.embargo.as_ref()?;
+    if embargo.readers == 0 {
+        let problem = "the election is under embargo and has no reader, so the backup service cannot read the log";
+        let remedy = "two registrars run `tally enrol --role reader`; give that key to `tally node service backup --read-key FILE`";
+        return Check::of_problems("embargo", Verdict::Failed, [problem.to_owned()], remedy);
+    }
     let message = match embargo.expected.as_str() {
         "" => "the public can read only published figures".to_owned(),
         time => format!("the figures are under embargo; their release is planned for {time}"),
     };
-    let (problems, remedy) = if embargo.readers == 0 {
-        let problems = "the election is under embargo and has no reader, so the backup service cannot read the log";
-        (
-            (Verdict::Failed, vec![problems.to_owned()]),
-            "two registrars run `tally enrol --role reader`; give that key to `tally node service backup --read-key FILE`",
-        )
-    } else {
-        let late = (embargo.overdue_seconds > 0).then(|| format!("{message}, which has passed"));
-        (
-            (Verdict::Warning, late.into_iter().collect()),
-            "ask the publishers whether the delay is intended; two of them end the embargo with `tally publish --all`",
-        )
-    };
-    Some(check("embargo", message, problems, remedy))
+    let late = (embargo.overdue_seconds > 0).then(|| format!("{message}, which has passed"));
+    let remedy = "ask the publishers whether the delay is intended; two of them end the embargo with `tally publish --all`";
+    Some(Check::passed("embargo", message).unless(Verdict::Warning, late, remedy))
 }
 
 /// The voters that may be stopped now, one at a time, with the leader last. A majority with nearly the
@@ -157,74 +185,40 @@ fn scope_text(view: &View) -> &'static str {
     }
 }
 
-/// Makes a check, which has passed if there are no `problems`.
-pub(super) fn check(
-    check: &'static str,
-    passed_text: impl Into<String>,
-    (verdict, problems): (Verdict, Vec<String>),
-    remedy: &'static str,
-) -> Check {
-    if problems.is_empty() {
-        return Check {
-            check,
-            verdict: Verdict::Passed,
-            message: passed_text.into(),
-            remedy: None,
-        };
-    }
-    Check {
-        check,
-        verdict,
-        message: problems.join("; "),
-        remedy: Some(remedy),
-    }
-}
-
 fn check_nodes(view: &View) -> Check {
-    check(
-        "nodes",
-        format!("all {} nodes answer", view.nodes.len()),
-        (Verdict::Failed, health::silent(view).collect()),
-        "start the nodes that are down, and restart those that hang; the last line on a node's standard error says why it stopped. \
-         If the node runs, check the firewall for its public port (443 or 7100), and the MTU of its network",
-    )
+    let passed = format!("all {} nodes answer", view.nodes.len());
+    let remedy = "start the nodes that are down, and restart those that hang; the last line on a node's standard error says why it stopped. \
+         If the node runs, check the firewall for its public port (443 or 7100), and the MTU of its network";
+    Check::passed("nodes", passed).unless(Verdict::Failed, health::silent(view), remedy)
 }
 
-/// Listed only if it fails, because nodes of earlier releases do not test their links.
 fn check_links(view: &View) -> Option<Check> {
-    let problems = (Verdict::Failed, links::faults(view));
-    Some(check("links", "", problems, links::REMEDY)).filter(|it| it.verdict != Verdict::Passed)
+    Check::of_problems("links", Verdict::Failed, links::faults(view), links::REMEDY)
 }
 
 fn check_leader(view: &View) -> Check {
     let leader_id = view.leader().map(|leader| leader.status.node.as_str());
     let leader_id = leader_id.unwrap_or("a node that was not asked");
     let fault = health::blackout(view).or_else(|| health::leads_silently(view));
-    if let Some(problems) = fault {
-        let remedy = "fix the faults that the other checks name";
-        return check("leader", "", (Verdict::Failed, vec![problems]), remedy);
-    }
-    let problems = health::leaderless(view).into_iter().collect();
-    check(
-        "leader",
-        format!("{leader_id} leads and has a majority"),
-        (Verdict::Failed, problems),
-        if health::awaits_init(view) {
-            "if `tally election setup` made this election, run it on its folder again; otherwise run \
-             `tally cluster init --key FILE` with an administrator's key"
-        } else {
-            "start nodes until a majority runs, and check the network between their peer addresses"
-        },
-    )
+    let remedy = if fault.is_some() {
+        "fix the faults that the other checks name"
+    } else if health::awaits_init(view) {
+        "if `tally election setup` made this election, run it on its folder again; otherwise run \
+         `tally cluster init --key FILE` with an administrator's key"
+    } else {
+        "start nodes until a majority runs, and check the network between their peer addresses"
+    };
+    let problem = fault.or_else(|| health::leaderless(view));
+    let passed = format!("{leader_id} leads and has a majority");
+    Check::passed("leader", passed).unless(Verdict::Failed, problem, remedy)
 }
 
 /// Whether one more node may fail.
 fn check_margin(view: &View) -> Check {
     let Ok(leader) = view.leader() else {
-        let problems =
-            vec!["no leader answers, so it is unknown whether one more node may fail".to_owned()];
+        let problem = "no leader answers, so it is unknown whether one more node may fail";
         let remedy = "fix the problems above first, and give the addresses of all nodes";
-        return check("margin", "", (Verdict::Failed, problems), remedy);
+        return Check::passed("margin", "").unless(Verdict::Failed, [problem.to_owned()], remedy);
     };
     let voters = || leader.status.members.iter().filter(|member| member.voter);
     let responding_ids = voters().filter(|it| view::answers(leader.status, it) && !it.unreached);
@@ -239,24 +233,16 @@ fn check_margin(view: &View) -> Check {
     } else {
         "one more failure stops reporting"
     };
-    let problems = (linked <= needed).then(|| {
-        format!("{responding} of {total} voters answer, and {needed} are needed: {impact}")
-    });
-    check(
-        "margin",
-        format!("{responding} of {total} voters answer, and {needed} are needed"),
-        (Verdict::Failed, problems.into_iter().collect()),
-        "fix the node or link that is named above, or use `tally cluster replace`; restart no other node until then",
-    )
+    let count = format!("{responding} of {total} voters answer, and {needed} are needed");
+    let problem = (linked <= needed).then(|| format!("{count}: {impact}"));
+    let remedy = "fix the node or link that is named above, or use `tally cluster replace`; restart no other node until then";
+    Check::passed("margin", count).unless(Verdict::Failed, problem, remedy)
 }
 
 fn check_agreement(view: &View) -> Check {
-    check(
-        "agreement",
-        "nodes with as many leaves have the same root",
-        (Verdict::Failed, health::disagreements(view)),
-        "ops/runbooks/TallyRootMismatch.md says whom to inform and what to keep",
-    )
+    let passed = "nodes with as many leaves have the same root";
+    let remedy = "ops/runbooks/TallyRootMismatch.md says whom to inform and what to keep";
+    Check::passed("agreement", passed).unless(Verdict::Failed, health::disagreements(view), remedy)
 }
 
 fn check_faults(view: &View) -> Check {
@@ -265,12 +251,9 @@ fn check_faults(view: &View) -> Check {
         let faults = health::local_faults(status, leaderless);
         faults.map(|fault| format!("{}: {}", fault.node, fault.sentence))
     });
-    check(
-        "self",
-        "no node reports a fault",
-        (Verdict::Failed, faults.collect()),
-        "ops/runbooks/TallyNodeUnwell.md explains each of them",
-    )
+    let passed = "no node reports a fault";
+    let remedy = "ops/runbooks/TallyNodeUnwell.md explains each of them";
+    Check::passed("self", passed).unless(Verdict::Failed, faults, remedy)
 }
 
 fn check_clocks(view: &View, now: UnixSeconds) -> Check {
@@ -285,12 +268,9 @@ fn check_clocks(view: &View, now: UnixSeconds) -> Check {
         (skew > MAX_SKEW_SECONDS)
             .then(|| format!("{} is {skew} s {direction} this machine", status.node))
     });
-    check(
-        "clocks",
-        "the nodes' clocks agree with this machine's",
-        (Verdict::Failed, problems.collect()),
-        "set the clock that is wrong, which may be this machine's: `timedatectl`, `chronyc tracking`",
-    )
+    let passed = "the nodes' clocks agree with this machine's";
+    let remedy = "set the clock that is wrong, which may be this machine's: `timedatectl`, `chronyc tracking`";
+    Check::passed("clocks", passed).unless(Verdict::Failed, problems, remedy)
 }
 
 fn check_disks(view: &View) -> Check {
@@ -299,12 +279,9 @@ fn check_disks(view: &View) -> Check {
         (free < limits::FREE_BYTES)
             .then(|| format!("{} has {} MiB left on its disk", status.node, free >> 20))
     });
-    check(
-        "room",
-        format!("{} has room on its disk", scope_text(view)),
-        (Verdict::Failed, problems.collect()),
-        "ops/runbooks/TallyDiskFilling.md says what may be deleted, and what may not",
-    )
+    let passed = format!("{} has room on its disk", scope_text(view));
+    let remedy = "ops/runbooks/TallyDiskFilling.md says what may be deleted, and what may not";
+    Check::passed("room", passed).unless(Verdict::Failed, problems, remedy)
 }
 
 /// Certificates must be valid for two more weeks, and until the election has closed.
@@ -325,18 +302,13 @@ fn check_certificates(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>
         }
         (expiry < min_expiry).then(|| format!("a certificate of {node} ends on {day}"))
     });
-    let problems = problems.collect();
     let expiries = view.statuses().filter_map(|it| it.certificate_expires);
-    let passed_text = match expiries.min() {
+    let passed = match expiries.min() {
         Some(expiry) => format!("the first certificate ends on {}", format_day(expiry)),
         None => "the nodes do not report when their certificates end".to_owned(),
     };
-    check(
-        "certificates",
-        passed_text,
-        (Verdict::Warning, problems),
-        "make new ones with `tally cert issue` or at your public authority; install them with `tally node renew`",
-    )
+    let remedy = "make new ones with `tally cert issue` or at your public authority; install them with `tally node renew`";
+    Check::passed("certificates", passed).unless(Verdict::Warning, problems, remedy)
 }
 
 fn format_day(seconds: u64) -> String {
@@ -349,12 +321,9 @@ fn check_versions(view: &View) -> Check {
     let names = versions.iter().copied().collect::<Vec<_>>().join(", ");
     let problems =
         (versions.len() > 1).then(|| format!("the nodes run different versions: {names}"));
-    check(
-        "versions",
-        format!("{} runs version {names}", scope_text(view)),
-        (Verdict::Warning, problems.into_iter().collect()),
-        "finish the upgrade, or undo it, before the night: `tally cluster restart`",
-    )
+    let passed = format!("{} runs version {names}", scope_text(view));
+    let remedy = "finish the upgrade, or undo it, before the night: `tally cluster restart`";
+    Check::passed("versions", passed).unless(Verdict::Warning, problems, remedy)
 }
 
 /// Whether an installed build waits for a restart, or for the end of a freeze.
@@ -372,12 +341,9 @@ fn check_upgrades(view: &View) -> Check {
             "{id} runs {build} {running}; {installed} is installed"
         ))
     });
-    check(
-        "installed",
-        "no node waits for an installed upgrade",
-        (Verdict::Warning, problems.collect()),
-        "to upgrade a frozen cluster, first run `tally cluster upgrade --to BUILD`; then `tally cluster restart`",
-    )
+    let passed = "no node waits for an installed upgrade";
+    let remedy = "to upgrade a frozen cluster, first run `tally cluster upgrade --to BUILD`; then `tally cluster restart`";
+    Check::passed("installed", passed).unless(Verdict::Warning, problems, remedy)
 }
 
 #[cfg(test)]

@@ -4,10 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use client_core::answer::Trouble;
-use client_core::connection::NodeAddress;
 use proto::health::{Cause, Severity};
 use proto::v1::NodeStatus;
-use proto::v1::node_status::Member;
 
 use super::faults::{self, Fault};
 use super::links;
@@ -75,15 +73,10 @@ pub fn silent_leader(view: &View) -> Option<&str> {
     if view.leader().is_ok_and(|it| has_leader(it.status)) {
         return None;
     }
-    let knows_leader =
-        |it: &NodeStatus| it.has_leader == Some(true) && it.path_works != Some(false);
-    let followers = view.statuses().filter(|it| knows_leader(it) && it.ready);
+    let follows = |it: &&NodeStatus| it.ready && has_leader(it) && it.path_works != Some(false);
+    let followers = view.statuses().filter(follows);
     let mut leaders = followers.filter_map(|it| view::member(it, it.leader));
-    let is_silent = |leader: &&Member| {
-        let mut silent = view.nodes.iter().filter(|(_, answer)| answer.is_err());
-        silent.any(|(address, _)| address.as_str() == leader.api_address)
-    };
-    leaders.find(is_silent).map(|leader| leader.name.as_str())
+    Some(&leaders.find(|leader| view.is_silent(leader))?.name)
 }
 
 /// The sentence for a [`silent_leader`] while receipts come.
@@ -116,25 +109,19 @@ pub fn awaits_init(view: &View) -> bool {
     !view.nodes.is_empty() && answers.all(|(_, answer)| answer.as_ref().is_ok_and(is_waiting))
 }
 
-/// The addresses at which no node answers, one sentence each.
+/// One sentence for each address at which no node answers, with the node's id if the others know it.
 pub fn silent(view: &View) -> impl Iterator<Item = String> {
-    view.nodes.iter().filter_map(|(address, answer)| {
-        let error = answer.as_ref().err()?;
-        Some(not_responding(view, address, error))
+    view.silent().map(|(address, error)| {
+        let problem = if matches!(error, Trouble::Misbehaved(_)) {
+            error.to_string()
+        } else {
+            format!("does not respond: {error}")
+        };
+        match links::name_at(view, address) {
+            Some(name) => format!("{name} at {address} {problem}"),
+            None => format!("{address} {problem}"),
+        }
     })
-}
-
-/// The sentence for an address at which no node answers, with the node's id if the others know it.
-pub fn not_responding(view: &View, address: &NodeAddress, error: &Trouble) -> String {
-    let problem = if matches!(error, Trouble::Misbehaved(_)) {
-        error.to_string()
-    } else {
-        format!("does not respond: {error}")
-    };
-    match links::name_at(view, address) {
-        Some(name) => format!("{name} at {address} {problem}"),
-        None => format!("{address} {problem}"),
-    }
 }
 
 /// The faults that a node reports about itself, without those that [`leaderless`] covers or that follow from broken
@@ -197,14 +184,10 @@ pub fn state_mismatches(view: &View) -> Vec<String> {
     sentences.collect()
 }
 
-/// The sentences of a node's [`root_faults`], except that an administrator has drained it.
-pub fn faults_of(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = &str> {
-    let faults = root_faults(status, leaderless).into_iter();
-    faults.filter_map(|fault| (fault.cause != Cause::Drained).then_some(fault.sentence))
-}
-
 #[cfg(test)]
 mod tests {
+    use client_core::connection::NodeAddress;
+
     use super::*;
     use crate::members::faults::tests::failed;
 

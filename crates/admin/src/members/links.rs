@@ -16,11 +16,10 @@ pub const REMEDY: &str = "check the firewall for the peer port (usually 7101), a
 
 /// The broken links, one sentence for each node that is cut off and for each node that reports one.
 pub fn faults(view: &View) -> Vec<String> {
-    let cut_off = cut_off_ids(view);
-    let mut faults: Vec<String> = cut_off
-        .iter()
-        .map(|name| format!("{name} runs, but is cut off from the other nodes"))
-        .collect();
+    let cut_off = members(view).filter(|member| member.cut_off);
+    let cut_off: BTreeSet<&String> = cut_off.map(|member| &member.name).collect();
+    let sentence = |name| format!("{name} runs, but is cut off from the other nodes");
+    let mut faults: Vec<String> = cut_off.into_iter().map(sentence).collect();
     for status in view.statuses() {
         let fault = faults::find(status, &[Cause::LinkBroken]);
         let fault = fault.filter(|_| may_be_link_fault(view, status));
@@ -32,7 +31,7 @@ pub fn faults(view: &View) -> Vec<String> {
 
 /// The pairs of running nodes whose probes pass on an old connection, although no new one can be opened. An
 /// expired certificate is its node's own fault, and is not repeated here.
-pub fn connection_faults(view: &View) -> Vec<String> {
+fn connection_faults(view: &View) -> Vec<String> {
     let is_valid = |status| faults::find(status, &[Cause::CertificateExpired]).is_none();
     let mut faults = Vec::new();
     for status in view.statuses() {
@@ -69,12 +68,6 @@ pub fn name_at<'v>(view: &'v View, address: &NodeAddress) -> Option<&'v str> {
     member.map(|member| member.name.as_str())
 }
 
-/// The ids of the nodes that run and are cut off, while a majority of the others works.
-fn cut_off_ids(view: &View) -> BTreeSet<&str> {
-    let cut_off = members(view).filter(|member| member.cut_off);
-    cut_off.map(|member| member.name.as_str()).collect()
-}
-
 /// Whether probes or new connections between two nodes fail, in either direction.
 fn is_broken(view: &View, one: &str, other: &str) -> bool {
     let fails = |from, to: &str| {
@@ -87,10 +80,7 @@ fn is_broken(view: &View, one: &str, other: &str) -> bool {
 
 /// Whether the node's complaint can be about a link. If every node that it misses is down, it is not.
 fn may_be_link_fault(view: &View, status: &NodeStatus) -> bool {
-    let is_down = |member: &Member| {
-        let mut silent = view.nodes.iter().filter(|(_, answer)| answer.is_err());
-        silent.any(|(address, _)| member.api_address == address.as_str())
-    };
+    let is_down = |member| view.is_silent(member);
     let mut unreached = status.members.iter().filter(|it| it.unreached).peekable();
     status.has_leader == Some(true) || unreached.peek().is_none() || !unreached.all(is_down)
 }

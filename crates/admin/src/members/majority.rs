@@ -36,12 +36,10 @@ impl Voters {
     /// `None` if no node leads.
     pub fn of(view: &View) -> Option<Self> {
         let wait = ReceiptWait::detect(view).filter(|wait| wait.leader.is_some());
-        let without_leader = wait.map(|wait| Self::without_leader(view, &wait));
-        if without_leader
-            .as_ref()
-            .is_some_and(Self::has_healthy_majority)
+        if let Some(voters) = wait.map(|wait| Self::without_leader(view, &wait))
+            && voters.has_healthy_majority()
         {
-            return without_leader;
+            return Some(voters);
         }
         let leader = view.leader().ok()?.status;
         Some(Self::classify(view, leader, |it| problem(view, leader, it)))
@@ -112,12 +110,7 @@ impl Voters {
             .collect()
     }
 
-    /// One line: who works, who does not, and how many more may fail.
-    pub fn words(&self) -> String {
-        self.describe_as("voters")
-    }
-
-    /// The same with another word for the voters. On a caucus night, voters are people.
+    /// One line: who works, who does not, and how many more may fail. `voters` is the word for them.
     pub fn describe_as(&self, voters: &str) -> String {
         let surplus = self.healthy.len().checked_sub(self.count() / 2 + 1);
         let margin = match surplus {
@@ -138,7 +131,7 @@ impl Voters {
 fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static str> {
     let status = view.node(&member.name).ok().map(|node| node.status);
     // The leader notices a dead node only after a second.
-    let is_silent = status.is_none() && view.nodes.iter().any(|(_, answer)| answer.is_err());
+    let is_silent = status.is_none() && view.silent().next().is_some();
     let has = |problem: fn(&NodeStatus) -> bool| status.is_some_and(problem);
     if is_silent || !view::answers(leader, member) {
         Some(if status.is_some() {

@@ -70,6 +70,20 @@ pub async fn poll_until<T, E>(
     }
 }
 
+/// Calls `poll` until it returns a value. The error names `what` was waited for.
+pub(crate) async fn wait_for<T>(
+    clock: &impl Clock,
+    what: &str,
+    patience: Duration,
+    poll: impl AsyncFn() -> Option<T>,
+) -> Result<T, Error> {
+    let result = poll_until(clock, patience, async || poll().await.ok_or(())).await;
+    result.map_err(|()| Error::NotInTime {
+        what: what.to_owned(),
+        patience,
+    })
+}
+
 /// Why an operation on the nodes was not done. The variants differ by who has to act.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -107,22 +121,13 @@ pub enum Error {
     /// The node that answered is not the one that the manifest names.
     #[error("{0}")]
     FalseNode(String),
-    /// It did not happen within the time given.
     #[error("waited {} s for {what}", .patience.as_secs())]
-    NotInTime {
-        /// What was waited for.
-        what: String,
-        /// How long.
-        patience: Duration,
-    },
-    /// No version replaces this node by this spare.
+    NotInTime { what: String, patience: Duration },
+    /// No version replaces this node by this spare after the version in force.
     #[error("no version in the folder replaces `{out}` by `{by}` after version {version}")]
     NoSuccessor {
-        /// The node to be replaced.
         out: String,
-        /// The spare.
         by: String,
-        /// The version in force.
         version: u64,
     },
     #[error("the nodes run several builds: {0}")]

@@ -14,7 +14,7 @@ use receipt::{Bundle, Election, OrderVerb};
 use tonic::transport::Channel;
 
 use super::view::{self, RespondingNode, View};
-use super::{Error, poll_until};
+use super::{Error, poll_until, wait_for};
 use crate::order;
 
 /// How long a node may take to carry out an order; a change of members is two entries in the log.
@@ -42,13 +42,8 @@ impl Controls<'_> {
         expected_state: u64,
         verb: OrderVerb,
     ) -> Result<v1::Obeyed, Error> {
-        let note = order::sign(
-            self.election,
-            self.key,
-            self.clock.unix(),
-            expected_state,
-            verb,
-        )?;
+        let now = self.clock.unix();
+        let note = order::sign(self.election, self.key, now, expected_state, verb)?;
         self.send_note(node, &note).await
     }
 
@@ -58,14 +53,9 @@ impl Controls<'_> {
         node: RespondingNode<'_>,
         note: &SignedNote,
     ) -> Result<v1::Obeyed, Error> {
-        let order = note.bytes().to_vec();
-        let call = |channel: Channel| {
-            let order = order.clone().into();
-            async move {
-                let request = v1::OrderRequest { order };
-                ClusterClient::new(channel).obey(request).await
-            }
-        };
+        let order = note.bytes().to_vec().into();
+        let request = v1::OrderRequest { order };
+        let call = |channel| async { ClusterClient::new(channel).obey(request.clone()).await };
         match self.call(node, call).await?.result {
             Some(v1::order_response::Result::Obeyed(obeyed)) => Ok(obeyed),
             Some(v1::order_response::Result::Refused(refusal)) => Err(refusal.into()),
@@ -145,11 +135,8 @@ impl Controls<'_> {
             order: order.to_vec().into(),
             bundle: Some(bundle::to_wire(&bundle)),
         };
-        let call = |channel: Channel| {
-            let request = request.clone();
-            let mut client = ClusterClient::new(channel).max_encoding_message_size(64 << 20);
-            async move { client.join(request).await }
-        };
+        let client = |channel| ClusterClient::new(channel).max_encoding_message_size(64 << 20);
+        let call = |channel| async { client(channel).join(request.clone()).await };
         match self.call(node, call).await?.result {
             Some(v1::join_response::Result::Joined(_)) => Ok(()),
             Some(v1::join_response::Result::Refused(refusal)) => Err(refusal.into()),
@@ -264,22 +251,7 @@ impl Controls<'_> {
         extract: impl Fn(&View) -> Option<T>,
     ) -> Result<T, Error> {
         let poll = async || extract(&View::fetch(self.connections).await);
-        self.wait_for(what, patience, poll).await
-    }
-
-    /// Calls `poll` until it returns a value.
-    pub(super) async fn wait_for<T>(
-        &self,
-        what: &str,
-        patience: Duration,
-        poll: impl AsyncFn() -> Option<T>,
-    ) -> Result<T, Error> {
-        let poll = async || poll().await.ok_or(());
-        let result = poll_until(&self.clock, patience, poll).await;
-        result.map_err(|()| Error::NotInTime {
-            what: what.to_owned(),
-            patience,
-        })
+        wait_for(&self.clock, what, patience, poll).await
     }
 }
 

@@ -7,7 +7,7 @@ use std::net::{IpAddr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
 use std::time::Duration;
 
-use certificate::{Unfit, as_browsers};
+use certificate::Unfit;
 use client_core::connection::NodeAddress;
 use futures::future::join_all;
 use note::UnixSeconds;
@@ -26,19 +26,14 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// which no phone opens, and servers that do not answer. With `are_page_servers` they were given as
 /// those of the pages, and it leaves out none.
 pub async fn phones(servers: &[NodeAddress], are_page_servers: bool) -> Option<Check> {
-    let servers = servers
-        .iter()
-        .filter(|it| are_page_servers || is_public(it));
-    let servers: Vec<_> = servers.collect();
+    let mut servers = servers.to_vec();
+    servers.retain(|it| are_page_servers || is_public(it));
     if servers.is_empty() {
         return None;
     }
-    let problems = match as_browsers() {
-        Ok(tls_config) => {
-            let tls_config = Arc::new(tls_config);
-            let checks = servers
-                .iter()
-                .map(|server| check_machines(server, &tls_config));
+    let problems = match certificate::platform_config().map(Arc::new) {
+        Ok(config) => {
+            let checks = servers.iter().map(|it| check_machines(it, &config));
             let results = join_all(checks).await;
             let shared = shared_machine_faults(&results).filter(|_| are_page_servers);
             let machines = servers.iter().zip(&results).flat_map(|(server, machines)| {
@@ -49,23 +44,21 @@ pub async fn phones(servers: &[NodeAddress], are_page_servers: bool) -> Option<C
                     Some(_) | None => (format!("https://{server}"), result),
                 })
             });
-            refusals(machines, are_page_servers)
-                .into_iter()
-                .chain(shared)
-                .collect()
+            let refusals = refusals(machines, are_page_servers);
+            refusals.into_iter().chain(shared).collect()
         }
-        Err(error) => vec![format!("cannot check what phones accept: {error}")],
+        Err(_) => vec![format!(
+            "cannot check what phones accept: {}",
+            Unfit::NoAuthorities
+        )],
     };
-    Some(super::checkup::check(
-        "phones",
-        if are_page_servers {
-            "phones accept the certificates of the pages"
-        } else {
-            "phones accept the certificates of the nodes that respond; --page checks an address on the cards"
-        },
-        (Verdict::Warning, problems),
-        "get a certificate of a public authority for the names that phones open, and lead each name to running machines of its own; docs/install.md says how",
-    ))
+    let passed = if are_page_servers {
+        "phones accept the certificates of the pages"
+    } else {
+        "phones accept the certificates of the nodes that respond; --page checks an address on the cards"
+    };
+    let remedy = "get a certificate of a public authority for the names that phones open, and lead each name to running machines of its own; docs/install.md says how";
+    Some(Check::passed("phones", passed).unless(Verdict::Warning, problems, remedy))
 }
 
 /// Reads when the certificates of servers end.

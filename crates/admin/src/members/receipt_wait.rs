@@ -26,7 +26,7 @@ impl<'v> ReceiptWait<'v> {
         let status = statuses().filter(is_waiting).max_by_key(|it| it.term)?;
         let seconds = statuses().filter(is_waiting).map(waited_seconds).min()?;
         let leader = named_leader(view);
-        let has_silent_node = view.nodes.iter().any(|(_, answer)| answer.is_err());
+        let has_silent_node = view.silent().next().is_some();
         let is_leader_silent = has_silent_node && leader.is_some_and(|id| view.node(id).is_err());
         let waiting = statuses().filter(is_waiting).count() + usize::from(is_leader_silent);
         (waiting > view::voters(status).len() / 2).then_some(Self {

@@ -25,10 +25,10 @@ use note::{SignedNote, SignerKey};
 use proto::v1;
 use proto::v1::cluster_client::ClusterClient;
 use receipt::leaf::{Activate, StatedReason};
-use receipt::{Leaf, Manifest, NodeLine};
+use receipt::{Leaf, Manifest};
 
 use super::orders::Controls;
-use super::{Error, poll_until, view};
+use super::{Error, poll_until, view, wait_for};
 
 /// How long a spare may take to replay a night.
 const REPLAY_TIMEOUT: Duration = Duration::from_mins(10);
@@ -161,15 +161,11 @@ impl Controls<'_> {
     /// of the previous version, so none of those may be removed earlier.
     async fn wait_until_provable(&self, version: u64) -> Result<(), Error> {
         let poll = async || {
-            let newest = self.fetch_bundle().await;
-            let newest = newest.map(|(_, election)| election.latest().manifest().version);
-            let is_provable = newest.is_ok_and(|newest| newest >= version);
-            is_provable.then_some(()).ok_or_else(|| Error::NotInTime {
-                what: format!("the nodes to show that version {version} is in force"),
-                patience: READY_TIMEOUT,
-            })
+            let (_, election) = self.fetch_bundle().await.ok()?;
+            (election.latest().manifest().version >= version).then_some(())
         };
-        poll_until(&self.clock, READY_TIMEOUT, poll).await
+        let what = format!("the nodes to show that version {version} is in force");
+        wait_for(&self.clock, &what, READY_TIMEOUT, poll).await
     }
 
     /// Records the version that counts the spare and not the old node, unless such a version is in force
@@ -180,10 +176,8 @@ impl Controls<'_> {
         signers: &[SignerKey],
     ) -> Result<Manifest, Error> {
         let (old_node, spare) = (&replacement.out, &replacement.by);
-        let has_node = |manifest: &Manifest, id: &str| {
-            let has_id = |line: &NodeLine| line.id.as_str() == id;
-            manifest.nodes.iter().any(has_id)
-        };
+        let has_node =
+            |version: &Manifest, id: &str| version.nodes.iter().any(|it| it.id.as_str() == id);
         let is_swap =
             |manifest: &Manifest| has_node(manifest, spare) && !has_node(manifest, old_node);
         let (_, election) = self.fetch_bundle().await?;

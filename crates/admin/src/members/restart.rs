@@ -11,10 +11,9 @@ use client_core::clock::Clock;
 use client_core::shell;
 use tokio::process::Command;
 
-use super::Error;
-use super::checkup;
 use super::orders::Controls;
 use super::view::{self, RespondingNode, View};
+use super::{Error, checkup, wait_for};
 
 /// What to restart, and how.
 #[derive(Debug, Clone)]
@@ -75,7 +74,7 @@ impl Controls<'_> {
                 let view = &View::fetch_with_self_test(self.connections).await;
                 (restart.is_sole_option(view) || all_healthy(view)).then_some(())
             };
-            self.wait_for(what, restart.patience, poll).await?;
+            wait_for(&self.clock, what, restart.patience, poll).await?;
         }
         let view = self.led().await?;
         let members = view.leader()?.status.members.iter();
@@ -122,22 +121,20 @@ impl Controls<'_> {
         }
         on_step(&RestartStep::Restarted(id.to_owned()));
         let what = format!("`{id}` to restart and every node to be healthy");
-        let version = self
-            .wait_for(&what, restart.patience, async || {
-                // A test waits for a node that is down, so it runs only once this one is back.
-                let view = View::fetch(self.connections).await;
-                view.node(id)
-                    .ok()
-                    .filter(|it| it.status.run != old_run && it.status.ready)?;
-                let view = &View::fetch_with_self_test(self.connections).await;
-                let node = view.node(id).ok()?.status;
-                let is_healthy = match restart.other_nodes {
-                    OtherNodes::Healthy => all_healthy(view),
-                    OtherNodes::Ignored => node.ready,
-                };
-                is_healthy.then(|| node.version.clone())
-            })
-            .await;
+        let poll = async || {
+            // A test waits for a node that is down, so it runs only once this one is back.
+            let view = View::fetch(self.connections).await;
+            let is_back = |it: &RespondingNode<'_>| it.status.run != old_run && it.status.ready;
+            view.node(id).ok().filter(is_back)?;
+            let view = &View::fetch_with_self_test(self.connections).await;
+            let node = view.node(id).ok()?.status;
+            let is_healthy = match restart.other_nodes {
+                OtherNodes::Healthy => all_healthy(view),
+                OtherNodes::Ignored => node.ready,
+            };
+            is_healthy.then(|| node.version.clone())
+        };
+        let version = wait_for(&self.clock, &what, restart.patience, poll).await;
         if version.is_err() {
             // The command may have succeeded without restarting the node.
             let view = View::fetch(self.connections).await;
@@ -145,11 +142,10 @@ impl Controls<'_> {
                 let _ = self.resume(id).await;
             }
         }
-        let version = version?;
         on_step(&RestartStep::Well {
             node: id.to_owned(),
             after: self.clock.monotonic().saturating_sub(started_at),
-            version,
+            version: version?,
         });
         Ok(())
     }
@@ -201,21 +197,16 @@ fn all_healthy(view: &View) -> bool {
 }
 
 async fn run_command(node: &str, command: &str) -> Result<(), Error> {
-    let failure = |how: String| Error::Command {
+    let how = match Command::new("sh").arg("-c").arg(command).status().await {
+        Ok(status) if status.success() => return Ok(()),
+        Ok(status) => format!("ended with {status}"),
+        Err(error) => format!("did not start ({error})"),
+    };
+    Err(Error::Command {
         node: node.to_owned(),
         command: command.to_owned(),
         how,
-    };
-    let mut shell = Command::new("sh");
-    let run = shell.arg("-c").arg(command).status();
-    let status = run
-        .await
-        .map_err(|error| failure(format!("did not start ({error})")))?;
-    if status.success() {
-        Ok(())
-    } else {
-        Err(failure(format!("ended with {status}")))
-    }
+    })
 }
 
 #[cfg(test)]

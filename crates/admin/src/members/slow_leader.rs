@@ -4,8 +4,9 @@
 use proto::health::Cause;
 use proto::v1::NodeStatus;
 
+use super::faults::{self, Fault};
 use super::outage::Outage;
-use super::{View, faults, links, view};
+use super::{View, links, view};
 
 /// The checks that fail on a sound node whose leader answers late.
 const LATE_ANSWER_CAUSES: [Cause; 8] = [
@@ -26,10 +27,8 @@ pub fn detect(view: &View) -> Option<&str> {
     let is_held_up = |it: &&NodeStatus| {
         let is_follower = it.leader == leader.ordinal && it.ordinal != leader.ordinal;
         let faults = faults::list(it);
-        let only_waits = !faults.is_empty()
-            && faults
-                .iter()
-                .all(|it| LATE_ANSWER_CAUSES.contains(&it.cause));
+        let is_late_answer = |fault: &Fault<'_>| LATE_ANSWER_CAUSES.contains(&fault.cause);
+        let only_waits = !faults.is_empty() && faults.iter().all(is_late_answer);
         is_follower && voters.contains(&it.ordinal) && !it.ready && only_waits
     };
     let followers = view.statuses().filter(is_held_up);

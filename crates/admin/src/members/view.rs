@@ -7,6 +7,7 @@ use client_core::clock::Clock;
 use client_core::connection::{self, Connections, NodeAddress};
 use futures::future::join_all;
 use proto::health::TEST_AGE_HEADER;
+use proto::v1::node_status::Member;
 use proto::v1::{self, NodeStatus};
 use tonic::transport::Channel;
 
@@ -15,7 +16,7 @@ use super::{Error, poll_until};
 pub use proto::members::{NEAR, answers, behind, is_near, member, member_named, voters};
 
 /// How long a request for the status may take.
-pub(crate) const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
+pub const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The same with a test, which may take three seconds. A node that is late would count as safe to restart.
 const SELF_TEST_TIMEOUT: Duration = Duration::from_secs(5);
@@ -25,7 +26,7 @@ pub const OTHER_ELECTION: &str =
     "it serves another election; start this election's node on that machine";
 
 /// The status of all nodes at one time.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct View {
     /// Each address with the node's status, in the order of the addresses.
     pub nodes: Vec<(NodeAddress, Result<NodeStatus, Trouble>)>,
@@ -42,9 +43,7 @@ pub struct RespondingNode<'v> {
 impl View {
     /// Asks every node.
     pub async fn fetch(connections: &Connections) -> View {
-        View {
-            nodes: statuses(connections).await,
-        }
+        fetch_view(connections, None).await
     }
 
     /// Asks every node to test the path of a report first, unless it has passed that test within the last second. Use
@@ -56,17 +55,17 @@ impl View {
     /// Like [`Self::fetch_with_self_test`], for a caller that asks again and again and accepts a test that is so
     /// many seconds old.
     pub async fn fetch_with_recent_self_test(connections: &Connections, seconds: u64) -> View {
-        let mut nodes = fetch_statuses(connections, Some(seconds)).await;
-        if let Some(genesis) = common_genesis(&nodes) {
-            for (_, answer) in &mut nodes {
+        let mut view = fetch_view(connections, Some(seconds)).await;
+        if let Some(genesis) = view.genesis() {
+            for (_, answer) in &mut view.nodes {
                 if answer.as_ref().is_ok_and(|it| it.genesis != genesis) {
                     *answer = Err(Trouble::Misbehaved(OTHER_ELECTION.to_owned()));
                 }
             }
         }
-        if nodes.iter().any(|(_, answer)| answer.is_err()) {
+        if view.silent().next().is_some() {
             // A test may have passed just before that node failed.
-            let answers = nodes.iter_mut().enumerate();
+            let answers = view.nodes.iter_mut().enumerate();
             let tests = answers.map(async |(index, (_, answer))| {
                 if answer.as_ref().is_ok_and(|it| it.path_works == Some(true)) {
                     let retest =
@@ -76,12 +75,15 @@ impl View {
             });
             join_all(tests).await;
         }
-        View { nodes }
+        view
     }
 
     /// The genesis of the election that a majority of the addresses serves.
     pub fn genesis(&self) -> Option<Vec<u8>> {
-        common_genesis(&self.nodes)
+        let named = || self.statuses().map(|status| &status.genesis);
+        let majority = self.nodes.len() / 2 + 1;
+        let common = named().find(|one| named().filter(|it| it == one).count() >= majority);
+        common.map(|genesis| genesis.to_vec())
     }
 
     pub fn responding(&self) -> impl Iterator<Item = RespondingNode<'_>> {
@@ -93,6 +95,18 @@ impl View {
                 status,
             })
         })
+    }
+
+    /// The addresses at which no node answered, each with the reason.
+    pub fn silent(&self) -> impl Iterator<Item = (&NodeAddress, &Trouble)> {
+        let nodes = self.nodes.iter();
+        nodes.filter_map(|(address, answer)| Some((address, answer.as_ref().err()?)))
+    }
+
+    /// Whether this member's public address was asked, and gave no answer.
+    pub(super) fn is_silent(&self, member: &Member) -> bool {
+        let mut silent = self.silent();
+        silent.any(|(address, _)| address.as_str() == member.api_address)
     }
 
     /// The status of each node that answered.
@@ -117,10 +131,7 @@ impl View {
         };
         let leader = leaders.max_by_key(|node| (follower_count(node), node.status.term));
         leader.ok_or_else(|| {
-            let silent = self.nodes.iter().filter_map(|(address, answer)| {
-                let trouble = answer.as_ref().err()?;
-                Some((address.clone(), trouble.clone()))
-            });
+            let silent = self.silent().map(|(at, why)| (at.clone(), why.clone()));
             Error::NoLeader(silent.collect())
         })
     }
@@ -139,33 +150,15 @@ impl View {
     }
 }
 
-/// The status of every node. All are asked at the same time.
-pub async fn statuses(
-    connections: &Connections,
-) -> Vec<(NodeAddress, Result<NodeStatus, Trouble>)> {
-    fetch_statuses(connections, None).await
-}
-
-fn common_genesis(nodes: &[(NodeAddress, Result<NodeStatus, Trouble>)]) -> Option<Vec<u8>> {
-    let named = || {
-        nodes
-            .iter()
-            .filter_map(|it| Some(&it.1.as_ref().ok()?.genesis))
-    };
-    let common = named().find(|one| named().filter(|it| it == one).count() * 2 > nodes.len());
-    common.map(|genesis| genesis.to_vec())
-}
-
-async fn fetch_statuses(
-    connections: &Connections,
-    test_age_seconds: Option<u64>,
-) -> Vec<(NodeAddress, Result<NodeStatus, Trouble>)> {
+/// Asks all nodes at the same time.
+async fn fetch_view(connections: &Connections, test_age_seconds: Option<u64>) -> View {
     let timeout = test_age_seconds.map_or(STATUS_TIMEOUT, |_| SELF_TEST_TIMEOUT);
     let answers = connections.all(timeout, |channel| fetch_status(channel, test_age_seconds));
     let answers = answers.await.into_iter();
-    answers
-        .map(|(address, answer)| (address, answer.map(connection::read_status)))
-        .collect()
+    let nodes = answers.map(|(address, answer)| (address, answer.map(connection::read_status)));
+    View {
+        nodes: nodes.collect(),
+    }
 }
 
 async fn fetch_status(

@@ -1,8 +1,6 @@
 //! Codes that people type: vouchers, cards of headquarters, and the seed of a key in groups. Codes of
 //! receipts look the same, so they are removed too.
 
-use std::borrow::Cow;
-
 use note::crockford;
 use receipt::ShortCode;
 
@@ -12,7 +10,7 @@ use super::PLACEHOLDER;
 const SPACED_LENGTHS: [usize; 5] = [4, 4, 4, 4, 2];
 
 /// The line without codes.
-pub(super) fn redact(line: &str) -> Cow<'_, str> {
+pub(super) fn redact(line: &str) -> String {
     let words: Vec<&str> = line.split_inclusive(|c: char| !is_word_char(c)).collect();
     let mut is_secret = vec![false; words.len()];
     for index in 0..words.len() {
@@ -26,16 +24,13 @@ pub(super) fn redact(line: &str) -> Cow<'_, str> {
             *mark = true;
         }
     }
-    if !is_secret.contains(&true) {
-        return Cow::Borrowed(line);
-    }
     let mut output = String::with_capacity(line.len());
     for (word, is_secret) in words.into_iter().zip(is_secret) {
         let text = trim_word(word);
         output.push_str(if is_secret { PLACEHOLDER } else { text });
         output.push_str(word.get(text.len()..).unwrap_or_default());
     }
-    Cow::Owned(output)
+    output
 }
 
 fn is_word_char(c: char) -> bool {

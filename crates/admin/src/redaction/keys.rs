@@ -1,7 +1,5 @@
 //! Private keys, in each form in which the product or its deployment writes them.
 
-use std::borrow::Cow;
-
 /// Replaces a key.
 const PLACEHOLDER: &str = "[a private key was here]";
 
@@ -44,12 +42,12 @@ fn is_boundary(line: &str, marker: &str) -> bool {
 
 /// The line without keys that are on one line. Their names contain slashes, so a key ends only at a
 /// character that cannot be part of it.
-pub(super) fn redact(line: &str) -> Cow<'_, str> {
+pub(super) fn redact(line: &str) -> String {
     let starts = PREFIXES.iter().filter_map(|prefix| line.find(prefix));
     let Some((before, key)) = starts.min().and_then(|at| line.split_at_checked(at)) else {
-        return Cow::Borrowed(line);
+        return line.to_owned();
     };
     let end = key.find(|c: char| !(c.is_alphanumeric() || "+/=%._:~-".contains(c)));
     let after = end.and_then(|end| key.get(end..)).unwrap_or_default();
-    Cow::Owned([before, PLACEHOLDER, &redact(after)].concat())
+    [before, PLACEHOLDER, &redact(after)].concat()
 }

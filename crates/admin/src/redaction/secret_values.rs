@@ -1,8 +1,6 @@
 //! Removes values whose name marks them as secret: in variables, unit files, TOML, YAML, JSON, headers
 //! and on command lines. In doubt, the rest of the line is removed.
 
-use std::borrow::Cow;
-
 use super::PLACEHOLDER;
 
 /// Parts of names that mark a secret.
@@ -78,7 +76,7 @@ pub fn is_secret(name: &str) -> bool {
 }
 
 /// The line without such values. A value that continues on the next lines begins the block.
-pub(super) fn redact<'l>(line: &'l str, block: &mut SecretBlock) -> Cow<'l, str> {
+pub(super) fn redact(line: &str, block: &mut SecretBlock) -> String {
     let mut output = String::new();
     let mut rest = line;
     while let Some((before, name, after)) = next_name(rest) {
@@ -99,11 +97,7 @@ pub(super) fn redact<'l>(line: &'l str, block: &mut SecretBlock) -> Cow<'l, str>
         }
         rest = remainder;
     }
-    if output.is_empty() {
-        return Cow::Borrowed(line);
-    }
-    output.push_str(rest);
-    Cow::Owned(output)
+    output + rest
 }
 
 /// The next word that could be a name, with the text before and after it.

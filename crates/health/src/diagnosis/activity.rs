@@ -91,23 +91,14 @@ pub(super) fn queue_rows(observation: &Observation, diagnosis: &mut Diagnosis) -
     let Some(desks) = &activity.desks else {
         return unchecked_rows("this machine is outside the nodes' `desks.networks`");
     };
-    let mut rows = vec![
-        queue_row("call", desks.calls, limits::CALL_WAIT_SECONDS, diagnosis),
-        queue_row(
-            "photograph",
-            desks.photographs,
-            limits::SHEET_WAIT_SECONDS,
-            diagnosis,
-        ),
-        queue_row(
-            "review",
-            desks.reviews,
-            limits::SHEET_WAIT_SECONDS,
-            diagnosis,
-        ),
+    let queues = [
+        ("call", desks.calls, limits::CALL_WAIT_SECONDS),
+        ("photograph", desks.photographs, limits::SHEET_WAIT_SECONDS),
+        ("review", desks.reviews, limits::SHEET_WAIT_SECONDS),
     ];
-    rows.extend(mailbox_row(desks, diagnosis));
-    rows
+    let rows = queues.map(|(noun, queue, limit)| queue_row(noun, queue, limit, diagnosis));
+    let mailbox = mailbox_row(desks, diagnosis);
+    rows.into_iter().chain(mailbox).collect()
 }
 
 fn queue_row(noun: &str, queue: Option<Queue>, max_seconds: u64, diagnosis: &mut Diagnosis) -> Row {

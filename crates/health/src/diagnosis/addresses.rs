@@ -42,9 +42,7 @@ pub(super) fn check_expiry(observation: &Observation, diagnosis: &mut Diagnosis)
     for site_probe in observation.external.card_and_results_sites() {
         for machine in machines(site_probe) {
             let remaining = machine.expiry.map(|it| it.saturating_sub(observation.now));
-            if let Some(remaining) =
-                remaining.filter(|remaining| *remaining < limits::CERTIFICATE_SECONDS)
-            {
+            if let Some(remaining @ ..limits::CERTIFICATE_SECONDS) = remaining {
                 let (site, machine) = (&site_probe.site, machine_name(machine));
                 let remaining = duration_text(remaining);
                 let message =

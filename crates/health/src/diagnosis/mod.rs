@@ -105,8 +105,7 @@ impl Diagnosis {
 impl Verdict {
     /// Judges the nodes' answers alone.
     pub fn of_nodes(view: &View) -> Self {
-        let nodes = view.nodes.clone();
-        let observation = Observation::of_nodes(View { nodes }, Vec::new());
+        let observation = Observation::of_nodes(view.clone(), Vec::new());
         evaluate(&observation, &History::default()).verdict
     }
 }
@@ -134,13 +133,8 @@ pub(crate) fn evaluate(observation: &Observation, history: &History) -> Health {
     let headquarters = activity::queue_rows(observation, diagnosis);
     let (state, headline) = diagnosis.headline(observation);
     let zone = history.zone();
-    let time_ago = |minutes: u64| {
-        wording::time(
-            observation.now.saturating_sub(minutes * 60),
-            &zone,
-            "%-I:%M",
-        )
-    };
+    let time = |unix_seconds, format| wording::time(unix_seconds, &zone, format);
+    let time_ago = |minutes: u64| time(observation.now.saturating_sub(minutes * 60), "%-I:%M");
     Health {
         verdict: Verdict {
             state,
@@ -150,7 +144,7 @@ pub(crate) fn evaluate(observation: &Observation, history: &History) -> Health {
         },
         title: history.title.clone(),
         is_rehearsal: history.is_rehearsal,
-        time: wording::time(observation.now, &zone, "%-I:%M:%S %p %Z"),
+        time: time(observation.now, "%-I:%M:%S %p %Z"),
         leader: nodes::leader_text(&observation.view),
         nodes,
         progress: observation.newest_activity().map(|it| Progress {

@@ -105,24 +105,16 @@ pub(super) fn diagnose(
 }
 
 fn culprit_panel(node: &NodeObservation, culprit: &str, is_slow: bool) -> NodePanel {
-    let (state, label, line) = match (node.name == culprit, is_slow) {
-        (true, false) => (
-            State::Failed,
-            "Stop this node",
-            "It leads and gets no work done",
-        ),
-        (true, true) => (
-            State::Failed,
-            "Slow",
-            "It leads and holds up the other nodes",
-        ),
-        (false, _) => (State::Warning, "Waits", "It waits for the leader"),
+    let (badge, line) = if node.name != culprit {
+        (State::Warning.badge("Waits"), "It waits for the leader")
+    } else if is_slow {
+        let line = "It leads and holds up the other nodes";
+        (State::Failed.badge("Slow"), line)
+    } else {
+        let line = "It leads and gets no work done";
+        (State::Failed.badge("Stop this node"), line)
     };
-    NodePanel {
-        name: node.name.clone(),
-        badge: state.badge(label),
-        lines: vec![line.to_owned()],
-    }
+    badge.panel(&node.name, vec![line.to_owned()])
 }
 
 /// Which node leads. A leader that has lost its majority does not count, unless it is the cause of an outage.
@@ -168,7 +160,8 @@ fn responding_panel(
     history: &History,
 ) -> NodePanel {
     let is_leaderless = health::leaderless(&observation.view).is_some();
-    let has_fault = health::faults_of(status, is_leaderless).next().is_some();
+    let faults = health::root_faults(status, is_leaderless);
+    let has_fault = faults.iter().any(|it| it.cause != Cause::Drained);
     let badge = match (status.ready, status.role.as_str()) {
         _ if status.draining => State::Warning.badge("Drained"),
         (false, _) if is_leaderless && !has_fault => State::Failed.badge("Has no leader"),
@@ -178,31 +171,22 @@ fn responding_panel(
         (true, _) => State::Good.badge("Follows"),
     };
     let last_answer = history.last_answers.get(&node.name);
-    let flush = last_answer.and_then(|it| it.flush_microseconds);
-    let flush = flush.map(|microseconds| microseconds.div_ceil(1_000));
-    let disk = [
-        flush.map(|milliseconds| format!("Disk flushes in {milliseconds} ms")),
-        status.free_bytes.map(|bytes| match bytes >> 30 {
-            0 => format!("{} MiB free", bytes >> 20),
-            gibibytes => format!("{gibibytes} GiB free"),
-        }),
-    ];
-    let versions = [
-        status
-            .certificate_expires
-            .map(|expiry| match expiry.checked_sub(observation.now) {
-                Some(remaining) => format!("Certificate for {}", duration_text(remaining)),
-                None => "Certificate has expired".to_owned(),
-            }),
-        Some(format!("version {}", status.version)),
-    ];
+    let microseconds = last_answer.and_then(|it| it.flush_microseconds);
+    let flush = microseconds.map(|it| format!("Disk flushes in {} ms", it.div_ceil(1_000)));
+    let free = status.free_bytes.map(|bytes| match bytes >> 30 {
+        0 => format!("{} MiB free", bytes >> 20),
+        gibibytes => format!("{gibibytes} GiB free"),
+    });
+    let expiry = status.certificate_expires;
+    let certificate = expiry.map(|expiry| match expiry.checked_sub(observation.now) {
+        Some(remaining) => format!("Certificate for {}", duration_text(remaining)),
+        None => "Certificate has expired".to_owned(),
+    });
+    let version = Some(format!("version {}", status.version));
     let line =
         |parts: [Option<String>; 2]| parts.into_iter().flatten().collect::<Vec<_>>().join(" · ");
-    NodePanel {
-        name: node.name.clone(),
-        badge,
-        lines: [disk, versions].map(line).into(),
-    }
+    let lines = vec![line([flush, free]), line([certificate, version])];
+    badge.panel(&node.name, lines)
 }
 
 /// The other nodes answer seconds before a poll gives up on a silent one, so they may not have noticed its failure.
@@ -226,15 +210,12 @@ fn works_for_peers(node: &NodeObservation, observation: &Observation, history: &
 }
 
 fn closed_port_panel(node: &NodeObservation, diagnosis: &mut Diagnosis) -> NodePanel {
-    let name = node.name.clone();
+    let name = &node.name;
     let message =
         format!("{name} runs and works with the other nodes, but its public port does not answer");
-    diagnosis.add_for_node(Some(&name), "TallyAddressUnreachable", &message);
-    NodePanel {
-        name,
-        badge: State::Failed.badge("Port unreachable"),
-        lines: vec!["The other nodes reach it, but phones may not".to_owned()],
-    }
+    diagnosis.add_for_node(Some(name), "TallyAddressUnreachable", &message);
+    let lines = vec!["The other nodes reach it, but phones may not".to_owned()];
+    State::Failed.badge("Port unreachable").panel(name, lines)
 }
 
 fn unreachable_panel(
@@ -244,7 +225,7 @@ fn unreachable_panel(
     history: &History,
     diagnosis: &mut Diagnosis,
 ) -> NodePanel {
-    let (name, last_answer) = (node.name.clone(), history.last_answers.get(&node.name));
+    let (name, last_answer) = (&node.name, history.last_answers.get(&node.name));
     let error = failure.to_string();
     let cause = match failure {
         Trouble::Misbehaved(why) => why.clone(),
@@ -258,7 +239,7 @@ fn unreachable_panel(
         Trouble::Unreachable(_) | Trouble::Unavailable(_) | Trouble::Busy(_) => plain_cause(&error),
     };
     let message = format!("{name} does not respond: {cause}");
-    diagnosis.add_for_node(Some(&name), "TallyNodeDown", &message);
+    diagnosis.add_for_node(Some(name), "TallyNodeDown", &message);
     let last_heard = last_answer.map(|it| {
         let role = if it.was_leader { ", when it led" } else { "" };
         let time = time(it.unix_seconds, &history.zone(), "%-I:%M %p");
@@ -268,19 +249,13 @@ fn unreachable_panel(
     let successor = leader.filter(|_| last_answer.is_some_and(|it| it.was_leader));
     let successor = successor.map(|it| format!("{} leads now", it.status.node));
     let last_heard = last_heard.unwrap_or_else(|| "Not heard since the checks began".to_owned());
-    NodePanel {
-        name,
-        badge: State::Failed.badge("Not responding"),
-        lines: [last_heard].into_iter().chain(successor).collect(),
-    }
+    let lines = [last_heard].into_iter().chain(successor).collect();
+    State::Failed.badge("Not responding").panel(name, lines)
 }
 
 /// The nodes' one list of checks.
 fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
-    let is_shared = |cause| {
-        let reports = |it: &view::RespondingNode<'_>| faults::find(it.status, &[cause]).is_some();
-        SHARED_CAUSES.contains(&cause) && view.responding().filter(reports).count() > 1
-    };
+    let is_shared = |cause| SHARED_CAUSES.contains(&cause) && count_faulty(view, cause) > 1;
     let is_leaderless = health::leaderless(view).is_some();
     let mut listed_causes = BTreeSet::new();
     let voters = health::voters(view);
@@ -310,6 +285,12 @@ fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
     }
 }
 
+/// How many nodes report a fault with this cause.
+fn count_faulty(view: &View, cause: Cause) -> usize {
+    let statuses = view.statuses();
+    statuses.filter_map(|it| faults::find(it, &[cause])).count()
+}
+
 /// Leaves out spares and replaced nodes.
 fn voting_statuses(view: &View) -> impl Iterator<Item = &NodeStatus> {
     let voters = health::voters(view);
@@ -327,10 +308,7 @@ fn add_early_warnings(observation: &Observation, diagnosis: &mut Diagnosis) {
     if diagnosis.impact == Impact::NoMargin && diagnosis.problems.is_empty() {
         diagnosis.add("TallyNodeDown", "a node lags behind the leader");
     }
-    let is_listed = |cause| {
-        view.statuses()
-            .any(|it| faults::find(it, &[cause]).is_some())
-    };
+    let is_listed = |cause| count_faulty(view, cause) > 0;
     for check in checkup::run(view, UnixSeconds::new(observation.now), None) {
         let runbook = match (check.check, check.verdict) {
             (_, Verdict::Passed) => continue,
@@ -369,10 +347,8 @@ fn check_majority(view: &View, peer_only_count: usize, diagnosis: &mut Diagnosis
     } else if ready == 0 {
         diagnosis.raise_impact(Impact::NoReceipts);
         let why = health::leaderless(view);
-        diagnosis.add(
-            "TallyNoLeader",
-            why.as_deref().unwrap_or("no node can record reports"),
-        );
+        let message = why.as_deref().unwrap_or("no node can record reports");
+        diagnosis.add("TallyNoLeader", message);
     } else if signing < needed || statuses().any(is_waiting) {
         diagnosis.raise_impact(Impact::NoReceipts);
         let message = "reports are recorded, but too few nodes sign their receipts";
