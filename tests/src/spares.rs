@@ -7,9 +7,7 @@ use std::time::Duration;
 use admin::members::View;
 use admin::members::replace::{Successor, succeed};
 use anyhow::{Context, ensure};
-use ceremony::{
-    Before, Desk, NodeKeys, NodePlan, make_log_key, make_node_of, successors, write_node,
-};
+use ceremony::{Desk, NodeKeys, NodePlan, make_log_key, make_node_of, successors, write_node};
 use certificate::{Authority, Pair};
 use client_core::clock::{Clock, SystemClock};
 use client_core::connection::{Connections, NodeAddress};
@@ -183,14 +181,10 @@ pub fn next_version(
 
 /// Signs every version that can follow `before` by replacing one node with one spare.
 pub fn prepared(cluster: &Cluster, before: &Manifest) -> anyhow::Result<Vec<Successor>> {
-    let before = Before {
-        manifest: before,
-        hash: merkle::sha256(before.text().as_bytes()),
-    };
     let now = SystemClock::start().unix();
     let all = successors(before, 1, &mut SystemRandom, now)?;
     all.into_iter()
-        .map(|one| signed(cluster, one.content, [one.receipt_policy, one.final_policy]))
+        .map(|one| signed(cluster, one.content, one.policies))
         .collect()
 }
 

@@ -76,18 +76,10 @@ impl Files {
     }
 }
 
-/// The version that a new one follows.
-#[derive(Debug, Clone, Copy)]
-pub struct Before<'m> {
-    pub manifest: &'m Manifest,
-    /// SHA-256 of its text.
-    pub hash: Hash,
-}
-
 /// Writes the text that the authority will sign: version 1, or the version after `before`.
 pub fn draft(
     parts: &Parts,
-    before: Option<Before<'_>>,
+    before: Option<&Manifest>,
     id: [u8; 16],
     now: UnixSeconds,
 ) -> Result<Draft, Error> {
@@ -98,7 +90,7 @@ pub fn draft(
     check_roster_bytes(parts.roster.unit_count(), bytes)?;
     check_manifest(&new_draft.content)?;
     if let Some(before) = before {
-        check_succession(before.manifest, &new_draft.content)?;
+        check_succession(before, &new_draft.content)?;
     }
     Ok(new_draft)
 }
@@ -117,7 +109,7 @@ pub(super) fn check_roster_fit(roster: &Roster, rules: &Rules) -> Result<(), Err
 /// Makes the version and its files without checks, for parts that this program has made.
 pub(super) fn build_draft(
     parts: &Parts,
-    before: Option<Before<'_>>,
+    before: Option<&Manifest>,
     id: [u8; 16],
     now: UnixSeconds,
 ) -> Draft {
@@ -132,12 +124,12 @@ pub(super) fn build_draft(
     let mut content = Manifest {
         header: Header {
             election: parts.election.clone(),
-            genesis: before.map(|before| genesis(&before)),
+            genesis: before.map(Manifest::genesis),
             id: SubmissionId::from_bytes(id),
             time: now,
         },
-        version: before.map_or(1, |before| before.manifest.version.saturating_add(1)),
-        previous: before.map(|before| before.hash),
+        version: before.map_or(1, |before| before.version.saturating_add(1)),
+        previous: before.map(|before| hash(&before.text())),
         effect: Effect::WithItsLeaf,
         kind: parts.kind,
         origin: parts.origin.clone(),
@@ -176,11 +168,6 @@ pub(super) fn set_policy_hashes(content: &mut Manifest) -> [String; 2] {
     ];
     [content.receipt_policy, content.final_policy] = policies.each_ref().map(|file| hash(file));
     policies
-}
-
-/// The genesis hash that everything after this version has.
-pub(super) fn genesis(before: &Before<'_>) -> Hash {
-    before.manifest.header.genesis.unwrap_or(before.hash)
 }
 
 /// Checks the manifest by its own rules, as every node and verifier does.

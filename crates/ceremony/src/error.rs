@@ -16,22 +16,15 @@ pub enum Error {
         Limits::NOTE.bytes,
         Limits::NOTE.lines
     )]
-    SheetTooLarge {
-        /// Bytes of the largest note.
-        bytes: usize,
-        lines: usize,
-    },
+    SheetTooLarge { bytes: usize, lines: usize },
     /// A sheet with these columns does not fit into a note, but with fewer columns it would.
     #[error(
         "a sheet of {groups} groups with {columns} columns would not fit into a note; with these groups {fit} \
          columns fit"
     )]
     TooManyColumns {
-        /// Groups on the sheet.
         groups: usize,
-        /// Columns for each of them.
         columns: usize,
-        /// How many columns fit.
         fit: usize,
     },
     /// The contests of one sheet do not fit into a note.
@@ -40,24 +33,14 @@ pub enum Error {
          contests and candidates, or put fewer on one sheet",
         Limits::NOTE.bytes
     )]
-    ContestsTooLarge {
-        /// The sheet, in words.
-        sheet: String,
-        /// Bytes of the largest note.
-        bytes: usize,
-    },
+    ContestsTooLarge { sheet: String, bytes: usize },
     /// The totals of all contests do not fit into a leaf, so results could not be published.
     #[error(
         "the totals of all {groups} candidates could have {bytes} bytes, and the log takes at most {}; use \
          shorter ids or fewer columns, or hold several elections",
         Limits::MANIFEST.bytes
     )]
-    TotalsTooLarge {
-        /// Groups of all contests.
-        groups: usize,
-        /// Bytes of the longest totals.
-        bytes: usize,
-    },
+    TotalsTooLarge { groups: usize, bytes: usize },
     /// A key's name would be too long, or have a character that names may not have.
     #[error("`{0}` cannot be the name of a key")]
     BadKeyName(String),

@@ -26,9 +26,8 @@ mod successors;
 mod timeouts;
 mod write;
 
-pub use differences::authority_words;
-pub use differences::differences;
-pub use draft::{Before, Draft, Files, Parts, check_files, draft};
+pub use differences::{authority_words, differences};
+pub use draft::{Draft, Files, Parts, check_files, draft};
 pub use error::Error;
 pub use make::{
     Keys, Made, Names, NodeKeys, UnitKeys, assemble, make, make_for, make_log_key, make_node_of,

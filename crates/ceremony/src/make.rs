@@ -110,13 +110,10 @@ pub fn make_for(
     now: UnixSeconds,
 ) -> Result<Made, Error> {
     check_roster_fit(&plan.roster, &plan.rules)?;
-    let people = make_people(&plan, names, random)?;
-    let units = make_units(&plan.election, &plan.roster, plan.vouchers_per_unit, random)?;
-    let nodes = make_nodes(&plan, random)?;
     let keys = Keys {
-        people,
-        units,
-        nodes,
+        people: make_people(&plan, names, random)?,
+        units: make_units(&plan.election, &plan.roster, plan.vouchers_per_unit, random)?,
+        nodes: make_nodes(&plan, random)?,
     };
     assemble(plan, keys, random, now)
 }
@@ -128,49 +125,42 @@ pub fn assemble(
     random: &mut impl Random,
     now: UnixSeconds,
 ) -> Result<Made, Error> {
-    let Keys {
-        people,
-        units,
-        nodes,
-    } = keys;
     let parts = Parts {
         election: plan.election.clone(),
         origin: plan.origin.clone(),
         kind: plan.kind,
         threshold: AUTHORITY_THRESHOLD,
-        people: public_keys(&people),
-        nodes: nodes.iter().map(NodeKeys::line).collect(),
+        people: public_keys(&keys.people),
+        nodes: keys.nodes.iter().map(NodeKeys::line).collect(),
         spares: Vec::new(),
         witnesses: plan.witnesses.iter().map(|it| it.line.clone()).collect(),
         opens: plan.opens,
         closes: plan.closes,
         roster: plan.roster.clone(),
         rules: plan.rules.clone(),
-        roll: make_roll(&units)?,
+        roll: make_roll(&keys.units)?,
     };
     let Draft { content, files } = build_draft(&parts, None, random.id(), now);
     let text = content.text();
-    let signers = people.get(&Role::Authority).into_iter().flatten();
+    let signers = keys.people.get(&Role::Authority).into_iter().flatten();
     let signatures = signers
         .take(usize::try_from(AUTHORITY_THRESHOLD).unwrap_or(usize::MAX))
         .map(|key| key.sign(&text))
         .collect();
     let manifest = SignedNote::assemble(&text, signatures)?;
     receipt::Leaf::parse(&manifest).map_err(|error| Error::BadManifest(error.to_string()))?;
-    let bundle = bundle_of(&manifest, &files);
     let genesis = manifest.text_hash();
-    let fingerprint = Fingerprint::of(genesis);
     Ok(Made {
         plan,
+        bundle: bundle_of(&manifest, &files),
         manifest,
         content,
-        bundle,
         genesis,
-        fingerprint,
+        fingerprint: Fingerprint::of(genesis),
         files,
-        people,
-        units,
-        nodes,
+        people: keys.people,
+        units: keys.units,
+        nodes: keys.nodes,
     })
 }
 

@@ -30,7 +30,7 @@ pub fn names_of(manifest: &Manifest) -> Names {
 pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
     let mut shared_items = BTreeSet::new();
     let live_roll = Roll::parse(&live.files.roll).unwrap_or_default();
-    let live_credentials = PublicCredentials::new(&live.content, &live_roll);
+    let live_keys = public_keys(&live.content, &live_roll);
     for version in rehearsal {
         let manifest = version.manifest();
         if manifest.header.election == live.content.header.election {
@@ -42,45 +42,31 @@ pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
         if manifest.header.id == live.content.header.id || *version.hash() == live.genesis {
             shared_items.insert("the manifest itself".to_owned());
         }
-        let old = PublicCredentials::new(manifest, version.roll());
-        let keys = live_credentials.keys.iter();
-        let keys = keys.filter(|(key, _)| old.keys.iter().any(|(old, _)| old == key));
+        let old_keys = public_keys(manifest, version.roll());
+        let old_keys: BTreeSet<String> = old_keys.into_iter().map(|(key, _)| key).collect();
+        let keys = live_keys.iter().filter(|(key, _)| old_keys.contains(key));
         shared_items.extend(keys.map(|(_, name)| format!("the key of {name}")));
-        let vouchers = live_credentials.vouchers.intersection(&old.vouchers);
+        let old_vouchers: BTreeSet<_> = version.roll().vouchers().collect();
+        let vouchers = live_roll.vouchers().filter(|it| old_vouchers.contains(it));
         shared_items.extend(vouchers.map(|(unit, _)| format!("a voucher of {unit}")));
     }
     shared_items.into_iter().collect()
 }
 
-/// Everything in a version that a person could use who knows the secret of it.
-struct PublicCredentials {
-    /// The bytes of each public key, in base64 with its type, and the key's name.
-    keys: BTreeSet<(String, String)>,
-    /// Unit and hash of each voucher.
-    vouchers: BTreeSet<(String, String)>,
-}
-
-impl PublicCredentials {
-    fn new(manifest: &Manifest, roll: &Roll) -> Self {
-        let people = manifest.keys.iter().map(|person| person.key.to_string());
-        let machines = manifest.nodes.iter().chain(&manifest.spares);
-        let machines = machines.flat_map(|node| [node.log.to_string(), node.cosigner.to_string()]);
-        let chairs = roll.keys().map(|(_, _, vkey)| vkey.to_owned());
-        let split = |vkey: String| {
-            let mut parts = vkey.splitn(3, '+').map(str::to_owned);
-            let name = parts.next().unwrap_or_default();
-            // Leave out the key id, which covers the name: the same key under another name counts as
-            // shared.
-            (parts.nth(1).unwrap_or_default(), name)
-        };
-        Self {
-            keys: people.chain(machines).chain(chairs).map(split).collect(),
-            vouchers: roll
-                .vouchers()
-                .map(|(unit, hash)| (unit.to_string(), hash.to_owned()))
-                .collect(),
-        }
-    }
+/// The bytes of each public key of a version, in base64 with its type, and the key's name.
+fn public_keys(manifest: &Manifest, roll: &Roll) -> Vec<(String, String)> {
+    let people = manifest.keys.iter().map(|person| person.key.to_string());
+    let machines = manifest.nodes.iter().chain(&manifest.spares);
+    let machines = machines.flat_map(|node| [node.log.to_string(), node.cosigner.to_string()]);
+    let chairs = roll.keys().map(|(_, _, vkey)| vkey.to_owned());
+    let split = |vkey: String| {
+        let mut parts = vkey.splitn(3, '+').map(str::to_owned);
+        let name = parts.next().unwrap_or_default();
+        // Leave out the key id, which covers the name: the same key under another name counts as
+        // shared.
+        (parts.nth(1).unwrap_or_default(), name)
+    };
+    people.chain(machines).chain(chairs).map(split).collect()
 }
 
 #[cfg(test)]

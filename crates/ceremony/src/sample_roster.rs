@@ -64,11 +64,8 @@ fn satellite(number: u32, pool: PoolId) -> Result<Unit, String> {
 
 fn precinct(number: u32, sizes: [u64; 6], sheet: Option<SheetId>) -> Result<Unit, String> {
     let index = usize::try_from(number).map_err(|error| error.to_string())?;
-    let (county, name, ..) = COUNTIES
-        .into_iter()
-        .cycle()
-        .nth(index)
-        .ok_or("there are three counties")?;
+    let county = COUNTIES.into_iter().cycle().nth(index);
+    let (county, name, ..) = county.ok_or("there are three counties")?;
     let size = sizes.into_iter().cycle().nth(index);
     Ok(Unit {
         id: unit_id(&format!("P-{number:04}"))?,

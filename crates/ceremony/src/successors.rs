@@ -9,7 +9,7 @@ use client_core::random::Random;
 use note::UnixSeconds;
 use receipt::{Effect, Manifest, NodeId, NodeLine};
 
-use super::draft::{Before, check_manifest, genesis, set_policy_hashes};
+use super::draft::{check_manifest, hash, set_policy_hashes};
 use super::error::Error;
 
 /// A version that is ready to be activated.
@@ -18,10 +18,8 @@ pub struct Successor {
     /// The replacements in order: the node, and the spare that replaces it.
     pub swaps: Vec<(NodeId, NodeId)>,
     pub content: Manifest,
-    /// Its policy file of receipt level.
-    pub receipt_policy: String,
-    /// Its policy file of final level.
-    pub final_policy: String,
+    /// Its policy files: receipt level, final level.
+    pub policies: [String; 2],
 }
 
 impl Successor {
@@ -37,54 +35,40 @@ impl Successor {
 
 /// Every successor of a version, with up to `depth` replacements in a row, in the order of the ordinals.
 pub fn successors(
-    previous: Before<'_>,
+    previous: &Manifest,
     depth: u8,
     random: &mut impl Random,
     now: UnixSeconds,
 ) -> Result<Vec<Successor>, Error> {
     let mut all = Vec::new();
-    collect_successors(previous, &[], depth, random, now, &mut all)?;
-    Ok(all)
-}
-
-fn collect_successors(
-    previous: Before<'_>,
-    swaps: &[(NodeId, NodeId)],
-    depth: u8,
-    random: &mut impl Random,
-    now: UnixSeconds,
-    all: &mut Vec<Successor>,
-) -> Result<(), Error> {
     let Some(remaining_depth) = depth.checked_sub(1) else {
-        return Ok(());
+        return Ok(all);
     };
-    let genesis = genesis(&previous);
-    for old_node in &previous.manifest.nodes {
-        for spare in &previous.manifest.spares {
-            let mut content = with_spare(previous.manifest, old_node, spare);
-            content.header.genesis = Some(genesis);
+    for old_node in &previous.nodes {
+        for spare in &previous.spares {
+            let mut content = with_spare(previous, old_node, spare);
+            content.header.genesis = Some(previous.genesis());
             content.header.id = SubmissionId::from_bytes(random.id());
             content.header.time = now;
-            content.version = previous.manifest.version.saturating_add(1);
-            content.previous = Some(previous.hash);
+            content.version = previous.version.saturating_add(1);
+            content.previous = Some(hash(&previous.text()));
             content.effect = Effect::OnceActivated;
-            let [receipt_policy, final_policy] = set_policy_hashes(&mut content);
+            let policies = set_policy_hashes(&mut content);
             check_manifest(&content)?;
-            let swaps = [swaps, &[(old_node.id.clone(), spare.id.clone())]].concat();
-            let next_version = Before {
-                manifest: &content,
-                hash: merkle::sha256(content.text().as_bytes()),
+            let later = successors(&content, remaining_depth, random, now)?;
+            let first = Successor {
+                swaps: Vec::new(),
+                content,
+                policies,
             };
-            all.push(Successor {
-                swaps: swaps.clone(),
-                content: content.clone(),
-                receipt_policy,
-                final_policy,
-            });
-            collect_successors(next_version, &swaps, remaining_depth, random, now, all)?;
+            for mut successor in std::iter::once(first).chain(later) {
+                let swap = (old_node.id.clone(), spare.id.clone());
+                successor.swaps.insert(0, swap);
+                all.push(successor);
+            }
         }
     }
-    Ok(())
+    Ok(all)
 }
 
 /// The manifest with one node removed and one spare in its place.

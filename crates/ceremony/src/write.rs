@@ -79,16 +79,10 @@ pub fn write(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Written, Wr
 /// Adds the day of the caucuses and their time zone, `America/Chicago`, to the configurations of the nodes. Pages show
 /// times in that zone.
 pub fn write_calendar(written: &Written, day: &str, time_zone: &str) -> Result<(), WriteError> {
-    let lines = format!("day = \"{day}\"\ntime_zone = \"{time_zone}\"\n");
-    append_publisher_section(written, &lines)
-}
-
-fn append_publisher_section(written: &Written, lines: &str) -> Result<(), WriteError> {
+    let section = format!("\n[publisher]\nday = \"{day}\"\ntime_zone = \"{time_zone}\"\n");
     for config in &written.node_configs {
-        let mut text = std::fs::read_to_string(config).map_err(disk_error(config))?;
-        // Writing to a string cannot fail.
-        let _ = write!(text, "\n[publisher]\n{lines}");
-        write_file(config, text)?;
+        let text = std::fs::read_to_string(config).map_err(disk_error(config))?;
+        write_file(config, text + &section)?;
     }
     Ok(())
 }
@@ -137,19 +131,11 @@ pub fn write_chairs(units: &BTreeMap<UnitId, UnitKeys>, folder: &Path) -> Result
     let folder = folder.join("chairs");
     make_folder(&folder)?;
     for (unit, keys) in units {
-        let UnitKeys {
-            a: chair,
-            b: spare,
-            s: secretary,
-            vouchers,
-        } = keys;
-        write_key(&folder.join(format!("{unit}.key")), chair)?;
-        write_key(&folder.join(format!("{unit}.b.key")), spare)?;
-        write_key(&folder.join(format!("{unit}.s.key")), secretary)?;
-        let codes = vouchers.iter().fold(String::new(), |mut text, voucher| {
-            let _ = writeln!(text, "{voucher}");
-            text
-        });
+        write_key(&folder.join(format!("{unit}.key")), &keys.a)?;
+        write_key(&folder.join(format!("{unit}.b.key")), &keys.b)?;
+        write_key(&folder.join(format!("{unit}.s.key")), &keys.s)?;
+        let codes = keys.vouchers.iter().map(|code| code.to_string() + "\n");
+        let codes: String = codes.collect();
         write_secret_file(&folder.join(format!("{unit}.vouchers")), &codes)?;
     }
     Ok(())
@@ -159,26 +145,22 @@ fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathB
     let ca = Authority::new(&made.plan.election, now)?;
     write_file(&folder.join("ca.crt"), &ca.pair().certificate)?;
     write_secret_file(&folder.join("ca.key"), &ca.pair().key)?;
-    let addresses = made
-        .plan
-        .nodes
-        .iter()
-        .map(|it| format!("https://{}", it.api));
+    let nodes = &made.plan.nodes;
+    let addresses = nodes.iter().map(|it| format!("https://{}", it.api));
     let addresses = addresses.collect::<Vec<_>>().join("\n");
-    let pairs = made.plan.nodes.iter().zip(&made.nodes);
-    pairs
-        .map(|(plan, keys)| {
-            let folder = folder.join("nodes").join(plan.id.as_str());
-            let shared_config = Desk {
-                election: &made.plan.election,
-                genesis: &made.genesis,
-                authority: &ca,
-                witnesses: &made.plan.witnesses,
-            };
-            let config = write_node(&folder, &shared_config, plan, keys, now)?;
-            write_file(&folder.join("nodes.txt"), &addresses).map(|()| config)
-        })
-        .collect()
+    let desk = Desk {
+        election: &made.plan.election,
+        genesis: &made.genesis,
+        authority: &ca,
+        witnesses: &made.plan.witnesses,
+    };
+    let mut configs = Vec::new();
+    for (plan, keys) in nodes.iter().zip(&made.nodes) {
+        let folder = folder.join("nodes").join(plan.id.as_str());
+        configs.push(write_node(&folder, &desk, plan, keys, now)?);
+        write_file(&folder.join("nodes.txt"), &addresses)?;
+    }
+    Ok(configs)
 }
 
 /// What all nodes of a development cluster have in common.
@@ -196,13 +178,13 @@ pub struct Desk<'d> {
 /// Writes one node's folder: keys, certificates, configuration. Returns the path of the configuration.
 pub fn write_node(
     folder: &Path,
-    shared_config: &Desk<'_>,
+    desk: &Desk<'_>,
     plan: &NodePlan,
     keys: &NodeKeys,
     now: UnixSeconds,
 ) -> Result<PathBuf, WriteError> {
     let name = NodeName {
-        election: shared_config.election,
+        election: desk.election,
         id: plan.id.as_str(),
         ordinal: plan.ordinal,
     };
@@ -211,21 +193,15 @@ pub fn write_node(
     let cosigner = format!("{}\n", keys.cosigner.to_secret_text());
     write_secret_file(&folder.join("cosigner.key"), &cosigner)?;
     let hosts = [plan.api.ip().to_string()];
-    let api = shared_config.authority.api(&name, &hosts, now)?;
-    let peer = shared_config.authority.peer(&name, now)?;
+    let api = desk.authority.api(&name, &hosts, now)?;
+    let peer = desk.authority.peer(&name, now)?;
     for (kind, pair) in [("api", api), ("peer", peer)] {
         write_file(&folder.join(format!("{kind}.crt")), pair.certificate)?;
         write_secret_file(&folder.join(format!("{kind}.key")), &pair.key)?;
     }
-    write_file(
-        &folder.join("ca.crt"),
-        &shared_config.authority.pair().certificate,
-    )?;
+    write_file(&folder.join("ca.crt"), &desk.authority.pair().certificate)?;
     let config = folder.join("node.toml");
-    write_file(
-        &config,
-        node_config(plan, shared_config.genesis, shared_config.witnesses),
-    )?;
+    write_file(&config, node_config(plan, desk.genesis, desk.witnesses))?;
     Ok(config)
 }
 

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use caucus::{ElectionId, Roster, Rules};
-use ceremony::{Before, Draft, WriteError};
+use ceremony::{Draft, WriteError};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::random::{Random as _, SystemRandom};
@@ -14,7 +14,7 @@ use receipt::Fingerprint;
 
 use super::embargo;
 use super::immutable_files;
-use super::manifest::read_version;
+use super::manifest::{read_version, write_unsigned};
 use super::plan;
 use super::safeguards::ProtectionOptions;
 use crate::cli::shared::{
@@ -107,16 +107,12 @@ pub(super) fn write_first_version(
 impl NextVersion {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_bundle(&self.trust)?;
-        let previous = opened.election.latest();
+        let previous = opened.election.latest().manifest();
         let plan = plan::read(output, &self.plan, Roster::parse, Rules::parse)?;
         let plan = immutable_files::checked_plan(plan, &opened)?;
-        let previous = Before {
-            manifest: previous.manifest(),
-            hash: *previous.hash(),
-        };
         let now = SystemClock::start().unix();
         let draft = ceremony::draft(&plan, Some(previous), SystemRandom.id(), now)?;
-        let differences = ceremony::differences(previous.manifest, &draft.content);
+        let differences = ceremony::differences(previous, &draft.content);
         if differences.is_empty() {
             return Err(
                 Failure::usage("this plan changes nothing of the version in force")
@@ -155,31 +151,20 @@ impl MakeChairKeys {
 
 impl WriteSuccessors {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let (manifest, hash) = read_version(&self.folder)?;
+        let manifest = read_version(&self.folder)?;
         if manifest.spares.is_empty() {
             let what = "this version names no spare node, so no node can be replaced";
             return Err(Failure::usage(what).advise(
                 "add `spare` lines to the plan's machines, made with `tally node keygen --spare`",
             ));
         }
-        let previous = Before {
-            manifest: &manifest,
-            hash,
-        };
         let now = SystemClock::start().unix();
-        let successors = ceremony::successors(previous, self.depth, &mut SystemRandom, now)?;
+        let successors = ceremony::successors(&manifest, self.depth, &mut SystemRandom, now)?;
         let folder = self.folder.join("successors");
         let mut versions = Vec::new();
         for successor in &successors {
             let version_folder = folder.join(successor.name());
-            files::make_folder(&version_folder)?;
-            for (name, text) in [
-                ("policy.receipt.txt", &successor.receipt_policy),
-                ("policy.final.txt", &successor.final_policy),
-                ("manifest.txt", &successor.content.text()),
-            ] {
-                files::write_new(&version_folder.join(name), text.as_bytes())?;
-            }
+            write_unsigned(&version_folder, &successor.content, &successor.policies)?;
             versions.push(successor.name());
         }
         let facts = Facts::default()

@@ -6,6 +6,7 @@ mod volunteers;
 
 use std::path::PathBuf;
 
+use caucus::Telephone;
 use clap::{Args, ValueEnum};
 use client_core::chair;
 use jiff::Zoned;
@@ -82,12 +83,10 @@ impl PrintGuide {
         let rules = election.latest().rules();
         let addresses = self.second_pages.addresses(&self.pages, &election)?;
         let base_url = addresses.first.as_str();
+        let readers_url = self.readers.address();
         let guide = GuideInputs {
             election: rules.title().to_owned(),
-            results_url: self
-                .readers
-                .address()
-                .unwrap_or_else(|| base_url.to_owned()),
+            results_url: readers_url.unwrap_or_else(|| base_url.to_owned()),
             report_url: chair::address_of(base_url),
             desk_url: format!("{base_url}/desk"),
             // The number for reports is secret, and a guide is handed around.
@@ -115,10 +114,7 @@ impl PrintGuide {
         files::write_new(&self.out, &pdf)?;
         let facts = Facts::default()
             .with("election", election.id().as_str())
-            .with_nonempty(
-                "telephone",
-                rules.telephone().map(caucus::Telephone::as_str),
-            )
+            .with_nonempty("telephone", rules.telephone().map(Telephone::as_str))
             .with("sheets", pages.len())
             .with("file", &self.out);
         output.facts("tally.guide/v1", "", &facts)
@@ -150,38 +146,28 @@ fn with_second_url(
     pages
 }
 
-/// Adds the embargo to the English and the Spanish sheet, with this advice.
-fn with_embargo_advice(
+/// Adds the advice about contests and about the embargo to the English and the Spanish sheet, if the election has them.
+fn with_advice(
     mut pages: [GuidePage; 2],
     guide: &GuideInputs,
-    advice: [&str; 2],
+    contests_advice: [&str; 2],
+    embargo_advice: [&str; 2],
 ) -> [GuidePage; 2] {
-    const RELEASE_LABELS: [(&str, &str); 2] = [
-        ("Planned release", "%b %-d, %-I:%M %p (UTC%:z)"),
-        ("Publicación prevista", "%F, %H:%M (UTC%:z)"),
-    ];
-    if guide.has_embargo {
-        for ((page, advice), (name, format)) in pages.iter_mut().zip(advice).zip(RELEASE_LABELS) {
-            page.details.extend(labelled_rows([("Embargo", advice)]));
-            if let Some(time) = &guide.planned_release {
-                page.details
-                    .push((name.to_owned(), time.strftime(format).to_string()));
-            }
+    let mut add_row = |names: [&str; 2], texts: [&str; 2]| {
+        for (page, row) in pages.iter_mut().zip(names.into_iter().zip(texts)) {
+            page.details.extend(labelled_rows([row]));
         }
-    }
-    pages
-}
-
-/// Adds this advice to the English and the Spanish sheet, if the election has contests.
-fn with_contests_advice(
-    mut pages: [GuidePage; 2],
-    guide: &GuideInputs,
-    advice: [&str; 2],
-) -> [GuidePage; 2] {
+    };
     if guide.has_contests {
-        let translations = ["Contests", "Contiendas"].into_iter().zip(advice);
-        for (page, fact) in pages.iter_mut().zip(translations) {
-            page.details.extend(labelled_rows([fact]));
+        add_row(["Contests", "Contiendas"], contests_advice);
+    }
+    if guide.has_embargo {
+        add_row(["Embargo", "Embargo"], embargo_advice);
+        if let Some(time) = &guide.planned_release {
+            let english = &time.strftime("%b %-d, %-I:%M %p (UTC%:z)").to_string();
+            let spanish = &time.strftime("%F, %H:%M (UTC%:z)").to_string();
+            let names = ["Planned release", "Publicación prevista"];
+            add_row(names, [english, spanish]);
         }
     }
     pages

@@ -153,18 +153,18 @@ impl ImportOptions {
         let mut options = self.clone();
         options.yes = true;
         options.night.get_or_insert(Night::Vote);
-        if options.candidates.is_empty()
-            && options.candidates_file.is_none()
-            && options.contests.is_none()
-        {
-            options.candidates = ["Ana Ruiz", "Jo Park", "Sam Okafor"]
-                .map(str::to_owned)
-                .into();
+        if !self.names_candidates() && self.contests.is_none() {
+            let names = ["Ana Ruiz", "Jo Park", "Sam Okafor"];
+            options.candidates = names.map(str::to_owned).into();
         }
-        options.telephone = options
-            .telephone
-            .or_else(|| Telephone::parse("515-555-0100"));
+        if self.telephone.is_none() {
+            options.telephone = Telephone::parse("515-555-0100");
+        }
         options
+    }
+
+    fn names_candidates(&self) -> bool {
+        !self.candidates.is_empty() || self.candidates_file.is_some()
     }
 
     /// Refuses rules that lose a part of the earlier rule for delegates, unless an option has said so.
@@ -212,15 +212,13 @@ impl ImportOptions {
     /// Reads the list and asks for what the options leave open. [`Self::protect`] completes the rules. Writes no file.
     pub(crate) fn read(&self, file: &Path, output: Output) -> Outcome<ImportResult> {
         let mut options = self.clone();
-        let has_one_contest = !self.candidates.is_empty()
-            || self.candidates_file.is_some()
-            || self.winning.flag_values() != Winning::default();
+        let has_one_contest =
+            self.names_candidates() || self.winning.flag_values() != Winning::default();
         let may_have_contests =
             !has_one_contest && self.contests.as_deref().is_none_or(|it| it == file);
         let mut contest_tab = None;
-        if let Some([precincts, contests]) = may_have_contests
-            .then(|| contest_file::find_list_tabs(file))
-            .flatten()
+        if may_have_contests
+            && let Some([precincts, contests]) = contest_file::find_list_tabs(file)
             && (self.contests.is_some()
                 || self.dialogue(output).confirm(&format!(
                     "The sheet `{contests}` looks like a table of contests. Use it?"
@@ -242,13 +240,8 @@ impl ImportOptions {
         let contests = contests.map(|it| ContestFile::read(it, tab, warn));
         let contests = contests.transpose()?;
         let contests = contests.as_ref();
-        let (reading, roster, (mut contest_list, sheets)) = self.precincts.read(
-            file,
-            (night, contests),
-            self.needs_districts(contests),
-            self.yes,
-            output,
-        )?;
+        let (reading, roster, (mut contest_list, sheets)) =
+            self.read_precincts(file, night, contests, output)?;
         let mut roster = self.checked_roster(roster, night)?;
         let (rules, mut settings) = match contests {
             Some(_) => {
@@ -256,14 +249,10 @@ impl ImportOptions {
                 winning_rule::ask_thresholds(&mut contest_list, dialogue)?;
                 let ballot = self.ballot.ballot(night, dialogue)?;
                 let names = contest_list.iter().flat_map(|it| &it.candidates);
-                let kinds = self.lines.choose((night, names), None, dialogue)?;
-                let rules = candidates::rules_of_contests(
-                    night,
-                    &contest_list,
-                    &sheets,
-                    (&ballot, &kinds),
-                    warn,
-                )?;
+                let kinds = self.lines.choose(night, names, None, dialogue)?;
+                let lines = (&ballot, &kinds);
+                let rules =
+                    candidates::rules_of_contests(night, &contest_list, &sheets, lines, warn)?;
                 (rules, self.delegates_of(&contest_list)?)
             }
             None => self.rules(night, dialogue)?,
@@ -306,14 +295,11 @@ impl ImportOptions {
 
     /// Whether the options or the table of contests say that delegates go by district.
     fn needs_districts(&self, contests: Option<&ContestFile<'_>>) -> bool {
-        let in_table = contests
-            .iter()
-            .flat_map(|it| &it.contests)
-            .map(|it| it.delegates.clone());
-        in_table
-            .chain([self.delegates.flag_values()])
-            .filter_map(|it| it.parts)
-            .any(|it| it.to_lowercase().contains("district"))
+        let flags = self.delegates.flag_values();
+        let in_table = contests.iter().flat_map(|it| &it.contests);
+        let settings = in_table.map(|it| &it.delegates).chain([&flags]);
+        let mut parts = settings.filter_map(|it| it.parts.as_ref());
+        parts.any(|it| it.to_lowercase().contains("district"))
     }
 
     fn night(&self, dialogue: Dialogue) -> Outcome<Night> {
@@ -334,27 +320,23 @@ impl ImportOptions {
     }
 
     fn rules(&self, night: Night, dialogue: Dialogue) -> Outcome<(Rules, Vec<DelegateSettings>)> {
-        let CandidateList {
-            names,
-            winning: file_winning,
-            delegates,
-            seats_doubt,
-        } = self.candidates(dialogue)?;
+        let list = self.candidates(dialogue)?;
+        let names = list.names;
         // A caucus has its own rule, and its list may have any column `delegates`.
         let delegates = self.delegates.flag_values().or(if night.awards() {
             DelegateSettings::default()
         } else {
-            delegates
+            list.delegates
         });
         let ballot = self.ballot.ballot(night, dialogue)?;
-        let kinds = self.lines.choose((night, names.iter()), None, dialogue)?;
+        let kinds = self.lines.choose(night, names.iter(), None, dialogue)?;
         let is_question = import::is_question(&names) && !night.awards();
         // The text of a question may speak of seats, and a caucus has none.
         let title = ballot.title.as_deref();
         let title = title.filter(|_| !is_question && !night.awards());
         let mut winning = self
             .winning
-            .merge(title, file_winning, seats_doubt.as_deref())?;
+            .merge(title, list.winning, list.seats_doubt.as_deref())?;
         if is_question {
             let name = ballot.title.as_deref().unwrap_or("Yes or no");
             winning.needs = winning.needs.or_else(|| Winning::of_name(name).needs);

@@ -1,8 +1,7 @@
-//! Reads manifest files: unsigned, partly signed, or from the folder of a version.
+//! Reads and writes manifest files: unsigned, partly signed, or from the folder of a version.
 
 use std::path::Path;
 
-use merkle::Hash;
 use note::{Limits, SignatureLine, SignedNote};
 use receipt::{Leaf, Manifest};
 
@@ -47,17 +46,26 @@ pub(super) fn parse_manifest(text: &str, file: &Path) -> Outcome<Manifest> {
 }
 
 /// Reads the version in a folder: the signed manifest if there is one, else the unsigned text.
-pub(super) fn read_version(folder: &Path) -> Outcome<(Manifest, Hash)> {
+pub(super) fn read_version(folder: &Path) -> Outcome<Manifest> {
     let note_file = Some(folder.join("manifest.note")).filter(|file| file.exists());
     let file = note_file.unwrap_or_else(|| folder.join("manifest.txt"));
     let text = read_manifest(&file)?.text;
     match Leaf::parse_text(&text) {
-        Ok(Leaf::Manifest(manifest)) => Ok((*manifest, merkle::sha256(text.as_bytes()))),
+        Ok(Leaf::Manifest(manifest)) => Ok(*manifest),
         Ok(_) | Err(_) => Err(Failure::usage(format!(
             "there is no manifest in `{}`",
             folder.display()
         ))),
     }
+}
+
+/// Writes the text of a later version and its two policies, for the authority to sign.
+pub(crate) fn write_unsigned(folder: &Path, new: &Manifest, policies: &[String; 2]) -> Outcome<()> {
+    let [receipt_level, final_level] = policies;
+    files::make_folder(folder)?;
+    files::write_new(&folder.join("policy.receipt.txt"), receipt_level.as_bytes())?;
+    files::write_new(&folder.join("policy.final.txt"), final_level.as_bytes())?;
+    files::write_new(&folder.join("manifest.txt"), new.text().as_bytes())
 }
 
 /// The failure when a plan, a roster or a version's files do not make a valid manifest.

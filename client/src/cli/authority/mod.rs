@@ -7,7 +7,7 @@ pub(crate) mod embargo;
 mod guide;
 mod immutable_files;
 pub(crate) mod import;
-mod manifest;
+pub(crate) mod manifest;
 pub(crate) mod plan;
 mod promote;
 pub(crate) mod safeguards;

@@ -113,12 +113,10 @@ impl PlanFile {
         field: &str,
         value: &toml::Value,
     ) -> Outcome<(UnixSeconds, TimeZone)> {
-        let zone = self
-            .time_zone
-            .as_deref()
-            .map(zone_flag::parse_zone)
-            .transpose();
-        let zone = zone.map_err(|why| invalid_plan(file, &format!("`time_zone`: {why}")))?;
+        let parsed = self.time_zone.as_deref().map(zone_flag::parse_zone);
+        let zone = parsed
+            .transpose()
+            .map_err(|why| invalid_plan(file, &format!("`time_zone`: {why}")))?;
         let text = value.as_str().map(str::to_owned);
         let text = text.or_else(|| value.as_datetime().map(ToString::to_string));
         let text = text.unwrap_or_else(|| value.to_string());
@@ -144,18 +142,14 @@ pub(super) fn read(
     let plan: PlanFile = client_core::sheet::read(&files::read_text(file)?)
         .map_err(|error| invalid_plan(file, &error.to_string()))?;
     let folder = file.parent().unwrap_or_else(|| Path::new(""));
-    let text = |name: &Path| {
-        let path = folder.join(name);
-        files::read_text(&path).map(|text| (path, text))
-    };
     let [roster, rules, roll] =
         [&plan.roster, &plan.rules, &plan.roll].map(|name| folder.join(name));
     let roster = read_election_file(output, &roster, parse_roster, ExpectedFileKind::Roster)?;
     let rules = read_election_file(output, &rules, parse_rules, ExpectedFileKind::Rules)?;
     let roll = read_election_file(output, &roll, Roll::parse, ExpectedFileKind::Roll)?;
-    let (people_file, people) = text(&plan.people)?;
-    let (machines_file, machines) = text(&plan.machines)?;
-    let machines = Machines::parse(&machines_file, &machines)?;
+    let people_file = folder.join(&plan.people);
+    let people = files::read_text(&people_file)?;
+    let machines = Machines::read(&folder.join(&plan.machines))?;
     let (opens, zone) = plan.resolve_time(file, "opens", &plan.opens)?;
     let (closes, _) = plan.resolve_time(file, "closes", &plan.closes)?;
     output.say(&hours_in_words(opens, closes, &zone));
@@ -210,9 +204,9 @@ struct Machines {
 }
 
 impl Machines {
-    fn parse(file: &Path, text: &str) -> Outcome<Machines> {
+    fn read(file: &Path) -> Outcome<Machines> {
         let mut machines = Machines::default();
-        for (number, line) in content_lines(text) {
+        for (number, line) in content_lines(&files::read_text(file)?) {
             machines
                 .add(line)
                 .ok_or_else(|| invalid_line(file, number, MACHINE_FORMAT))?;

@@ -1,8 +1,7 @@
 //! The instructions for chairs. The messages quoted here must match the chairs' page; a test compares them.
 
 use super::{
-    GuideInputs, GuidePage, Section, answers_section, labelled_rows, steps_section,
-    with_contests_advice, with_embargo_advice,
+    GuideInputs, GuidePage, Section, answers_section, labelled_rows, steps_section, with_advice,
 };
 
 pub(super) fn pages(guide: &GuideInputs) -> [GuidePage; 2] {
@@ -14,8 +13,8 @@ pub(super) fn pages(guide: &GuideInputs) -> [GuidePage; 2] {
         "Copy every contest on your paper sheet. Sign and send them together.",
         "Copie todas las contiendas de su hoja. Fírmelas y envíelas juntas.",
     ];
-    let pages = with_contests_advice([english(guide), spanish(guide)], guide, CONTESTS_ADVICE);
-    with_embargo_advice(pages, guide, EMBARGO_ADVICE)
+    let pages = [english(guide), spanish(guide)];
+    with_advice(pages, guide, CONTESTS_ADVICE, EMBARGO_ADVICE)
 }
 
 fn english(guide: &GuideInputs) -> GuidePage {

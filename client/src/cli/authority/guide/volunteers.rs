@@ -1,8 +1,6 @@
 //! The instructions for volunteers at headquarters.
 
-use super::{
-    GuideInputs, GuidePage, labelled_rows, steps_section, with_contests_advice, with_embargo_advice,
-};
+use super::{GuideInputs, GuidePage, labelled_rows, steps_section, with_advice};
 
 pub(super) fn pages(guide: &GuideInputs) -> [GuidePage; 2] {
     const EMBARGO_ADVICE: [&str; 2] = [
@@ -13,8 +11,8 @@ pub(super) fn pages(guide: &GuideInputs) -> [GuidePage; 2] {
         "Name each contest before its figures. One call reports all of them.",
         "Nombre cada contienda antes de sus cifras. Una llamada reporta todas.",
     ];
-    let pages = with_contests_advice([english(guide), spanish(guide)], guide, CONTESTS_ADVICE);
-    with_embargo_advice(pages, guide, EMBARGO_ADVICE)
+    let pages = [english(guide), spanish(guide)];
+    with_advice(pages, guide, CONTESTS_ADVICE, EMBARGO_ADVICE)
 }
 
 fn english(guide: &GuideInputs) -> GuidePage {

@@ -30,13 +30,13 @@ impl ImportOptions {
         })?;
         self.ballot.check(night)?;
         let ballot = self.ballot.apply_to(ballot);
-        let has_one_contest = !self.candidates.is_empty() || self.candidates_file.is_some();
-        let (rules, settings) =
-            if self.contests.is_some() || old_rules.has_contests() && !has_one_contest {
-                self.rules_for_contests(night, old_rules, &ballot, self.dialogue(output))?
-            } else {
-                self.rules_for_vote(night, old_rules, &ballot, self.dialogue(output))?
-            };
+        let dialogue = self.dialogue(output);
+        let keeps_contests = old_rules.has_contests() && !self.names_candidates();
+        let (rules, settings) = if self.contests.is_some() || keeps_contests {
+            self.rules_for_contests(night, old_rules, &ballot, dialogue)?
+        } else {
+            self.rules_for_vote(night, old_rules, &ballot, dialogue)?
+        };
         if old_rules.sheets().next().is_some() && !rules.has_contests() {
             return Err(list_required("the precincts have different sheets"));
         }
@@ -56,22 +56,18 @@ impl ImportOptions {
         ballot: &Ballot,
         dialogue: Dialogue,
     ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
-        let CandidateList {
-            names,
-            winning: file_winning,
-            delegates,
-            seats_doubt,
-        } = if self.candidates.is_empty() && self.candidates_file.is_none() {
+        let list = if self.names_candidates() {
+            self.candidates(dialogue)?
+        } else {
             let mut names = Contest::candidates_of(old_rules);
             names.extend(write_ins_name(old_rules, ballot));
             CandidateList::from_names(names)
-        } else {
-            self.candidates(dialogue)?
         };
+        let names = list.names;
         let old = Winning::of_method(old_rules.method());
         let new = self
             .winning
-            .merge(None, file_winning, seats_doubt.as_deref())?;
+            .merge(None, list.winning, list.seats_doubt.as_deref())?;
         let keeps_seats = new.seats.or(new.marks).is_none();
         let winning = Winning {
             needs: new.needs.or(old.needs),
@@ -79,9 +75,9 @@ impl ImportOptions {
         };
         let kinds = self
             .lines
-            .choose((night, names.iter()), Some(old_rules), dialogue)?;
+            .choose(night, names.iter(), Some(old_rules), dialogue)?;
         let rules = rules_of_one_contest(night, &names, (ballot, &kinds), winning, warn)?;
-        Ok((rules, vec![self.delegates.flag_values().or(delegates)]))
+        Ok((rules, vec![self.delegates.flag_values().or(list.delegates)]))
     }
 
     fn rules_for_contests(
@@ -121,9 +117,7 @@ impl ImportOptions {
         }
         winning_rule::ask_thresholds(&mut contests, dialogue)?;
         let names = contests.iter().flat_map(|it| &it.candidates);
-        let kinds = self
-            .lines
-            .choose((night, names), Some(old_rules), dialogue)?;
+        let kinds = self.lines.choose(night, names, Some(old_rules), dialogue)?;
         let rules = rules_of_contests(night, &contests, &sheets, (ballot, &kinds), warn)?;
         Ok((rules, self.delegates_of(&contests)?))
     }

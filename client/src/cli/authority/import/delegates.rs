@@ -1,6 +1,6 @@
 //! The options and the questions about the national delegates of a plain vote.
 
-use caucus::{DelegateRounding, DelegateRule, DistrictId, Method, Roster, Rules, counted};
+use caucus::{DelegateRounding, DelegateRule, DistrictId, Method, Roster, Rules, Unit, counted};
 use clap::Args;
 use lists::import::{DelegateSettings, Reading, Threshold};
 use lists::table::named_lines;
@@ -27,15 +27,13 @@ pub(super) struct DelegateOptions {
 
 impl DelegateOptions {
     pub(super) fn flag_values(&self) -> DelegateSettings {
-        self.winner_takes_all
-            .clone()
-            .unwrap_or_default()
-            .or(DelegateSettings {
-                parts: self.delegates.clone(),
-                threshold: self.delegate_threshold,
-                takes_all: None,
-                rounding: self.delegate_rounding,
-            })
+        let takes_all = self.winner_takes_all.clone().unwrap_or_default();
+        takes_all.or(DelegateSettings {
+            parts: self.delegates.clone(),
+            threshold: self.delegate_threshold,
+            takes_all: None,
+            rounding: self.delegate_rounding,
+        })
     }
 }
 
@@ -64,14 +62,9 @@ pub(super) fn apply(
             contest.name
         ));
     }
-    for part in rules
-        .parts()
-        .filter(|it| roster.districts_of(&rules, it).len() > 1)
-    {
-        if part
-            .delegate_rule()
-            .is_some_and(|it| it.districts.iter().any(|(id, _)| id.is_state()))
-        {
+    for part in rules.parts() {
+        let takes_state_as_one = districts(part).any(DistrictId::is_state);
+        if takes_state_as_one && roster.districts_of(&rules, part).len() > 1 {
             warn(
                 "the list has several districts, but the rule takes the state as one; for delegates by district write `3 in each district`",
             );
@@ -83,24 +76,26 @@ pub(super) fn apply(
     Ok(rules)
 }
 
+/// The districts that have delegates.
+fn districts(contest_rules: &Rules) -> impl Iterator<Item = &DistrictId> {
+    let rule = contest_rules.delegate_rule().into_iter();
+    rule.flat_map(|it| &it.districts).map(|(id, _)| id)
+}
+
 fn goes_by_district(contest_rules: &Rules) -> bool {
-    let mut districts = contest_rules
-        .delegate_rule()
-        .into_iter()
-        .flat_map(|it| &it.districts);
-    districts.any(|(id, _)| !id.is_state())
+    districts(contest_rules).any(|id| !id.is_state())
 }
 
 /// Warns of precincts without a district, and of districts so small that they may be typing errors.
 fn warn_of_districts(rules: &Rules, roster: &Roster) {
     const MAX_RATIO: u64 = 5;
-    let no_district = || {
-        roster
-            .precincts()
-            .filter(|it| roster.district_of(rules, it).is_none())
+    let precincts_in = |district: Option<&DistrictId>| -> Vec<&Unit> {
+        let is_in = |unit: &&Unit| roster.district_of(rules, unit) == district;
+        roster.precincts().filter(is_in).collect()
     };
-    if let Some(example) = no_district().next() {
-        let count = counted(no_district().count(), "precinct");
+    let no_district = precincts_in(None);
+    if let Some(example) = no_district.first() {
+        let count = counted(no_district.len(), "precinct");
         warn(&format!(
             "no district has the votes of {count}, such as {}; they count only for the whole state",
             example.name
@@ -112,19 +107,12 @@ fn warn_of_districts(rules: &Rules, roster: &Roster) {
         voters.filter(|_| has_voters).unwrap_or(precincts)
     };
     let largest = sizes.values().map(size).max().unwrap_or(0);
-    for (id, own) in sizes
-        .iter()
-        .filter(|(_, it)| size(it).saturating_mul(MAX_RATIO) < largest)
-    {
-        if let Some(example) = id.and_then(|_| {
-            roster
-                .precincts()
-                .find(|it| roster.district_of(rules, it) == *id)
-        }) {
-            let (id, count) = (
-                id.map_or("", DistrictId::as_str),
-                counted(own.0, "precinct"),
-            );
+    for (district, own) in &sizes {
+        if let Some(id) = district.map(DistrictId::as_str)
+            && size(own).saturating_mul(MAX_RATIO) < largest
+            && let Some(example) = precincts_in(*district).first()
+        {
+            let count = counted(own.0, "precinct");
             warn(&format!(
                 "district {id} is far smaller than another, with {count}, such as {}; check that it is no typing error",
                 example.name
@@ -199,11 +187,8 @@ pub(super) fn ask(
         && rules.award().is_none()
         && !rules.is_question()
         && rules.method() == Method::default();
-    for (part, settings) in rules
-        .parts()
-        .zip(settings)
-        .filter(|(_, it)| may_have_delegates || it.parts.is_some())
-    {
+    let parts = rules.parts().zip(settings);
+    for (part, settings) in parts.filter(|(_, it)| may_have_delegates || it.parts.is_some()) {
         let districts = Vec::from_iter(roster.districts_of(rules, part));
         let name = part
             .contest()
@@ -215,25 +200,19 @@ pub(super) fn ask(
             ""
         };
         let mut answers = [parts, "none", "never", "largest-fraction"].map(str::to_owned);
-        let mut is_new = ask_missing(&name, settings, &districts, &mut answers, dialogue)?;
-        while let Some(rule) = settings
-            .delegation(None, &districts)
-            .ok()
-            .flatten()
-            .filter(|_| is_new)
-        {
-            output.say(&format!(
-                "{}\n{}",
-                rule.in_words(),
-                delegate_plan(&rule, part, &roster.part(rules, part))
-            ));
-            is_new = !dialogue.confirm("Is this your party's rule?")?;
-            if is_new {
-                if let Some(parts) = std::mem::take(settings).parts {
-                    answers[0] = parts;
-                }
-                ask_missing(&name, settings, &districts, &mut answers, dialogue)?;
+        if !ask_missing(&name, settings, &districts, &mut answers, dialogue)? {
+            continue;
+        }
+        while let Ok(Some(rule)) = settings.delegation(None, &districts) {
+            let plan = delegate_plan(&rule, part, &roster.part(rules, part));
+            output.say(&format!("{}\n{plan}", rule.in_words()));
+            if dialogue.confirm("Is this your party's rule?")? {
+                break;
             }
+            if let Some(parts) = std::mem::take(settings).parts {
+                answers[0] = parts;
+            }
+            ask_missing(&name, settings, &districts, &mut answers, dialogue)?;
         }
     }
     Ok(())

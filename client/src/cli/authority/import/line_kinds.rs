@@ -20,7 +20,8 @@ impl LineOptions {
     /// What these lines mean: by the options, by `old_rules`, or by their names and the answers in the `dialogue`.
     pub(super) fn choose<'n>(
         &self,
-        (night, names): (Night, impl Iterator<Item = &'n String>),
+        night: Night,
+        names: impl Iterator<Item = &'n String>,
         old_rules: Option<&Rules>,
         dialogue: Dialogue,
     ) -> Outcome<LineKinds> {
@@ -28,34 +29,20 @@ impl LineOptions {
             .filter(|it| !night.awards() && !is_write_ins(it))
             .collect();
         let is_same = |one: &str, other: &str| text::words(one) == text::words(other);
-        if let Some((name, _)) = self
-            .lines
-            .iter()
-            .find(|(name, _)| !names.iter().any(|it| is_same(it, name)))
-        {
-            let advice =
-                "give a name from the ballot of a count of votes; write-ins need no --line";
-            return Err(
-                Failure::usage(format!("no line `{name}` can be given a meaning")).advise(advice),
-            );
+        let is_on_ballot = |name: &str| names.iter().any(|it| is_same(it, name));
+        if let Some((name, _)) = self.lines.iter().find(|(name, _)| !is_on_ballot(name)) {
+            let what = format!("no line `{name}` can be given a meaning");
+            return Err(Failure::usage(what).advise(
+                "give a name from the ballot of a count of votes; write-ins need no --line",
+            ));
         }
         let mut kinds = LineKinds::new();
         for name in names {
             let proposed = proposed_kind(name);
-            let given = self
-                .lines
-                .iter()
-                .rfind(|(it, _)| is_same(it, name))
-                .map(|(_, kind)| *kind);
-            let mut old = old_rules
-                .into_iter()
-                .flat_map(Rules::parts)
-                .flat_map(|part| {
-                    let groups = part.groups().iter().filter(|it| it.name == *name);
-                    groups.map(|it| part.line_kind(&it.id))
-                });
+            let given = self.lines.iter().rfind(|(it, _)| is_same(it, name));
             let known = given
-                .or_else(|| old.next())
+                .map(|(_, kind)| *kind)
+                .or_else(|| kind_in(old_rules?, name))
                 .or_else(|| kinds.get(name).copied());
             let kind = match known {
                 Some(kind) => kind,
@@ -68,14 +55,19 @@ impl LineOptions {
     }
 }
 
+/// What the first line with this name means in these rules.
+fn kind_in(rules: &Rules, name: &str) -> Option<LineKind> {
+    rules.parts().find_map(|part| {
+        let group = part.groups().iter().find(|it| it.name == name)?;
+        Some(part.line_kind(&group.id))
+    })
+}
+
 fn confirm(name: &str, proposed: LineKind, dialogue: Dialogue) -> Outcome<LineKind> {
     let default = LineKind::ALL.iter().position(|it| *it == proposed);
     let meanings = LineKind::ALL.map(line_meaning);
-    let index = dialogue.select(
-        &format!("The line `{name}`"),
-        &meanings,
-        default.unwrap_or(0),
-    )?;
+    let question = format!("The line `{name}`");
+    let index = dialogue.select(&question, &meanings, default.unwrap_or(0))?;
     let kind = LineKind::ALL.get(index).copied().unwrap_or(proposed);
     if kind == proposed {
         let option = client_core::shell::word(&format!("{name}=candidate"));
@@ -88,12 +80,8 @@ fn confirm(name: &str, proposed: LineKind, dialogue: Dialogue) -> Outcome<LineKi
 }
 
 fn parse_line(text: &str) -> Result<(String, LineKind), &'static str> {
-    let parts = text.rsplit_once('=');
-    let line = parts.and_then(|(name, kind)| {
-        Some((
-            name.to_owned(),
-            LineKind::parse(text::words(kind).first()?)?,
-        ))
-    });
-    line.ok_or("write the line's name, `=`, and `several`, `never` or `candidate`")
+    const FORMAT: &str = "write the line's name, `=`, and `several`, `never` or `candidate`";
+    let (name, kind) = text.rsplit_once('=').ok_or(FORMAT)?;
+    let kind = text::words(kind).first().and_then(|it| LineKind::parse(it));
+    Ok((name.to_owned(), kind.ok_or(FORMAT)?))
 }

@@ -64,23 +64,14 @@ impl PartialOptions {
     }
 
     fn apply_flags(&self, rules: Rules) -> Outcome<Rules> {
-        let all_rules = rules.clone();
-        let is_named = |contest_rules: &Rules, name: &String| {
-            all_rules.part_named(name) == Some(contest_rules)
-        };
-        let mut names = self.partial_contest.iter();
-        if let Some(name) = names.find(|name| !rules.parts().any(|it| is_named(it, name))) {
-            let what = format!("the election has no contest `{name}`");
-            let advice = "give a name from the table of contests, or --partial for all";
-            return Err(Failure::usage(what).advise(advice));
+        let mut named = Vec::new();
+        for name in &self.partial_contest {
+            named.push(rules.part_named(name).cloned().ok_or_else(|| {
+                Failure::usage(format!("the election has no contest `{name}`"))
+                    .advise("give a name from the table of contests, or --partial for all")
+            })?);
         }
-        Ok(rules.with_partial(|contest_rules| {
-            self.partial
-                || self
-                    .partial_contest
-                    .iter()
-                    .any(|it| is_named(contest_rules, it))
-        }))
+        Ok(rules.with_partial(|contest_rules| self.partial || named.contains(contest_rules)))
     }
 }
 

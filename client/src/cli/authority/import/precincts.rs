@@ -10,10 +10,10 @@ use lists::file_kind::ExpectedFileKind;
 use lists::import::{Choice, JoinRows, Night, Reading};
 use lists::precinct_file::{PrecinctFile, warn_of_id_changes};
 
-use super::questions;
 use super::result::{ROSTER_FILE, RULES_FILE};
+use super::{ImportOptions, questions};
 use crate::cli::authority::safeguards::Protections;
-use crate::cli::shared::dialogue::{Alternative, Dialogue};
+use crate::cli::shared::dialogue::Alternative;
 use crate::cli::shared::{Outcome, Output, guessed_columns, input_files, names, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
@@ -32,19 +32,20 @@ pub(super) struct PrecinctOptions {
     keep_ids: Option<PathBuf>,
 }
 
-impl PrecinctOptions {
-    pub(super) fn read(
+impl ImportOptions {
+    pub(super) fn read_precincts(
         &self,
         file: &Path,
-        (night, contests): (Night, Option<&ContestFile<'_>>),
-        needs_districts: bool,
-        skip_questions: bool,
+        night: Night,
+        contests: Option<&ContestFile<'_>>,
         output: Output,
     ) -> Outcome<(Reading, Roster, ContestsAndSheets)> {
         // Without this check a roster would pass for a list with one column.
         ExpectedFileKind::Precincts.check(file)?;
-        let old_roster = self.keep_ids.as_deref().map(earlier_roster).transpose()?;
-        let selection = (self.sheet.as_deref(), self.columns.as_slice());
+        let options = &self.precincts;
+        let keep_ids = options.keep_ids.as_deref();
+        let old_roster = keep_ids.map(earlier_roster).transpose()?;
+        let selection = (options.sheet.as_deref(), options.columns.as_slice());
         let mut list = PrecinctFile::open(file, selection, night, contests, warn)?;
         while let Some(doubt) = list.doubt() {
             let kind = doubt.kind;
@@ -58,18 +59,19 @@ impl PrecinctOptions {
             });
             let question =
                 format!("Which column has the {kind}? A wrong one can change the outcome.");
-            let dialogue = Dialogue::new(output, skip_questions);
+            let dialogue = self.dialogue(output);
             list.settle(kind, dialogue.choose(&question, choices.collect())?);
         }
-        if let Some(column) = list.find_districts(needs_districts && !night.awards()) {
+        if let Some(column) = list.find_districts(self.needs_districts(contests) && !night.awards())
+        {
             let option = shell::word(&column);
             output.say(&format!("the congressional districts in `{column}` are not used; if delegates go by district, give --column district={option}"));
         }
         let guess = list.guessed_columns();
-        if skip_questions || output.can_ask() {
+        if self.yes || output.can_ask() {
             guessed_columns::show(&guess, output);
         }
-        let (reading, roster, sheets) = list.read(self.join_rows, old_roster.as_ref())?;
+        let (reading, roster, sheets) = list.read(options.join_rows, old_roster.as_ref())?;
         questions::show_summary(output, &reading, &roster, night);
         names::warn_of_unprintable_roster(&roster);
         if list.has_telephones() {
@@ -79,13 +81,15 @@ impl PrecinctOptions {
                 shell::path(file)
             ));
         }
-        warn_of_id_changes(old_roster.as_ref(), &roster, &reading.list.precincts, warn);
-        if !skip_questions {
+        warn_of_id_changes(old_roster.as_ref(), &roster, &reading.precincts, warn);
+        if !self.yes {
             guessed_columns::confirm(&guess, output)?;
         }
         Ok((reading, roster, sheets))
     }
+}
 
+impl PrecinctOptions {
     /// The rules beside the roster of `--keep-ids`, with only those choices that somebody must have made. Before level
     /// 5, rules lacked their protections unasked. A rehearsal's time is not that of the night.
     pub(super) fn kept_rules(&self) -> Option<Rules> {

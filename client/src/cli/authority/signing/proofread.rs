@@ -45,6 +45,10 @@ pub(super) fn screen_lines(
             None => names.join("\n"),
         }
     });
+    let other_lines = rules.form().room().iter().chain(rules.form().each());
+    let other_lines: Vec<&str> = other_lines.map(|it| it.name.as_str()).collect();
+    let awards = |it: &Rules| it.award().is_some() || it.delegate_rule().is_some();
+    let delegates = (!rules.parts().any(awards)).then_some("NONE, and they cannot be added later");
     let facts = Facts::default()
         .with("title", rules.title())
         .with("this_is", kind)
@@ -52,27 +56,13 @@ pub(super) fn screen_lines(
         .with("opens", in_words(manifest.opens, zone))
         .with("closes", in_words(manifest.closes, zone))
         .with("telephone", telephone(rules))
-        .with("candidates", names.collect::<Vec<_>>().join("\n"));
-    let other_lines = rules.form().room().iter().chain(rules.form().each());
-    let has_delegates = rules
-        .parts()
-        .any(|it| it.award().is_some() || it.delegate_rule().is_some());
-    let facts = facts
-        .with_nonempty(
-            "other_lines",
-            other_lines.map(|it| it.name.as_str()).collect::<Vec<_>>(),
-        )
-        .with_nonempty(
-            "delegates",
-            (!has_delegates).then_some("NONE, and they cannot be added later"),
-        );
+        .with("candidates", names.collect::<Vec<_>>().join("\n"))
+        .with_nonempty("other_lines", other_lines)
+        .with_nonempty("delegates", delegates);
     let mut lines = with_terms(facts, rules, roster).lines();
-    lines.extend(
-        delegate_plans(rules, roster)
-            .iter()
-            .flat_map(|it| it.lines())
-            .map(str::to_owned),
-    );
+    for plan in delegate_plans(rules, roster) {
+        lines.extend(plan.lines().map(str::to_owned));
+    }
     section(HEADING, &lines)
 }
 

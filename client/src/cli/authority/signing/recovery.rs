@@ -20,22 +20,15 @@ pub(super) fn changes(
     let Some(recovery) = &next.recovered else {
         return Ok(ceremony::differences(previous, next));
     };
-    let parents: Vec<PathBuf> = bundles.iter().map(|bundle| bundle.join("..")).collect();
-    let mut folders = copy_flag
-        .into_iter()
-        .chain(parents.iter().map(PathBuf::as_path));
-    let copy = folders.find_map(|folder| Some((folder, recovered_leaves(folder, recovery)?)));
-    if let Some(copy_flag) =
-        copy_flag.filter(|copy_flag| copy.as_ref().is_none_or(|(it, _)| it != copy_flag))
-    {
-        let what = format!(
-            "`{}` is not the copy that this version recovers",
-            copy_flag.display()
-        );
-        return Err(
+    let read = |folder: PathBuf| recovered_leaves(&folder, recovery).map(|leaves| (folder, leaves));
+    let copy = match copy_flag {
+        Some(folder) => Some(read(folder.to_owned()).ok_or_else(|| {
+            let folder = folder.display();
+            let what = format!("`{folder}` is not the copy that this version recovers");
             Failure::invalid(what).advise("do not sign; ask the administrator for that copy")
-        );
-    }
+        })?),
+        None => bundles.iter().find_map(|bundle| read(bundle.join(".."))),
+    };
     let Some((folder, leaves)) = copy else {
         let mut lines = ceremony::differences(previous, next);
         let warning = "WARNING: it is not checked whether the log has admitted the added keys; give its copy with --from";
@@ -50,7 +43,7 @@ pub(super) fn changes(
     let times = leaves
         .iter()
         .filter_map(|it| Some(Leaf::parse_entry(it).ok()?.0.header()?.time));
-    let zone = time_zone::from_folder(folder).unwrap_or(TimeZone::UTC);
+    let zone = time_zone::from_folder(&folder).unwrap_or(TimeZone::UTC);
     let newest = times.max().map(|time| in_words(time, &zone));
     lines.extend(newest.map(|time| format!("the copy's newest entry was signed {time}")));
     for person in next.keys.iter().filter(|it| !previous.keys.contains(it)) {

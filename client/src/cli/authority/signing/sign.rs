@@ -82,7 +82,7 @@ impl SignManifest {
         check_key(governing_version, key.verifier(), &input)?;
         let mut details = manifest_lines(&manifest, previous.as_ref(), &input.text);
         // Later versions cannot change these, and an amendment may have outdated the file.
-        let files = versions.rules(&manifest).zip(versions.roster(&manifest));
+        let files = versions.rules_and_roster(&manifest);
         let files = files.filter(|_| previous.is_none());
         let summary = match (&previous, &files) {
             (Some(previous), _) => {
@@ -132,28 +132,18 @@ impl SignManifest {
 }
 
 fn check_key(governing_version: &Manifest, key: &VerifierKey, input: &ManifestFile) -> Outcome<()> {
-    let is_authority = governing_version
-        .keys_of(Role::Authority)
-        .any(|authority| authority.to_string() == key.to_string());
-    if !is_authority {
-        return Err(
-            Failure::usage(format!("`{}` is not a key of the authority", key.name())).why(format!(
-                "the authority is {}",
-                authority_names(governing_version)
-            )),
-        );
+    let mut authority = governing_version.keys_of(Role::Authority);
+    if !authority.any(|member| member.to_string() == key.to_string()) {
+        let names = governing_version.authority.names.iter();
+        let names: Vec<&str> = names.map(note::KeyName::as_str).collect();
+        let what = format!("`{}` is not a key of the authority", key.name());
+        return Err(Failure::usage(what).why(format!("the authority is {}", names.join(", "))));
     }
     if input.signatures.iter().any(|line| key.claims(line)) {
         let what = format!("`{}` has already signed it", key.name());
         return Err(Failure::usage(what).advise("sign with another key of the authority"));
     }
     Ok(())
-}
-
-fn authority_names(manifest: &Manifest) -> String {
-    let names = manifest.authority.names.iter();
-    let names: Vec<&str> = names.map(note::KeyName::as_str).collect();
-    names.join(", ")
 }
 
 /// What a manifest says, as shown to the person who signs it.

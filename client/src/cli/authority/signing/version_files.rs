@@ -40,26 +40,21 @@ impl VersionFiles {
         let Some(previous) = manifest.previous else {
             return Ok(None);
         };
-        self.bundle
-            .manifests
-            .iter()
-            .filter(|bundled| bundled.note.text_hash() == previous)
-            .find_map(|bundled| Leaf::parse(&bundled.note).ok()?.manifest().cloned())
-            .or_else(|| self.unsigned_manifest(&previous))
-            .map(Some)
-            .ok_or_else(|| {
-                let what = format!(
-                    "the version before manifest {} is missing",
-                    manifest.version
-                );
-                Failure::new(Exit::CannotVerify, what).advise("give its folder with --bundle DIR")
-            })
+        let versions = self.bundle.manifests.iter();
+        let mut copies = versions.filter(|bundled| bundled.note.text_hash() == previous);
+        let signed = copies.find_map(manifest_in);
+        // While the signatures of a version are being collected, its text is among the files.
+        let leaf = || Leaf::parse_text(self.text(&previous)?).ok();
+        let unsigned = || leaf()?.manifest().cloned();
+        signed.or_else(unsigned).map(Some).ok_or_else(|| {
+            let version = manifest.version;
+            let what = format!("the version before manifest {version} is missing");
+            Failure::new(Exit::CannotVerify, what).advise("give its folder with --bundle DIR")
+        })
     }
 
-    /// A version whose signatures are still being collected; its text is among the files.
-    fn unsigned_manifest(&self, hash: &Hash) -> Option<Manifest> {
-        let text = std::str::from_utf8(self.bundle.files.get(hash)?).ok()?;
-        Leaf::parse_text(text).ok()?.manifest().cloned()
+    fn text(&self, hash: &Hash) -> Option<&str> {
+        std::str::from_utf8(self.bundle.files.get(hash)?).ok()
     }
 
     /// Checks that every file that a manifest names is here and has the named hash.
@@ -69,15 +64,11 @@ impl VersionFiles {
             .advise("copy the manifest together with its files, unchanged")
     }
 
-    /// The rules that a manifest names. They exist if [`Self::check_files`] has passed.
-    pub(super) fn rules(&self, manifest: &Manifest) -> Option<Rules> {
-        let file = self.bundle.files.get(&manifest.rules)?;
-        Rules::parse(std::str::from_utf8(file).ok()?).ok()
-    }
-
-    pub(super) fn roster(&self, manifest: &Manifest) -> Option<Roster> {
-        let file = self.bundle.files.get(&manifest.roster.hash)?;
-        Roster::parse(std::str::from_utf8(file).ok()?).ok()
+    /// The rules and the roster that a manifest names. They exist if [`Self::check_files`] has passed.
+    pub(super) fn rules_and_roster(&self, manifest: &Manifest) -> Option<(Rules, Roster)> {
+        let rules = Rules::parse(self.text(&manifest.rules)?).ok()?;
+        let roster = Roster::parse(self.text(&manifest.roster.hash)?).ok()?;
+        Some((rules, roster))
     }
 
     /// Adds a version, and removes any partly signed copy of it.
@@ -108,14 +99,15 @@ impl VersionFiles {
     pub(super) fn into_bundle(mut self) -> Outcome<Bundle> {
         self.verify()?;
         // The folders may contain unsigned texts and other files, which do not belong in a bundle.
-        let manifests = self.bundle.manifests.iter();
-        let named_hashes: Vec<Hash> = manifests
-            .filter_map(|bundled| Leaf::parse(&bundled.note).ok()?.manifest().cloned())
-            .flat_map(|manifest| manifest.named_files())
-            .collect();
+        let manifests = self.bundle.manifests.iter().filter_map(manifest_in);
+        let named_hashes: Vec<Hash> = manifests.flat_map(|it| it.named_files()).collect();
         self.bundle.files.retain(|hash, file| {
             named_hashes.contains(hash) || Bundle::amendment_in(file).is_some()
         });
         Ok(self.bundle)
     }
+}
+
+fn manifest_in(bundled: &BundledManifest) -> Option<Manifest> {
+    Leaf::parse(&bundled.note).ok()?.manifest().cloned()
 }
