@@ -83,7 +83,7 @@ fn inventory_json(file: &Path, inventory: &Inventory) -> Value {
         "taken": inventory.taken.get(),
         "leaves": inventory.size.get(),
         "root": inventory.root.to_hex(),
-        "level": inventory.level.word(),
+        "level": inventory.level.as_str(),
         "files": inventory.files.len(),
         "bytes": inventory.bytes(),
     })
@@ -106,7 +106,7 @@ fn describe(inventory: &Inventory) -> String {
         timestamp(inventory.taken),
         inventory.size,
         inventory.root.to_hex(),
-        inventory.level.word(),
+        inventory.level.as_str(),
         inventory.manifest,
         inventory.files.len(),
         inventory.bytes(),

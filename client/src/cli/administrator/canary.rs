@@ -11,13 +11,12 @@ use caucus::{Kind, Refusal, Roster, Rules, SubmissionId, Unit, Worksheet};
 use clap::Args;
 use client_core::Client;
 use client_core::clock::{Clock as _, SystemClock};
-use client_core::connection::Connections;
 use client_core::random::SystemRandom;
 use client_core::retry::Delivery;
 use client_core::{bundle, chair};
 use health::{CanaryState, Monitor};
 use note::{SignedNote, SignerKey};
-use receipt::{Election, Fingerprint, Receipt};
+use receipt::{Fingerprint, Receipt};
 use serde::Serialize;
 
 use super::doctor::monitoring::{ApiClient, parse_url};
@@ -106,9 +105,14 @@ struct Reporter<'k> {
 impl Canary {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let key = self.passphrases.signer(output, &self.key)?;
-        let mut reporter = None;
+        let mut connected = None;
         let report = async || {
-            let sent = self.report_once(&key, &mut reporter).await?;
+            // The election is opened by the first report that reaches a node.
+            let reporter = match &connected {
+                Some(reporter) => reporter,
+                None => connected.insert(self.connect(&key).await?),
+            };
+            let sent = reporter.report().await?;
             output.result("tally.canary/v1", &sent, || {
                 format!(
                     "{}: leaf {}, its receipt after {} ms",
@@ -156,26 +160,22 @@ impl Canary {
         let (network, card_sites) = (&self.remote.network, self.watch_flags.card_sites());
         let folder = self.state.clone().or_else(|| args::data_folder("canary"));
         let folder = folder.unwrap_or_else(|| PathBuf::from("."));
-        LogMonitor::new(folder, network.connect()?, self.fingerprint()?).spawn_for(monitor);
-        let comparisons = monitor.comparisons();
-        tokio::spawn(totals_check::watch(network.connect()?, move |comparison| {
-            comparisons.send_modify(|comparisons| comparisons.totals = Some(comparison));
-        }));
+        let log_monitor = LogMonitor::new(folder, network.connect()?, self.fingerprint()?);
+        tokio::spawn(log_monitor.watch(monitor.sink(|it| &mut it.log)));
+        let on_result = monitor.sink(|it| &mut it.totals);
+        tokio::spawn(totals_check::watch(network.connect()?, on_result));
         if !card_sites.is_empty() {
-            let (ca_pem, comparisons) = (files::read(network.ca_file()?)?, monitor.comparisons());
-            let on_result = move |comparison| {
-                comparisons.send_modify(|comparisons| comparisons.scripts = Some(comparison));
-            };
+            let ca_pem = files::read(network.ca_file()?)?;
+            let on_result = monitor.sink(|it| &mut it.scripts);
             let check = script_check::watch(card_sites, ca_pem, network.connect()?, on_result);
             tokio::spawn(check);
         }
         if let Some(address) = self.prometheus.clone() {
-            let (prometheus, comparisons) =
-                (ApiClient::prometheus(address)?, monitor.comparisons());
+            let prometheus = ApiClient::prometheus(address)?;
+            let on_result = monitor.sink(|it| &mut it.watchers);
             tokio::spawn(async move {
                 loop {
-                    let watchers = prometheus.check_watchers().await;
-                    comparisons.send_modify(|comparisons| comparisons.watchers = Some(watchers));
+                    on_result(prometheus.check_watchers().await);
                     tokio::time::sleep(WATCHERS_INTERVAL).await;
                 }
             });
@@ -183,22 +183,11 @@ impl Canary {
         Ok(())
     }
 
-    /// Sends one report. The election is opened by the first report that reaches a node.
-    async fn report_once<'k>(
-        &self,
-        key: &'k SignerKey,
-        reporter: &mut Option<Reporter<'k>>,
-    ) -> Outcome<ReceiptedReport> {
-        let reporter = match reporter {
-            Some(reporter) => reporter,
-            None => reporter.insert(self.connect(key).await?),
-        };
-        reporter.report().await
-    }
-
     async fn connect<'k>(&self, key: &'k SignerKey) -> Outcome<Reporter<'k>> {
         let connections = self.remote.network.connect()?.reading_with(key);
-        let election = self.election(&connections).await?;
+        let fetched = bundle::fetch(&connections, self.fingerprint()?).await;
+        let (_, election) =
+            fetched.or_fail(Exit::NoAnswer, "no node sent the election's bundle")?;
         let unit = report::unit_of_key(key, &election)?;
         check_test_unit(&unit, election.latest().roster())?;
         let client = Client::new(connections, Arc::new(election));
@@ -215,13 +204,6 @@ impl Canary {
             Failure::usage("no election to report to")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR")
         })
-    }
-
-    async fn election(&self, connections: &Connections) -> Outcome<Election> {
-        let fetched = bundle::fetch(connections, self.fingerprint()?).await;
-        let (_, election) =
-            fetched.or_fail(Exit::NoAnswer, "no node sent the election's bundle")?;
-        Ok(election)
     }
 }
 
@@ -302,14 +284,9 @@ fn receipt_of(delivery: Delivery<Receipt>) -> Outcome<Receipt> {
 
 /// Checks that the unit's county sends no delegates, so that a sheet of zeros changes no result.
 fn check_test_unit(unit: &Unit, roster: &Roster) -> Outcome<()> {
-    let has_no_delegates = match &unit.kind {
-        Kind::Precinct { county, .. } => {
-            let county = roster.county(county);
-            county.is_some_and(|county| county.ratio().0 == 0)
-        }
-        Kind::Satellite { .. } => false,
-    };
-    if has_no_delegates {
+    if let Kind::Precinct { county, .. } = &unit.kind
+        && roster.county(county).is_some_and(|it| it.ratio().0 == 0)
+    {
         return Ok(());
     }
     Err(Failure::usage(format!("people may meet at `{}`", unit.id))
@@ -323,21 +300,17 @@ fn empty_sheet(rules: &Rules) -> Worksheet {
 }
 
 fn encode_metrics(stats: &RunStats) -> String {
-    let RunStats {
-        succeeded,
-        failed,
-        failure_streak,
-        last_success,
-    } = stats;
     let reports = format!(
         "# HELP tally_canary_reports_total Reports of the canary, by whether a receipt came that verifies.\n\
          # TYPE tally_canary_reports_total counter\n\
-         tally_canary_reports_total{{result=\"receipted\"}} {succeeded}\n\
-         tally_canary_reports_total{{result=\"failed\"}} {failed}\n"
+         tally_canary_reports_total{{result=\"receipted\"}} {}\n\
+         tally_canary_reports_total{{result=\"failed\"}} {}\n",
+        stats.succeeded, stats.failed
     );
     let help = "Reports without a receipt since the last that got one.";
-    let failures = gauge("tally_canary_failed_since_success", help, failure_streak);
-    let last_success = last_success.map(|(time, elapsed)| {
+    let streak = stats.failure_streak;
+    let failures = gauge("tally_canary_failed_since_success", help, streak);
+    let last_success = stats.last_success.map(|(time, elapsed)| {
         let help = "When the last receipt came.";
         let time = gauge("tally_canary_last_success_timestamp_seconds", help, time);
         let elapsed = gauge(

@@ -96,11 +96,8 @@ impl InitCa {
         let passphrase =
             self.encryption
                 .passphrase(output, &self.passphrases, secrets::CHOOSE_PASSPHRASE)?;
-        output.files(&write(
-            &self.folder,
-            &[("ca", ca.pair())],
-            passphrase.as_ref(),
-        )?)
+        let pairs = [("ca", ca.pair())];
+        output.files(&write(&self.folder, &pairs, passphrase.as_ref())?)
     }
 }
 

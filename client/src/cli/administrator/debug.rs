@@ -60,8 +60,8 @@ impl DebugBundle {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
         let view = View::fetch_with_self_test(&connections).await;
-        let checkup =
-            Checkup::run(&connections, &view, ::health::Verdict::of_nodes(&view), &[]).await;
+        let verdict = health::Verdict::of_nodes(&view);
+        let checkup = Checkup::run(&connections, &view, verdict, &[], None).await;
         // If no node answers, there may be an embargo.
         let is_embargoed = view
             .statuses()
@@ -93,10 +93,9 @@ impl DebugBundle {
             texts.push((format!("files/{number}-{}", safe_name(&name)), text));
         }
         let mut redaction = Redaction::except(self.node_addresses());
-        let texts: Vec<_> = texts
-            .into_iter()
-            .map(|(name, text)| (name, redaction.apply(&text)))
-            .collect();
+        for (_, text) in &mut texts {
+            *text = redaction.apply(text);
+        }
         let bytes = archive(&texts)
             .ok_or_else(|| Failure::new(Exit::Failed, "a name is too long for the archive"))?;
         files::write_private(&self.out, &bytes)?;

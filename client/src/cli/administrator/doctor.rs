@@ -66,54 +66,38 @@ pub(crate) struct Checkup {
     restartable: Vec<String>,
     /// The nodes that have not tested the path of a report.
     not_checked: Vec<String>,
-    early_reports: Vec<EarlyReport>,
 }
 
 impl Doctor {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let (view, checkup) = self.run_checks(output).await?;
         if self.readiness_flags.readiness {
-            let checklist = self.build_checklist(output, &view, &checkup).await?;
+            let (view, checklist) = self.readiness(output).await?;
             return readiness::show(output, &checklist, &view);
         }
+        let (view, checkup) = self.run_checks(output).await?;
         output.result("tally.doctor/v1", &checkup.json(), || checkup.text())?;
         Ok(health_exit(checkup.is_healthy(), &view))
     }
 
-    /// The list that `--readiness` prints.
-    pub(crate) async fn readiness(self, output: Output) -> Outcome<Readiness> {
+    /// The list that `--readiness` prints, after the nodes' answers on which it rests.
+    pub(crate) async fn readiness(&self, output: Output) -> Outcome<(View, Readiness)> {
         let (view, checkup) = self.run_checks(output).await?;
-        self.build_checklist(output, &view, &checkup).await
-    }
-
-    async fn build_checklist(
-        &self,
-        output: Output,
-        view: &View,
-        checkup: &Checkup,
-    ) -> Outcome<Readiness> {
-        let results = (view, checkup);
-        let checklist = self
-            .readiness_flags
-            .checklist(output, &self.network, &self.pages, results);
-        Box::pin(checklist)
-            .await
-            .map(readiness::with_installed_paths)
+        let checklist = Box::pin(self.checklist(output, &view, &checkup)).await?;
+        Ok((view, readiness::with_installed_paths(checklist)))
     }
 
     async fn run_checks(&self, output: Output) -> Outcome<(View, Checkup)> {
         let connections = self.network.connect()?;
         let card_sites = self.pages.iter().filter_map(|it| it.as_str().parse().ok());
         let (view, verdict) = verdict::look(&self.network, card_sites.collect()).await?;
-        let mut checkup = Checkup::run(&connections, &view, verdict, &self.pages).await;
+        let zone_source = (!output.json).then_some(&self.network);
+        let mut checkup =
+            Checkup::run(&connections, &view, verdict, &self.pages, zone_source).await;
         let ca_pem = files::read(self.network.ca_file()?)?;
         let scripts = script_check::check(&self.pages, &ca_pem, &view).await;
         checkup.checks.extend(scripts);
         if let Some(site) = &self.results_site {
             checkup.checks.push(check_results_site(site, &ca_pem).await);
-        }
-        if !output.json && !checkup.early_reports.is_empty() {
-            checkup.apply_wording(&Wording::default().with_zone_of(&self.network).await);
         }
         Ok((view, checkup))
     }
@@ -121,11 +105,13 @@ impl Doctor {
 
 impl Checkup {
     /// Checks the nodes, and the certificates at the addresses that phones open: `page_hosts`, or else the nodes.
+    /// With a `zone_source`, times are written for people, in the zone that those nodes name.
     pub(crate) async fn run(
         connections: &Connections,
         view: &View,
         verdict: ::health::Verdict,
         page_hosts: &[NodeAddress],
+        zone_source: Option<&NetworkFlags>,
     ) -> Self {
         let now = SystemClock::start().unix();
         let mut checks = if view.responding().next().is_some() {
@@ -138,29 +124,18 @@ impl Checkup {
             Err(_) => None,
         };
         let early_reports = night_state.unwrap_or_default().early;
-        checks.extend(check_early_reports(&early_reports, &Wording::json()));
+        checks.extend(check_early_reports(&early_reports, zone_source).await);
         let nodes: Vec<NodeAddress> = connections.addresses().cloned().collect();
-        let certificate_check = match page_hosts {
+        checks.extend(match page_hosts {
             [] => phones(&nodes, false).await,
             page_hosts => phones(page_hosts, true).await,
-        };
-        checks.extend(certificate_check);
+        });
         let untested = untested_nodes(view);
         Self {
             checks,
             verdict,
             restartable: checkup::restartable(view),
             not_checked: untested.into_iter().map(str::to_owned).collect(),
-            early_reports,
-        }
-    }
-
-    /// Writes the times of early reports for people.
-    fn apply_wording(&mut self, wording: &Wording) {
-        if let Some(new) = check_early_reports(&self.early_reports, wording)
-            && let Some(old) = self.checks.iter_mut().find(|it| it.check == new.check)
-        {
-            *old = new;
         }
     }
 
@@ -185,50 +160,45 @@ impl Checkup {
     }
 
     fn text(&self) -> String {
-        let lines = self.checks.iter().zip(1..).flat_map(|(check, number)| {
+        let mut lines = Vec::new();
+        for (check, number) in self.checks.iter().zip(1..) {
             let mark = match check.verdict {
                 Verdict::Passed => '✓',
                 Verdict::Warning => '!',
                 Verdict::Failed => '✗',
             };
-            let remedy = remedy(check).map(|remedy| format!("      {remedy}"));
-            let line = format!("{number:>2} {mark} {}", &check.message);
-            [Some(line), remedy].into_iter().flatten()
-        });
-        let restart = restartable_line(&self.restartable);
-        let lines = lines.chain(not_checked_line(&self.not_checked));
-        lines
-            .chain([verdict::text(&self.verdict), restart])
-            .collect::<Vec<_>>()
-            .join("\n")
+            lines.push(format!("{number:>2} {mark} {}", check.message));
+            lines.extend(remedy(check).map(|remedy| format!("      {remedy}")));
+        }
+        lines.extend(not_checked_line(&self.not_checked));
+        lines.push(verdict::text(&self.verdict));
+        lines.push(restartable_line(&self.restartable));
+        lines.join("\n")
     }
 }
 
 /// Whether readers get current results.
 async fn check_results_site(site: &Site, ca_pem: &[u8]) -> Check {
-    let (verdict, message, remedy) = match ::health::check_results(site, ca_pem).await {
-        Ok(()) => (
-            Verdict::Passed,
-            format!("{site} gives readers current results"),
-            None,
-        ),
-        Err(cause) => (
-            Verdict::Failed,
-            format!("{site} gives readers no current results: {cause}"),
-            Some("ops/runbooks/TallyResultsStale.md has the usual causes"),
-        ),
-    };
-    Check {
-        check: "readers",
-        verdict,
-        message,
-        remedy,
-    }
+    let fault = ::health::check_results(site, ca_pem).await.err();
+    let problem = fault.map(|cause| format!("{site} gives readers no current results: {cause}"));
+    let passed = format!("{site} gives readers current results");
+    let remedy = "ops/runbooks/TallyResultsStale.md has the usual causes";
+    Check::passed("readers", passed).unless(Verdict::Failed, problem, remedy)
 }
 
 /// A warning if reports came before the election opened.
-fn check_early_reports(early_reports: &[EarlyReport], wording: &Wording) -> Option<Check> {
+async fn check_early_reports(
+    early_reports: &[EarlyReport],
+    zone_source: Option<&NetworkFlags>,
+) -> Option<Check> {
     const MAX_NAMED: usize = 10;
+    if early_reports.is_empty() {
+        return None;
+    }
+    let wording = match zone_source {
+        Some(network) => Wording::default().with_zone_of(network).await,
+        None => Wording::json(),
+    };
     let named = early_reports.iter().take(MAX_NAMED).map(|report| {
         let time = wording.time(UnixSeconds::new(report.time));
         let preposition = wording.screen_or_json("on", "at");
@@ -238,15 +208,10 @@ fn check_early_reports(early_reports: &[EarlyReport], wording: &Wording) -> Opti
     let names: Vec<String> = named
         .chain((more > 0).then(|| format!("and {more} more")))
         .collect();
-    (!early_reports.is_empty()).then(|| Check {
-        check: "early_reports",
-        verdict: Verdict::Warning,
-        message: format!(
-            "these reports came before the election opened, and they count: {}",
-            names.join(wording.screen_or_json("; ", ", "))
-        ),
-        remedy: Some(warnings::EARLY_REMEDY),
-    })
+    let names = names.join(wording.screen_or_json("; ", ", "));
+    let problem = format!("these reports came before the election opened, and they count: {names}");
+    let remedy = warnings::EARLY_REMEDY;
+    Check::of_problems("early_reports", Verdict::Warning, [problem], remedy)
 }
 
 /// How to fix a problem, with the paths of this machine.

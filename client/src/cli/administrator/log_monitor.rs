@@ -21,7 +21,7 @@ use client_core::clock::{Clock as _, SystemClock, timestamp};
 use client_core::connection::Connections;
 use client_core::disk::{Directory, read_if_any, write_durably};
 use futures::future::join_all;
-use health::{Comparison, Monitor};
+use health::Comparison;
 use merkle::{Hash, TreeSize};
 use note::{Checkpoint, SignedCheckpoint, UnixSeconds};
 use receipt::{Election, ElectionKind, Fingerprint};
@@ -83,16 +83,8 @@ impl LogMonitor {
         }
     }
 
-    /// Checks until the runtime ends, for the health page of this monitor.
-    pub(crate) fn spawn_for(self, monitor: &Monitor) {
-        let comparisons = monitor.comparisons();
-        tokio::spawn(self.watch(move |comparison| {
-            comparisons.send_modify(|comparisons| comparisons.log = Some(comparison));
-        }));
-    }
-
     /// Checks until it is dropped, and tells each result. A new loss is also printed.
-    pub(super) async fn watch(mut self, on_result: impl Fn(Comparison)) -> Infallible {
+    pub(crate) async fn watch(mut self, on_result: impl Fn(Comparison)) -> Infallible {
         let mut was_lost = false;
         loop {
             let comparison = Box::pin(self.check()).await;

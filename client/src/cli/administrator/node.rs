@@ -4,7 +4,6 @@ mod credentials;
 pub(crate) mod install;
 mod renew;
 mod service;
-pub(crate) mod settings;
 
 pub(crate) use self::credentials::own_file_names;
 

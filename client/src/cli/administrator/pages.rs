@@ -51,10 +51,8 @@ impl ExportPages {
         let target = EmptyFolder::require(&self.folder)?;
         let mut file_count = 0_usize;
         for (name, file) in uncompressed_files() {
-            if let Err(failure) = write(&self.folder, &name, &exported(&name, &file, &nodes)) {
-                target.clear();
-                return Err(failure);
-            }
+            write(&self.folder, &name, &exported(&name, &file, &nodes))
+                .inspect_err(|_| target.clear())?;
             file_count = file_count.saturating_add(1);
         }
         if file_count == 0 {

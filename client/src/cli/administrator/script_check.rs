@@ -153,7 +153,7 @@ fn compare(expected: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<D
 fn to_check(differences: &[(String, Difference)], must_match: bool) -> Check {
     let version = client_core::VERSION;
     let mut sentences = Vec::new();
-    let (mut verdict, mut remedy) = (Verdict::Warning, Some(NOT_COMPARED_ADVICE));
+    let (mut verdict, mut remedy) = (Verdict::Warning, NOT_COMPARED_ADVICE);
     for (server, difference) in differences {
         sentences.push(match difference {
             Difference::Unknown(cause) => {
@@ -163,7 +163,7 @@ fn to_check(differences: &[(String, Difference)], must_match: bool) -> Check {
                 "{server} serves other scripts than version {version}, which no node that responds runs"
             ),
             Difference::Files(paths) => {
-                (verdict, remedy) = (Verdict::Failed, Some(CHANGED_ADVICE));
+                (verdict, remedy) = (Verdict::Failed, CHANGED_ADVICE);
                 let first_path = paths.first().map_or("", String::as_str);
                 let more = match paths.len().saturating_sub(1) {
                     0 => String::new(),
@@ -173,16 +173,8 @@ fn to_check(differences: &[(String, Difference)], must_match: bool) -> Check {
             }
         });
     }
-    if differences.is_empty() {
-        (verdict, remedy) = (Verdict::Passed, None);
-        sentences.push(format!("pages and scripts are those of version {version}"));
-    }
-    Check {
-        check: SCRIPTS_CHECK,
-        verdict,
-        message: sentences.join("; "),
-        remedy,
-    }
+    let passed = format!("pages and scripts are those of version {version}");
+    Check::passed(SCRIPTS_CHECK, passed).unless(verdict, sentences, remedy)
 }
 
 #[cfg(test)]

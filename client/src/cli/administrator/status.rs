@@ -38,8 +38,6 @@ pub(super) struct StatusReport {
     verdict: Verdict,
     /// Nodes that were asked and have no vote.
     outsiders: Vec<String>,
-    /// The nodes that may be stopped now, one at a time.
-    restartable: Vec<String>,
 }
 
 impl ShowStatus {
@@ -65,7 +63,6 @@ impl StatusReport {
             outsiders: outsiders
                 .map(|it| format!("{} is {} and has no vote", it.node, it.role))
                 .collect(),
-            restartable: checkup::restartable(&view),
             verdict,
             view,
         }
@@ -92,7 +89,7 @@ impl StatusReport {
             "outage": outage,
             "not_checked": health::untested_nodes(&self.view),
             "problems": self.problems(),
-            "restartable": self.restartable,
+            "restartable": checkup::restartable(&self.view),
             "nodes": nodes.collect::<Vec<_>>(),
         }))
     }
@@ -141,7 +138,7 @@ impl StatusReport {
         lines.push(verdict::text(&self.verdict));
         lines.extend(self.problems().is_empty().then_some(healthy));
         lines.extend(not_checked);
-        lines.push(restartable_line(&self.restartable));
+        lines.push(restartable_line(&checkup::restartable(&self.view)));
         lines.join("\n")
     }
 }
@@ -179,7 +176,6 @@ fn role_text(status: &NodeStatus) -> &str {
     }
 }
 
-/// A node's status as JSON. Earlier versions do not report whether there is a leader.
 fn node_json(address: &NodeAddress, status: &NodeStatus) -> Value {
     let checks = faults::list(status).into_iter().map(|it| {
         let (cause, severity) = (it.cause.as_str(), it.severity.as_str());

@@ -61,8 +61,8 @@ impl Top {
             let health = monitor.poll(None).await;
             let mut status = Value::Null;
             if output.json {
-                status =
-                    StatusReport::of_nodes(View::fetch_with_self_test(&connections).await).json();
+                let view = View::fetch_with_self_test(&connections).await;
+                status = StatusReport::of_nodes(view).json();
             } else if std::io::stdout().is_terminal() {
                 anstream::print!("{CLEAR_SCREEN}");
             }

@@ -28,13 +28,11 @@ pub(super) fn cards_and_guides(
     files::make_folder(&folder.path("print"))?;
     let cards = Step::new("key cards").operand(folder.path(keys));
     let guide = |command| Step::new(command).options("--readers", &card_addresses.readers);
+    let volunteers_guide = guide("election guide volunteers");
     for (step, file) in [
         (cards, CHAIRS_CARDS),
         (guide("election guide chairs"), "print/guide-chairs.pdf"),
-        (
-            guide("election guide volunteers"),
-            "print/guide-volunteers.pdf",
-        ),
+        (volunteers_guide, "print/guide-volunteers.pdf"),
     ] {
         folder.remove(file)?;
         step.option("--bundle", folder.path("bundle"))

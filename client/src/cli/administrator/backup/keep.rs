@@ -179,7 +179,6 @@ mod tests {
 
     use super::*;
     use auditor::backup::{INVENTORY, archive};
-    use auditor::log::verify::Level;
 
     /// The inventory of a backup with so many leaves.
     fn inventory(leaves: u64, origin: &str) -> Inventory {
@@ -192,7 +191,7 @@ mod tests {
             taken: UnixSeconds::new(0),
             size: TreeSize::new(leaves),
             root: sha256(&leaves.to_be_bytes()),
-            level: Level::Receipt,
+            level: receipt::ReceiptLevel::Receipt,
             files: Vec::new(),
         }
     }

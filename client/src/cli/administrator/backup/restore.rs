@@ -48,12 +48,8 @@ impl RestoreBackup {
     pub(super) fn run(self, output: Output) -> Outcome {
         self.trust.warn_if_short_fingerprint(output);
         let target = files::EmptyFolder::require(&self.out)?;
-        let restored = self.restore(output);
-        if restored.is_err() {
-            // Files that were not verified must not stay in the folder.
-            target.clear();
-        }
-        let (inventory, summary) = restored?;
+        // Files that were not verified must not stay in the folder.
+        let (inventory, summary) = self.restore(output).inspect_err(|_| target.clear())?;
         let restored = RestoredBackup {
             folder: self.out.display().to_string(),
             backup: inventory_json(&self.file, &inventory),

@@ -7,7 +7,7 @@ use admin::members::{View, poll_until};
 use auditor::backup::{Facts, Inventory, WriteError, write};
 use auditor::log::hashes::Hashes;
 use auditor::log::source::Source;
-use auditor::log::verify::{Level, judge};
+use auditor::log::verify::judge;
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use note::SignedCheckpoint;
@@ -116,16 +116,11 @@ pub(super) async fn save(
             *connections = connections.local();
         }
     }
-    let (_, election) =
-        source::fetch_bundle(&sources, fingerprint, ActivationProof::ByReceipt).await?;
+    let proof = ActivationProof::ByReceipt;
+    let (_, election) = source::fetch_bundle(&sources, fingerprint, proof).await?;
     let sources = longest_first(sources, &election).await;
-    let (log_copy, _) = archive::download_log(
-        temporary.path(),
-        &sources,
-        fingerprint,
-        ActivationProof::ByReceipt,
-    )
-    .await?;
+    let (log_copy, _) =
+        archive::download_log(temporary.path(), &sources, fingerprint, proof).await?;
     // The bundle was fetched again with the leaves, so it has every manifest version among them.
     let (_, election) = auditor::log::packed::open(log_copy.folder(), Some(fingerprint))
         .or_fail(Exit::Invalid, "the log is not valid")?;
@@ -153,7 +148,10 @@ async fn longest_first(sources: Vec<Source>, election: &Election) -> Vec<Source>
         let rank = checkpoint.and_then(|bytes| {
             let signed = SignedCheckpoint::parse(&bytes).ok()?;
             let endorsement = judge(&signed, election).ok()?;
-            Some((signed.checkpoint().size, endorsement.level == Level::Final))
+            Some((
+                signed.checkpoint().size,
+                endorsement.level == receipt::ReceiptLevel::Final,
+            ))
         });
         ranked.push((rank, source));
     }

@@ -89,23 +89,20 @@ impl CosigningSummary {
     }
 
     fn text(&self) -> String {
-        let lines = self.nodes.iter().map(|node| match node.cosigns {
-            Some(true) => format!("{} signs", node.node),
-            Some(false) if !node.has_stopped => format!(
-                "{} does not sign: {}\n  what to do: {}",
-                node.node, node.reason, node.advice
-            ),
-            Some(false) if node.advice.is_empty() => {
-                format!("{} has stopped signing: {}", node.node, node.reason)
+        let mut lines = Vec::from_iter(self.verdict.clone());
+        for node in &self.nodes {
+            let (id, reason) = (&node.node, &node.reason);
+            lines.push(match node.cosigns {
+                Some(true) => format!("{id} signs"),
+                Some(false) if node.has_stopped => format!("{id} has stopped signing: {reason}"),
+                Some(false) => format!("{id} does not sign: {reason}"),
+                None => format!("{} does not respond: {reason}", node.address),
+            });
+            if !node.advice.is_empty() {
+                lines.push(format!("  what to do: {}", node.advice));
             }
-            Some(false) => format!(
-                "{} has stopped signing: {}\n  what to do: {}",
-                node.node, node.reason, node.advice
-            ),
-            None => format!("{} does not respond: {}", node.address, node.reason),
-        });
-        let lines = self.verdict.clone().into_iter().chain(lines);
-        lines.collect::<Vec<_>>().join("\n")
+        }
+        lines.join("\n")
     }
 }
 

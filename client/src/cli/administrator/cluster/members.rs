@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use admin::members::majority::{Loss, Voters};
-use admin::members::replace::{ReplaceStep, Replacement, Successor};
+use admin::members::replace::{ReplaceStep, Replacement, Successor, succeed};
 use admin::members::{Controls, EMPTY_MEMBER_ADVICE, Error, View, poll_until};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
@@ -169,23 +169,25 @@ pub(super) enum Order {
 impl NodeOrder {
     /// Sends the order, and prints what the node did.
     pub(super) async fn run(self, output: Output, order: Order) -> Outcome {
-        let session = self.options.open(output)?;
-        self.send(output, &session, order, MajorityGuard { force: false })
-            .await
+        let guard = MajorityGuard { force: false };
+        self.run_guarded(output, order, guard).await
     }
 
-    async fn send(
-        self,
-        output: Output,
-        session: &OrderSession,
-        order: Order,
-        guard: MajorityGuard,
-    ) -> Outcome {
+    async fn run_guarded(self, output: Output, order: Order, guard: MajorityGuard) -> Outcome {
+        let session = self.options.open(output)?;
         let (controls, node) = (session.controls()?, self.node.as_str());
+        let nodes = std::slice::from_ref(&self.node);
+        let check = |loss| guard.check(output, &session.connections, loss, nodes);
         let unconfirmed_seconds = match order {
-            Order::Remove => controls.remove(node).await.map(|()| None)?,
+            Order::Remove => {
+                check(Loss::Removal).await?;
+                controls.remove(node).await.map(|()| None)?
+            }
             Order::Transfer => controls.transfer(node).await.map(|()| None)?,
-            Order::Drain => controls.drain(node).await?.unconfirmed_seconds,
+            Order::Drain => {
+                check(Loss::Stop).await?;
+                controls.drain(node).await?.unconfirmed_seconds
+            }
             Order::Resume => controls.resume(node).await?.unconfirmed_seconds,
             Order::ResumeCosigning => controls.resume_cosigning(node).await?.unconfirmed_seconds,
         };
@@ -206,7 +208,7 @@ impl NodeOrder {
             Order::Resume => ("resumed", "takes part again"),
             Order::ResumeCosigning => ("cosigning-resumed", "signs again"),
         };
-        print_result(output, session, action, &[self.node], phrase).await
+        print_result(output, &session, action, nodes, phrase).await
     }
 }
 
@@ -220,14 +222,8 @@ pub(crate) struct GuardedOrder {
 }
 
 impl GuardedOrder {
-    /// As [`NodeOrder::run`], unless the loss of the node endangers the majority.
-    pub(super) async fn run(self, output: Output, order: Order, loss: Loss) -> Outcome {
-        let session = self.order.options.open(output)?;
-        let node = std::slice::from_ref(&self.order.node);
-        self.guard
-            .check(output, &session.connections, loss, node)
-            .await?;
-        self.order.send(output, &session, order, self.guard).await
+    pub(super) async fn run(self, output: Output, order: Order) -> Outcome {
+        self.order.run_guarded(output, order, self.guard).await
     }
 }
 
@@ -366,9 +362,7 @@ impl RecordVersion {
         {
             return Err(Failure::usage("the version belongs to another election"));
         }
-        let clock = SystemClock::start();
-        // Submits the version to the log.
-        admin::members::replace::succeed(&connections, &version, &clock).await?;
+        succeed(&connections, &version, &SystemClock::start()).await?;
         let version = version.manifest.version;
         let json = json!({ "manifest_version": version });
         output.result("tally.version-in-force/v1", &json, || {
@@ -394,15 +388,11 @@ async fn print_result(
 
 async fn describe_voters(output: Output, session: &OrderSession) -> String {
     // A new leader takes a moment to hear from the others.
-    let poll = async || {
-        let voters = Voters::of(&View::fetch(&session.connections).await);
-        match voters {
-            Some(voters) if voters.others.is_empty() => Ok(voters),
-            unsettled => Err(unsettled),
-        }
+    let poll = async || match Voters::of(&View::fetch(&session.connections).await) {
+        Some(voters) if voters.others.is_empty() => Ok(voters),
+        unsettled => Err(unsettled),
     };
-    let voters = poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await;
-    match voters {
+    match poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await {
         Ok(voters) | Err(Some(voters)) => voters.describe_as(voters_noun(output)),
         Err(None) => "no node leads".to_owned(),
     }

@@ -10,7 +10,6 @@ mod restart;
 mod status;
 
 use admin::cluster::Start;
-use admin::members::majority::Loss;
 use clap::{Args, Subcommand};
 use client_core::clock::SystemClock;
 use client_core::connection::NodeAddress;
@@ -20,7 +19,6 @@ use serde_json::json;
 use self::members::{NodeOrder, Order, OrderOptions};
 use super::admin_key::AdminKeyFlag;
 use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::trust::FingerprintSource;
 use crate::cli::shared::{Failure, Outcome, Output, Progress, trust};
 
 /// Start a cluster and manage its nodes.
@@ -104,11 +102,11 @@ impl ClusterCommand {
             ClusterCommand::Status(status) => status.run(output).await,
             ClusterCommand::Add(add) => add.run(output).await,
             ClusterCommand::Promote(promote) => promote.run(output).await,
-            ClusterCommand::Remove(node) => node.run(output, Order::Remove, Loss::Removal).await,
+            ClusterCommand::Remove(node) => node.run(output, Order::Remove).await,
             ClusterCommand::Replace(replace) => replace.run(output).await,
             ClusterCommand::Succeed(succeed) => succeed.run(output).await,
             ClusterCommand::Transfer(node) => node.run(output, Order::Transfer).await,
-            ClusterCommand::Drain(node) => node.run(output, Order::Drain, Loss::Stop).await,
+            ClusterCommand::Drain(node) => node.run(output, Order::Drain).await,
             ClusterCommand::Resume(node) => node.run(output, Order::Resume).await,
             ClusterCommand::Cosigning(cosigning) => cosigning.run(output).await,
             ClusterCommand::ResumeCosigning(node) => node.run(output, Order::ResumeCosigning).await,
@@ -124,7 +122,7 @@ impl InitCluster {
     async fn run(self, output: Output) -> Outcome {
         self.remote.trust.warn_if_short_fingerprint(output);
         let opened = trust::open_bundle(&self.remote.trust)?;
-        if opened.fingerprint_source == FingerprintSource::FromBundle {
+        if self.remote.trust.fingerprint.is_none() {
             return Err(Failure::usage("a fingerprint is needed to start a cluster")
                 .why("without it nothing proves that this is the right bundle")
                 .advise("give --fingerprint CODE as published, or set TALLY_FINGERPRINT"));

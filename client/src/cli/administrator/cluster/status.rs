@@ -165,10 +165,10 @@ impl ClusterSummary {
         let ordinals: BTreeSet<u64> = members.iter().map(|member| member.status.ordinal).collect();
         let others = leader.iter().flat_map(|leader| &leader.members);
         let others = others.filter(|other| !ordinals.contains(&other.ordinal));
-        members
-            .extend(others.map(|other| {
-                MemberRow::new(&other.api_address, unreachable_status(other), leader)
-            }));
+        for other in others {
+            let status = unreachable_status(other);
+            members.push(MemberRow::new(&other.api_address, status, leader));
+        }
         let problems = [verdict.faults(), membership_problems(view, &members)].concat();
         let voters = members.iter().filter(|member| member.is_voter);
         let empty_status = NodeStatus::default();
@@ -202,15 +202,11 @@ impl ClusterSummary {
         ];
         let mut lines = vec![table(header, self.members.iter().map(MemberRow::row))];
         let leader = self.leader.as_deref().unwrap_or("no node");
+        let (voters, version) = (self.voters.join(", "), self.manifest_version);
+        let change = self.joint.then_some("; the members are being changed");
         lines.push(format!(
-            "{leader} leads; full members: {}; manifest version {}{}",
-            self.voters.join(", "),
-            self.manifest_version,
-            if self.joint {
-                "; the members are being changed"
-            } else {
-                ""
-            }
+            "{leader} leads; full members: {voters}; manifest version {version}{}",
+            change.unwrap_or_default()
         ));
         lines.push(self.builds_text());
         lines.extend(self.rules.text());

@@ -5,17 +5,15 @@ use std::path::PathBuf;
 use admin::members::View;
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
-use client_core::connection::NodeAddress;
 use desk_client::{Desks, NotDone};
 use headquarters::readiness::{Check, Findings, Readiness, Verdict};
 use note::{SignerKey, b64};
 use proto::v1::NodeStatus;
 
 use super::alerts::AlertFlags;
-use super::{Checkup, backups, checklist, health};
+use super::{Checkup, Doctor, backups, checklist, health};
 use crate::cli::administrator::status::health_exit;
 use crate::cli::headquarters::desk_failure;
-use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::installed_docs::with_doc_paths;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, Passphrases, warn};
 
@@ -41,35 +39,35 @@ pub(super) struct ReadinessFlags {
     passphrases: Passphrases,
 }
 
-impl ReadinessFlags {
+impl Doctor {
     pub(super) async fn checklist(
         &self,
         output: Output,
-        network: &NetworkFlags,
-        page_hosts: &[NodeAddress],
-        (view, checkup): (&View, &Checkup),
+        view: &View,
+        checkup: &Checkup,
     ) -> Outcome<Readiness> {
-        let connections = network.connect()?;
-        let open = |file: &PathBuf| self.passphrases.signer(output, file);
-        let key = self.key.as_ref().map(open).transpose()?;
+        let flags = &self.readiness_flags;
+        let connections = self.network.connect()?;
+        let open = |file: &PathBuf| flags.passphrases.signer(output, file);
+        let key = flags.key.as_ref().map(open).transpose()?;
         let mut own_checks = vec![health::check_nodes(checkup, view)];
-        own_checks.extend(health::check_phones(&checkup.checks, page_hosts));
+        own_checks.extend(health::check_phones(&checkup.checks, &self.pages));
 
         let node_with_log = view.responding().find(|node| node.status.tree_size > 0);
         let Some(node) = view.leader().ok().or(node_with_log) else {
             return Ok(unchecked_checklist().with(own_checks));
         };
-        let prometheus = self.alerts.prometheus()?;
-        own_checks.extend(match (&self.backups, &prometheus) {
+        let prometheus = flags.alerts.prometheus()?;
+        own_checks.extend(match (&flags.backups, &prometheus) {
             (Some(folder), _) => Some(backups::check_folder(folder, node, &connections).await),
             (None, Some(prometheus)) => Some(backups::check_metrics(prometheus, node.status).await),
             (None, None) => None,
         });
         if let Some(prometheus) = &prometheus {
-            own_checks.push(self.alerts.check(prometheus, node.status).await);
+            own_checks.push(flags.alerts.check(prometheus, node.status).await);
         }
         // The first answer counts, and the leader has the newest state.
-        let mut responding = network.clone();
+        let mut responding = self.network.clone();
         let other_nodes = view.responding().filter(|it| it.status.tree_size > 0);
         let nodes = [node].into_iter().chain(other_nodes);
         responding.nodes = nodes.map(|it| it.address.clone()).collect();
@@ -97,10 +95,6 @@ async fn fetch_checklist(desks: &Desks) -> Readiness {
             NotDone::Refused { code, .. } if code == "403" => (
                 "this machine is outside the networks of headquarters".to_owned(),
                 "add `--key ADMIN.key`, or run the command at headquarters",
-            ),
-            NotDone::Refused { code, .. } if code == "404" => (
-                "the nodes run a release without this check".to_owned(),
-                "upgrade them, as docs/operations.md says",
             ),
             NotDone::Refused { .. } | NotDone::Unavailable(_) => {
                 (error.to_string(), "run the command again")

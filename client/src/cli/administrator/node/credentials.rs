@@ -68,10 +68,7 @@ impl Credentials {
     /// Reads the files from the folders; the failure lists all that are missing.
     pub(super) fn find(folders: &[PathBuf], id: &NodeId) -> Outcome<Self> {
         let mut problems = Problems::default();
-        let mut credentials = Self {
-            files: Vec::new(),
-            folders: folders.to_vec(),
-        };
+        let mut files = Vec::new();
         for (name, hint) in FILES {
             let mut paths = folders.iter().map(|folder| folder.join(name));
             let Some(path) = paths.find(|path| path.exists()) else {
@@ -83,7 +80,7 @@ impl Credentials {
             } else {
                 files::read_text(&path)?
             };
-            credentials.files.push(NodeFile { name, path, text });
+            files.push(NodeFile { name, path, text });
         }
         if !problems.0.is_empty() {
             let searched: Vec<String> = folders.iter().map(|it| it.display().to_string()).collect();
@@ -91,7 +88,8 @@ impl Credentials {
             problems.add(&what, "give other folders with --from DIR");
             problems.fail_if_any(id)?;
         }
-        Ok(credentials)
+        let folders = folders.to_vec();
+        Ok(Self { files, folders })
     }
 
     /// Decrypts the keys of the certificates, which a node reads only in plain form. Returns the passphrase, if one
@@ -216,18 +214,15 @@ impl Credentials {
         problems: &mut Problems,
     ) {
         let ca = self.text("ca.crt").as_bytes();
-        let api = self.check_chain("api", |chain| {
-            chain.accepted_by_tools_or_browsers(ca, host, now)
-        });
-        if let Err(error) = api {
+        let api = self.chain("api");
+        if let Err(error) = api.and_then(|it| it.accepted_by_tools_or_browsers(ca, host, now)) {
             problems.add(
                 &format!("`api.crt` cannot be used: {error}"),
                 &format!("make one with `tally cert issue --host {host}`, or use one from a public authority"),
             );
         }
-        let peer = self.check_chain("peer", |chain| {
-            chain.accepted_by(ca, &peer_host(id.as_str()), now)
-        });
+        let chain = self.chain("peer");
+        let peer = chain.and_then(|it| it.accepted_by(ca, &peer_host(id.as_str()), now));
         let remedy = format!(
             "make it again with `tally cert issue --id {id}` and the authority of `ca.crt`"
         );
@@ -249,13 +244,9 @@ impl Credentials {
         }
     }
 
-    fn check_chain(
-        &self,
-        kind: &str,
-        check: impl Fn(&Chain) -> Result<(), Unfit>,
-    ) -> Result<(), Unfit> {
+    fn chain(&self, kind: &str) -> Result<Chain, Unfit> {
         let [certificate, key] = ["crt", "key"].map(|ext| self.text(&format!("{kind}.{ext}")));
-        check(&Chain::with_key(certificate.as_bytes(), key.as_bytes())?)
+        Chain::with_key(certificate.as_bytes(), key.as_bytes())
     }
 
     /// Warns about certificates that expire before the election closes. Public certificates are short-lived and can be

@@ -17,6 +17,7 @@ use receipt::leaf::Role;
 use receipt::{Election, Leaf, NodeLine, ShortCode};
 use serde_json::json;
 
+use crate::cli::authority::manifest::write_unsigned;
 use crate::cli::authority::{parse_addresses, parse_origin, plan};
 use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::secrets::Passphrases;
@@ -73,31 +74,21 @@ impl WriteManifest {
         let (opened, leaves) = super::open_copy(&self.trust, self.from.as_deref())?;
         let election = &opened.election;
         let now = SystemClock::start().unix();
-        let mut random = SystemRandom;
-        let new_nodes = self.new_nodes(election, &mut random)?;
+        let new_nodes = self.new_nodes(election)?;
         let nodes = if new_nodes.is_empty() {
             let lines = self.lines.iter().map(|file| read_line(file));
             lines.collect::<Outcome<Vec<_>>>()?
         } else {
             new_nodes.iter().map(|(_, keys)| keys.line()).collect()
         };
-        let (origin, what) = (
-            self.origin.clone(),
+        let origin = self.origin.clone();
+        let draft = recovering(election, &leaves, origin, nodes, &mut SystemRandom, now).or_fail(
+            Exit::Usage,
             "cannot write a version that continues this log",
-        );
-        let draft = recovering(election, &leaves, origin, nodes, &mut random, now)
-            .or_fail(Exit::Usage, what)?;
+        )?;
         plan::warn_of_log_keys(&draft.manifest);
         files::EmptyFolder::require(&self.out)?;
-        files::make_folder(&self.out)?;
-        let text = draft.manifest.text();
-        files::write_new(&self.out.join("manifest.txt"), text.as_bytes())?;
-        let [receipt_policy, final_policy] = &draft.policies;
-        files::write_new(
-            &self.out.join("policy.receipt.txt"),
-            receipt_policy.as_bytes(),
-        )?;
-        files::write_new(&self.out.join("policy.final.txt"), final_policy.as_bytes())?;
+        write_unsigned(&self.out, &draft.manifest, &draft.policies)?;
         let node_configs = match &self.development {
             Some(development) => {
                 self.write_dev_files(output, development, &opened, &draft, &new_nodes)?
@@ -108,14 +99,11 @@ impl WriteManifest {
     }
 
     /// Makes the keys of the new nodes, for development. Otherwise each node makes its own.
-    fn new_nodes(
-        &self,
-        election: &Election,
-        random: &mut SystemRandom,
-    ) -> Outcome<Vec<(NodePlan, NodeKeys)>> {
+    fn new_nodes(&self, election: &Election) -> Outcome<Vec<(NodePlan, NodeKeys)>> {
         let manifests = election.versions().iter().map(receipt::Version::manifest);
         let lines = manifests.flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
         let max_ordinal = lines.map(|line| line.ordinal).max().unwrap_or(0);
+        let random = &mut SystemRandom;
         let log_key = make_log_key(&self.origin, random);
         let mut new_nodes = Vec::new();
         for (addresses, ordinal) in self.node.iter().zip(max_ordinal.saturating_add(1)..) {

@@ -18,12 +18,9 @@ const MAX_PROBLEMS: usize = 10;
 
 /// The people in a list of names and telephone numbers.
 pub(super) fn read_players(file: &Path) -> Outcome<Vec<Player>> {
-    let players = read_rows(
-        file,
-        ("players", tables::PLAYER_COLUMNS),
-        tables::read_players,
-    );
-    players.advise("write the headings `Name` and `Phone`, and a row for each player")
+    let columns = tables::PLAYER_COLUMNS;
+    read_rows(file, "players", columns, tables::read_players)
+        .advise("write the headings `Name` and `Phone`, and a row for each player")
 }
 
 /// The precincts in a list with their ids, or with county and name.
@@ -32,7 +29,7 @@ pub(super) fn read_precincts(file: &Path, roster: &Roster) -> Outcome<BTreeSet<U
     if let Some(ids) = tables::parse_bare_ids(&text, roster) {
         return Ok(ids);
     }
-    let rows = read_rows(file, ("precincts", PLACE_KINDS), |table, columns| {
+    let rows = read_rows(file, "precincts", PLACE_KINDS, |table, columns| {
         tables::read_precincts(table, columns, roster)
     });
     let rows = rows.advise(
@@ -69,7 +66,8 @@ pub(super) fn read_sheets(
 /// Lets `parse_rows` give a result for each row. Fails if there is no row, or one has a problem.
 fn read_rows<T>(
     file: &Path,
-    (what, kinds): (&str, &[ColumnKind]),
+    what: &str,
+    kinds: &[ColumnKind],
     parse_rows: impl FnOnce(&Table, &Columns) -> Vec<Result<T, String>>,
 ) -> Outcome<Vec<T>> {
     let table = read_list(file, None, (what, kinds), &[], warn)?;

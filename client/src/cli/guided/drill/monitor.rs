@@ -39,8 +39,7 @@ impl DrillMonitor<'_> {
             (self.writer.now(), Duration::ZERO, None);
         loop {
             let view = View::fetch(self.chairs.client.connections()).await;
-            let failed = view.nodes.iter().filter(|(_, status)| status.is_err());
-            let unreachable: Vec<String> = failed.map(|(address, _)| address.to_string()).collect();
+            let unreachable: Vec<String> = view.silent().map(|(at, _)| at.to_string()).collect();
             let leader = view.leader().ok().map(|leader| leader.address.to_string());
             let now = self.writer.now();
             let event = Event::Nodes {

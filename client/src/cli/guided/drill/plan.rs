@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use client_core::random::{Random as _, SystemRandom};
-use drill::{Channel, Plan, Planner, Player, UnitPlan, Workload};
+use drill::{Channel, Planner, Player, UnitPlan, Workload};
 use drill_client::{
     CALLERS_PDF, DRILL_LEADER_PDF, Drill, Handouts, PlanFormat, SavedPlan, can_photograph,
 };
@@ -173,11 +173,8 @@ fn draw_photographs(output: Output, drill: &mut Drill, election: &Election) -> O
 }
 
 fn show(output: Output, drill: &Drill) -> Outcome {
-    let Plan {
-        seed,
-        minutes,
-        units,
-    } = &drill.saved.plan;
+    let plan = &drill.saved.plan;
+    let units = &plan.units;
     let count = |matches: fn(&UnitPlan) -> bool| units.iter().filter(|it| matches(it)).count();
     let mistakes = count(|it| it.mistake.is_some());
     let calls = count(|it| it.channel == Channel::Call);
@@ -185,8 +182,8 @@ fn show(output: Output, drill: &Drill) -> Outcome {
     let played_units = count(|it| it.player.is_some());
     let value = json!({
         "folder": drill.folder.display().to_string(),
-        "seed": seed,
-        "minutes": minutes,
+        "seed": plan.seed,
+        "minutes": plan.minutes,
         "units": units.len(),
         "faults": mistakes,
         "calls": calls,
@@ -203,11 +200,12 @@ fn show(output: Output, drill: &Drill) -> Outcome {
             String::new()
         };
         format!(
-            "Planned {} in {}, with seed {seed}. Nothing was sent.\n\
+            "Planned {} in {}, with seed {}. Nothing was sent.\n\
              Headquarters gets {}, {} and {}, including those that show mistakes.\n\n\
              You      print {}: the timetable and the answers\n{callers}Start    {}",
             counted(units.len(), "precinct"),
-            counted(minutes, "minute"),
+            counted(plan.minutes, "minute"),
+            plan.seed,
             counted(mistakes, "mistake"),
             counted(calls, "call"),
             counted(photographs, "photograph"),

@@ -9,7 +9,7 @@ use client_core::random::{Random as _, SystemRandom};
 use tower_http::services::ServeDir;
 
 use super::rehearsal::Rehearsal;
-use crate::cli::shared::{hex, installed_docs};
+use crate::cli::shared::installed_docs;
 
 pub(super) const MANUAL_PATH: &str = "manual";
 
@@ -24,15 +24,10 @@ pub(super) struct Documents {
 
 impl Documents {
     pub(super) fn of(rehearsal: &Rehearsal) -> Self {
+        let secret = u128::from_be_bytes(SystemRandom.id());
         Self {
             manual: installed_docs::manual_index(),
-            print_path: format!(
-                "print-{}",
-                hex(&SystemRandom.seed())
-                    .chars()
-                    .take(32)
-                    .collect::<String>()
-            ),
+            print_path: format!("print-{secret:032x}"),
             print_folder: rehearsal.folder.path("print"),
         }
     }

@@ -2,40 +2,31 @@
 
 use axum::Router;
 use health::{Monitor, Targets};
-use receipt::Fingerprint;
 
 use super::proxy::Proxy;
 use super::rehearsal::Rehearsal;
 use crate::cli::administrator::log_monitor::LogMonitor;
-use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, OrFail, Outcome, files, listener};
 
 /// Watches the rehearsal and serves the page, with the documents, until the runtime ends.
 pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy, documents: Router) -> Outcome<()> {
-    let network = rehearsal.cluster().network()?;
-    let CardAddresses {
-        first,
-        second,
-        readers,
-        ..
-    } = proxy.addresses_on_cards();
+    let cluster = rehearsal.cluster();
+    let network = cluster.network()?;
+    let addresses = proxy.addresses_on_cards();
+    let site = |address: Option<String>| address?.parse().ok();
     let monitor = Monitor::new(Targets {
         ca_pem: files::read(network.ca_file()?)?,
         nodes: network.nodes.clone(),
-        card_sites: [first.parse().ok(), second.and_then(|it| it.parse().ok())],
-        results_site: readers.and_then(|it| it.parse().ok()),
+        card_sites: [Some(addresses.first), addresses.second].map(site),
+        results_site: site(addresses.readers),
         backups: None,
     });
     let monitor = monitor.or_fail(Exit::Failed, "cannot start the health page")?;
     let address = proxy.listen_address(rehearsal.settings.ports.health_address());
     listener::serve(address, monitor.latest_health().routes().merge(documents)).await?;
-    let fingerprint = Fingerprint::of(*rehearsal.election.genesis());
-    LogMonitor::new(
-        rehearsal.folder.path("health"),
-        network.connect()?,
-        fingerprint,
-    )
-    .spawn_for(&monitor);
+    let folder = rehearsal.folder.path("health");
+    let log_monitor = LogMonitor::new(folder, network.connect()?, cluster.fingerprint);
+    tokio::spawn(log_monitor.watch(monitor.sink(|it| &mut it.log)));
     tokio::spawn(monitor.watch(|| None));
     Ok(())
 }

@@ -30,16 +30,13 @@ pub(super) fn find_program() -> Outcome<PathBuf> {
     let sibling = std::env::current_exe().map(|program| program.with_file_name(PROGRAM));
     let search_path = std::env::var_os("PATH").unwrap_or_default();
     let on_path = std::env::split_paths(&search_path).map(|folder| folder.join(PROGRAM));
-    sibling
-        .into_iter()
-        .chain(on_path)
-        .find(|path| path.is_file())
-        .ok_or_else(|| {
-            Failure::usage(format!("the program `{PROGRAM}` is not installed")).advise(
-                "install the Debian package: apt-get install ./tally_*.deb\n\
+    let mut candidates = sibling.into_iter().chain(on_path);
+    candidates.find(|path| path.is_file()).ok_or_else(|| {
+        Failure::usage(format!("the program `{PROGRAM}` is not installed")).advise(
+            "install the Debian package: apt-get install ./tally_*.deb\n\
              or build it from Tally's repository: cargo install --locked --git URL node",
-            )
-        })
+        )
+    })
 }
 
 /// Fails if nodes have outlived a rehearsal that was killed. Each node holds a lock on its log file.
@@ -54,12 +51,9 @@ pub(super) fn expect_none_running(folder: &Folder) -> Outcome<()> {
     if pids.is_empty() {
         return Ok(());
     }
-    Err(
-        Failure::usage("nodes of this rehearsal still run").advise(format!(
-            "stop them with `kill {}`, and run the command again",
-            pids.join(" ")
-        )),
-    )
+    let pids = pids.join(" ");
+    let advice = format!("stop them with `kill {pids}`, and run the command again");
+    Err(Failure::usage("nodes of this rehearsal still run").advise(advice))
 }
 
 /// The running nodes. Dropping them kills them.

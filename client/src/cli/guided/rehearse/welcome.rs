@@ -74,6 +74,7 @@ pub(super) fn show(
         key.map(|key| chair::page_of(address, &key, fingerprint))
     };
     let health = proxy.public_address(rehearsal.settings.ports.health_address());
+    let manual = documents.manual.as_ref();
     let welcome = Welcome {
         folder: rehearsal.folder.root().display().to_string(),
         fingerprint: fingerprint.to_string(),
@@ -87,14 +88,8 @@ pub(super) fn show(
         second_pages: addresses.second,
         readers: addresses.readers.unwrap_or_default(),
         health: format!("http://{health}/"),
-        manual: documents
-            .manual
-            .as_ref()
-            .map(|page| page.display().to_string()),
-        manual_url: documents
-            .manual
-            .as_ref()
-            .map(|_| format!("http://{health}/{MANUAL_PATH}/index.html")),
+        manual: manual.map(|page| page.display().to_string()),
+        manual_url: manual.map(|_| format!("http://{health}/{MANUAL_PATH}/index.html")),
         print_url: format!("http://{health}/{}/index.html", documents.print_path),
     };
     output.result("tally.rehearsal/v1", &welcome, || {

@@ -6,7 +6,7 @@ use std::str::FromStr;
 use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
 
-use crate::cli::administrator::node::settings::bracket_ipv6;
+use crate::cli::administrator::node::install::bracket_ipv6;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::names;
 use crate::cli::shared::paper_size::PaperSize;

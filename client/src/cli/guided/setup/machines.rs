@@ -17,12 +17,12 @@ use super::answers::{ANSWERS_FILE, Answers, MACHINES};
 use super::next_step::{NextStep, SETUP_COMPUTER, Stage};
 use super::{Setup, SetupRun};
 use crate::cli::administrator::etc_folder::EtcFolder;
+use crate::cli::administrator::node::install::bracket_ipv6;
 use crate::cli::administrator::node::own_file_names;
-use crate::cli::administrator::node::settings::bracket_ipv6;
 use crate::cli::auditor::log::source::temporary_folder;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, page_files, secrets, warn};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, hex, page_files, secrets, warn};
 
 /// The file that marks a machine's folder.
 pub(super) const MARKER_FILE: &str = "machine.toml";
@@ -116,25 +116,21 @@ impl SetupRun<'_> {
 
     /// Writes `machines.txt`, and the encrypted keys and the certificates of each machine.
     pub(super) fn make_machine_keys(&self) -> Outcome<()> {
-        let Answers {
-            origin,
-            pages,
-            second_pages,
-            machines,
-            spare,
-            ..
-        } = &self.answers;
-        let second_page = second_pages.as_deref().unwrap_or_default();
-        let inputs = format!("{origin} {pages}{second_page} {machines:?} {spare:?}");
+        let answers = &self.answers;
+        let second_page = answers.second_pages.as_deref().unwrap_or_default();
+        let inputs = format!(
+            "{} {}{second_page} {:?} {:?}",
+            answers.origin, answers.pages, answers.machines, answers.spare
+        );
         self.folder.run_if_changed(MACHINES, &inputs, || {
-                Stage::MachineKeys.announce(self.output);
-                self.output.say(
-                    "The administrator chooses a passphrase. It is needed again to install each machine.",
-                );
-                let passphrase = self.options.new_passphrase(self.output, MACHINES)?;
-                self.folder.remove(MACHINES)?;
-                self.write_machines(&passphrase)
-            })
+            Stage::MachineKeys.announce(self.output);
+            self.output.say(
+                "The administrator chooses a passphrase. It is needed again to install each machine.",
+            );
+            let passphrase = self.options.new_passphrase(self.output, MACHINES)?;
+            self.folder.remove(MACHINES)?;
+            self.write_machines(&passphrase)
+        })
     }
 
     fn write_machines(&self, passphrase: &Passphrase) -> Outcome<()> {
@@ -216,15 +212,11 @@ impl SetupRun<'_> {
         let passphrase = parse_passphrase(&passphrase)?;
         for (machine, old_host) in &renamed {
             self.write_certificates(machine, &ca, &passphrase)?;
-            let (dir, host) = (self.folder_for(machine), machine.host.to_owned());
+            let dir = self.folder_for(machine);
             if dir.has(MARKER_FILE) {
-                dir.write_toml(
-                    MARKER_FILE,
-                    &MachineMarker {
-                        host,
-                        ..dir.read_toml(MARKER_FILE)?
-                    },
-                )?;
+                let mut marker: MachineMarker = dir.read_toml(MARKER_FILE)?;
+                machine.host.clone_into(&mut marker.host);
+                dir.write_toml(MARKER_FILE, &marker)?;
             }
             self.output.say(&format!(
                 "{} is now {}, and no longer {old_host}; signatures and cards stay valid",
@@ -315,15 +307,9 @@ pub(super) fn with_own_passphrase(
     dir: &Folder,
     machines_passphrase: &str,
 ) -> Outcome<Vec<(String, String)>> {
-    let text = SystemRandom
-        .seed()
-        .map(|byte| format!("{byte:02x}"))
-        .concat()
-        + "\n";
-    let (old, new) = (
-        parse_passphrase(machines_passphrase)?,
-        parse_passphrase(&text)?,
-    );
+    let text = hex(&SystemRandom.seed()) + "\n";
+    let old = parse_passphrase(machines_passphrase)?;
+    let new = parse_passphrase(&text)?;
     let mut files = vec![("passphrase".to_owned(), text)];
     for name in own_file_names() {
         let (path, mut text) = (dir.path(name), dir.read(name)?);

@@ -234,20 +234,18 @@ pub(super) fn sign(
     for version in &versions {
         folder.remove(&note_file(version, holder))?;
     }
-    Step::new(if options.import.yes {
+    let command = if options.import.yes {
         "election sign --yes"
     } else {
         "election sign"
-    })
-    .operands(
-        versions
-            .iter()
-            .map(|version| folder.path(version).join("manifest.txt")),
-    )
-    .option("--bundle", folder.path(CEREMONY_DIR))
-    .option("--key", key.file)
-    .options("--passphrase-file", key.passphrase_files)
-    .run_verbose(output)
+    };
+    let text_file = |version: &String| folder.path(version).join("manifest.txt");
+    Step::new(command)
+        .operands(versions.iter().map(text_file))
+        .option("--bundle", folder.path(CEREMONY_DIR))
+        .option("--key", key.file)
+        .options("--passphrase-file", key.passphrase_files)
+        .run_verbose(output)
 }
 
 /// A holder's signature line of each version.
@@ -290,12 +288,6 @@ fn note_file(version: &str, holder: &Holder) -> String {
 
 /// The plan, as `tally election new` and `next` read it.
 pub(super) fn plan_text(answers: &Answers, origin: &str) -> String {
-    let Answers {
-        election,
-        opens,
-        closes,
-        ..
-    } = answers;
     let kind = if answers.is_drill {
         "rehearsal"
     } else {
@@ -303,17 +295,18 @@ pub(super) fn plan_text(answers: &Answers, origin: &str) -> String {
     };
     format!(
         r#"# Until the manifest is signed, `tally election setup` writes this file from setup.toml.
-election = "{election}"
+election = "{}"
 origin = "{origin}"
 kind = "{kind}"
-opens = "{opens}"
-closes = "{closes}"
+opens = "{}"
+closes = "{}"
 threshold = {MIN_SIGNERS}
 roster = "roster.txt"
 rules = "rules.txt"
 roll = "sealed/roll.txt"
 people = "people.txt"
 machines = "machines.txt"
-"#
+"#,
+        answers.election, answers.opens, answers.closes
     )
 }

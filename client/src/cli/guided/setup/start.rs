@@ -170,12 +170,14 @@ impl SetupRun<'_> {
         }
     }
 
-    /// A sentence for each file with secret cards that is still on the disk.
+    /// The files with secret cards that are still on the disk.
+    pub(super) fn card_files(&self) -> impl Iterator<Item = &'static str> {
+        let files = [CHAIRS_CARDS, HEADQUARTERS_CARDS].into_iter();
+        files.filter(|file| self.folder.has(file))
+    }
+
     pub(super) fn secret_reminders(&self) -> impl Iterator<Item = String> {
-        let files = [CHAIRS_CARDS, HEADQUARTERS_CARDS]
-            .into_iter()
-            .filter(|file| self.folder.has(file));
-        files.map(|file| {
+        self.card_files().map(|file| {
             let lacks_number = file == CHAIRS_CARDS && self.answers.report_telephone.is_none();
             let number = if lacks_number { " Write the number for reports on each card that has none." } else { "" };
             format!("{} is secret, and the only copy of its cards. Print it, check the pages, then delete it.{number}", self.folder.quoted(file))

@@ -2,13 +2,13 @@
 
 use client_core::clock::{Clock as _, SystemClock};
 
+use super::Installer;
 use super::dns::{DnsName, PageServer, card_name_faults};
 use super::machine_facts::{MachineFacts, Requirements};
 use super::ports::{self, Phase};
 use super::server::Server;
-use super::settings::{HostingSettings, Package};
+use super::settings::Package;
 use super::ssh::{Prober, Ssh, SshError};
-use crate::cli::shared::Output;
 
 /// All machines and the names on the cards.
 pub(super) struct Inspection {
@@ -18,21 +18,14 @@ pub(super) struct Inspection {
     pub(super) round_trip_ms: u64,
 }
 
-/// What a survey needs besides the names.
-pub(super) struct Inspector<'s> {
-    pub(super) hosting: &'s HostingSettings,
-    pub(super) package: &'s Package,
-    pub(super) genesis: merkle::Hash,
-    pub(super) output: Output,
-}
-
-impl Inspector<'_> {
+impl Installer<'_> {
     pub(super) fn inspect_all(
         &self,
         mut servers: Vec<Server>,
         card_names: Vec<DnsName>,
+        package: &Package,
     ) -> Inspection {
-        let arguments = self.arguments(&servers);
+        let arguments = arguments(&servers, package);
         let mut probers: Vec<Option<Prober>> = Vec::new();
         let mut names: Vec<DnsName> = Vec::new();
         for server in &mut servers {
@@ -49,7 +42,7 @@ impl Inspector<'_> {
             let prober = server
                 .faults
                 .is_empty()
-                .then(|| self.inspect(server, &arguments));
+                .then(|| self.inspect(server, package, &arguments));
             probers.push(prober.flatten());
         }
         let round_trip_ms = ports::check(&mut servers, probers, Phase::BeforeInstall);
@@ -60,31 +53,14 @@ impl Inspector<'_> {
         }
     }
 
-    /// Tries the ports of the nodes that this run has prepared, now with their firewalls.
-    pub(super) fn check_installed(&self, servers: &mut [Server]) {
-        let arguments = self.arguments(servers);
-        let probers = servers.iter_mut().map(|server| {
-            let (ssh, facts) = server.session.as_mut().filter(|_| server.is_prepared)?;
-            let (text, prober) = ssh.inspect(&arguments).ok()?;
-            (*facts, server.has_other_election) = (toml::from_str(&text).ok()?, false);
-            Some(prober)
-        });
-        let probers = probers.collect();
-        ports::check(servers, probers, Phase::AfterInstall);
-    }
-
-    fn arguments(&self, servers: &[Server]) -> Vec<String> {
-        let addresses = servers.iter().flat_map(|it| it.name.addresses());
-        let package = [&self.package.version, &self.package.depends].into_iter();
-        package
-            .cloned()
-            .chain(addresses.map(|it| it.to_string()))
-            .collect()
-    }
-
-    fn inspect(&self, server: &mut Server, arguments: &[String]) -> Option<Prober> {
+    fn inspect(
+        &self,
+        server: &mut Server,
+        package: &Package,
+        arguments: &[String],
+    ) -> Option<Prober> {
         let (user, host) = (&self.hosting.ssh_user, &server.name.text);
-        let login = Ssh::new(user, host, self.output.can_ask()).and_then(|ssh| {
+        let login = Ssh::new(user, host, self.setup.output.can_ask()).and_then(|ssh| {
             let (text, prober) = ssh.inspect(arguments)?;
             let facts =
                 toml::from_str(&text).map_err(|error| SshError::Command(error.to_string()))?;
@@ -98,7 +74,7 @@ impl Inspector<'_> {
             }
         };
         let expected = Requirements {
-            package: self.package,
+            package,
             genesis: self.genesis,
             node: server.id.as_deref(),
             time: SystemClock::start().unix().get(),
@@ -110,6 +86,26 @@ impl Inspector<'_> {
         server.session = Some((ssh, facts));
         Some(prober)
     }
+}
+
+/// Tries the ports of the nodes that this run has prepared, now with their firewalls.
+pub(super) fn check_installed(servers: &mut [Server], package: &Package) {
+    let arguments = arguments(servers, package);
+    let probers = servers.iter_mut().map(|server| {
+        let (ssh, facts) = server.session.as_mut().filter(|_| server.is_prepared)?;
+        let (text, prober) = ssh.inspect(&arguments).ok()?;
+        (*facts, server.has_other_election) = (toml::from_str(&text).ok()?, false);
+        Some(prober)
+    });
+    let probers = probers.collect();
+    ports::check(servers, probers, Phase::AfterInstall);
+}
+
+fn arguments(servers: &[Server], package: &Package) -> Vec<String> {
+    let addresses = servers.iter().flat_map(|it| it.name.addresses());
+    let mut arguments = vec![package.version.clone(), package.depends.clone()];
+    arguments.extend(addresses.map(|it| it.to_string()));
+    arguments
 }
 
 impl Inspection {

@@ -26,7 +26,7 @@ use health::Comparison;
 use receipt::Fingerprint;
 
 use self::dns::DnsName;
-use self::inspection::{Inspection, Inspector};
+use self::inspection::{Inspection, check_installed};
 use self::server::Server;
 pub(super) use self::settings::HostingOptions;
 use self::settings::{HOSTING_FILE, HostingSettings, Package};
@@ -52,6 +52,7 @@ struct Installer<'r> {
     setup: &'r SetupRun<'r>,
     hosting: HostingSettings,
     cluster: Cluster,
+    genesis: merkle::Hash,
 }
 
 impl HostingOptions {
@@ -83,13 +84,10 @@ impl HostingOptions {
 impl SetupRun<'_> {
     /// Whether the machine with this id has its node. Of machines that are installed by hand, only a start shows that.
     pub(super) fn is_installed(&self, id: &str, is_spare: bool) -> Outcome<bool> {
-        let hosting = self
-            .folder
-            .has(HOSTING_FILE)
-            .then(|| self.folder.read_toml::<HostingSettings>(HOSTING_FILE));
-        let is_listed = hosting
-            .transpose()?
-            .is_some_and(|it| it.installed.iter().any(|it| it == id));
+        let is_listed = self.folder.has(HOSTING_FILE) && {
+            let hosting: HostingSettings = self.folder.read_toml(HOSTING_FILE)?;
+            hosting.installed.iter().any(|it| it == id)
+        };
         Ok(is_listed || !is_spare && self.folder.is_done(CLUSTER_START_STEP))
     }
 
@@ -163,12 +161,13 @@ impl SetupRun<'_> {
             setup: self,
             hosting,
             cluster,
+            genesis: *genesis,
         };
         installer.refresh_nodes()?;
         match (&installer.options().recover, &installer.options().new_node) {
             (Some(log_copy), _) => installer.recover(log_copy),
             (None, Some(host)) => installer.add_node(host),
-            (None, None) => installer.set_up_machines(*genesis),
+            (None, None) => installer.set_up_machines(),
         }
     }
 }
@@ -205,7 +204,7 @@ impl<'r> Installer<'r> {
         self.setup.folder.is_done(CLUSTER_START_STEP)
     }
 
-    fn set_up_machines(&mut self, genesis: merkle::Hash) -> Outcome<NextStep> {
+    fn set_up_machines(&mut self) -> Outcome<NextStep> {
         let (setup, output) = (self.setup, self.setup.output);
         if self.has_cluster_started() {
             self.sync_members()?;
@@ -215,10 +214,9 @@ impl<'r> Installer<'r> {
         }
         self.save()?;
         let package = Package::copy_into(self.options().package.as_deref(), &setup.folder, output)?;
-        let mut inspection = self.inspect_machines(&package, genesis)?;
+        let mut inspection = self.inspect_machines(&package)?;
         self.install(&mut inspection, &package)?;
-        self.inspector(&package, genesis)
-            .check_installed(&mut inspection.servers);
+        check_installed(&mut inspection.servers, &package);
         if !self.has_cluster_started() {
             let what = "the machines are installed, but cannot be used yet";
             expect_no_faults(what, inspection.faults(|it| it.is_required))?;
@@ -271,30 +269,13 @@ impl<'r> Installer<'r> {
         Ok(setup.final_step(&self.cluster, state, &advice))
     }
 
-    fn inspector<'i>(&'i self, package: &'i Package, genesis: merkle::Hash) -> Inspector<'i> {
-        Inspector {
-            hosting: &self.hosting,
-            package,
-            genesis,
-            output: self.setup.output,
-        }
-    }
-
     /// Checks all machines. Before the start, any fault ends the run.
-    fn inspect_machines(
-        &mut self,
-        package: &Package,
-        genesis: merkle::Hash,
-    ) -> Outcome<Inspection> {
+    fn inspect_machines(&mut self, package: &Package) -> Outcome<Inspection> {
         let output = self.setup.output;
         output.say("checking the machines");
         let card_names = self.setup.answers.page_hosts();
-        let card_names = card_names
-            .iter()
-            .map(|host| DnsName::resolve(host))
-            .collect();
-        let inspector = self.inspector(package, genesis);
-        let mut inspection = inspector.inspect_all(self.servers()?, card_names);
+        let card_names = card_names.iter().map(|it| DnsName::resolve(it)).collect();
+        let mut inspection = self.inspect_all(self.servers()?, card_names, package);
         if self.has_cluster_started() {
             self.mark_lost_nodes(&mut inspection);
         } else {

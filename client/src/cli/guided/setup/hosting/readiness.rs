@@ -12,7 +12,6 @@ use super::settings::NTFY_URL;
 use super::ssh::Ssh;
 use crate::cli::administrator::doctor::checklist;
 use crate::cli::block_on;
-use crate::cli::guided::print::{CHAIRS_CARDS, HEADQUARTERS_CARDS};
 use crate::cli::guided::setup::questions::{ask_or_parse, opening_time};
 use crate::cli::guided::step::Step;
 use crate::cli::shared::installed_docs::with_doc_paths;
@@ -78,22 +77,13 @@ impl Installer<'_> {
 
     /// From the eve on, a PDF of cards is a fault: a person who copies it can sign with every card in it.
     fn cards_on_disk(&self) -> Outcome<Option<Check>> {
-        let folder = &self.setup.folder;
-        let files = [CHAIRS_CARDS, HEADQUARTERS_CARDS]
-            .into_iter()
-            .filter(|file| folder.has(file));
-        let files: Vec<String> = files.map(|file| folder.quoted(file)).collect();
-        Ok((!files.is_empty() && self.is_eve()?).then(|| Check {
-            topic: Topic::Chairs,
-            state: State::Missing,
-            says: format!(
-                "the secrets of the cards are still on this disk: {}",
-                files.join(", ")
-            ),
-            remedy: Some("print the cards if you have not yet, then delete their PDFs".to_owned()),
-            limit: None,
-            checked: None,
-        }))
+        let files = self.setup.card_files();
+        let files: Vec<String> = files.map(|file| self.setup.folder.quoted(file)).collect();
+        let is_fault = !files.is_empty() && self.is_eve()?;
+        let files = files.join(", ");
+        let message = format!("the secrets of the cards are still on this disk: {files}");
+        let remedy = "print the cards if you have not yet, then delete their PDFs";
+        Ok(is_fault.then(|| Check::missing(Topic::Chairs, message, remedy)))
     }
 
     fn is_eve(&self) -> Outcome<bool> {
@@ -146,7 +136,8 @@ impl Installer<'_> {
 
     fn run_doctor(&self, doctor: Step) -> Outcome<Readiness> {
         let doctor = doctor.into_doctor()?;
-        block_on(Box::pin(doctor.readiness(self.setup.output)))
+        let (_, readiness) = block_on(Box::pin(doctor.readiness(self.setup.output)))?;
+        Ok(readiness)
     }
 
     fn wait_for_services(
@@ -194,11 +185,9 @@ impl Installer<'_> {
         for watcher in watchers {
             let readiness =
                 self.run_doctor(watcher.add_tunnels(self.doctor_step()).flag("--test-alert"))?;
-            let alerts = readiness
-                .checks
-                .iter()
-                .filter(|it| it.topic == Topic::Alerts);
-            alerts.for_each(|it| output.say(&format!("{}: {}", watcher.label, it.says)));
+            if let Some(check) = check_of(&readiness, Topic::Alerts) {
+                output.say(&format!("{}: {}", watcher.label, check.says));
+            }
         }
         if output.can_ask() {
             watchers.iter().try_for_each(|it| self.ask_for_code(it))?;
@@ -220,11 +209,7 @@ impl Installer<'_> {
             self.hosting.alert_codes.insert(code);
             self.save()?;
             let readiness = self.checklist(std::slice::from_ref(watcher), self.doctor_step())?;
-            let mut alerts = readiness
-                .checks
-                .iter()
-                .filter(|it| it.topic == Topic::Alerts);
-            match alerts.find(|it| it.state != State::Proven) {
+            match check_of(&readiness, Topic::Alerts).filter(|it| it.state != State::Proven) {
                 Some(check) => warn(&check.says),
                 None => break,
             }
@@ -246,8 +231,12 @@ impl Installer<'_> {
     }
 }
 
+fn check_of(readiness: &Readiness, topic: Topic) -> Option<&Check> {
+    readiness.checks.iter().find(|it| it.topic == topic)
+}
+
 fn state_of(readiness: &Readiness, topic: Topic) -> Option<State> {
-    Some(readiness.checks.iter().find(|it| it.topic == topic)?.state)
+    Some(check_of(readiness, topic)?.state)
 }
 
 /// The verdict, and each item that is not proven with its remedy. `command` runs setup again.
@@ -261,11 +250,8 @@ pub(super) fn verdict_lines(readiness: &Readiness, command: &str) -> Vec<String>
     let mut lines = vec![format!("{verdict}: {proven} of {total} items are proven.")];
     let program = std::env::current_exe().unwrap_or_default();
     let manual = with_doc_paths("docs/monitoring.md", &program);
-    for check in readiness
-        .checks
-        .iter()
-        .filter(|it| it.state != State::Proven)
-    {
+    let checks = readiness.checks.iter();
+    for check in checks.filter(|it| it.state != State::Proven) {
         let remedy = match (check.topic, check.state) {
             (Topic::Build, State::Missing) => {
                 format!(
