@@ -15,6 +15,6 @@ mod staffing;
 
 pub use missing_reports::MissingReports;
 pub use plan::{Forecast, Plan};
-pub use queue::{CallId, CallState, CallStatistics, Lane, Queue, SavedCall};
+pub use queue::{CallId, CallStatistics, Lane, Queue};
 pub use simulation::{Call, ServedCall, simulate};
 pub use staffing::Staffing;

@@ -43,32 +43,6 @@ struct TakenCall {
     since: Duration,
 }
 
-/// The state of a call, for restoring a queue.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct SavedCall {
-    pub id: CallId,
-    /// The lane in which it waits or has waited.
-    pub lane: Lane,
-    /// When it was first requested.
-    pub requested_at: Duration,
-    /// Whether a station has taken it.
-    pub state: CallState,
-}
-
-/// Whether a station has taken a call.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum CallState {
-    Waiting {
-        /// The earliest time at which it can be taken.
-        not_before: Duration,
-    },
-    /// A station has taken it.
-    Taken {
-        /// When it was taken.
-        since: Duration,
-    },
-}
-
 /// Statistics over earlier calls, for restoring a queue.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct CallStatistics {
@@ -91,23 +65,26 @@ pub struct Queue {
 }
 
 impl Queue {
-    pub fn restore(calls: impl IntoIterator<Item = SavedCall>, history: CallStatistics) -> Self {
+    /// An empty queue that continues after earlier calls.
+    pub fn restore(history: CallStatistics) -> Self {
         let mut queue = Self {
             turns: history.turns,
             ..Self::default()
         };
         (queue.chairs.ended_calls, queue.chairs.total_time) = history.chairs;
         (queue.others.ended_calls, queue.others.total_time) = history.others;
-        for call in calls {
-            let (lane, position) = (call.lane, (call.requested_at, call.id));
-            match call.state {
-                CallState::Waiting { not_before } => queue.enqueue(lane, position, not_before),
-                CallState::Taken { since } => {
-                    queue.taken.insert(call.id, TakenCall { lane, since });
-                }
-            }
-        }
         queue
+    }
+
+    /// Adds a new call that waits, and that cannot be taken before `not_before`.
+    pub fn add_waiting(&mut self, call: CallId, lane: Lane, since: Duration, not_before: Duration) {
+        self.waiting.insert(call, (lane, (since, call)));
+        self.lane_mut(lane).calls.insert((since, call), not_before);
+    }
+
+    /// Adds a new call that a station has taken.
+    pub fn add_taken(&mut self, call: CallId, lane: Lane, since: Duration) {
+        self.taken.insert(call, TakenCall { lane, since });
     }
 
     /// Adds a call. If it already waits, it moves to `lane` and keeps the place of its first request.
@@ -116,7 +93,7 @@ impl Queue {
             return;
         }
         let requested_at = self.remove(call).unwrap_or(at);
-        self.enqueue(lane, (requested_at, call), at);
+        self.add_waiting(call, lane, requested_at, at);
     }
 
     /// Takes the next call for a free station. No other station gets it.
@@ -132,8 +109,7 @@ impl Queue {
             .find_map(|lane| Some((lane, self.lane(lane).first_due(at)?)))?;
         self.remove(position.1);
         self.turns = self.turns.wrapping_add(1);
-        let since = at;
-        self.taken.insert(position.1, TakenCall { lane, since });
+        self.add_taken(position.1, lane, at);
         Some(position.1)
     }
 
@@ -197,11 +173,6 @@ impl Queue {
         length.saturating_sub(at.saturating_sub(taken.since))
     }
 
-    fn enqueue(&mut self, lane: Lane, position: Position, not_before: Duration) {
-        self.waiting.insert(position.1, (lane, position));
-        self.lane_mut(lane).calls.insert(position, not_before);
-    }
-
     fn lane(&self, lane: Lane) -> &LaneState {
         match lane {
             Lane::Chair => &self.chairs,
@@ -260,15 +231,10 @@ mod tests {
 
     #[test]
     fn a_caller_who_is_called_back_keeps_the_place() {
-        let calls = [(0, 60), (1, 1)].map(|(number, not_before)| SavedCall {
-            id: CallId(number),
-            lane: Lane::Chair,
-            requested_at: at(number),
-            state: CallState::Waiting {
-                not_before: at(not_before),
-            },
-        });
-        let (mut queue, first) = (Queue::restore(calls, CallStatistics::default()), CallId(0));
+        let mut queue = Queue::default();
+        let first = CallId(0);
+        queue.add_waiting(first, Lane::Chair, at(0), at(60));
+        queue.add_waiting(CallId(1), Lane::Chair, at(1), at(1));
         assert_eq!(queue.take(at(20)), Some(CallId(1)));
         assert_eq!(queue.calls_ahead(first), Some(0));
         assert_eq!(queue.take(at(60)), Some(first));
@@ -295,38 +261,22 @@ mod tests {
     /// A restored queue returns the same calls in the same order, and forecasts the same waits.
     #[test]
     fn a_queue_goes_on_where_it_stood() {
-        let mut original = queue((0..30).map(|number| {
-            let lane = if number % 3 == 0 {
-                Lane::Other
-            } else {
-                Lane::Chair
-            };
-            (number, lane)
-        }));
-        let mut calls: Vec<SavedCall> = (0..30)
-            .map(|number| SavedCall {
-                id: CallId(number),
-                lane: if number % 3 == 0 {
-                    Lane::Other
-                } else {
-                    Lane::Chair
-                },
-                requested_at: at(number),
-                state: CallState::Waiting {
-                    not_before: at(number),
-                },
-            })
-            .collect();
-        for _ in 0..12 {
-            let id = original.take(at(50)).unwrap();
-            let call = calls.iter_mut().find(|call| call.id == id).unwrap();
-            call.state = CallState::Taken { since: at(50) };
-        }
+        let lanes = [Lane::Other, Lane::Chair, Lane::Chair];
+        let calls = (0..30).zip(lanes.into_iter().cycle());
+        let mut original = queue(calls.clone());
+        let taken: Vec<_> = (0..12).map(|_| original.take(at(50)).unwrap()).collect();
         let history = CallStatistics {
             turns: 12,
             ..CallStatistics::default()
         };
-        let mut after = Queue::restore(calls, history);
+        let mut after = Queue::restore(history);
+        for (number, lane) in calls {
+            if taken.contains(&CallId(number)) {
+                after.add_taken(CallId(number), lane, at(50));
+            } else {
+                after.add_waiting(CallId(number), lane, at(number), at(number));
+            }
+        }
         let last = CallId(29);
         let planned = Duration::from_mins(8);
         assert!(original.expected_wait(last, at(60), planned).is_some());

@@ -14,7 +14,7 @@ use crate::queue::Queue;
 use crate::state::call_order;
 use crate::state::item::{EndRecord, Ending, Holder, Item, ItemContent};
 use crate::state::person::{PersonNumber, Role};
-use crate::state::rows::{Rows, SESSIONS};
+use crate::state::rows::{ENDED_ITEMS, Rows, SESSIONS, item_key};
 
 impl<T: Tables> Actor<'_, '_, T> {
     /// Gives the actor the next item of a queue. An actor who already works on an item gets that one.
@@ -131,7 +131,9 @@ impl<T: Tables> Actor<'_, '_, T> {
         {
             return self.take_back(item);
         }
-        let mut item = self.rows.remove_ended(id)?.ok_or(Refusal::NoItem)?;
+        let key = item_key(id);
+        let mut item = self.rows.get(ENDED_ITEMS, &key)?.ok_or(Refusal::NoItem)?;
+        self.rows.remove(ENDED_ITEMS, &key);
         let ended_at = match item.end.take() {
             Some(EndRecord {
                 how: Ending::Settled | Ending::Press | Ending::Junk,

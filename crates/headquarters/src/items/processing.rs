@@ -15,7 +15,7 @@ use crate::people::staff::Actor;
 use crate::photos::limits;
 use crate::state::item::{Ending, Item, ItemContent, Reading, TypedCells};
 use crate::state::person::{PersonNumber, Role};
-use crate::state::rows::{KNOWN_SENDERS, Rows};
+use crate::state::rows::{KNOWN_SENDERS, LISTEN_ITEMS, Rows, item_key};
 
 /// Enough for the typed cells of a sheet with many groups.
 const MAX_CELLS: usize = 400;
@@ -92,7 +92,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             let station = self.session.station.clone();
             let content = ItemContent::Listen { call: id, station };
             let listen_item = self.rows.new_item(content, call.unit)?;
-            self.rows.put_listen_item(id, listen_item.id);
+            self.rows.put(LISTEN_ITEMS, &item_key(id), &listen_item.id);
         }
         Ok(Answer::with_item(id))
     }

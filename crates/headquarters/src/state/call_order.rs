@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use hotline::{CallId, CallState, CallStatistics, Lane, SavedCall};
+use hotline::{CallId, CallStatistics, Lane};
 
 use crate::state::counts::{EndedItems, ItemCounts};
 use crate::state::item::{Caller, Item, ItemContent};
@@ -18,39 +18,29 @@ pub(crate) fn queue<'a>(
     counts: &ItemCounts,
     present: &BTreeSet<PersonNumber>,
 ) -> hotline::Queue {
-    let calls = items.into_iter().filter_map(|item| {
-        let ItemContent::Call { lane, .. } = &item.content else {
-            return None;
-        };
-        let state = match item.holder.filter(|_| item.is_being_worked_on(present)) {
-            Some(holder) => CallState::Taken {
-                since: Duration::from_millis(holder.since),
-            },
-            None => CallState::Waiting {
-                not_before: Duration::from_millis(item.not_before),
-            },
-        };
-        Some(SavedCall {
-            id: CallId(item.id.0),
-            lane: lane_of(*lane),
-            requested_at: Duration::from_millis(item.arrived_at),
-            state,
-        })
-    });
     let [chair_calls, other_calls, ..] = counts.ended;
-    let history = CallStatistics {
+    let mut queue = hotline::Queue::restore(CallStatistics {
         turns: counts.turns,
         chairs: count_and_duration(chair_calls),
         others: count_and_duration(other_calls),
-    };
-    hotline::Queue::restore(calls, history)
-}
-
-const fn lane_of(caller: Caller) -> Lane {
-    match caller {
-        Caller::Chair => Lane::Chair,
-        Caller::Other => Lane::Other,
+    });
+    for item in items {
+        let ItemContent::Call { lane, .. } = &item.content else {
+            continue;
+        };
+        let lane = match lane {
+            Caller::Chair => Lane::Chair,
+            Caller::Other => Lane::Other,
+        };
+        let id = CallId(item.id.0);
+        if let Some(holder) = item.holder.filter(|_| item.is_being_worked_on(present)) {
+            queue.add_taken(id, lane, Duration::from_millis(holder.since));
+        } else {
+            let since = Duration::from_millis(item.arrived_at);
+            queue.add_waiting(id, lane, since, Duration::from_millis(item.not_before));
+        }
     }
+    queue
 }
 
 const fn count_and_duration(totals: EndedItems) -> (u32, Duration) {

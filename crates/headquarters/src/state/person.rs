@@ -102,7 +102,7 @@ pub struct Person {
     pub dismissal: Option<Decision>,
     /// Whether only this person can act under this name. That is so if a registrar has listed the card's key, or if a
     /// supervisor with such a card has admitted the person. Any node could act for everybody else.
-    #[serde(default, skip_serializing_if = "is_default")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub proven: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub card_key: Option<String>,
@@ -191,10 +191,6 @@ pub struct Decision {
     pub by: PersonNumber,
     /// When, in Unix milliseconds.
     pub at: u64,
-}
-
-fn is_default<T: Default + PartialEq>(value: &T) -> bool {
-    *value == T::default()
 }
 
 /// A person's session in one browser.

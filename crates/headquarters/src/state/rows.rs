@@ -222,23 +222,11 @@ impl<'a, T: Tables> Rows<'a, T> {
         id.map_or(Ok(None), |id| self.find_open_item(id))
     }
 
-    pub(crate) fn put_listen_item(&mut self, call: ItemId, listen_item: ItemId) {
-        self.put(LISTEN_ITEMS, &item_key(call), &listen_item);
-    }
-
     /// Moves an item to the ended ones.
     pub(crate) fn put_ended(&mut self, item: &Item) {
         let key = item_key(item.id);
         self.remove(OPEN_ITEMS, &key);
         self.put(ENDED_ITEMS, &key, item);
-    }
-
-    /// Removes an item from the ended ones and returns it.
-    pub(crate) fn remove_ended(&mut self, id: ItemId) -> Result<Option<Item>, Fault> {
-        let key = item_key(id);
-        let item = self.get(ENDED_ITEMS, &key)?;
-        self.remove(ENDED_ITEMS, &key);
-        Ok(item)
     }
 
     /// Adds a command's changes, and counts it unless it has only kept a session alive.
