@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 
 use merkle::Hash;
 use serde::{Deserialize, Serialize};
+use telemetry::logging::LogFormat;
 
 pub use self::address::{CollectorUrl, HostPort, Loopback, WitnessUrl};
 pub use self::networks::{Networks, Proxies};
@@ -245,17 +246,6 @@ pub struct Log {
     pub collector: Option<CollectorUrl>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum LogFormat {
-    /// Text on a terminal, JSON elsewhere.
-    Auto,
-    /// For people.
-    Text,
-    /// One JSON object a line.
-    Json,
-}
-
 /// Limits on concurrent work. Requests beyond a limit are refused before any signature is checked.
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -437,16 +427,6 @@ impl Default for Log {
             level: "info".to_owned(),
             trace: None,
             collector: None,
-        }
-    }
-}
-
-impl From<LogFormat> for telemetry::logging::Format {
-    fn from(format: LogFormat) -> Self {
-        match format {
-            LogFormat::Auto => Self::Auto,
-            LogFormat::Text => Self::Text,
-            LogFormat::Json => Self::Json,
         }
     }
 }

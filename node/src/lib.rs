@@ -5,10 +5,10 @@
 //!                                    │   └► peers (forwarded once)    │ applied
 //!                                receipts ◄─ checkpoints ◄─ cosigning ◄─ a majority's cosigners
 //! ```
-//! [`Node::start`] opens everything in an order in which the likeliest failures come first, and returns a
-//! [`RunningNode`]. [`RunningNode::stop`] hands over leadership and closes everything in reverse. `ledger` decides
-//! what a submission means, `replica` makes the nodes agree, and `receipt` defines receipts. This crate connects them
-//! to sockets, clocks and files.
+//! [`RunningNode::start`] opens everything in an order in which the likeliest failures come first.
+//! [`RunningNode::stop`] hands over leadership and closes everything in reverse. `ledger` decides what a submission
+//! means, `replica` makes the nodes agree, and `receipt` defines receipts. This crate connects them to sockets, clocks
+//! and files.
 //!
 //! All parts of a running node share `Core`. Each folder is one part.
 
@@ -70,7 +70,7 @@ use crate::process::{blocking, lock};
 use crate::submission::{AwaitedReceipts, NextBatch};
 
 pub use process::node_error::NodeError;
-pub use start::{Addresses, Environment, Node, RunningNode, check};
+pub use start::{RunningNode, check};
 
 /// This build: the version, and in a package also the day and the commit. Every output shows the same text.
 pub const VERSION: &str = match option_env!("TALLY_BUILD") {
@@ -444,7 +444,6 @@ impl Core {
             .clocks
             .record(peer, clock, own_time, now);
         let skew_seconds = i128::from(clock.get()).saturating_sub(own_time.as_secs().into());
-        let skew_seconds = i64::try_from(skew_seconds).unwrap_or(i64::MAX);
         if let Some(name) = self.member_id(peer) {
             self.metrics.peer_clock_skew.set(&name, skew_seconds);
         }

@@ -10,12 +10,12 @@ use clap::Parser;
 use node::config::Config;
 use node::process::installation::SavedBuilds;
 use node::start::service_manager;
-use node::{Environment, Node, NodeError};
+use node::{NodeError, RunningNode};
 use printable::journal::{self, Priority};
 use telemetry::logging::{self, FilterHandle};
 use telemetry::output::QueuedOutput;
 use telemetry::traces::Traces;
-use tokio::signal::unix::{Signal, SignalKind, signal};
+use tokio::signal::unix::{SignalKind, signal};
 
 /// Each report allocates and frees thousands of small objects on several threads. The system's allocator takes a
 /// tenth more processor time for that.
@@ -157,13 +157,13 @@ fn run(options: &Options) -> Result<(), NodeError> {
         .max_blocking_threads(READER_THREADS)
         .enable_all()
         .build()
-        .map_err(|error| system_error("start the runtime", error))?;
+        .map_err(|error| NodeError::system("start the runtime", error))?;
     let traces = runtime.block_on(async { start_traces(&config) })?;
     let stdout = QueuedOutput::start(std::io::stdout());
-    let stdout = stdout.map_err(|error| system_error("start logging", error))?;
-    let format = config.log.format.into();
+    let stdout = stdout.map_err(|error| NodeError::system("start logging", error))?;
+    let format = config.log.format;
     let log_filter = logging::init(format, &filter(&config), traces.as_ref(), stdout.clone())
-        .map_err(|error| system_error("start logging", std::io::Error::other(error)))?;
+        .map_err(|error| NodeError::system("start logging", error))?;
     let reload = || set_level(&log_filter, &options.config);
     let result = runtime.block_on(run_node(config, reload));
     if let Some(traces) = traces {
@@ -175,19 +175,20 @@ fn run(options: &Options) -> Result<(), NodeError> {
 }
 
 async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), NodeError> {
-    let listen = |kind| signal(kind).map_err(|error| system_error("listen for signals", error));
+    let listen =
+        |kind| signal(kind).map_err(|error| NodeError::system("listen for signals", error));
     let mut terminate = listen(SignalKind::terminate())?;
     let mut interrupt = listen(SignalKind::interrupt())?;
     let mut reload = listen(SignalKind::hangup())?;
     service_manager::notify_status("opening the data directory");
-    let node = Node::start(config, Environment::for_this_machine()?).await?;
+    let node = RunningNode::start(config).await?;
     service_manager::notify_ready();
     let mut reporting = Box::pin(service_manager::report(&node));
     let failure = loop {
         tokio::select! {
             _ = terminate.recv() => break None,
             _ = interrupt.recv() => break None,
-            () = next_signal(&mut reload) => {
+            Some(()) = reload.recv() => {
                 reload_level();
                 node.reload();
             }
@@ -211,7 +212,7 @@ fn start_traces(config: &Config) -> Result<Option<Traces>, NodeError> {
     let collector = config.log.collector.as_ref();
     let traces = collector.map(|url| Traces::start(url.as_str(), &config.id, node::VERSION));
     let traces = traces.transpose();
-    traces.map_err(|error| system_error("set up tracing", std::io::Error::other(error)))
+    traces.map_err(|error| NodeError::system("set up tracing", error))
 }
 
 fn filter(config: &Config) -> String {
@@ -228,15 +229,4 @@ fn set_level(log_filter: &FilterHandle, file: &Path) {
         Ok(()) => tracing::info!(level = config.log.level, "the log level was reloaded"),
         Err(error) => tracing::error!(%error, "the log level is unchanged"),
     }
-}
-
-/// Waits for the next signal. It stays pending for ever if the stream of signals has ended.
-async fn next_signal(signal: &mut Signal) {
-    if signal.recv().await.is_none() {
-        std::future::pending::<()>().await;
-    }
-}
-
-fn system_error(action: &'static str, source: std::io::Error) -> NodeError {
-    NodeError::System { action, source }
 }

@@ -76,13 +76,8 @@ impl Counter {
 
 impl Gauge {
     /// Sets the value. One above `i64::MAX` is reported as `i64::MAX`.
-    pub fn set(&self, value: u64) {
+    pub fn set(&self, value: impl TryInto<i64>) {
         self.0.set(saturating_i64(value));
-    }
-
-    /// Sets a value that may be negative.
-    pub fn set_signed(&self, value: i64) {
-        self.0.set(value);
     }
 }
 
@@ -141,8 +136,8 @@ impl CounterByName {
 }
 
 impl GaugeByName {
-    pub fn set(&self, name: &str, value: i64) {
-        self.0.with_label_values(&[name]).set(value);
+    pub fn set(&self, name: &str, value: impl TryInto<i64>) {
+        self.0.with_label_values(&[name]).set(saturating_i64(value));
     }
 
     /// Removes every series.
@@ -151,8 +146,9 @@ impl GaugeByName {
     }
 
     /// Sets the value under two names.
-    pub fn set_pair(&self, first: &str, second: &str, value: i64) {
-        self.0.with_label_values(&[first, second]).set(value);
+    pub fn set_pair(&self, first: &str, second: &str, value: impl TryInto<i64>) {
+        let series = self.0.with_label_values(&[first, second]);
+        series.set(saturating_i64(value));
     }
 }
 
@@ -178,15 +174,10 @@ impl Builder<'_> {
         &self,
         name: &str,
         label: &str,
-        values: &[&str],
         help: &str,
     ) -> Result<DurationGaugeByName, MetricsError> {
-        let gauge =
-            DurationGaugeByName(self.register(GaugeVec::new(Opts::new(name, help), &[label]))?);
-        for value in values {
-            gauge.set(value, None);
-        }
-        Ok(gauge)
+        self.register(GaugeVec::new(Opts::new(name, help), &[label]))
+            .map(DurationGaugeByName)
     }
 
     pub(crate) fn timer(&self, name: &str, help: &str) -> Result<Timer, MetricsError> {
@@ -279,6 +270,6 @@ impl Builder<'_> {
     }
 }
 
-fn saturating_i64(value: u64) -> i64 {
-    i64::try_from(value).unwrap_or(i64::MAX)
+fn saturating_i64(value: impl TryInto<i64>) -> i64 {
+    value.try_into().unwrap_or(i64::MAX)
 }

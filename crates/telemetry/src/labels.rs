@@ -164,54 +164,12 @@ label! {
 }
 
 label! {
-    /// The standing of a unit.
-    Standing {
-        /// No report was recorded.
-        Silent = "silent",
-        /// A current report.
-        Received = "received",
-        /// A current report with a second entry, and no open question.
-        Verified = "verified",
-        /// A current report with an open question: the unit is under review.
-        Held = "held",
-    }
-}
-
-label! {
-    /// What waits for people at headquarters.
-    WorkQueue {
-        /// People who want to be called.
-        Calls = "calls",
-        /// Photographs of sheets.
-        Photos = "photos",
-        /// Units under review.
-        Review = "review",
-    }
-}
-
-label! {
     /// Which listener a certificate belongs to.
     CertificateUse {
         /// The public API.
         Api = "api",
         /// Between nodes.
         Peers = "peers",
-    }
-}
-
-label! {
-    /// A format in which results are offered as a file.
-    ExportFormat {
-        /// One figure for each row.
-        CsvTidy = "csv",
-        /// One unit for each row.
-        CsvWide = "csv-wide",
-        /// Our own JSON.
-        Json = "json",
-        /// NIST SP 1500-100.
-        Nist = "nist",
-        /// The table for people.
-        Press = "press",
     }
 }
 

@@ -19,7 +19,7 @@ pub use instruments::{
     GaugeByName, Timer,
 };
 pub use labels::{
-    CertificateUse, CosignResult, DeskAccess, ExportFormat, ForwardResult, ImageRefusal, Label,
-    Lane, NodeCheck, ReceiptLevel, RejectReason, Standing, SubmissionOutcome, WorkQueue,
+    CertificateUse, CosignResult, DeskAccess, ForwardResult, ImageRefusal, Label, Lane, NodeCheck,
+    ReceiptLevel, RejectReason, SubmissionOutcome,
 };
 pub use metrics::{LabelValues, Metrics};

@@ -21,14 +21,15 @@ use crate::output::QueuedOutput;
 use crate::traces::Traces;
 
 /// The format of log lines.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Format {
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum LogFormat {
+    /// Text on a terminal, JSON elsewhere.
+    Auto,
     /// For people.
     Text,
     /// One JSON object a line.
     Json,
-    /// Text on a terminal, JSON elsewhere.
-    Auto,
 }
 
 /// Why logging could not be started.
@@ -71,16 +72,16 @@ impl FilterHandle {
 /// Starts logging for the whole process. `filter` is a level, or `target=level` directives. Spans
 /// go to `traces`, if there is a collector.
 pub fn init(
-    format: Format,
+    format: LogFormat,
     filter: &str,
     traces: Option<&Traces>,
     stdout: QueuedOutput,
 ) -> Result<FilterHandle, LoggingError> {
     let filter = parse(filter)?;
     let is_text = match format {
-        Format::Text => true,
-        Format::Json => false,
-        Format::Auto => io::stdout().is_terminal(),
+        LogFormat::Text => true,
+        LogFormat::Json => false,
+        LogFormat::Auto => io::stdout().is_terminal(),
     };
     let stream = Stream {
         open: move || stdout.clone(),

@@ -11,8 +11,8 @@ use crate::instruments::{
     GaugeByEnum, GaugeByName, Timer,
 };
 use crate::labels::{
-    CertificateUse, CosignResult, DeskAccess, ExportFormat, ForwardResult, ImageRefusal, Label,
-    Lane, NodeCheck, ReceiptLevel, RejectReason, Standing, SubmissionOutcome, WorkQueue,
+    CertificateUse, CosignResult, DeskAccess, ForwardResult, ImageRefusal, Label, Lane, NodeCheck,
+    ReceiptLevel, RejectReason, SubmissionOutcome,
 };
 use crate::output;
 
@@ -20,10 +20,9 @@ use crate::output;
 #[derive(Debug, Clone, Copy)]
 pub struct LabelValues<'a> {
     pub refusal_codes: &'a [&'a str],
-    /// Ids of the other nodes of the cluster, as far as they are known.
-    pub peers: &'a [&'a str],
-    /// Ids of the outside witnesses, as far as they are known.
-    pub witnesses: &'a [&'a str],
+    pub standings: &'a [&'a str],
+    pub queues: &'a [&'a str],
+    pub export_formats: &'a [&'a str],
     pub version: &'a str,
 }
 
@@ -103,14 +102,13 @@ metrics! { |names|
         "Last entry covered by this node's snapshot.";
     raft_purged_index: Gauge = gauge("tally_raft_purged_index"),
         "Last entry purged from this node's log.";
-    raft_replication_lag: GaugeByName = named_gauge("tally_raft_replication_lag_entries", "peer", names.peers),
+    raft_replication_lag: GaugeByName = empty_gauge("tally_raft_replication_lag_entries", &["peer"]),
         "Entries a member lacks, as the leader knows it; 0 on the others.";
-    witness_lag: GaugeByName = named_gauge("tally_witness_lag_entries", "witness", names.witnesses),
+    witness_lag: GaugeByName = empty_gauge("tally_witness_lag_entries", &["witness"]),
         "Published leaves that an outside witness has not signed for; 0 where not leading.";
-    witness_pending_since: GaugeByName =
-        named_gauge("tally_witness_pending_since_timestamp_seconds", "witness", names.witnesses),
+    witness_pending_since: GaugeByName = empty_gauge("tally_witness_pending_since_timestamp_seconds", &["witness"]),
         "By this node's clock, since when leaves wait and a witness signs nothing; 0 while none waits or where not leading.";
-    witness_conflict: GaugeByName = named_gauge("tally_witness_conflict", "witness", names.witnesses),
+    witness_conflict: GaugeByName = empty_gauge("tally_witness_conflict", &["witness"]),
         "1 while an outside witness reports that it has signed another history of this log.";
     raft_quorum_ack_age: DurationGauge = duration_gauge("tally_raft_quorum_ack_age_seconds"),
         "Since a majority last acknowledged this leader; 0 on the others.";
@@ -124,8 +122,7 @@ metrics! { |names|
         "Since the newest checkpoint of receipt level was published.";
     cosign_round: Timer = timer("tally_cosign_round_seconds"),
         "One cosigning round, from the first question to publication.";
-    cosignatures: CounterByName =
-        named_counter_by::<CosignResult>("tally_cosignatures_total", ["node", "result"], names.peers),
+    cosignatures: CounterByName = named_counter_by::<CosignResult>("tally_cosignatures_total", ["node", "result"], &[]),
         "Answers in cosigning rounds, by node and result.";
     cosigning_stopped: Gauge = gauge("tally_cosigning_stopped"),
         "1 while this node refuses to cosign until an operator acts.";
@@ -137,17 +134,17 @@ metrics! { |names|
         "Times that another node's state differed from this node's after the same log entry, found again by a second comparison.";
     split_view_evidence: Counter = counter("tally_split_view_evidence_total"),
         "Evidence files written about two views of one log.";
-    peer_round_trip: DurationGaugeByName = named_duration_gauge("tally_peer_round_trip_seconds", "peer", names.peers),
+    peer_round_trip: DurationGaugeByName = named_duration_gauge("tally_peer_round_trip_seconds", "peer"),
         "How long the last probe to a peer and its answer took, with 9 kB each; NaN if it failed.";
-    peer_clock_skew: GaugeByName = named_gauge("tally_peer_clock_skew_seconds", "peer", names.peers),
+    peer_clock_skew: GaugeByName = empty_gauge("tally_peer_clock_skew_seconds", &["peer"]),
         "How far a peer's clock leads this node's.";
-    units: GaugeByEnum<Standing> = gauge_by("tally_units", "standing"),
+    units: GaugeByName = named_gauge("tally_units", "standing", names.standings),
         "Precincts by standing, without the canary's unit.";
     reports_stalled: Gauge = gauge("tally_reports_stalled_seconds"),
         "For how long no further precinct has reported although many are due; 0 outside the election's hours.";
-    queue_waiting: GaugeByEnum<WorkQueue> = gauge_by("tally_queue_waiting", "queue"),
+    queue_waiting: GaugeByName = named_gauge("tally_queue_waiting", "queue", names.queues),
         "Items at headquarters that wait for a person.";
-    queue_oldest: GaugeByEnum<WorkQueue> = gauge_by("tally_queue_oldest_seconds", "queue"),
+    queue_oldest: GaugeByName = named_gauge("tally_queue_oldest_seconds", "queue", names.queues),
         "How long the oldest item has waited; for reviews, how long units have been under review with nobody working on any.";
     chairs: GaugeByName = empty_gauge("tally_chairs", &["county", "name"]),
         "Chairs of a county; only in the 14 days before the caucuses begin.";
@@ -163,7 +160,7 @@ metrics! { |names|
         "Sign-ins at headquarters through this node, refused ones, admissions, and cards that were unlocked or taken out of use.";
     images_refused: CounterByEnum<ImageRefusal> = counter_by("tally_images_refused_total", "reason"),
         "Photographs that this node's disk did not take: `no_room` below the mark that keeps room for reports, `disk` when writing failed.";
-    exports_failed: CounterByEnum<ExportFormat> = counter_by("tally_exports_failed_total", "format"),
+    exports_failed: CounterByName = named_counter("tally_exports_failed_total", "format", names.export_formats),
         "Files of results that failed their check and are not offered, by format.";
     store_free: Gauge = gauge("tally_store_free_bytes"),
         "Bytes free on the file system of the data directory.";
@@ -252,12 +249,26 @@ The canary (port 7310) and the backups (port 7320) have their own:
     fn metrics() -> Metrics {
         let metrics = Metrics::new(LabelValues {
             refusal_codes: &["malformed", "stale"],
-            peers: &["n2", "n3"],
-            witnesses: &["w1"],
+            standings: &["held"],
+            queues: &["calls"],
+            export_formats: &["csv"],
             version: "0.0.0",
         })
         .unwrap();
         metrics.election_info.set_pair("desk", "rehearsal", 1);
+        for gauge in [
+            &metrics.raft_replication_lag,
+            &metrics.peer_clock_skew,
+            &metrics.witness_lag,
+            &metrics.witness_pending_since,
+            &metrics.witness_conflict,
+        ] {
+            gauge.set("n2", 0);
+        }
+        metrics.peer_round_trip.set("n2", None);
+        metrics
+            .cosignatures
+            .increment_with("n2", CosignResult::Signed);
         metrics.chairs.set_pair("polk", "Polk", 2);
         metrics.chairs_opened.set_pair("polk", "Polk", 1);
         metrics
@@ -302,7 +313,7 @@ The canary (port 7310) and the backups (port 7320) have their own:
             );
             assert!(text.contains(&series), "{series}");
         }
-        assert!(text.contains("tally_cosignatures_total{node=\"n3\",result=\"not_yet\"} 0"));
+        assert!(text.contains("tally_admission_rejected_total{lane=\"read\",reason=\"rate\"} 0"));
         assert!(text.contains("tally_refusals_total{code=\"stale\"} 0"));
     }
 

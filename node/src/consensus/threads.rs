@@ -47,10 +47,7 @@ impl ConsensusRuntime {
                 handle: runtime.handle().clone(),
                 runtime: Some(runtime),
             })
-            .map_err(|source| NodeError::System {
-                action: "start the consensus thread",
-                source,
-            })
+            .map_err(|error| NodeError::system("start the consensus thread", error))
     }
 
     /// Waits for the runtime's threads. If one still works in RocksDB when the process ends, the process aborts, and an

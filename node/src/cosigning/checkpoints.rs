@@ -56,20 +56,16 @@ pub(crate) enum CheckpointLevel {
 impl CheckpointLevel {
     fn byte(self) -> u8 {
         match self {
-            CheckpointLevel::Majority => 1,
-            CheckpointLevel::Witnessable => 2,
-            CheckpointLevel::Final => 3,
+            Self::Majority => 1,
+            Self::Witnessable => 2,
+            Self::Final => 3,
         }
     }
 
     fn from_byte(byte: u8) -> Option<Self> {
-        [
-            CheckpointLevel::Majority,
-            CheckpointLevel::Witnessable,
-            CheckpointLevel::Final,
-        ]
-        .into_iter()
-        .find(|level| level.byte() == byte)
+        [Self::Majority, Self::Witnessable, Self::Final]
+            .into_iter()
+            .find(|level| level.byte() == byte)
     }
 }
 
@@ -312,6 +308,14 @@ impl Checkpoints {
     }
 }
 
+/// Logs a failed read. The checkpoint then counts as missing.
+pub(crate) fn log_if_unreadable<T>(read: io::Result<Option<T>>) -> Option<T> {
+    read.unwrap_or_else(|error| {
+        tracing::error!(%error, "the published checkpoints cannot be read");
+        None
+    })
+}
+
 impl Drop for Checkpoints {
     fn drop(&mut self) {
         // If this fails, the checkpoints are signed again or received from a peer.
@@ -479,11 +483,8 @@ fn parse_size(checkpoint: &[u8]) -> Option<TreeSize> {
 }
 
 fn checksum(bytes: &[u8]) -> [u8; 8] {
-    let mut sum = [0; 8];
-    for (target, byte) in sum.iter_mut().zip(merkle::sha256(bytes).as_bytes()) {
-        *target = *byte;
-    }
-    sum
+    let hash = merkle::sha256(bytes);
+    hash.as_bytes().first_chunk().copied().unwrap_or_default()
 }
 
 #[cfg(test)]

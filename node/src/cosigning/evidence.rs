@@ -131,8 +131,9 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let names = telemetry::LabelValues {
             refusal_codes: &[],
-            peers: &[],
-            witnesses: &[],
+            standings: &[],
+            queues: &[],
+            export_formats: &[],
             version: "0.0.0",
         };
         let metrics = Metrics::new(names).unwrap();

@@ -19,7 +19,7 @@ use tokio::task::JoinSet;
 use witness::gossip::{Comparison, Stand, StateComparison};
 
 use crate::cosigning::active_manifest::ActiveManifest;
-use crate::cosigning::checkpoints::{InsertError, InsertResult};
+use crate::cosigning::checkpoints::{InsertError, InsertResult, log_if_unreadable};
 use crate::cosigning::stale_directory::Evidence;
 use crate::cosigning::state_digests::DigestMatches;
 use crate::cosigning::stop::StopKind;
@@ -74,9 +74,9 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
                 Ok(peer_gossip) => {
                     core.observations().record_answer(core.uptime());
                     record_presence(&core, peer, &peer_gossip);
-                    let is_unconfirmed = !core.observations().was_confirmed_by_leader();
+                    let confirmation_age = core.observations().confirmation_age(core.uptime());
                     let disk = &core.disk;
-                    if is_unconfirmed
+                    if confirmation_age.is_none()
                         && let Some(evidence) = stale_directory::detect(
                             &disk.cosigner,
                             &disk.log,
@@ -112,10 +112,7 @@ fn own_gossip(core: &Core, tables: &TablesSnapshot<'_>) -> Result<GossipResponse
     let (cosigner, checkpoints) = (&core.disk.cosigner, &core.disk.checkpoints);
     let signed = cosigner.last_signed();
     let signed = signed.map(|(checkpoint, line)| SignedCheckpoint::new(checkpoint, line));
-    let newest_final = checkpoints.newest_final().unwrap_or_else(|error| {
-        tracing::warn!(%error, "the published checkpoints cannot be read");
-        None
-    });
+    let newest_final = tree_heads::warn_if_unreadable(checkpoints.newest_final());
     let digests = state_digests::newest(core, tables)?;
     let published = checkpoints.newest();
     Ok(GossipResponse {
@@ -171,11 +168,6 @@ pub(crate) fn handle_request(
                 .record_newest_signature(from, &node.cosigner, checkpoints);
         }
         core.peer_records.fill_response(from, &mut own_gossip);
-        if compare_at.is_empty() {
-            // The request comes from an earlier release.
-            let digests = own_gossip.digests.as_ref();
-            own_gossip.digests = digests.map(state_digests::leaf_digest_only);
-        }
         own_gossip.compared = state_digests::at_positions(core, tables, compare_at)?;
         Ok(own_gossip)
     })
@@ -363,10 +355,7 @@ fn store_checkpoint<T: Tables>(
         Ok(InsertResult::Known) => Ok(false),
         Err(InsertError::Contradiction { size }) => {
             core.metrics.root_mismatch.increment();
-            let known = checkpoints.at_size(size).unwrap_or_else(|error| {
-                tracing::error!(%error, "the published checkpoints cannot be read");
-                None
-            });
+            let known = log_if_unreadable(checkpoints.at_size(size));
             let mut pair = known.iter().chain([&signed]);
             let result = pair.try_for_each(|head| tree_heads::evaluate(core, view, head).map(drop));
             let reason = "two checkpoints of one size with different roots are published";

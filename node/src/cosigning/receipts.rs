@@ -12,6 +12,7 @@ use merkle::{ConsistencyProof, LeafHash, LeafIndex, ProveError, TreeSize};
 use receipt::{ReceiptLevel, UnverifiedReceipt};
 
 use crate::consensus::barrier;
+use crate::cosigning::checkpoints::log_if_unreadable;
 use crate::{Core, ReadError, ReadPriority};
 
 /// The result of looking for a leaf's receipt.
@@ -56,10 +57,11 @@ pub(crate) async fn find(
     core: &Arc<Core>,
     leaf: LeafIndex,
     level: ReceiptLevel,
-    priority: ReadPriority,
 ) -> Result<ReceiptLookup, ReadError> {
-    core.read_with(priority, move |core, view| build(core, view, leaf, level))
-        .await
+    let reading = core.read_with(ReadPriority::High, move |core, view| {
+        build(core, view, leaf, level)
+    });
+    reading.await
 }
 
 /// Like [`find`], from a state that is already being read.
@@ -80,11 +82,7 @@ pub(crate) fn build<T: Tables>(
         Some(signed) => Ok(Some((signed.checkpoint().size, signed.to_bytes()))),
         None => core.disk.checkpoints.bytes_covering(leaf, level),
     };
-    let covering = covering.unwrap_or_else(|error| {
-        tracing::error!(%error, "the published checkpoints cannot be read");
-        None
-    });
-    let Some((size, checkpoint)) = covering else {
+    let Some((size, checkpoint)) = log_if_unreadable(covering) else {
         return Ok(ReceiptLookup::Pending);
     };
     if view.tree_size()? < size {

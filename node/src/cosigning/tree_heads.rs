@@ -110,7 +110,9 @@ fn find_contradiction<T: Tables>(
     Ok(Contradiction::across(&keys, head, beginning, &larger))
 }
 
-fn warn_if_unreadable(read: io::Result<Option<SignedCheckpoint>>) -> Option<SignedCheckpoint> {
+pub(super) fn warn_if_unreadable(
+    read: io::Result<Option<SignedCheckpoint>>,
+) -> Option<SignedCheckpoint> {
     read.unwrap_or_else(|error| {
         tracing::warn!(%error, "the published checkpoints cannot be read");
         None

@@ -206,11 +206,10 @@ impl WitnessClient {
         core.observations()
             .witnesses
             .insert(self.id.clone(), witness);
-        let to_gauge = |value| i64::try_from(value).unwrap_or(i64::MAX);
         let metrics = &core.metrics;
-        metrics.witness_lag.set(&self.id, to_gauge(lag));
+        metrics.witness_lag.set(&self.id, lag);
         let since = core.unix_seconds_at(since);
-        metrics.witness_pending_since.set(&self.id, to_gauge(since));
+        metrics.witness_pending_since.set(&self.id, since);
         let conflict = i64::from(self.suspects_split_view);
         metrics.witness_conflict.set(&self.id, conflict);
     }

@@ -32,15 +32,15 @@ use crate::orders::administrators;
 use crate::orders::allowed_builds::{AllowedBuilds, SignedBuildFreeze};
 use crate::process::fatal_error::FatalError;
 use crate::process::node_error::NodeError;
+use crate::process::random;
 use crate::submission::LostNotes;
 
-/// Opens the data directory, and refuses one of another node. A new directory gets the name `incarnation`.
+/// Opens the data directory, and refuses one of another node.
 pub(crate) fn open_disk(
     config: &Config,
     whoami: &NodeIdentity,
     keys: NodeKeys,
     metrics: &Arc<Metrics>,
-    incarnation: [u8; 16],
 ) -> Result<Disk, NodeError> {
     let directory = DataDir::lock(&config.data_dir)?;
     let genesis = b64::encode_hash(&whoami.genesis);
@@ -66,7 +66,7 @@ pub(crate) fn open_disk(
     let cosigner = Cosigner::open(keys.cosigner, keys.origin, files, stored_identity.is_none())?;
     let identity = match stored_identity {
         Some(identity) => identity,
-        None => write_identity(&directory, whoami, genesis, incarnation)?,
+        None => write_identity(&directory, whoami, genesis)?,
     };
     let membership = Arc::new(DirectoryMembership::open(directory.file("admitted"))?);
     let log_replaced = LogReplacedMark::open(directory.file("retired"))?;
@@ -144,8 +144,7 @@ fn open_databases(
         }
         result => result?,
     };
-    let count = u64::try_from(directory.states_set_aside()?).unwrap_or(u64::MAX);
-    metrics.states_set_aside.set(count);
+    metrics.states_set_aside.set(directory.states_set_aside()?);
     Ok((state, log))
 }
 
@@ -277,13 +276,12 @@ fn write_identity(
     directory: &DataDir,
     whoami: &NodeIdentity,
     genesis: String,
-    incarnation: [u8; 16],
 ) -> Result<Identity, NodeError> {
     let identity = Identity {
         genesis,
         origin: whoami.origin.to_string(),
         ordinal: whoami.ordinal,
-        incarnation: Incarnation::from_bytes(incarnation),
+        incarnation: Incarnation::from_bytes(random()?),
     };
     directory.write_identity(&identity)?;
     tracing::info!(directory = %directory.root().display(), "a new data directory");

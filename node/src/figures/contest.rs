@@ -5,39 +5,27 @@ use caucus::{ContestHeading, ContestId, Rules, UnitId};
 use ledger::{Fault, Tables, View};
 use proto::v1::ContestName;
 
+use crate::front::problem::Problem;
 use crate::{Core, ReadError};
-
-/// Why a caller does not get the contest that it has named.
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum ContestError {
-    /// The state cannot be read.
-    #[error(transparent)]
-    Read(#[from] ReadError),
-    #[error("the election has no contest `{query}`; its contests are {known_ids}")]
-    Unknown { query: String, known_ids: String },
-    /// The election asks one question, which has no id.
-    #[error("the election has no contest `{query}`; it has only one, so name none")]
-    OnlyOne { query: String },
-}
 
 /// The longest id that a refusal repeats. No valid id is as long.
 const MAX_ECHOED_ID: usize = 40;
 
 /// The contest with the id or name `query`, or the first if `query` is empty. `None` in an election without contests.
-pub(crate) fn choose(core: &Core, query: &str) -> Result<Option<ContestId>, ContestError> {
+pub(crate) fn choose(core: &Core, query: &str) -> Result<Option<ContestId>, Problem> {
     let rules = core.read_on_this_thread(|_, tables| View::new(tables).shared_rules());
     find_contest(rules.map_err(ReadError::from)?.as_deref(), query)
 }
 
 /// Like [`choose`], but an empty `query` means all contests.
-pub(crate) fn choose_if_named(core: &Core, query: &str) -> Result<Option<ContestId>, ContestError> {
+pub(crate) fn choose_if_named(core: &Core, query: &str) -> Result<Option<ContestId>, Problem> {
     if query.is_empty() {
         return Ok(None);
     }
     choose(core, query)
 }
 
-fn find_contest(rules: Option<&Rules>, query: &str) -> Result<Option<ContestId>, ContestError> {
+fn find_contest(rules: Option<&Rules>, query: &str) -> Result<Option<ContestId>, Problem> {
     let contest_rules = rules.into_iter().flat_map(Rules::parts);
     let mut ids = contest_rules
         .filter_map(Rules::contest)
@@ -49,12 +37,15 @@ fn find_contest(rules: Option<&Rules>, query: &str) -> Result<Option<ContestId>,
         return Ok(Some(contest.id));
     }
     let query = query.chars().take(MAX_ECHOED_ID);
-    let query = query.flat_map(char::escape_debug).collect();
+    let query: String = query.flat_map(char::escape_debug).collect();
     let known_ids: Vec<String> = ids.map(|id| id.to_string()).collect();
-    Err(match known_ids.join(", ") {
-        known_ids if known_ids.is_empty() => ContestError::OnlyOne { query },
-        known_ids => ContestError::Unknown { query, known_ids },
-    })
+    let advice = match known_ids.as_slice() {
+        // The election asks one question, which has no id.
+        [] => "it has only one, so name none".to_owned(),
+        known_ids => format!("its contests are {}", known_ids.join(", ")),
+    };
+    let message = format!("the election has no contest `{query}`; {advice}");
+    Err(Problem::not_found(message))
 }
 
 /// The contest of an answer, and the others. All are empty in an election without contests.

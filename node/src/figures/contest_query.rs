@@ -8,7 +8,7 @@ use axum::http::request::Parts;
 use caucus::ContestId;
 
 use crate::Core;
-use crate::figures::contest::{self, ContestError};
+use crate::figures::contest;
 use crate::front::problem::Problem;
 
 /// The contest that the query names, by default the first. `None` in an election without contests.
@@ -48,14 +48,4 @@ fn contest_param(parts: &Parts) -> Result<String, Problem> {
     let query = Query::<BTreeMap<String, String>>::try_from_uri(&parts.uri);
     let Query(mut query) = query.map_err(|error| Problem::invalid(error.body_text()))?;
     Ok(query.remove("contest").unwrap_or_default())
-}
-
-impl From<ContestError> for Problem {
-    fn from(error: ContestError) -> Self {
-        let message = error.to_string();
-        match error {
-            ContestError::Read(error) => error.into(),
-            ContestError::Unknown { .. } | ContestError::OnlyOne { .. } => Self::not_found(message),
-        }
-    }
 }

@@ -9,17 +9,16 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use bytes::Bytes;
 use caucus::ContestId;
-use export::feed::Page;
-use export::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication};
+use export::{Download, DownloadFault, Edition, Issuer, Moment, Publication};
 use ledger::{Fault, LeafChange, Tables, View};
 use merkle::LeafIndex;
-use telemetry::ExportFormat;
+use proto::v1::FeedPage;
 
 use crate::figures::CompressedBytes;
 use crate::figures::contest::{self, ContestNames};
 use crate::figures::response_cache::ResponseCache;
+use crate::front::problem::Problem;
 use crate::process::{blocking, lock};
 use crate::{Core, ReadError};
 
@@ -28,6 +27,8 @@ const MAX_PAGE_LEAVES: u64 = 500;
 
 /// The number of contests whose publication and files are kept. Each has a copy of its precincts.
 const CACHED_CONTESTS: usize = 32;
+
+const WRITE_FAILED: &str = "the page could not be written";
 
 /// The publications, with the newest ones cached.
 #[derive(Debug)]
@@ -49,31 +50,6 @@ pub(crate) struct ExportSet {
     files: Mutex<BTreeMap<Download, CompressedBytes>>,
 }
 
-#[derive(Debug)]
-pub(crate) struct FeedPage {
-    pub(crate) json: Bytes,
-    pub(crate) next: u64,
-    /// The size of the log that its figures come from.
-    pub(crate) size: u64,
-}
-
-/// Why a file or page is not available.
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum ExportError {
-    /// The state cannot be read.
-    #[error(transparent)]
-    Read(#[from] ReadError),
-    /// There is no manifest yet, or the clock's date is out of range.
-    #[error("this node cannot date a publication")]
-    Undated,
-    #[error("the file failed its check and is not offered: {0}")]
-    Invalid(DownloadFault),
-    #[error("the cursor is after the end of this node's log")]
-    BeyondLog,
-    #[error("the page could not be written")]
-    WriteFailed,
-}
-
 impl ExportCache {
     pub(crate) fn new(core: Arc<Core>) -> Self {
         Self {
@@ -89,19 +65,19 @@ impl ExportCache {
         &self,
         format: Download,
         contest: Option<ContestId>,
-    ) -> Result<Arc<ExportSet>, ExportError> {
+    ) -> Result<Arc<ExportSet>, Problem> {
         self.newest(contest.filter(|_| !format.has_all_contests()))
             .await
     }
 
     /// The current publication of one contest, or of the whole election.
-    async fn newest(&self, contest: Option<ContestId>) -> Result<Arc<ExportSet>, ExportError> {
+    async fn newest(&self, contest: Option<ContestId>) -> Result<Arc<ExportSet>, Problem> {
         let (core, cache) = (&self.core, &self.by_contest);
         let compute = async {
             let read = core.read_low_priority(move |core, view| {
                 ExportSet::read(core, &view.of_contest(contest))
             });
-            let export_set = read.await?.ok_or(ExportError::Undated)?;
+            let export_set = read.await?.ok_or_else(undated)?;
             Ok((export_set.publication.log.size.get(), export_set))
         };
         let size = core.applied_size().get();
@@ -112,7 +88,7 @@ impl ExportCache {
     pub(crate) async fn all_export_sets(
         &self,
         format: Download,
-    ) -> Result<Vec<Arc<ExportSet>>, ExportError> {
+    ) -> Result<Vec<Arc<ExportSet>>, Problem> {
         if format.has_all_contests() {
             return Ok(vec![self.newest(None).await?]);
         }
@@ -124,8 +100,8 @@ impl ExportCache {
                 Ok((view.tree_size()?.get(), exports))
             });
             let (size, exports) = read.await?;
-            let exports = exports.ok_or(ExportError::Undated)?.into_iter();
-            Ok::<_, ExportError>((size, exports.map(Arc::new).collect()))
+            let exports = exports.ok_or_else(undated)?.into_iter();
+            Ok::<_, Problem>((size, exports.map(Arc::new).collect()))
         };
         let size = self.core.applied_size().get();
         let exports = self.all_contests.get((), size, Duration::ZERO, compute);
@@ -137,9 +113,9 @@ impl ExportCache {
         &self,
         export_set: &Arc<ExportSet>,
         format: Download,
-    ) -> Result<CompressedBytes, ExportError> {
+    ) -> Result<CompressedBytes, Problem> {
         let _guard = self.write_lock.lock().await;
-        if let Some(file) = export_set.cached_file(format) {
+        if let Some(file) = lock(&export_set.files).get(&format).cloned() {
             return Ok(file);
         }
         let source = Arc::clone(export_set);
@@ -148,8 +124,8 @@ impl ExportCache {
             bytes.map(CompressedBytes::new)
         });
         let written = writing.await.map_err(|_panicked| ReadError::Interrupted)?;
-        let file = written.map_err(|fault| self.report_failure(format, fault))?;
-        let file = file.map_err(|_| ExportError::WriteFailed)?;
+        let file = written.map_err(|fault| self.report_failure(format, &fault))?;
+        let file = file.map_err(|_| Problem::internal(WRITE_FAILED))?;
         lock(&export_set.files).insert(format, file.clone());
         Ok(file)
     }
@@ -160,7 +136,7 @@ impl ExportCache {
         contest: Option<ContestId>,
         cursor: u64,
         limit: u64,
-    ) -> Result<FeedPage, ExportError> {
+    ) -> Result<FeedPage, Problem> {
         let limit = match limit {
             0 => MAX_PAGE_LEAVES,
             limit => limit.min(MAX_PAGE_LEAVES),
@@ -168,7 +144,8 @@ impl ExportCache {
         let export_set = self.newest(contest).await?;
         let size = export_set.publication.log.size.get();
         if cursor > size {
-            return Err(ExportError::BeyondLog);
+            let message = "the cursor is after the end of this node's log";
+            return Err(Problem::invalid(message));
         }
         let next = cursor.saturating_add(limit).min(size);
         let leaf_count = usize::try_from(next.saturating_sub(cursor)).unwrap_or(0);
@@ -179,20 +156,22 @@ impl ExportCache {
         let changes = reading.await?;
         let publication = &export_set.publication;
         let logged = export::logged(&changes, &publication.roster);
-        let page = Page::of(publication, &logged, from, LeafIndex::new(next));
-        let json = page.to_json().map_err(|error| {
+        let page = export::feed::page(publication, &logged, from, LeafIndex::new(next));
+        let json = page.map_err(|error| {
             tracing::error!(%error, "a page of the feed could not be written");
-            ExportError::WriteFailed
+            Problem::internal(WRITE_FAILED)
         })?;
-        let json = json.into();
-        Ok(FeedPage { json, next, size })
+        Ok(FeedPage {
+            page: json.into(),
+            cursor: next,
+            tree_size: size,
+        })
     }
 
     /// Counts and logs a file that failed its check.
-    fn report_failure(&self, format: Download, fault: DownloadFault) -> ExportError {
-        let label = metric_label(format);
-        self.core.metrics.exports_failed.increment(label);
-        let (location, cell) = match &fault {
+    fn report_failure(&self, format: Download, fault: &DownloadFault) -> Problem {
+        self.core.metrics.exports_failed.increment(format.as_str());
+        let (location, cell) = match fault {
             DownloadFault::Data(fault) => (Some(fault.place.as_str()), Some(fault.cell.as_str())),
             DownloadFault::Press(_) => (None, None),
         };
@@ -203,7 +182,8 @@ impl ExportCache {
             error = %fault,
             "an export failed its check and is not offered"
         );
-        ExportError::Invalid(fault)
+        let message = format!("the file failed its check and is not offered: {fault}");
+        Problem::internal(message).with_code(tonic::Code::DataLoss)
     }
 }
 
@@ -234,10 +214,6 @@ impl ExportSet {
             contests,
             files: Mutex::default(),
         }))
-    }
-
-    fn cached_file(&self, format: Download) -> Option<CompressedBytes> {
-        lock(&self.files).get(&format).cloned()
     }
 }
 
@@ -277,12 +253,7 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
     Publication::of(view, edition)
 }
 
-fn metric_label(format: Download) -> ExportFormat {
-    match format {
-        Download::Data(Format::CsvTidy) => ExportFormat::CsvTidy,
-        Download::Data(Format::CsvWide) => ExportFormat::CsvWide,
-        Download::Data(Format::Json) => ExportFormat::Json,
-        Download::Data(Format::Nist) => ExportFormat::Nist,
-        Download::Press => ExportFormat::Press,
-    }
+/// There is no manifest yet, or the clock's date is out of range.
+fn undated() -> Problem {
+    Problem::unavailable("this node cannot date a publication").with_advice("use another node")
 }

@@ -24,15 +24,17 @@ const PACE_WINDOW_SECONDS: u64 = 10 * 60;
 /// The history of the log up to `size`.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Timeline {
-    size: TreeSize,
+    /// The number of leaves that it covers.
+    pub(crate) size: TreeSize,
     moments: Vec<Moment>,
     /// The progress of each contest, by the time of the moment. Empty in an election without contests.
     contests: BTreeMap<u64, Arc<BTreeMap<ContestId, Moment>>>,
     /// Seconds between two moments, as a power of two.
     span_log2: u32,
-    corrections: CorrectionLog,
-    disputes: DisputeLog,
-    sheets: BTreeMap<UnitId, SheetHistory>,
+    pub(crate) corrections: CorrectionLog,
+    pub(crate) disputes: DisputeLog,
+    /// The sheets of all units that have any record.
+    pub(crate) sheets: BTreeMap<UnitId, SheetHistory>,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -76,11 +78,6 @@ pub(crate) struct TimelineJson {
 }
 
 impl Timeline {
-    /// The sheets of all units that have any record.
-    pub(crate) const fn sheets(&self) -> &BTreeMap<UnitId, SheetHistory> {
-        &self.sheets
-    }
-
     /// How many units have reported lately, and in how many seconds. The period is ten minutes, or the time since the
     /// first report if that is shorter.
     pub(crate) fn recent_reports(&self, now: u64) -> (u64, u64) {
@@ -103,21 +100,6 @@ impl Timeline {
         let newest_first = self.moments.iter().rev();
         let unchanged = newest_first.take_while(|it| it.units_reported == reported && reported > 0);
         Some(now.saturating_sub(unchanged.last()?.time))
-    }
-
-    /// The changes of recorded figures.
-    pub(crate) const fn corrections(&self) -> &CorrectionLog {
-        &self.corrections
-    }
-
-    /// The disputes and reviews.
-    pub(crate) const fn disputes(&self) -> &DisputeLog {
-        &self.disputes
-    }
-
-    /// The number of leaves that it covers.
-    pub(crate) fn size(&self) -> TreeSize {
-        self.size
     }
 
     /// Reads on to the tree of `size` leaves, which was published at `time`.

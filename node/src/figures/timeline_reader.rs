@@ -8,7 +8,7 @@ use merkle::LeafIndex;
 use tokio::sync::Mutex;
 
 use super::timeline::Timeline;
-use crate::cosigning::checkpoints::cosign_time;
+use crate::cosigning::checkpoints::{cosign_time, log_if_unreadable};
 use crate::{Core, ReadError};
 
 /// The number of leaves in one read of the state. Other reads can run between two such reads.
@@ -44,14 +44,10 @@ fn read_more<T: Tables>(
     view: &View<'_, T>,
     timeline: &mut Timeline,
 ) -> Result<ControlFlow<()>, Fault> {
-    let (start, applied) = (timeline.size().get(), view.tree_size()?);
-    while timeline.size().get().saturating_sub(start) < LEAVES_PER_READ {
-        let next = LeafIndex::new(timeline.size().get());
-        let covering = core.disk.checkpoints.covering(next);
-        let signed = covering.unwrap_or_else(|error| {
-            tracing::error!(%error, "the published checkpoints cannot be read");
-            None
-        });
+    let (start, applied) = (timeline.size.get(), view.tree_size()?);
+    while timeline.size.get().saturating_sub(start) < LEAVES_PER_READ {
+        let next = LeafIndex::new(timeline.size.get());
+        let signed = log_if_unreadable(core.disk.checkpoints.covering(next));
         // A checkpoint may arrive from a peer before this node has applied its last leaves.
         let Some(signed) = signed.filter(|signed| signed.checkpoint().size <= applied) else {
             return Ok(ControlFlow::Break(()));

@@ -63,9 +63,9 @@ impl Access {
     /// The same caller's access now.
     fn refresh(&self, core: &Core) -> Result<Self, CallError> {
         let credential = self.credential.clone();
-        let phase = core
-            .read_on_this_thread(|core, tables| Ok(read_phase(core, tables, credential.as_deref())))
-            .map_err(unreadable)??;
+        let phase = core.read_on_this_thread(|core, tables| {
+            Ok(read_phase(core, tables, credential.as_deref()))
+        })??;
         Ok(Self { credential, phase })
     }
 
@@ -137,7 +137,7 @@ impl Access {
         allows: impl FnOnce(&View<'_, TablesSnapshot<'_>>) -> Result<bool, Fault>,
     ) -> Result<(), CallError> {
         let is_allowed = core.read_on_this_thread(|_, tables| allows(&View::new(tables)));
-        self.refuse_unless(is_allowed.map_err(unreadable)?, leaf)
+        self.refuse_unless(is_allowed?, leaf)
     }
 
     fn refuse_unless(&self, is_allowed: bool, leaf: Option<LeafIndex>) -> Result<(), CallError> {
@@ -158,10 +158,10 @@ fn read_phase<T: Tables>(
     credential: Option<&Credential>,
 ) -> Result<EmbargoPhase, CallError> {
     let view = View::new(tables);
-    let Some(genesis) = view.genesis().map_err(unreadable)? else {
+    let Some(genesis) = view.genesis()? else {
         return Ok(EmbargoPhase::Unknown);
     };
-    if !view.is_embargoed().map_err(unreadable)? {
+    if !view.is_embargoed()? {
         return Ok(EmbargoPhase::Open);
     }
     if let Some(Credential::Request(source, note)) = credential
@@ -170,21 +170,20 @@ fn read_phase<T: Tables>(
         core.admission.limit_signature_checks(*source, line.id)?;
     }
     let notice = EmbargoNotice {
-        expected: view.planned_release().map_err(unreadable)?,
+        expected: view.planned_release()?,
         election: core.whoami.election.clone(),
         genesis,
         time: core.clock.seconds(),
         leaf: None,
     };
     let read_scope = credential.map_or(Ok(Reach::Nothing), |it| it.read_scope(core, tables));
-    Ok(EmbargoPhase::Embargo(
-        Box::new(notice),
-        read_scope.map_err(unreadable)?,
-    ))
+    Ok(EmbargoPhase::Embargo(Box::new(notice), read_scope?))
 }
 
-fn unreadable(_fault: Fault) -> CallError {
-    CallError::Unreadable
+impl From<Fault> for CallError {
+    fn from(_: Fault) -> Self {
+        Self::Unreadable
+    }
 }
 
 impl Credential {

@@ -78,6 +78,19 @@ impl Listeners {
             },
         })
     }
+
+    /// The bound addresses of the API, the peers' port and the operations port.
+    pub(crate) fn addresses(&self) -> Result<[SocketAddr; 3], NodeError> {
+        let read = |listener: &TcpListener| {
+            let address = listener.local_addr();
+            address.map_err(|error| NodeError::system("read a bound address", error))
+        };
+        Ok([
+            read(&self.api)?,
+            read(&self.peers)?,
+            read(&self.operations)?,
+        ])
+    }
 }
 
 fn bind(listener: &'static str, address: SocketAddr) -> Result<TcpListener, NodeError> {
@@ -210,7 +223,6 @@ pub(crate) async fn sweep(
         for connections in other_ports.iter().chain([&api]) {
             connections.sweep(Instant::now());
         }
-        let count = u64::try_from(api.count()).unwrap_or(u64::MAX);
-        metrics.api_connections.set(count);
+        metrics.api_connections.set(api.count());
     }
 }

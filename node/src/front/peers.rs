@@ -79,12 +79,7 @@ pub(crate) fn incoming(
             }
         }
     };
-    tokio::spawn(async move {
-        tokio::select! {
-            () = accepting => {}
-            () = stopping.cancelled() => {}
-        }
-    });
+    tokio::spawn(async move { stopping.run_until_cancelled(accepting).await });
     ReceiverStream::new(receiver)
 }
 

@@ -1,23 +1,27 @@
-//! Errors as HTTP responses: a status and a sentence. The refusal of a note is no error in this sense: it is a response
-//! with its own fields (`submit.rs`).
+//! Errors as callers get them, over HTTP and gRPC. A refusal is no error in this sense: it is an ordinary response.
 //!
-//! | problem | status | the caller |
-//! | --- | --- | --- |
-//! | the request is invalid | 400 | corrects it |
-//! | the figures are under embargo | 403 | signs its request, or waits for the release |
-//! | the requested item does not exist | 404 | |
-//! | the request did not arrive in time | 408 | sends it again |
-//! | it is too large | 413 | |
-//! | the limit for concurrent calls is reached | 429 | waits as long as told, then sends the same again |
-//! | no leader, no election, draining, a full disk, a backlog | 503 | sends the same bytes to another node |
-//! | this node's state is damaged | 500 | calls another node |
+//! | problem | HTTP | gRPC | the caller |
+//! | --- | --- | --- | --- |
+//! | the request is invalid, or too large | 400, 413 | `INVALID_ARGUMENT` | corrects it |
+//! | the figures are under embargo | 403 | `PERMISSION_DENIED` | signs its request, or waits for the release |
+//! | the requested item does not exist | 404 | `NOT_FOUND` | |
+//! | the request did not arrive in time | 408 | `DEADLINE_EXCEEDED` | sends it again |
+//! | the log continues under another origin | 410 | `FAILED_PRECONDITION` | calls the nodes in the newest bundle |
+//! | a limit is reached | 429 | `RESOURCE_EXHAUSTED` | waits as long as told, then sends the same again |
+//! | a full disk, a backlog | 503 | `RESOURCE_EXHAUSTED` | sends the same bytes to another node |
+//! | no leader, no majority, shutting down | 503 | `UNAVAILABLE` | sends the same bytes to another node |
+//! | the cluster is not initialised | 503 | `FAILED_PRECONDITION` | initialises it |
+//! | this node's state is damaged | 500 | `DATA_LOSS` | calls another node |
+
+use std::time::Duration;
 
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use proto::embargo::{self, EmbargoNotice};
 use telemetry::RejectReason;
+use tonic::{Code, Status};
 
-use super::CallError;
+use super::{CallError, SHORT_RETRY, retry_after};
 use crate::ReadError;
 
 /// For data that can change at any moment. Caches must check it for every request.
@@ -26,26 +30,54 @@ pub(crate) const NO_CACHE: &str = "no-cache";
 /// The content type of notes, checkpoints, receipts and sentences.
 pub(crate) const TEXT: &str = "text/plain; charset=utf-8";
 
-/// The header with the API address of the leader, as far as this node knows it. gRPC uses the same name.
+/// The header with the API address of the leader, as far as this node knows it.
 const LEADER: &str = "tally-leader";
 
 /// When to retry, in seconds. This is the smallest value that the header allows.
 const RETRY_SECONDS: HeaderValue = HeaderValue::from_static("1");
 
-/// An error response.
+/// The header for when to retry, in milliseconds. gRPC defines its name.
+const PUSHBACK: &str = "grpc-retry-pushback-ms";
+
+/// An error response, in both protocols.
 #[derive(Debug)]
 pub(crate) struct Problem {
     status: StatusCode,
+    code: Code,
     message: String,
+    /// What to do. Only HTTP sends it, after the message.
+    advice: Option<&'static str>,
+    /// What gRPC sends instead of the message.
+    grpc_message: Option<&'static str>,
+    /// When a caller of gRPC may retry.
+    pushback: Option<Duration>,
     leader: Option<String>,
     embargo: Option<Box<EmbargoNotice>>,
 }
 
 impl Problem {
     pub(crate) fn new(status: StatusCode, message: impl Into<String>) -> Self {
+        let code = match status {
+            StatusCode::BAD_REQUEST
+            | StatusCode::PAYLOAD_TOO_LARGE
+            | StatusCode::UNPROCESSABLE_ENTITY => Code::InvalidArgument,
+            StatusCode::FORBIDDEN => Code::PermissionDenied,
+            StatusCode::NOT_FOUND => Code::NotFound,
+            StatusCode::REQUEST_TIMEOUT => Code::DeadlineExceeded,
+            StatusCode::GONE => Code::FailedPrecondition,
+            StatusCode::TOO_MANY_REQUESTS | StatusCode::INSUFFICIENT_STORAGE => {
+                Code::ResourceExhausted
+            }
+            StatusCode::SERVICE_UNAVAILABLE => Code::Unavailable,
+            _ => Code::Internal,
+        };
         Self {
             status,
+            code,
             message: message.into(),
+            advice: None,
+            grpc_message: None,
+            pushback: None,
             leader: None,
             embargo: None,
         }
@@ -67,6 +99,26 @@ impl Problem {
         Self::new(StatusCode::INTERNAL_SERVER_ERROR, message)
     }
 
+    /// Gives gRPC another code than the one that follows from the status.
+    pub(crate) fn with_code(self, code: Code) -> Self {
+        Self { code, ..self }
+    }
+
+    pub(crate) fn with_advice(mut self, advice: &'static str) -> Self {
+        self.advice = Some(advice);
+        self
+    }
+
+    fn with_grpc_message(mut self, message: &'static str) -> Self {
+        self.grpc_message = Some(message);
+        self
+    }
+
+    pub(crate) fn with_pushback(mut self, delay: Duration) -> Self {
+        self.pushback = Some(delay);
+        self
+    }
+
     /// Adds the address of the leader, if it is known.
     pub(crate) fn with_leader(self, leader: Option<String>) -> Self {
         Self { leader, ..self }
@@ -79,8 +131,11 @@ impl IntoResponse for Problem {
             (header::CONTENT_TYPE, TEXT),
             (header::CACHE_CONTROL, NO_CACHE),
         ];
-        let mut response =
-            (self.status, fixed_headers, format!("{}\n", self.message)).into_response();
+        let text = match self.advice {
+            Some(advice) => format!("{}; {advice}\n", self.message),
+            None => format!("{}\n", self.message),
+        };
+        let mut response = (self.status, fixed_headers, text).into_response();
         let headers = response.headers_mut();
         if matches!(
             self.status,
@@ -104,29 +159,48 @@ impl IntoResponse for Problem {
     }
 }
 
+impl From<Problem> for Status {
+    fn from(problem: Problem) -> Self {
+        if let Some(notice) = &problem.embargo {
+            return notice.to_status();
+        }
+        let message = problem.grpc_message.map_or(problem.message, str::to_owned);
+        let mut status = Self::new(problem.code, message);
+        if let Some(delay) = problem.pushback {
+            let milliseconds = u64::try_from(delay.as_millis()).unwrap_or(u64::MAX);
+            status.metadata_mut().insert(PUSHBACK, milliseconds.into());
+        }
+        if let Some(leader) = problem.leader.and_then(|leader| leader.parse().ok()) {
+            status.metadata_mut().insert(LEADER, leader);
+        }
+        status
+    }
+}
+
 impl From<RejectReason> for Problem {
     fn from(reason: RejectReason) -> Self {
-        let too_many = |message| Self::new(StatusCode::TOO_MANY_REQUESTS, message);
-        match reason {
-            RejectReason::InFlight => {
-                too_many("too many calls are in progress; try again in a moment")
+        let too_many = |message| {
+            Self::new(StatusCode::TOO_MANY_REQUESTS, message).with_advice("try again in a moment")
+        };
+        let unable = |message, code| {
+            let problem = Self::unavailable(message).with_code(code);
+            problem.with_advice("send the same request to another node")
+        };
+        let problem = match reason {
+            RejectReason::InFlight => too_many("too many calls are in progress"),
+            RejectReason::Share => too_many("your address has too many calls in progress"),
+            RejectReason::Rate => {
+                too_many("too many requests without a known key, card or session")
             }
-            RejectReason::Share => {
-                too_many("your address has too many calls in progress; try again in a moment")
+            RejectReason::Backlog => unable("this node is catching up", Code::ResourceExhausted),
+            RejectReason::DiskFloor => {
+                let message = "this node's disk is nearly full and it only serves reads";
+                unable(message, Code::ResourceExhausted)
+                    .with_grpc_message("this node's disk is nearly full; it only serves reads")
             }
-            RejectReason::Rate => too_many(
-                "too many requests without a known key, card or session; try again in a moment",
-            ),
-            RejectReason::Backlog => {
-                Self::unavailable("this node is catching up; send the same request to another node")
-            }
-            RejectReason::DiskFloor => Self::unavailable(
-                "this node's disk is nearly full and it only serves reads; send the same request to another node",
-            ),
-            RejectReason::Draining => Self::unavailable(
-                "this node is shutting down; send the same request to another node",
-            ),
-        }
+            RejectReason::Draining => unable("this node is shutting down", Code::Unavailable),
+        };
+        problem.with_pushback(retry_after(reason))
     }
 }
 
@@ -139,20 +213,24 @@ impl From<CallError> for Problem {
                 let embargo = Some(notice);
                 Self { embargo, ..refused }
             }
-            CallError::Unreadable => {
-                Self::internal("this node's state cannot be read; use another node")
-            }
+            CallError::Unreadable => Self::internal("this node's state cannot be read")
+                .with_code(Code::DataLoss)
+                .with_advice("use another node"),
             CallError::NoElection => {
                 Self::unavailable("this node has no election yet; run `tally cluster init`")
+                    .with_code(Code::FailedPrecondition)
             }
             CallError::InvalidLocal => Self::invalid("`local` is true or false"),
             CallError::MayBeBehind => Self::unavailable(
                 "this node may be behind; use another node, or add `local=true` for figures that may be old",
-            ),
+            )
+            .with_grpc_message("this node may be behind: no leader confirms its state")
+            .with_pushback(SHORT_RETRY),
             CallError::TimedOut => Self::new(
                 StatusCode::REQUEST_TIMEOUT,
                 "the request did not arrive in time",
-            ),
+            )
+            .with_grpc_message("the call did not arrive in time"),
             CallError::TooLarge => Self::new(
                 StatusCode::PAYLOAD_TOO_LARGE,
                 "the request is too large or was interrupted",
@@ -160,7 +238,8 @@ impl From<CallError> for Problem {
             CallError::ForeignPage => Self::new(
                 StatusCode::FORBIDDEN,
                 "this request comes from a web page that is not this election's",
-            ),
+            )
+            .with_grpc_message("the request comes from a web page that is not this election's"),
         }
     }
 }
@@ -170,7 +249,7 @@ impl From<ReadError> for Problem {
         match error {
             ReadError::Fault(_) => CallError::Unreadable.into(),
             ReadError::Interrupted => {
-                Self::unavailable("this node is shutting down; use another node")
+                Self::unavailable("this node is shutting down").with_advice("use another node")
             }
         }
     }

@@ -18,26 +18,11 @@ pub(crate) const IMMUTABLE: &str = "public, max-age=31536000, immutable";
 /// forbid the latter (RFC 9111, section 5.2.2.10).
 pub(crate) const SHARED_CACHE: &str = "public, max-age=1, stale-if-error=604800";
 
-const BYTES: &str = "application/octet-stream";
-
-/// Bytes that never change.
-pub(crate) fn immutable_bytes(bytes: impl Into<Bytes>) -> Response {
-    build(BYTES, IMMUTABLE, bytes.into())
-}
-
-/// Text that never changes.
-pub(crate) fn immutable_text(bytes: impl Into<Bytes>) -> Response {
-    build(TEXT, IMMUTABLE, bytes.into())
-}
+pub(crate) const BYTES: &str = "application/octet-stream";
 
 /// Text that may change.
 pub(crate) fn text(bytes: impl Into<Bytes>) -> Response {
-    build(TEXT, NO_CACHE, bytes.into())
-}
-
-/// A file for one person, which no cache may keep.
-pub(crate) fn private(content_type: &'static str, bytes: impl Into<Bytes>) -> Response {
-    build(content_type, "no-store", bytes.into())
+    build(TEXT, NO_CACHE, bytes)
 }
 
 /// JSON that may change.
@@ -48,22 +33,21 @@ pub(crate) fn json(value: &impl Serialize) -> Response {
 /// The same with another status than 200.
 pub(crate) fn json_with(status: StatusCode, value: &impl Serialize) -> Response {
     match serde_json::to_vec(value) {
-        Ok(bytes) => (status, build(JSON, NO_CACHE, bytes.into())).into_response(),
+        Ok(bytes) => (status, build(JSON, NO_CACHE, bytes)).into_response(),
         Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response(),
     }
 }
 
-/// JSON that is encoded already, and may change with the next release.
-pub(crate) fn json_text(text: &'static str) -> Response {
-    build(JSON, NO_CACHE, text.into())
-}
-
-fn build(content_type: &'static str, cache_control: &'static str, bytes: Bytes) -> Response {
+pub(crate) fn build(
+    content_type: &'static str,
+    cache_control: &'static str,
+    bytes: impl Into<Bytes>,
+) -> Response {
     let headers = [
         (header::CONTENT_TYPE, content_type),
         (header::CACHE_CONTROL, cache_control),
     ];
-    (headers, bytes).into_response()
+    (headers, bytes.into()).into_response()
 }
 
 /// Content with a tag that changes with it, so that clients that have the current version are not sent it again.

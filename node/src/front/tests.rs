@@ -26,8 +26,9 @@ const READ: Policy = Policy {
 fn admission_with(limits: Limits) -> Admission {
     let names = telemetry::LabelValues {
         refusal_codes: &[],
-        peers: &[],
-        witnesses: &[],
+        standings: &[],
+        queues: &[],
+        export_formats: &[],
         version: "0.0.0",
     };
     Admission::new(limits, Arc::new(Metrics::new(names).unwrap()))

@@ -43,6 +43,7 @@ fn read_activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fau
     let progress = Progress::read(view)?;
     let title = view.shared_rules()?.map(|rules| rules.title().to_owned());
     let zone = core.publication_config.time_zone.clone();
+    let witnesses = core.observations().witnesses.values().cloned().collect();
     Ok(NodeActivity {
         title: title.unwrap_or_default(),
         time_zone: zone.map(|zone| zone.0).unwrap_or_default(),
@@ -57,7 +58,7 @@ fn read_activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fau
         flush_microseconds: u64::try_from(core.replica.flush_time().as_micros())
             .unwrap_or(u64::MAX),
         desks: Some(desk_activity(core, tables)?),
-        witnesses: witnesses(core),
+        witnesses,
     })
 }
 
@@ -76,8 +77,4 @@ fn desk_activity<T: Tables>(core: &Core, tables: &T) -> Result<node_activity::De
         reviews: queue(Queue::Review),
         mailbox_silent_seconds: waiting.mailbox_idle_seconds,
     })
-}
-
-fn witnesses(core: &Core) -> Vec<node_activity::Witness> {
-    core.observations().witnesses.values().cloned().collect()
 }

@@ -17,7 +17,7 @@ use crate::Core;
 use crate::cluster::{bundles, recovery};
 use crate::cosigning::receipts::versions;
 use crate::cosigning::resume_order;
-use crate::front::Caller;
+use crate::front::{CallError, Caller};
 use crate::grpc::status;
 use crate::orders::authorization::{self, SignedOrder};
 use crate::orders::manifest_members::{self, ManifestMembers};
@@ -109,8 +109,15 @@ impl Cluster for Service {
 async fn execute(core: &Arc<Core>, order: &Order) -> Result<(), OrderError> {
     let expected = order.expects;
     match &order.verb {
-        OrderVerb::Drain(ordinal) => set_drained(core, *ordinal, expected, true).await?,
-        OrderVerb::Resume(ordinal) => set_drained(core, *ordinal, expected, false).await?,
+        OrderVerb::Drain(ordinal) => {
+            check_target(core, *ordinal, expected)?;
+            drain(core).await?;
+        }
+        OrderVerb::Resume(ordinal) => {
+            check_target(core, *ordinal, expected)?;
+            core.replica.set_electable(true);
+            core.admission.resume();
+        }
         OrderVerb::ResumeCosigning(ordinal) => {
             check_target(core, *ordinal, expected)?;
             resume_order::execute(core).await?;
@@ -134,10 +141,10 @@ async fn manifest_members(core: &Arc<Core>) -> Result<ManifestMembers, Status> {
     let confirmed = core.replica.read_barrier().await;
     confirmed.map_err(|error| {
         let leader = submission::leader_address(core);
-        status::with_leader(status::unconfirmed(&error), leader.as_deref())
+        status::unconfirmed(&error).with_leader(leader)
     })?;
     let members = core.read(|_, view| ManifestMembers::read(view)).await?;
-    members.ok_or_else(status::not_initialized)
+    Ok(members.ok_or(CallError::NoElection)?)
 }
 
 async fn transfer(core: &Arc<Core>, ordinal: u64, expected_term: u64) -> Result<(), OrderRefusal> {
@@ -180,19 +187,8 @@ fn check_target(core: &Core, ordinal: u64, expected_run_id: u64) -> Result<(), O
     Ok(())
 }
 
-/// Prepares this node to be stopped, or reverts that.
-async fn set_drained(
-    core: &Arc<Core>,
-    ordinal: u64,
-    expected_run_id: u64,
-    is_drain: bool,
-) -> Result<(), OrderRefusal> {
-    check_target(core, ordinal, expected_run_id)?;
-    if !is_drain {
-        core.replica.set_electable(true);
-        core.admission.resume();
-        return Ok(());
-    }
+/// Prepares this node to be stopped.
+async fn drain(core: &Core) -> Result<(), OrderRefusal> {
     core.replica.set_electable(false);
     // Leadership is handed over first. Otherwise this node would reject submissions that the next leader would accept.
     let result = core.replica.transfer_leadership().await;
@@ -205,16 +201,8 @@ async fn set_drained(
 }
 
 fn order_result(core: &Core, signed_order: &SignedOrder) -> Obeyed {
-    let join = match signed_order.order.verb {
-        OrderVerb::Add { .. } => countersign(core, &signed_order.note),
-        OrderVerb::Found(_)
-        | OrderVerb::Voters(_)
-        | OrderVerb::Leave(_)
-        | OrderVerb::Transfer(_)
-        | OrderVerb::Drain(_)
-        | OrderVerb::Resume(_)
-        | OrderVerb::ResumeCosigning(_) => Vec::new(),
-    };
+    let is_add = matches!(signed_order.order.verb, OrderVerb::Add { .. });
+    let join = is_add.then(|| countersign(core, &signed_order.note));
     let unconfirmed_seconds = signed_order.unconfirmed_for.map(|since| since.as_secs());
     if let Some(seconds) = unconfirmed_seconds {
         tracing::warn!(
@@ -224,7 +212,7 @@ fn order_result(core: &Core, signed_order: &SignedOrder) -> Obeyed {
     }
     Obeyed {
         membership_index: core.replica.status().membership_index.unwrap_or_default(),
-        join: join.into(),
+        join: join.unwrap_or_default().into(),
         unconfirmed_seconds,
     }
 }

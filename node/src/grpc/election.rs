@@ -1,5 +1,7 @@
 //! `Election`: the bundle for verifiers, and the start of a cluster.
 
+use std::fmt::Display;
+
 use bytes::Bytes;
 use ledger::{Command, Outcome, RuleLevel};
 use merkle::{LeafIndex, TreeSize, sha256};
@@ -93,7 +95,7 @@ impl Election for Service {
             .read_with(ReadPriority::High, |core, view| bundle::read(core, view));
         let bundle = reading.await?;
         if bundle.manifests.is_empty() {
-            return Err(status::not_initialized());
+            return Err(CallError::NoElection.into());
         }
         Ok(Response::new(bundle))
     }
@@ -278,23 +280,18 @@ fn is_successor_log(core: &Core, bundle: &Bundle) -> Result<bool, Status> {
 
 /// The manifest that this node has pinned. The other versions are not parsed.
 fn pinned_manifest(core: &Core, bundle: &Bundle) -> Result<(SignedNote, Manifest), Status> {
+    let invalid = |why: &dyn Display| status::invalid(&format!("the manifest: {why}"));
     for version in &bundle.manifests {
         let note = SignedNote::parse_within(&version.note, Limits::MANIFEST)
-            .map_err(|error| status::invalid(&format!("the manifest: {error}")))?;
+            .map_err(|error| invalid(&error))?;
         if note.text_hash() == core.whoami.genesis {
-            let manifest = parse_manifest(&note)
-                .map_err(|malformed| status::invalid(&format!("the manifest: {malformed}")))?;
+            let leaf = receipt::Leaf::parse(&note).map_err(|error| invalid(&error))?;
+            let manifest = leaf.manifest().cloned();
+            let manifest = manifest.ok_or_else(|| invalid(&"the note is not a manifest"))?;
             return Ok((note, manifest));
         }
     }
     Err(Status::permission_denied(
         "this node belongs to another election; see `election.fingerprint` in its configuration",
     ))
-}
-
-fn parse_manifest(note: &SignedNote) -> Result<Manifest, String> {
-    let leaf = receipt::Leaf::parse(note).map_err(|malformed| malformed.to_string())?;
-    leaf.manifest()
-        .cloned()
-        .ok_or_else(|| "the note is not a manifest".to_owned())
 }

@@ -55,11 +55,7 @@ impl Exports for Service {
         let contest = contest::choose(&self.core, &request.contest)?;
         let (cursor, limit) = (request.cursor, request.limit.into());
         let page = self.exports.page(contest, cursor, limit).await?;
-        Ok(Response::new(FeedPage {
-            page: page.json,
-            cursor: page.next,
-            tree_size: page.size,
-        }))
+        Ok(Response::new(page))
     }
 }
 

@@ -26,6 +26,7 @@ use crate::cluster::bootstrap;
 use crate::cosigning::{cosign_request, gossip};
 use crate::front::listeners::{MAX_HEADER_BYTES, MAX_STREAMS, PING_INTERVAL, PING_TIMEOUT};
 use crate::front::peers::incoming;
+use crate::front::problem::Problem;
 use crate::grpc::status;
 use crate::headquarters::{images, work};
 use crate::identity::tls::TlsIdentity;
@@ -84,7 +85,7 @@ impl Peer for PeerService {
         let caller = self.guard.check(&request)?;
         let core = &self.core;
         core.completions.record_caller(caller, core.uptime());
-        let _permit = core.admission.admit_forwarded().map_err(status::rejected)?;
+        let _permit = core.admission.admit_forwarded().map_err(Problem::from)?;
         let span = trace_span!(target: traces::TARGET, "forwarded", otel.kind = "server");
         let parent = request.metadata().get(traces::HEADER);
         if let Some(parent) = parent.and_then(|parent| parent.to_str().ok()) {
@@ -102,7 +103,7 @@ impl Peer for PeerService {
             Err(replica::Error::NotLeader { hint }) => {
                 forward_response::Result::NotLeader(hint.unwrap_or_default())
             }
-            Err(error) => return Err(status::unconfirmed(&error)),
+            Err(error) => return Err(status::unconfirmed(&error).into()),
         };
         let result = Some(result);
         Ok(self.guard.answer(ForwardResponse { result }))
@@ -178,7 +179,7 @@ impl Peer for PeerService {
             Err(replica::Error::NotLeader { hint }) => {
                 read_index_response::Result::NotLeader(hint.unwrap_or_default())
             }
-            Err(error) => return Err(status::unconfirmed(&error)),
+            Err(error) => return Err(status::unconfirmed(&error).into()),
         };
         let result = Some(result);
         Ok(self.guard.answer(ReadIndexResponse { result }))
@@ -187,7 +188,7 @@ impl Peer for PeerService {
     async fn work(&self, request: Request<WorkRequest>) -> Result<Response<WorkResponse>, Status> {
         self.guard.check(&request)?;
         let core = &self.core;
-        let _permit = core.admission.admit_forwarded().map_err(status::rejected)?;
+        let _permit = core.admission.admit_forwarded().map_err(Problem::from)?;
         let command = request.into_inner().command;
         let result = match work::propose(core, command).await {
             Ok(answer) => {
@@ -198,7 +199,7 @@ impl Peer for PeerService {
             Err(replica::Error::NotLeader { hint }) => {
                 work_response::Result::NotLeader(hint.unwrap_or_default())
             }
-            Err(error) => return Err(status::unconfirmed(&error)),
+            Err(error) => return Err(status::unconfirmed(&error).into()),
         };
         let result = Some(result);
         Ok(self.guard.answer(WorkResponse { result }))
@@ -210,7 +211,8 @@ impl Peer for PeerService {
     ) -> Result<Response<StoreImageResponse>, Status> {
         self.guard.check(&request)?;
         let StoreImageRequest { hash, bytes } = request.into_inner();
-        if !images::store(&self.core, status::parse_hash(&hash)?, bytes).await? {
+        let stored = images::store(&self.core, status::parse_hash(&hash)?, bytes).await;
+        if !stored.map_err(Problem::from)? {
             return Err(status::invalid("the bytes do not match the hash"));
         }
         Ok(self.guard.answer(StoreImageResponse {}))
@@ -222,8 +224,8 @@ impl Peer for PeerService {
     ) -> Result<Response<FetchImageResponse>, Status> {
         self.guard.check(&request)?;
         let hash = status::parse_hash(&request.into_inner().hash)?;
-        let bytes = images::read_local(&self.core, hash).await?;
-        let bytes = bytes.unwrap_or_default();
+        let bytes = images::read_local(&self.core, hash).await;
+        let bytes = bytes.map_err(Problem::from)?.unwrap_or_default();
         Ok(self.guard.answer(FetchImageResponse { bytes }))
     }
 

@@ -68,18 +68,16 @@ impl Receipts for Service {
         let location = self.locate(leaf).await?;
         let result = match location {
             LeafLocation::NotInLog | LeafLocation::NotOnThisNode => Answer::Unknown(v1::Unknown {}),
-            LeafLocation::At(index) => {
-                match receipts::find(&self.core, index, level, ReadPriority::High).await? {
-                    ReceiptLookup::Receipt(receipt) => {
-                        access.check_leaf(&self.core, index)?;
-                        Answer::Receipt(receipt)
-                    }
-                    ReceiptLookup::Pending => Answer::Pending(v1::Pending {
-                        leaf_index: index.get(),
-                    }),
-                    ReceiptLookup::Unknown => Answer::Unknown(v1::Unknown {}),
+            LeafLocation::At(index) => match receipts::find(&self.core, index, level).await? {
+                ReceiptLookup::Receipt(receipt) => {
+                    access.check_leaf(&self.core, index)?;
+                    Answer::Receipt(receipt)
                 }
-            }
+                ReceiptLookup::Pending => Answer::Pending(v1::Pending {
+                    leaf_index: index.get(),
+                }),
+                ReceiptLookup::Unknown => Answer::Unknown(v1::Unknown {}),
+            },
         };
         let mut response = Response::new(GetReceiptResponse {
             result: Some(result),

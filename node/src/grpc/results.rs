@@ -104,7 +104,7 @@ pub(super) async fn catch_up_unless_local(core: &Arc<Core>, local: bool) -> Resu
         return Ok(());
     }
     let confirmed = crate::consensus::barrier::wait(core).await;
-    confirmed.map_err(|error| status::unconfirmed(&error))
+    confirmed.map_err(|error| status::unconfirmed(&error).into())
 }
 
 impl NamedService for ResultsService {

@@ -12,10 +12,6 @@
 //! ```
 //! A mark next to the state's files records that this is done. A state from another node has no such mark. So a node
 //! that was stopped or is new does the same after it has caught up.
-#![expect(
-    clippy::redundant_closure_for_method_calls,
-    reason = "a closure accepts any lifetime, but the path of a method only one"
-)]
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;

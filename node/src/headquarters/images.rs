@@ -1,9 +1,5 @@
 //! Photographs of sheets. An image is reported as safe only after a majority has it on disk, and soon all nodes have
 //! it. A leaf names an image by its hash. The log does not contain its bytes.
-#![expect(
-    clippy::redundant_closure_for_method_calls,
-    reason = "a closure accepts any lifetime, but the path of a method only one"
-)]
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -69,8 +65,7 @@ pub(crate) async fn append_part(
     offset: u64,
     part: Bytes,
 ) -> Result<UploadState, ImageError> {
-    let encoded_hash = b64::encode_hash(&hash);
-    let announced = read(core, move |hq| hq.image(&encoded_hash)).await?;
+    let announced = announcement(core, hash).await?;
     let announced = announced.ok_or(ImageError::Unknown)?;
     if announced.stored {
         return Ok(UploadState::Stored);
@@ -89,6 +84,11 @@ pub(crate) async fn append_part(
             Ok(UploadState::Stored)
         }
     }
+}
+
+/// What the log has announced about an image.
+async fn announcement(core: &Arc<Core>, hash: Hash) -> Result<Option<KnownImage>, ReadError> {
+    read(core, move |hq| hq.image(&b64::encode_hash(&hash))).await
 }
 
 /// Whether a file begins like one from a camera or a scanner: JPEG, PNG, GIF, BMP, TIFF, PDF, WebP or HEIF.
@@ -180,15 +180,11 @@ pub(crate) async fn read_local(core: &Arc<Core>, hash: Hash) -> Result<Option<By
 /// Stores an image from another node if the log has announced it with this size. Returns false if its bytes do not
 /// match the hash.
 pub(crate) async fn store(core: &Arc<Core>, hash: Hash, bytes: Bytes) -> Result<bool, ImageError> {
-    let announced = || {
-        let encoded_hash = b64::encode_hash(&hash);
-        read(core, move |hq| hq.image(&encoded_hash))
-    };
-    let mut entry = announced().await?;
+    let mut entry = announcement(core, hash).await?;
     if entry.is_none() {
         // The other node may have applied more of the log than this one.
         let _ = barrier::wait(core).await;
-        entry = announced().await?;
+        entry = announcement(core, hash).await?;
     }
     let entry = entry.ok_or(ImageError::Unknown)?;
     if u64::try_from(bytes.len()) != Ok(entry.bytes) {
@@ -235,20 +231,15 @@ async fn fetch_missing(core: &Arc<Core>, local_hashes: &mut BTreeSet<String>) ->
         return RemainingWork::Pending;
     };
     let mut remaining = RemainingWork::Done;
-    let stored = images.into_iter().filter(|image| image.stored);
-    for KnownImage {
-        hash: encoded_hash, ..
-    } in stored
-    {
-        let Some(hash) =
-            b64::decode_hash(&encoded_hash).filter(|_| !local_hashes.contains(&encoded_hash))
-        else {
+    for image in images {
+        let is_unchecked = image.stored && !local_hashes.contains(&image.hash);
+        let Some(hash) = b64::decode_hash(&image.hash).filter(|_| is_unchecked) else {
             continue;
         };
         if core.disk.images.has(hash.as_bytes())
             || find(core, hash).await.is_ok_and(|found| found.is_some())
         {
-            local_hashes.insert(encoded_hash);
+            local_hashes.insert(image.hash);
         } else {
             remaining = RemainingWork::Pending;
         }

@@ -8,6 +8,11 @@
 //! erase          removes deleted personal data from this node's files
 //! ```
 
+#![expect(
+    clippy::redundant_closure_for_method_calls,
+    reason = "a closure accepts any lifetime, but the path of a method only one"
+)]
+
 pub(crate) mod erase;
 pub(crate) mod http;
 pub(crate) mod images;

@@ -14,7 +14,7 @@ use headquarters::{AddedKey, SecurityKey, Touch};
 use merkle::sha256;
 use note::b64;
 
-use crate::process::lock;
+use crate::process::{lock, random};
 
 /// How long a person may take to answer with the key.
 const LIFETIME: Duration = Duration::from_mins(3);
@@ -34,23 +34,17 @@ pub(crate) struct Challenges {
 impl Default for Challenges {
     fn default() -> Self {
         Self {
-            secret: random(),
+            secret: random().ok(),
             started: Instant::now(),
             answered: Mutex::default(),
         }
     }
 }
 
-fn random<const BYTES: usize>() -> Option<[u8; BYTES]> {
-    let mut bytes = [0; BYTES];
-    getrandom::fill(&mut bytes).ok()?;
-    Some(bytes)
-}
-
 impl Challenges {
     /// Creates a challenge for one answer, in base64.
     pub(crate) fn new_challenge(&self, now: Instant) -> Option<String> {
-        let prefix = [&random::<16>()?[..], &self.millis(now).to_be_bytes()].concat();
+        let prefix = [&random::<16>().ok()?[..], &self.millis(now).to_be_bytes()].concat();
         let hash = self.hash(&prefix)?;
         Some(b64::encode([&prefix[..], hash.as_bytes()].concat()))
     }

@@ -9,7 +9,7 @@ use merkle::Hash;
 use serde::Serialize;
 
 use crate::front::problem::Problem;
-use crate::front::response;
+use crate::front::response::{self, IMMUTABLE, TEXT};
 use crate::{Core, ReadPriority};
 
 /// A manifest version in the list.
@@ -73,6 +73,7 @@ pub(super) async fn file(
         Problem::invalid("a file is named by its SHA-256: 64 lower-case hex digits")
     })?;
     let reading = core.read_with(ReadPriority::High, move |_, view| view.file(&hash));
-    let file = reading.await?.map(response::immutable_text);
-    file.ok_or_else(|| Problem::not_found("no manifest binds a file of that hash"))
+    let file = reading.await?;
+    let file = file.ok_or_else(|| Problem::not_found("no manifest binds a file of that hash"))?;
+    Ok(response::build(TEXT, IMMUTABLE, file))
 }

@@ -11,7 +11,7 @@ use export::Download;
 use super::compressed_json::smallest_encoding;
 use crate::cache_headers::ResultsCacheHeaders;
 use crate::figures::contest_query::ContestOrFirst;
-use crate::figures::export_cache::{ExportCache, ExportError};
+use crate::figures::export_cache::ExportCache;
 use crate::front::problem::Problem;
 use crate::front::response::{JSON, NO_CACHE, TaggedContent};
 
@@ -32,7 +32,7 @@ pub(super) async fn page(
     };
     let (cursor, limit) = (number("cursor")?, number("limit")?);
     let page = exports.page(contest, cursor, limit).await?;
-    Ok(([(header::CONTENT_TYPE, JSON)], cache_headers, page.json).into_response())
+    Ok(([(header::CONTENT_TYPE, JSON)], cache_headers, page.page).into_response())
 }
 
 /// `GET /v1/exports/{format}?contest=`
@@ -62,16 +62,4 @@ pub(super) async fn file(
     ];
     let file = tagged.respond(&headers, || smallest_encoding(&file, &headers));
     Ok((file_headers, cache_headers, file).into_response())
-}
-
-impl From<ExportError> for Problem {
-    fn from(error: ExportError) -> Self {
-        let message = error.to_string();
-        match error {
-            ExportError::Read(error) => error.into(),
-            ExportError::Undated => Self::unavailable(format!("{message}; use another node")),
-            ExportError::Invalid(_) | ExportError::WriteFailed => Self::internal(message),
-            ExportError::BeyondLog => Self::invalid(message),
-        }
-    }
 }

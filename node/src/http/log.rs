@@ -14,7 +14,7 @@ use witness::AddCheckpoint;
 use crate::Core;
 use crate::cosigning::receipts;
 use crate::front::problem::Problem;
-use crate::front::response;
+use crate::front::response::{self, BYTES, IMMUTABLE};
 
 /// `GET /checkpoint`
 pub(super) async fn checkpoint(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
@@ -54,7 +54,8 @@ async fn tile_response(core: Arc<Core>, path: &str) -> Result<Response, Problem>
         Ok((published_size, bytes))
     });
     let (published_size, bytes) = reading.await?;
-    bytes.map(response::immutable_bytes).ok_or_else(|| {
+    let tile = bytes.map(|bytes| response::build(BYTES, IMMUTABLE, bytes));
+    tile.ok_or_else(|| {
         Problem::not_found(format!(
             "the log published on this node has {published_size} leaves and no such tile"
         ))

@@ -70,14 +70,14 @@ impl AppState {
         exports: &Arc<ExportCache>,
         certificate: TlsIdentity,
     ) -> Self {
-        let papers = Arc::default();
+        let page = Arc::<PageCache>::default();
         Self {
             core: Arc::clone(core),
             exports: Arc::clone(exports),
             results: Arc::default(),
             events: Arc::default(),
-            page: Arc::new(PageCache::new(Arc::clone(&papers))),
-            papers,
+            papers: Arc::clone(&page.papers),
+            page,
             timeline: Arc::default(),
             desk_cache: Arc::default(),
             challenges: Arc::default(),

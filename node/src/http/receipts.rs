@@ -51,7 +51,7 @@ pub(super) async fn receipt(
         },
     };
     access.check_leaf(&core, leaf.index)?;
-    match receipts::find(&core, leaf.index, level, ReadPriority::High).await? {
+    match receipts::find(&core, leaf.index, level).await? {
         ReceiptLookup::Receipt(receipt) => {
             receipt_response(&core, receipt, ReceiptFormat::from_accept(&headers)).await
         }

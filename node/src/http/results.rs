@@ -145,7 +145,7 @@ pub(super) async fn timeline(
 ) -> Result<Response, Problem> {
     let compute = async {
         let timeline = reader.read(&core).await?;
-        let size = timeline.size().get();
+        let size = timeline.size.get();
         let read = CompressedJson::read(&core, contest, move |_, view| timeline.to_json(view));
         read.await.map(|(_, json)| (size, json))
     };

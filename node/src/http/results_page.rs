@@ -29,14 +29,14 @@ use crate::{Core, ReadPriority};
 const MAX_AGE: Duration = Duration::from_millis(500);
 
 /// The number of corrections on the front page.
-const NEWEST_CORRECTIONS: usize = 4;
+pub(super) const NEWEST_CORRECTIONS: usize = 4;
 
 /// The last documents.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct PageCache {
     documents: ResponseCache<(Document, Option<ContestId>), CompressedJson>,
     colours: Mutex<Colours>,
-    papers: Arc<PaperCache>,
+    pub(super) papers: Arc<PaperCache>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,21 +44,13 @@ pub(super) enum Document {
     Totals,
     Counties,
     Precincts,
-    Corrections,
-    AllCorrections,
+    /// The newest corrections, up to this number.
+    Corrections(usize),
     Disputes,
     Contests,
 }
 
 impl PageCache {
-    pub(super) fn new(papers: Arc<PaperCache>) -> Self {
-        Self {
-            documents: ResponseCache::default(),
-            colours: Mutex::default(),
-            papers,
-        }
-    }
-
     /// The totals of the state that `view` shows.
     pub(super) fn totals<T: Tables>(
         &self,
@@ -100,25 +92,19 @@ impl PageCache {
             Document::Contests => {
                 CompressedJson::read(core, None, move |_, view| self.contests(view)).await
             }
-            Document::Corrections | Document::AllCorrections => {
-                let is_all = document == Document::AllCorrections;
-                let limit = if is_all {
-                    usize::MAX
-                } else {
-                    NEWEST_CORRECTIONS
-                };
+            Document::Corrections(limit) => {
                 let timeline = timeline.read(core).await?;
-                let size = timeline.size().get();
+                let size = timeline.size.get();
                 let read = CompressedJson::read(core, contest, move |_, view| {
-                    timeline.corrections().newest(view, limit)
+                    timeline.corrections.newest(view, limit)
                 });
                 Ok((size, read.await?.1))
             }
             Document::Disputes => {
                 let timeline = timeline.read(core).await?;
-                let size = timeline.size().get();
+                let size = timeline.size.get();
                 let read = CompressedJson::read(core, contest, move |_, view| {
-                    timeline.disputes().list(view, Shown::Released)
+                    timeline.disputes.list(view, Shown::Released)
                 });
                 Ok((size, read.await?.1))
             }

@@ -15,7 +15,6 @@ use crate::front::policy::Policy;
 use crate::front::response::JSON;
 
 pub(super) const TEXT: &str = "text/plain";
-pub(super) const BYTES: &str = "application/octet-stream";
 
 #[derive(Debug, Clone)]
 pub(super) struct Route {

@@ -3,9 +3,9 @@
 
 use headquarters::COPY_MEDIA_TYPES;
 
-use super::results_page::Document;
+use super::results_page::{Document, NEWEST_CORRECTIONS};
 use super::route::Schema::{AnyOf, Bytes, Enum, Flag, Named, Number, Object, Text};
-use super::route::{BYTES, Route, TEXT};
+use super::route::{Route, TEXT};
 use super::{
     OPENAPI, checklist, election, events, feed, log, node_status, receipts, results, results_page,
     submit, units,
@@ -15,7 +15,7 @@ use crate::front::policy::{
     CHAIR_FORM, CHAIR_READ, DESK, DESK_WRITE, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC,
     PUBLIC_RESULTS, RECEIPT,
 };
-use crate::front::response::{self, JSON};
+use crate::front::response::{self, BYTES, JSON, NO_CACHE};
 use crate::headquarters::http::{
     acts, calls, chairs, desk, images, lookups, overview, photographs, preview, scans, sheets,
     statement,
@@ -177,10 +177,10 @@ fn results_page() -> Vec<Route> {
         document("/v1/page/counties", Document::Counties)
             .summary("For the results page: the published totals of each county")
             .json("PageCounties"),
-        document("/v1/page/corrections", Document::Corrections)
+        document("/v1/page/corrections", Document::Corrections(NEWEST_CORRECTIONS))
             .summary("For the results page: the newest corrections")
             .json("PageCorrections"),
-        document("/v1/page/changes", Document::AllCorrections)
+        document("/v1/page/changes", Document::Corrections(usize::MAX))
             .summary("For the results page: all corrections")
             .json("PageCorrections"),
         document("/v1/page/disputes", Document::Disputes)
@@ -275,7 +275,7 @@ fn reports() -> Vec<Route> {
             .summary("The node that answers, and whether it accepts reports")
             .json("Node"),
         Route::get("/v1/openapi.json", PUBLIC.no_figures(), async || {
-            response::json_text(OPENAPI)
+            response::build(JSON, NO_CACHE, OPENAPI)
         })
         .summary("This document")
         .returns(&[200], JSON, Object),

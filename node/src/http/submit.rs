@@ -20,10 +20,10 @@ use serde::Serialize;
 
 use super::receipts::{self, HeadJson};
 use crate::Core;
-use crate::front::Caller;
 use crate::front::claim::submitted_note;
 use crate::front::problem::Problem;
 use crate::front::response::{self, ReceiptFormat};
+use crate::front::{Caller, SHORT_RETRY};
 use crate::submission::{self, DEFAULT_WAIT, RecordError};
 
 /// The header with the effect of recording a note: the name of the outcome.
@@ -88,14 +88,15 @@ fn status_of(class: RefusalClass) -> StatusCode {
 
 impl From<RecordError> for Problem {
     fn from(error: RecordError) -> Self {
-        let message = format!("{error}; send the same bytes again, here or to another node");
-        match error {
-            RecordError::Unavailable { leader, .. } => {
-                Self::unavailable(message).with_leader(leader)
-            }
-            RecordError::LogReplaced => Self::new(StatusCode::GONE, error.to_string()),
-            RecordError::Stopped(_) => Self::internal(message),
-        }
+        let message = error.to_string();
+        let problem = match error {
+            RecordError::Unavailable { leader, .. } => Self::unavailable(message)
+                .with_pushback(SHORT_RETRY)
+                .with_leader(leader),
+            RecordError::LogReplaced => return Self::new(StatusCode::GONE, message),
+            RecordError::Stopped(_) => Self::internal(message).with_code(tonic::Code::DataLoss),
+        };
+        problem.with_advice("send the same bytes again, here or to another node")
     }
 }
 

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use headquarters::{Headquarters, Queue};
+use caucus::Standing;
+use headquarters::Headquarters;
 use replica::{ReplicaStatus, Role};
-use telemetry::{ReceiptLevel, Standing, WorkQueue};
+use telemetry::ReceiptLevel;
 
 use crate::figures::embargo;
 use crate::figures::progress::Progress;
@@ -79,13 +80,11 @@ async fn measure_chairs(core: &Arc<Core>) {
     metrics.chairs.clear();
     metrics.chairs_opened.clear();
     for county in counties {
-        for (gauge, count) in [
-            (&metrics.chairs, county.chairs),
-            (&metrics.chairs_opened, county.opened),
-        ] {
-            let count = i64::try_from(count).unwrap_or(i64::MAX);
-            gauge.set_pair(&county.county, &county.name, count);
-        }
+        let id = &county.county;
+        metrics.chairs.set_pair(id, &county.name, county.chairs);
+        metrics
+            .chairs_opened
+            .set_pair(id, &county.name, county.opened);
     }
 }
 
@@ -100,11 +99,7 @@ async fn measure_queues(core: &Arc<Core>) {
     let idle_seconds = waiting.mailbox_idle_seconds.unwrap_or_default();
     core.metrics.mailbox_silent.set(idle_seconds);
     for queue in waiting.queues {
-        let label = match queue.queue {
-            Queue::Calls => WorkQueue::Calls,
-            Queue::Photos => WorkQueue::Photos,
-            Queue::Review => WorkQueue::Review,
-        };
+        let label = queue.queue.name();
         core.metrics.queue_waiting.set(label, queue.waiting);
         let oldest = queue.oldest_seconds.unwrap_or_default();
         core.metrics.queue_oldest.set(label, oldest);
@@ -128,7 +123,7 @@ async fn measure_units(core: &Arc<Core>) {
             (Standing::Held, progress.held),
         ];
         for (standing, count) in counts {
-            core.metrics.units.set(standing, count);
+            core.metrics.units.set(standing.as_str(), count);
         }
         if let Some(active) = active {
             let kind = if active.is_rehearsal() {
@@ -186,10 +181,9 @@ fn measure_consensus(core: &Core, status: &ReplicaStatus) {
     let links = core.replica.links();
     let probes_pass = |voter| !links.probes_fail(status.ordinal, voter);
     let margin = quorum_margin(status, reachable_voters(core, status), probes_pass);
-    metrics.quorum_margin.set_signed(margin);
+    metrics.quorum_margin.set(margin);
     for (peer, node) in core.other_members() {
         let lag = if leads { lag(status, peer) } else { 0 };
-        let lag = i64::try_from(lag).unwrap_or(i64::MAX);
         metrics.raft_replication_lag.set(&node.name, lag);
         metrics
             .peer_round_trip

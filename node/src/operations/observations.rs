@@ -34,7 +34,7 @@ pub(crate) struct Observations {
     /// When a leader last confirmed that this node's state is current.
     confirmed_at: Option<Duration>,
     /// Why the last refresh got no such confirmation.
-    confirmation_error: Option<String>,
+    pub(crate) confirmation_error: Option<String>,
     refusal_streak: Option<RefusalStreak>,
     /// The nodes that have reported that a freeze excludes their builds.
     peers_with_excluded_build: BTreeSet<u64>,
@@ -193,26 +193,6 @@ impl Observations {
     /// The time since the last such confirmation; `None` if there was none since the start.
     pub(crate) fn confirmation_age(&self, now: Duration) -> Option<Duration> {
         self.confirmed_at.map(|at| now.saturating_sub(at))
-    }
-
-    /// Whether a leader has confirmed this node's state since the start.
-    pub(crate) const fn was_confirmed_by_leader(&self) -> bool {
-        self.confirmed_at.is_some()
-    }
-
-    /// The time since the last such confirmation, or since the start if there was none.
-    pub(crate) fn unconfirmed_for(&self, now: Duration) -> Duration {
-        self.confirmation_age(now).unwrap_or(now)
-    }
-
-    /// Records why a leader did not confirm this node's state; `None` if it did.
-    pub(crate) fn set_confirmation_error(&mut self, confirmation_error: Option<String>) {
-        self.confirmation_error = confirmation_error;
-    }
-
-    /// Why the last refresh was not confirmed; `None` if it was.
-    pub(crate) fn confirmation_error(&self) -> Option<&str> {
-        self.confirmation_error.as_deref()
     }
 
     /// Records the answer to a request to cosign: a signature, or the reason for the refusal.

@@ -94,8 +94,7 @@ pub(crate) async fn refresh(core: &Arc<Core>) -> Vec<ReadinessCheck> {
         let result = barrier::wait(core).await;
         result.err().map(|error| error.to_string())
     };
-    core.observations()
-        .set_confirmation_error(confirmation_error);
+    core.observations().confirmation_error = confirmation_error;
     checks(core)
 }
 
@@ -228,7 +227,7 @@ fn check_caught_up(core: &Core, status: &ReplicaStatus) -> Verdict {
     let observed = core.observations();
     let committed = status.committed.unwrap_or(0).max(observed.committed());
     // Under load, some entries are always in progress. If a leader has confirmed this node's state, none is missing.
-    let stuck = observed.has_leader(core.uptime()) && observed.confirmation_error().is_some();
+    let stuck = observed.has_leader(core.uptime()) && observed.confirmation_error.is_some();
     check_lag(committed.saturating_sub(applied), stuck)
 }
 
@@ -429,10 +428,9 @@ fn check_leader_status(leader: LeaderStatus, present: usize, voters: usize) -> V
 }
 
 fn check_read(core: &Core) -> Verdict {
-    let observed = core.observations();
-    let confirmation_error = observed.confirmation_error();
-    confirmation_error.map_or(Verdict::Passed, |why| {
-        Verdict::Failed(Cause::Unconfirmed, why.to_owned())
+    let error = core.observations().confirmation_error.clone();
+    error.map_or(Verdict::Passed, |why| {
+        Verdict::Failed(Cause::Unconfirmed, why)
     })
 }
 

@@ -11,9 +11,12 @@ pub(crate) fn have_signed<T: Tables>(view: &View<'_, T>, note: &SignedNote) -> R
     Ok(signed_by(note, &keys.collect::<Vec<_>>()))
 }
 
-pub(crate) fn signed_by(note: &SignedNote, keys: &[VerifierKey]) -> bool {
+pub(crate) fn signed_by<'k>(
+    note: &SignedNote,
+    keys: impl IntoIterator<Item = &'k VerifierKey>,
+) -> bool {
     let lines = note.signatures();
-    keys.iter().any(|key| {
+    keys.into_iter().any(|key| {
         let mut key_lines = lines.iter().filter(|line| key.claims(line));
         key_lines.any(|line| key.verifies(note.text(), line))
     })

@@ -36,8 +36,9 @@ pub(crate) struct SignedOrder {
 pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder, OrderError> {
     let (order, note) = parse_unexpired(core, bytes)?;
     let confirmed = barrier::wait(core).await;
-    let time_since_confirmation = |_cut_off| core.observations().unconfirmed_for(core.uptime());
-    let unconfirmed_for = confirmed.err().map(time_since_confirmation);
+    let uptime = core.uptime();
+    let age = core.observations().confirmation_age(uptime);
+    let unconfirmed_for = confirmed.is_err().then_some(age.unwrap_or(uptime));
     let copy = note.clone();
     let is_admin = core.read(move |_, view| administrators::have_signed(view, &copy));
     if !is_admin.await? {
@@ -76,8 +77,7 @@ pub(crate) fn verify_founding(
             "run `tally cluster init` again: a node may have another data directory by now";
         return Err(OrderRefusal::new("other_members", message, advice));
     }
-    let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
-    if signed_by(&note, &admins) {
+    if signed_by(&note, manifest.keys_of(Role::Admin)) {
         Ok(())
     } else {
         Err(not_signed_by_administrators())
@@ -146,9 +146,8 @@ pub(crate) fn verify_join(
         return Err(not_signed_by_administrators());
     };
     let manifest: &Manifest = version.manifest();
-    let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
-    let log_keys: Vec<VerifierKey> = manifest.nodes.iter().map(|node| node.log.clone()).collect();
-    if !signed_by(&note, &admins) || !signed_by(&note, &log_keys) {
+    let log_keys = manifest.nodes.iter().map(|node| &node.log);
+    if !signed_by(&note, manifest.keys_of(Role::Admin)) || !signed_by(&note, log_keys) {
         let message =
             "an administrator of the manifest and a node of it must both have signed the order";
         let advice =

@@ -16,7 +16,17 @@ pub(crate) mod trace_file;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use node_error::NodeError;
+
 /// Locks a mutex, even if a thread has panicked while it had the lock.
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Bytes from the system's source of randomness.
+pub(crate) fn random<const BYTES: usize>() -> Result<[u8; BYTES], NodeError> {
+    let mut bytes = [0; BYTES];
+    let result = getrandom::fill(&mut bytes);
+    result.map_err(|error| NodeError::system("draw random bytes", error.to_string()))?;
+    Ok(bytes)
 }

@@ -120,10 +120,7 @@ impl NodeError {
     }
 
     /// The error for another action that failed.
-    pub(crate) fn system(
-        action: &'static str,
-        error: impl Into<Box<dyn Error + Send + Sync>>,
-    ) -> Self {
+    pub fn system(action: &'static str, error: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
         let source = io::Error::other(error);
         Self::System { action, source }
     }

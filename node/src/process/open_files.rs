@@ -20,10 +20,8 @@ pub(crate) fn raise_limit(connections: usize) -> Result<usize, NodeError> {
     }
     let allowed = limit.maximum.map_or(wanted, |maximum| maximum.min(wanted));
     limit.current = Some(allowed);
-    setrlimit(Resource::Nofile, limit).map_err(|error| NodeError::System {
-        action: "raise the limit of open files",
-        source: io::Error::from(error),
-    })?;
+    let raised = setrlimit(Resource::Nofile, limit).map_err(io::Error::from);
+    raised.map_err(|error| NodeError::system("raise the limit of open files", error))?;
     if allowed >= wanted {
         return Ok(connections);
     }

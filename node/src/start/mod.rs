@@ -12,7 +12,10 @@ use std::time::Duration;
 
 use axum::Router;
 use axum_server::Handle;
+use caucus::Standing;
+use export::{Download, Format};
 use futures::future::BoxFuture;
+use headquarters::Queue;
 use replica::ReplicaConfig;
 use replica::grpc::{GrpcTransport, Incarnations, PeerGuard, TransportConfig, certificate_check};
 use replica::interfaces::State as _;
@@ -50,36 +53,8 @@ use crate::process::node_error::NodeError;
 use crate::process::secrets::SecretFilePolicy;
 use crate::process::tasks::Tasks;
 use crate::process::trace_file::{TraceFile, TracingObserver};
-use crate::process::{blocking, open_files};
+use crate::process::{blocking, open_files, random};
 use crate::submission::deliver_receipts;
-
-/// The parts of the machine that a node uses. Tests supply their own.
-#[derive(Debug, Clone)]
-pub struct Environment {
-    /// The current time.
-    pub clock: Arc<dyn Clock>,
-    /// The seed for the randomness of election timers.
-    pub seed: u64,
-    /// The name of the data directory's incarnation, if the directory is new.
-    pub incarnation: [u8; 16],
-}
-
-/// The addresses of the listeners. They are useful if the configuration lets the system choose the ports.
-#[derive(Debug, Clone, Copy)]
-pub struct Addresses {
-    /// The public API.
-    pub api: SocketAddr,
-    /// The listener for the other nodes.
-    pub peers: SocketAddr,
-    /// The listener for metrics and health checks.
-    pub operations: SocketAddr,
-    /// The pages for this machine, if they are configured.
-    pub pages: Option<SocketAddr>,
-}
-
-/// The tally node.
-#[derive(Debug)]
-pub struct Node;
 
 /// A running node. Dropping it without [`RunningNode::stop`] has the effect of a crash.
 #[derive(Debug)]
@@ -87,7 +62,6 @@ pub struct RunningNode {
     core: Arc<Core>,
     tasks: Tasks,
     health: HealthReporter,
-    addresses: Addresses,
     credentials: Arc<Credentials>,
     trace: Option<Arc<TraceFile>>,
     ports: Ports,
@@ -118,25 +92,6 @@ const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a listener without calls in progress may take to close.
 const CLOSE_TIMEOUT: Duration = Duration::from_millis(200);
 
-impl Environment {
-    /// The parts of the machine that the process runs on.
-    pub fn for_this_machine() -> Result<Self, NodeError> {
-        let fill_random = |bytes: &mut [u8]| {
-            let result = getrandom::fill(bytes);
-            result.map_err(|error| NodeError::system("draw random bytes", error.to_string()))
-        };
-        let (mut seed, mut incarnation) = ([0; 8], [0; 16]);
-        fill_random(&mut seed)?;
-        fill_random(&mut incarnation)?;
-        let seed = u64::from_le_bytes(seed);
-        Ok(Self {
-            clock: Arc::new(SystemClock),
-            seed,
-            incarnation,
-        })
-    }
-}
-
 /// Checks the configured keys and certificates in the same way as a start. It changes nothing.
 pub fn check(config: &Config) -> Result<(), NodeError> {
     let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
@@ -148,23 +103,17 @@ pub fn check(config: &Config) -> Result<(), NodeError> {
     Ok(())
 }
 
-impl Node {
+impl RunningNode {
     /// Starts a node: keys and certificates, ports, disk, consensus, listeners. When this returns, the node answers
     /// calls. Its health checks show whether it is ready.
     ///
     /// The future is boxed, like all public futures of this crate. They are therefore compiled here, and not again in
     /// the program.
-    pub fn start(
-        config: Config,
-        environment: Environment,
-    ) -> BoxFuture<'static, Result<RunningNode, NodeError>> {
-        Box::pin(Self::open_node(config, environment))
+    pub fn start(config: Config) -> BoxFuture<'static, Result<Self, NodeError>> {
+        Box::pin(Self::open(config))
     }
 
-    async fn open_node(
-        mut config: Config,
-        environment: Environment,
-    ) -> Result<RunningNode, NodeError> {
+    async fn open(mut config: Config) -> Result<Self, NodeError> {
         // All listeners share one cryptography provider. On a second start in one process, it is already installed.
         let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let secret_policy = SecretFilePolicy::for_data_dir(&config.data_dir);
@@ -175,52 +124,44 @@ impl Node {
         let metrics = Arc::new(new_metrics()?);
         config.limits.connections = open_files::raise_limit(config.limits.connections)?;
         let whoami = whoami(&config, &keys, &peer_credentials);
-        let disk = open::open_disk(&config, &whoami, keys, &metrics, environment.incarnation)?;
+        let disk = open::open_disk(&config, &whoami, keys, &metrics)?;
         let consensus = ConsensusRuntime::start()?;
         let witnesses = config.witnesses.iter().map(WitnessClient::new);
         let witnesses = witnesses.collect::<Result<Vec<_>, _>>()?;
         let incarnation = disk.incarnation.to_string();
         let transport = new_transport(&whoami, incarnation, &peer_credentials, &consensus)?;
+        let clock: Arc<dyn Clock> = Arc::new(SystemClock);
         let credentials = Credentials::new(
             config.api.clone(),
             config.peers.clone(),
             &peer_credentials,
             Arc::clone(&transport),
-            Arc::clone(&environment.clock),
+            Arc::clone(&clock),
             Arc::clone(&metrics),
             secret_policy,
         )?;
-        let trace = open_trace(&config, &environment, &whoami)?;
+        let trace = open_trace(&config, &clock, &whoami)?;
         let observer = Arc::new(TracingObserver {
             metrics: Arc::clone(&metrics),
             trace: trace.clone(),
         });
         let core = start_core(
-            &config,
-            &environment,
-            whoami,
-            disk,
-            transport,
-            observer,
-            &consensus,
+            &config, clock, whoami, disk, transport, observer, &consensus,
         )
         .await?;
 
         let credentials = Arc::new(credentials);
-        let mut running =
-            RunningNode::serve(core, listeners, &config, credentials, token, consensus)?;
+        let [api, peers, operations] = listeners.addresses()?;
+        let mut running = Self::serve(core, listeners, &config, credentials, token, consensus)?;
         running.trace = trace;
         for witness in witnesses {
             let core = Arc::clone(&running.core);
             running.tasks.spawn("witness", witness.run(core));
         }
-        let (core, addresses) = (&running.core, &running.addresses);
-        tracing::info!(node = core.whoami.id, api = %addresses.api, peers = %addresses.peers, operations = %addresses.operations, "started");
+        tracing::info!(node = running.core.whoami.id, %api, %peers, %operations, "started");
         Ok(running)
     }
-}
 
-impl RunningNode {
     fn serve(
         core: Arc<Core>,
         listeners: Listeners,
@@ -229,7 +170,6 @@ impl RunningNode {
         token: Option<MetricsToken>,
         consensus: ConsensusRuntime,
     ) -> Result<Self, NodeError> {
-        let addresses = addresses(&listeners)?;
         let exports = Arc::new(ExportCache::new(Arc::clone(&core)));
         let app_state = http::AppState::new(&core, &exports, credentials.api_identity.clone());
         let (routes, health) = grpc::routes(&core, &exports)
@@ -257,17 +197,11 @@ impl RunningNode {
             core,
             tasks,
             health,
-            addresses,
             credentials,
             trace: None,
             ports,
             consensus,
         })
-    }
-
-    /// The addresses of its listeners.
-    pub fn addresses(&self) -> Addresses {
-        self.addresses
     }
 
     /// Waits until the node can no longer run, and returns the reason. The caller must then end the process. This loses
@@ -416,11 +350,13 @@ async fn flush(core: &Arc<Core>) {
 }
 
 fn new_metrics() -> Result<Metrics, NodeError> {
-    let codes = caucus::Refusal::ALL_CODES;
+    let mut export_formats = Format::ALL.map(Format::as_str).to_vec();
+    export_formats.push(Download::Press.as_str());
     let names = LabelValues {
-        refusal_codes: &codes,
-        peers: &[],
-        witnesses: &[],
+        refusal_codes: &caucus::Refusal::ALL_CODES,
+        standings: &Standing::ALL.map(Standing::as_str),
+        queues: &Queue::ALL.map(Queue::name),
+        export_formats: &export_formats,
         version: crate::VERSION,
     };
     Metrics::new(names).map_err(|error| NodeError::system("register the metrics", error))
@@ -454,7 +390,7 @@ fn new_transport(
 
 async fn start_core(
     config: &Config,
-    environment: &Environment,
+    clock: Arc<dyn Clock>,
     whoami: NodeIdentity,
     disk: Disk,
     transport: Arc<GrpcTransport>,
@@ -462,9 +398,8 @@ async fn start_core(
     consensus: &ConsensusRuntime,
 ) -> Result<Arc<Core>, NodeError> {
     let metrics = Arc::clone(&observer.metrics);
-    let settings = replica_config(config, environment, &whoami, observer);
-    let now = environment.clock.seconds();
-    open::check_with_members(&whoami, &disk, &transport, now).await?;
+    let settings = replica_config(config, &whoami, observer)?;
+    open::check_with_members(&whoami, &disk, &transport, clock.seconds()).await?;
     let restoring = open::restore_state(config, &whoami, &settings, &disk, &transport);
     Box::pin(restoring).await?;
     let log = Arc::new(RocksLog::new(Arc::clone(&disk.log)));
@@ -472,7 +407,6 @@ async fn start_core(
     let starting = open::start_replica(&consensus.handle, settings, log, state, &transport);
     let replica = Box::pin(starting).await?;
     let peers = PeerCalls::new(transport, replica.watch());
-    let clock = Arc::clone(&environment.clock);
     let core = Core::new(whoami, config, clock, metrics, disk, replica, peers);
     Ok(Arc::new(core))
 }
@@ -480,11 +414,10 @@ async fn start_core(
 /// The settings of this node's replica, and its observer.
 fn replica_config(
     config: &Config,
-    environment: &Environment,
     whoami: &NodeIdentity,
     observer: Arc<TracingObserver>,
-) -> ReplicaConfig {
-    let mut settings = ReplicaConfig::new(whoami.ordinal, environment.seed);
+) -> Result<ReplicaConfig, NodeError> {
+    let mut settings = ReplicaConfig::new(whoami.ordinal, u64::from_le_bytes(random()?));
     settings.cluster.clone_from(&whoami.election);
     settings.accept_torn_log = config.accept_torn_log;
     settings.heartbeat = Duration::from_millis(config.raft.heartbeat_ms);
@@ -501,17 +434,16 @@ fn replica_config(
         settings.announce_delay = Duration::from_millis(20);
     }
     settings.observer = observer;
-    settings
+    Ok(settings)
 }
 
 fn open_trace(
     config: &Config,
-    environment: &Environment,
+    clock: &Arc<dyn Clock>,
     whoami: &NodeIdentity,
 ) -> Result<Option<Arc<TraceFile>>, NodeError> {
     let open = |path: &PathBuf| {
-        let clock = Arc::clone(&environment.clock);
-        let opened = TraceFile::open(path, whoami.ordinal, clock);
+        let opened = TraceFile::open(path, whoami.ordinal, Arc::clone(clock));
         opened.map(Arc::new).map_err(|source| NodeError::File {
             action: "open the configured trace",
             file: path.clone(),
@@ -550,21 +482,6 @@ fn spawn_tasks(tasks: &Tasks, core: &Arc<Core>, health: &HealthReporter) {
     tasks.spawn("judge", leader_watchdog::run(core()));
     tasks.spawn("step_down", step_down::run(core()));
     tasks.spawn("voters", voters::run(core()));
-}
-
-fn addresses(listeners: &Listeners) -> Result<Addresses, NodeError> {
-    let local_addr = |listener: &std::net::TcpListener| {
-        listener.local_addr().map_err(|source| NodeError::System {
-            action: "read a bound address",
-            source,
-        })
-    };
-    Ok(Addresses {
-        api: local_addr(&listeners.api)?,
-        peers: local_addr(&listeners.peers)?,
-        operations: local_addr(&listeners.operations)?,
-        pages: listeners.pages.as_ref().map(local_addr).transpose()?,
-    })
 }
 
 /// Serves a listener until it ends, and logs an error if it fails.

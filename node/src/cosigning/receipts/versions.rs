@@ -14,7 +14,7 @@ use note::SignedCheckpoint;
 use receipt::{Bundle, BundledManifest, Election, LeafKind, Manifest, Policy, UnverifiedReceipt};
 
 use crate::Core;
-use crate::cosigning::checkpoints::CheckpointLevel;
+use crate::cosigning::checkpoints::{CheckpointLevel, log_if_unreadable};
 use crate::process::blocking;
 
 /// The number of checkpoints to search forwards from the version's leaf, and backwards from the newest one.
@@ -39,11 +39,8 @@ pub(super) fn activation_checkpoint<T: Tables>(
         return Ok(None);
     };
     let applied_size = view.tree_size()?;
-    let checkpoint = search(core, &previous, leaf, applied_size).unwrap_or_else(|error| {
-        tracing::error!(%error, "the published checkpoints cannot be read");
-        None
-    });
-    Ok(checkpoint)
+    let checkpoint = search(core, &previous, leaf, applied_size);
+    Ok(log_if_unreadable(checkpoint))
 }
 
 fn search(

@@ -8,8 +8,8 @@ use axum::extract::State;
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
 use headquarters::{
-    Act, AddedKey, Answer, Command, DeskRequest, KeyStatus, Person, PersonNumber, Refusal,
-    SecretHash, SecurityKey, Touch,
+    Act, Answer, Command, DeskRequest, KeyStatus, Person, PersonNumber, Refusal, SecretHash,
+    SecurityKey, Touch,
 };
 use receipt::VoucherCode;
 use serde::Serialize;
@@ -224,7 +224,9 @@ async fn to_command(
             (command, Some(hash))
         }
         DeskRequest::AddKey(new_key) => {
-            let credential = credential(challenges, &new_key)?;
+            let key = challenges.accept_key(&new_key, Instant::now());
+            let key = key.ok_or_else(security_key_error)?;
+            let credential = serde_json::to_string(&key).unwrap_or_default();
             session_command(session, Act::AddSecurityKey { credential })?
         }
         // Security keys can only be added with [`DeskRequest::AddKey`], because a node must check them first.
@@ -278,13 +280,6 @@ fn security_key_sign_in(
         station,
     };
     (command, hash)
-}
-
-/// A newly added security key, in the form in which it is stored for its owner.
-fn credential(challenges: &Challenges, new_key: &AddedKey) -> Result<String, Problem> {
-    let new_key = challenges.accept_key(new_key, Instant::now());
-    let new_key = serde_json::to_string(&new_key.ok_or_else(security_key_error)?);
-    Ok(new_key.unwrap_or_default())
 }
 
 fn security_key_error() -> Problem {

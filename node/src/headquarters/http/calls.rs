@@ -10,15 +10,15 @@ use axum::response::Response;
 use headquarters::{CallStatus, EnteredReport, Headquarters, MessageToChair};
 use ledger::View;
 
-use super::desk_cache::DeskCache;
+use super::desk_cache::{CALLS_MAX_AGE, DeskCache};
 use crate::front::claim::signed_request;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
 use crate::front::{Caller, response};
+use crate::headquarters::work;
 use crate::{Core, ReadPriority};
 
-/// `GET /v1/units/{unit}/call`. A caller without a signed request, such as a page of an earlier release, gets an empty
-/// status.
+/// `GET /v1/units/{unit}/call`. A caller without a signed request gets an empty status.
 pub(crate) async fn call_status(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<DeskCache>>,
@@ -46,9 +46,11 @@ pub(crate) async fn call_status(
         let message = "only the chair of a precinct is told of her call";
         return Err(Problem::new(StatusCode::FORBIDDEN, message));
     }
-    let calls = cache.calls(&core).await?;
+    let read = work::read(&core, |hq| hq.calls());
+    let calls = cache.calls.get_fresh(CALLS_MAX_AGE, read).await?;
     let progress = calls.get(id.as_str());
-    let messages = cache.messages(&core).await?;
+    let read = work::read(&core, |hq| hq.messages());
+    let messages = cache.messages.get_fresh(CALLS_MAX_AGE, read).await?;
     let unread = messages.unread_by(id.as_str()).map(|it| MessageToChair {
         number: it.number,
         note: it.note.clone(),

@@ -81,7 +81,9 @@ pub(super) fn check_viewer(DeskUser(person): &DeskUser) -> Result<(), Problem> {
 impl From<ImageError> for Problem {
     fn from(error: ImageError) -> Self {
         match error {
-            ImageError::Unknown => Self::not_found(error.to_string()),
+            ImageError::Unknown => {
+                Self::not_found(error.to_string()).with_code(tonic::Code::InvalidArgument)
+            }
             ImageError::SizeMismatch | ImageError::NotAPicture => {
                 Self::new(StatusCode::UNPROCESSABLE_ENTITY, error.to_string())
             }

@@ -24,13 +24,10 @@ pub(crate) async fn overview(
     if person.is_none_or(|person| person.role != Role::Supervisor) {
         return Err(Refusal::NotYours.into());
     }
-    let ((recent_count, window_seconds), seconds_since_report) = {
-        let (timeline, now) = (timeline.read(&core).await?, core.now_seconds());
-        (
-            timeline.recent_reports(now),
-            timeline.seconds_since_last_report(now),
-        )
-    };
+    let timeline = timeline.read(&core).await?;
+    let now = core.now_seconds();
+    let (recent_count, window_seconds) = timeline.recent_reports(now);
+    let seconds_since_report = timeline.seconds_since_last_report(now);
     let reading = core.read_tables(ReadPriority::High, move |core, tables| {
         let hq = Headquarters::new(tables, core.now().get());
         let progress = Progress::read(&View::new(tables))?;

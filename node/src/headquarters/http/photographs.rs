@@ -16,10 +16,6 @@ use crate::front::{claim, response};
 use crate::headquarters::work;
 
 /// `GET /v1/headquarters/photographs`
-#[expect(
-    clippy::redundant_closure_for_method_calls,
-    reason = "a closure accepts any lifetime, but the path of a method only one"
-)]
 pub(crate) async fn list(
     State(core): State<Arc<Core>>,
     _inside_headquarters: DeskUser,

@@ -58,7 +58,7 @@ pub(crate) async fn list(
         let papers = papers.read(&View::new(tables))?.clone();
         let precincts = roster.precincts();
         let rows = precincts.map(|unit| {
-            let sheet = history.sheets().get(&unit.id);
+            let sheet = history.sheets.get(&unit.id);
             let signers = sheet.iter().flat_map(|sheet| &sheet.signers);
             let mut people: Vec<String> = signers
                 .filter_map(|key| people.get(&PersonNumber::of_key(key)?).cloned())

@@ -43,11 +43,8 @@ pub(crate) async fn certified(
         Ok(certification.map(|_| draw(tables, &zone.unwrap_or(TimeZone::UTC), paper, readers)))
     });
     match reading.await? {
-        Some(Ok(pdf)) => Ok(response::private(MEDIA_TYPE, pdf)),
-        Some(Err(error)) => Err(Problem::new(
-            StatusCode::INTERNAL_SERVER_ERROR,
-            error.to_string(),
-        )),
+        Some(Ok(pdf)) => Ok(response::build(MEDIA_TYPE, "no-store", pdf)),
+        Some(Err(error)) => Err(Problem::internal(error.to_string())),
         None => Err(Problem::new(
             StatusCode::CONFLICT,
             "the results are not certified",
