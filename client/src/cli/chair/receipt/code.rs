@@ -69,15 +69,42 @@ fn spell_chunk(chunk: &str) -> String {
     format!("{chunk}  {}", words.join(" "))
 }
 
-fn spelling(symbol: char) -> &'static str {
-    const DIGITS: &str = "zero one two three four five six seven eight nine";
-    const LETTERS: &str = "alfa bravo charlie delta echo foxtrot golf hotel juliett kilo mike november \
-        papa quebec romeo sierra tango victor whiskey x-ray yankee zulu";
-    let mut digits = ('0'..='9').zip(DIGITS.split(' '));
-    let digit = digits.find_map(|(digit, word)| (digit == symbol).then_some(word));
-    let initial = symbol.to_ascii_lowercase();
-    let letter = || LETTERS.split(' ').find(|word| word.starts_with(initial));
-    digit.or_else(letter).unwrap_or("?")
+const fn spelling(symbol: char) -> &'static str {
+    match symbol {
+        '0' => "zero",
+        '1' => "one",
+        '2' => "two",
+        '3' => "three",
+        '4' => "four",
+        '5' => "five",
+        '6' => "six",
+        '7' => "seven",
+        '8' => "eight",
+        '9' => "nine",
+        'A' => "alfa",
+        'B' => "bravo",
+        'C' => "charlie",
+        'D' => "delta",
+        'E' => "echo",
+        'F' => "foxtrot",
+        'G' => "golf",
+        'H' => "hotel",
+        'J' => "juliett",
+        'K' => "kilo",
+        'M' => "mike",
+        'N' => "november",
+        'P' => "papa",
+        'Q' => "quebec",
+        'R' => "romeo",
+        'S' => "sierra",
+        'T' => "tango",
+        'V' => "victor",
+        'W' => "whiskey",
+        'X' => "x-ray",
+        'Y' => "yankee",
+        'Z' => "zulu",
+        _ => "?",
+    }
 }
 
 #[cfg(test)]
