@@ -22,6 +22,7 @@
 //!                                                ; and totals, 49,152 bytes and 1,024 lines
 //! text        = manifest / activate / submission / attest / review / void / dispute / answer
 //!             / recanvass / recount / publish / hold / enrol / revoke / roster / close / amend
+//!             / correction
 //!
 //! header      = %s"election " token LF
 //!               %s"genesis " (hash / "-") LF     ; "-" only in version 1 of the manifest
@@ -38,6 +39,8 @@
 //!               figures                          ; only here a cell may be "-"
 //! recanvass   = %s"precinct-tally/recanvass/v1" LF header unit figures adopt reason
 //! recount     = %s"precinct-tally/recount/v1" LF header unit figures adopt reason
+//! correction  = %s"precinct-tally/correction/v1" LF header unit of 1*was figures reason
+//! was         = %s"was " token SP (token / "-") SP num LF         ; a changed cell with its number before; ascending
 //!
 //! review      = %s"precinct-tally/review/v1" LF header unit of
 //!               %s"decision " (%s"accept" / %s"ask" / %s"hold") LF *finding reason
@@ -69,7 +72,7 @@
 //!             / %s"withdraw " token LF
 //!
 //! amend       = %s"precinct-tally/amend/v1" LF header 1*16edit reason   ; ascending by word and id
-//! edit        = %s"edit " (%s"add" / %s"county" / %s"group" / %s"unit") SP token SP escaped LF
+//! edit        = %s"edit " (%s"add" / %s"county" / %s"district" / %s"group" / %s"unit") SP token SP escaped LF
 //!             / %s"edit " (%s"telephone" / %s"title") SP escaped LF     ; `add` adds a group
 //! escaped     = 1*(%x20-24 / %x26-7E / "%" 2HEXDIG)  ; a name or telephone number of the rule file, with
 //!                                                ; only `%` and bytes above 7F escaped, in upper case

@@ -135,7 +135,7 @@ codes! {
         "another precinct reported exactly the same counts; is this sheet typed under the right precinct?";
     /// Another precinct has the same first or the same final alignment.
     DuplicateHalf "W_duplicate_half" Warning
-        "another precinct reported exactly the same counts in one of the two alignments; please check that column against the sheet";
+        "another precinct reported exactly the same counts in one column; please check that column against the sheet";
     /// Nearly every other unit of the county has reported.
     SilentWhileNeighboursReport "I_silent_while_neighbours_report" Evidence
         "nearly all other sites of the county have reported and this one has not; does the chair need help?";
