@@ -94,6 +94,7 @@ pub enum Effect {
     Stray = 6,
     /// Signed more than twelve hours before a live election opens. It is recorded, and does not count.
     Trial = 7,
+    /// The chair has sent the figures that count once more, in another note. They still count.
     Repeated = 8,
 }
 impl Effect {
@@ -1879,7 +1880,7 @@ pub struct UnitTrace {
     #[prost(message, optional, tag = "12")]
     #[serde(skip)]
     pub head: ::core::option::Option<Head>,
-    /// submitted, taken or adopted.
+    /// submitted, taken, adopted, corrected, or changed_call if reviewers have changed a call without a code.
     #[prost(string, tag = "13")]
     pub origin: ::prost::alloc::string::String,
     /// The leaf whose figures count: the current report's own, or the one that a review chose.
@@ -2024,7 +2025,7 @@ pub struct Beside {
     #[prost(bytes = "bytes", tag = "2")]
     #[serde(serialize_with = "crate::json::hex")]
     pub leaf_hash: ::prost::bytes::Bytes,
-    /// agrees, differs, superseded, voided, stray or attests.
+    /// agrees, differs, superseded, repeated, voided, stray or attests.
     #[prost(string, tag = "3")]
     pub standing: ::prost::alloc::string::String,
 }
@@ -2439,7 +2440,7 @@ pub struct ActEffect {
     /// For an enrolment: the ids of other keys of the same name that stay in force.
     #[prost(string, repeated, tag = "12")]
     pub other_keys: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// For a review, recanvass or recount: the groups whose total changes, in the sums of all reports.
+    /// For a review, correction, recanvass or recount: the groups whose total changes, in the sums of all reports.
     #[prost(message, repeated, tag = "13")]
     pub totals: ::prost::alloc::vec::Vec<TotalEffect>,
     /// For the same acts: where the lead changes.
