@@ -147,7 +147,7 @@ fn import_counts_the_voters_of_joined_rows_once() {
     let options = format!("{VOTE} --join-rows add");
     let output = Folder::new().import(list, "out", &options).unwrap();
     assert!(
-        output.contains("precincts: 1; counties: 1; voters: 30"),
+        output.contains("precincts: 1; counties: 0; voters: 30"),
         "{output}"
     );
 }

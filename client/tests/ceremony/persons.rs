@@ -114,18 +114,22 @@ impl Night {
     fn sheet(&self, ash: u64) -> String {
         let rules = View::new(self).rules().unwrap().unwrap();
         let lines = rules.cells().map(|cell| {
-            let name = cell.to_string();
+            let name = format!(
+                "{} {}",
+                cell.column,
+                cell.group.as_ref().map_or("-", caucus::GroupId::as_str)
+            );
             let votes = [
                 ("ballots -", 100),
                 ("gov.ash", ash),
                 ("gov.elm", 100 - ash),
-                ("levy.yes", 70),
-                ("levy.no", 30),
+                ("-yes", 70),
+                ("-no", 30),
             ];
             let votes = votes.iter().find(|(end, _)| name.ends_with(end));
             format!("cell {name} {}\n", votes.map_or(0, |it| it.1))
         });
-        lines.collect()
+        lines.collect::<BTreeSet<_>>().into_iter().collect()
     }
 
     /// The acts that can be written in this state, each with a name, its kind and its lines.
@@ -405,28 +409,22 @@ impl Election {
             .flatten()
             .filter(|it| it.0 == Place::Role(Role::Registrar));
         let registrars: Vec<_> = registrars.map(|(_, key)| key).collect();
-        for (number, row) in stage.text("live/staff.csv").lines().enumerate().skip(1) {
-            let role = row.split_once(',').unwrap().1;
-            let Some(role) = Role::parse(&role.replace("supervisor", "operator")) else {
-                continue;
-            };
-            let name = KeyName::parse(&format!("poll/person/{number}")).unwrap();
-            let key = SignerKey::from_seed(name, *sha256(row.as_bytes()).as_bytes())
-                .verifier()
-                .clone();
+        let mut enrol = |role: Role, name: &str| {
+            let seed = *sha256(name.as_bytes()).as_bytes();
+            let key = SignerKey::from_seed(KeyName::parse(name).unwrap(), seed);
+            let key = key.verifier().clone();
             let enrolment = night.leaf("enrol", &format!("role {role}\nvkey {key}\nreason card\n"));
             night = night.after(&enrolment, &registrars).unwrap();
-            cards.push((Place::Role(role), key));
+            (Place::Role(role), key)
+        };
+        for (number, row) in stage.text("live/staff.csv").lines().enumerate().skip(1) {
+            let role = row.split_once(',').unwrap().1;
+            let role = Role::parse(&role.replace("supervisor", "operator"));
+            cards.extend(role.map(|it| enrol(it, &format!("poll/person/{number}"))));
         }
-        let name = KeyName::parse("poll/campaign").unwrap();
-        let observer = SignerKey::from_seed(name, [7; 32]).verifier().clone();
-        let enrolment = night.leaf(
-            "enrol",
-            &format!("role observer\nvkey {observer}\nreason test\n"),
-        );
         Self {
-            night: night.after(&enrolment, &registrars).unwrap(),
-            observer: vec![(Place::Role(Role::Observer), observer)],
+            observer: vec![enrol(Role::Observer, "poll/campaign")],
+            night,
             holders,
             cards,
             canary,

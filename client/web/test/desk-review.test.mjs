@@ -295,7 +295,7 @@ test("no decision is signed after a report that its first reviewer has not seen"
 
   // A rival changes no figure, but an acceptance would settle it.
   await openSheet(rita, own);
-  await button(rita, isRight("recanvass")).click();
+  await button(rita, isRight("correction")).click();
   await propose(rita);
   await phone.goBack();
   await beginning(phone).waitFor();

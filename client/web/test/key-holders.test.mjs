@@ -97,7 +97,7 @@ test("reviewers call back chairs without a code, and no card signs a certificati
     assert.match(night.tally("trace P-2"), /By telephone, without a code: two reviewers sent the report/);
     await openSheet(rita, "P-2");
     await button(rita, review.callBack.open).waitFor();
-    assert.equal(await correctButton(rita).count(), 0, "a correction would confirm the call");
+    assert.equal(await correctButton(rita).count(), 1, "the ledger keeps a corrected call unconfirmed");
     await button(rita, desk.nothingToCorrect).click();
     const card = /PRIVATE\S+/.exec(night.text("night/chairs/P-1.key"));
     const phone = await visit(`/report#${card}`);

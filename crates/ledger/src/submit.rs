@@ -54,17 +54,8 @@ pub(crate) fn record<T: Tables>(
     let has_votes = !worksheet.is_zero();
     let unit = stray_notes::unit_unless_stray(txn, &rules, &submission.unit, has_votes)?;
     let status = rows::status(txn, &submission.unit)?;
-    let position = match &unit {
-        Some(unit) => Some(classify(
-            txn,
-            &act.signers,
-            act.leaf_hash,
-            submission,
-            unit,
-            &status,
-        )?),
-        None => None,
-    };
+    let position_in = |unit| classify(txn, &act.signers, act.leaf_hash, submission, unit, &status);
+    let position = unit.as_ref().map(position_in).transpose()?;
 
     let voucher = check_voucher(txn, submission)?;
     if submission.is_call_without_code() {

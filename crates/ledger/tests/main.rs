@@ -8,6 +8,7 @@ mod common;
 mod contests;
 #[cfg(test)]
 mod corrections;
+#[cfg(test)]
 mod embargo;
 mod examined;
 mod extremes;

@@ -34,6 +34,7 @@ mod tests {
             include_str!("embargo.rs"),
             include_str!("reasons.rs"),
             include_str!("amendments.rs"),
+            include_str!("contests.rs"),
             include_str!("corrections.rs"),
             include_str!("../src/assess/sums.rs")
         );

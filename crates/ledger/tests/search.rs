@@ -224,7 +224,7 @@ fn search_records_every_act_that_is_allowed() {
     let stage = SearchStage::new(SAFEGUARDS, false, Ids::NameLeaves);
     let (mut search, acts) = (Search::after(&stage, &[]), Act::all());
     let mut missing = acts.clone();
-    for seed in 0..100 {
+    for seed in 0..300 {
         search.wander(seed, &acts, |_| ());
         missing.retain(|act| search.path.iter().all(|(recorded, _)| recorded != act));
         search.back_to(0);

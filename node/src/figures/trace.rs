@@ -75,6 +75,16 @@ fn restrict<T: Tables>(
     Ok(trace)
 }
 
+const fn origin_word(origin: HeadOrigin) -> &'static str {
+    match origin {
+        HeadOrigin::Submitted => "submitted",
+        HeadOrigin::Taken => "taken",
+        HeadOrigin::Adopted => "adopted",
+        HeadOrigin::Corrected => "corrected",
+        HeadOrigin::ChangedCall => "changed_call",
+    }
+}
+
 fn build<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
@@ -114,13 +124,7 @@ fn build<T: Tables>(
         ..empty_trace(view, unit)?
     };
     if let Some(source) = &unit_view.source {
-        trace.origin.push_str(match source.origin {
-            HeadOrigin::Submitted => "submitted",
-            HeadOrigin::Taken => "taken",
-            HeadOrigin::Adopted => "adopted",
-            HeadOrigin::Corrected => "corrected",
-            HeadOrigin::ChangedCall => "changed_call",
-        });
+        trace.origin.push_str(origin_word(source.origin));
         trace.figures_leaf = source.figures.get();
     }
     if let Some(sheet) = &unit_view.worksheet {

@@ -51,20 +51,17 @@ impl Act for Attest {
             Failure::usage("`--channel` is missing")
                 .advise("say where the figures came from: paper, phone, photo or room")
         })?;
-        let (unit, sheet) = match &self.sheet {
-            Some(file) => {
-                let sheet = AttestedSheet::parse(&files::read_text(file)?)
-                    .map_err(|error| sheet_file::unreadable(file, &error))?;
-                let unit = sheet_file::unit_of_sheet(session, &sheet.unit).await?;
-                (unit, sheet)
-            }
-            None => {
-                let id = session.optional_unit_id(self.unit.as_deref()).await?;
-                let unit = sheet_file::require_unit(session, id.or(own_unit)).await?;
-                let mut terminal = Terminal::new(session.output)?;
-                let sheet = prompts::ask_second_entry(&mut terminal, &unit, session.rules())?;
-                (unit, sheet)
-            }
+        let (unit, sheet) = if let Some(file) = &self.sheet {
+            let sheet = AttestedSheet::parse(&files::read_text(file)?)
+                .map_err(|error| sheet_file::unreadable(file, &error))?;
+            let unit = sheet_file::unit_of_sheet(session, &sheet.unit).await?;
+            (unit, sheet)
+        } else {
+            let id = session.optional_unit_id(self.unit.as_deref()).await?;
+            let unit = sheet_file::require_unit(session, id.or(own_unit)).await?;
+            let mut terminal = Terminal::new(session.output)?;
+            let sheet = prompts::ask_second_entry(&mut terminal, &unit, session.rules())?;
+            (unit, sheet)
         };
         let rules = session.rules();
         let figures = sheet.check(&unit, rules, evidence).map_err(|problems| {

@@ -116,12 +116,11 @@ impl SendChairList {
 
     /// Times are in the zone of the flag, else in the election's, else in this machine's.
     async fn time_context(&self, election: &Election) -> Outcome<Clock> {
-        let zone = match &self.time_zone {
-            Some(zone) => Some(zone.clone()),
-            None => {
-                let name = self.remote.network.desk_client()?.time_zone().await;
-                name.and_then(|name| parse_zone(&name).ok())
-            }
+        let zone = if let Some(zone) = &self.time_zone {
+            Some(zone.clone())
+        } else {
+            let name = self.remote.network.desk_client()?.time_zone().await;
+            name.and_then(|name| parse_zone(&name).ok())
         };
         let manifest = election.latest().manifest();
         Ok(Clock {

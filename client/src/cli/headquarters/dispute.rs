@@ -52,8 +52,11 @@ pub(crate) struct AnswerDispute {
 impl Act for Dispute {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let unit = session.unit_id(&self.unit).await?;
+        let cells = checked_cells(session, &unit, self.cells)?;
         let (report_hash, current) = self.report.find(session, &unit).await?;
-        let cells = checked_cells(session, &unit, self.cells, current.as_ref())?;
+        if let Some(current) = &current {
+            check_claims(current, &cells)?;
+        }
         Ok(Leaf::Dispute(receipt::leaf::Dispute {
             header: session.header(),
             unit,
@@ -89,12 +92,11 @@ impl Act for AnswerDispute {
     }
 }
 
-/// The cells in ascending order, if the unit's sheet has each, and each differs from the current report.
+/// The cells in ascending order, if the unit's sheet has each.
 pub(super) fn checked_cells(
     session: &SigningSession,
     unit: &UnitId,
     mut cells: Vec<ClaimedCell>,
-    current: Option<&CurrentReport>,
 ) -> Outcome<Vec<ClaimedCell>> {
     let rules = session.rules();
     let rows = cells.iter().filter_map(|it| it.cell.group.as_ref());
@@ -106,7 +108,6 @@ pub(super) fn checked_cells(
     if let Some(claim) = cells.iter().find(|claim| !rules.has(&claim.cell)) {
         return Err(unknown_cell(rules, &claim.cell));
     }
-    current.map(|it| check_claims(it, &cells)).transpose()?;
     cells.sort_by(|a, b| a.cell.cmp(&b.cell));
     Ok(cells)
 }
@@ -135,7 +136,7 @@ fn unknown_cell(rules: &Rules, cell: &Cell) -> Failure {
 }
 
 /// Refuses a claim that equals the current figure, because it must be a typing error.
-fn check_claims(current: &CurrentReport, cells: &[ClaimedCell]) -> Outcome<()> {
+pub(super) fn check_claims(current: &CurrentReport, cells: &[ClaimedCell]) -> Outcome<()> {
     let sheet = &current.worksheet;
     let is_unchanged = |claim: &&ClaimedCell| sheet.get(&claim.cell) == Some(&claim.claimed);
     match cells.iter().find(is_unchanged) {

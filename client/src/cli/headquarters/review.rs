@@ -5,7 +5,7 @@ use clap::{ArgGroup, Args};
 use receipt::Leaf;
 use receipt::leaf::{ClaimedCell, Correction, Decision, Figures, FindingName};
 
-use super::dispute::{checked_cells, parse_cell};
+use super::dispute::{check_claims, checked_cells, parse_cell};
 use crate::cli::shared::chosen_report::ChosenReport;
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::leaf_name::{FoundLeaf, LeafName, parse_leaf_name};
@@ -32,7 +32,7 @@ Examples:
   tally review P-0001 --accept E_final_gt_first --reason 'paper says the same' --key reviewer-1.key
   tally review P-0001 --take 214 --reason 'photo shows 35, not 28' --key reviewer-1.key
   tally review P-0001 --take rival.receipt --reason 'the chair was called' --key reviewer-1.key
-  tally review P-0001 --correct 'biden final 12' --reason 'the paper says 12' --key=reviewer-{1,2}.key
+  tally review P-0001 --correct 'biden final 12' --reason 'see the paper' --key=reviewer-{1,2}.key
   tally review P-0001 --ask --reason 'is Warren 23 or 28 at the end?' --key reviewer-1.key"
 )]
 pub(crate) struct Review {
@@ -71,7 +71,8 @@ impl Act for Review {
                 Failure::usage("a correction needs the current report")
                     .advise("give --nodes, and leave out --of")
             })?;
-            let cells = checked_cells(session, &unit, self.correct, Some(&current))?;
+            let cells = checked_cells(session, &unit, self.correct)?;
+            check_claims(&current, &cells)?;
             let worksheet = current.worksheet;
             let old_number = |cell: &Cell| worksheet.get(cell).copied().unwrap_or(0);
             let was = cells

@@ -72,6 +72,7 @@ fn sentence(warning: &Warning, wording: &Wording) -> String {
 }
 
 /// What a person at a terminal can do about a warning.
+#[expect(clippy::too_many_lines, reason = "one table of all warnings")]
 const fn remedy(code: Code) -> &'static str {
     match code {
         Code::Overtaken => {

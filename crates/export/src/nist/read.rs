@@ -104,7 +104,7 @@ impl ValueChecker<'_, '_> {
                 // The state has no id that its parts could refer to.
                 (Level::State, _) => {}
                 (Level::District, Level::Unit) => {
-                    self.check(child, Field::WithinDistrict, place.id)?
+                    self.check(child, Field::WithinDistrict, place.id)?;
                 }
                 _ => self.check(child, Field::Within, place.id)?,
             }

@@ -227,7 +227,9 @@ fn kind_of(change: &LeafChange, leaf: &Leaf, is_equal: Option<bool>) -> Option<&
             (UnitEvent::Trial, _) if matches!(leaf, Leaf::Attest(_)) => "entered",
             (UnitEvent::Reported | UnitEvent::Trial, _) => "reported",
             (UnitEvent::Rival, _) if unit.after.head.is_none() => "uncounted",
-            (UnitEvent::Corrected | UnitEvent::Rival, Some(true)) => "repeated",
+            (UnitEvent::Corrected | UnitEvent::Rival, Some(true)) | (UnitEvent::Repeated, _) => {
+                "repeated"
+            }
             (UnitEvent::Corrected, _) => "corrected",
             (UnitEvent::Rival, _) => "rival",
             (UnitEvent::Superseded | UnitEvent::Stray, _) => "uncounted",
@@ -241,7 +243,6 @@ fn kind_of(change: &LeafChange, leaf: &Leaf, is_equal: Option<bool>) -> Option<&
             (UnitEvent::Recanvassed, _) if is_adopted => "changed",
             (UnitEvent::Taken, _) => "changed",
             (UnitEvent::CellsCorrected, _) => "cells_corrected",
-            (UnitEvent::Repeated, _) => "repeated",
             (UnitEvent::Recanvassed | UnitEvent::Recounted, _) => "not_adopted",
             (UnitEvent::Asked, _) => "asked",
             (UnitEvent::HeldByReview, _) => "held",

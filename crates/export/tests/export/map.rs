@@ -6,7 +6,7 @@ use export::page::Map;
 /// The state and the outlines, or the reason for no map. Counties are separated by commas.
 fn map(counties: &str) -> String {
     let names = || counties.split(", ").enumerate();
-    let lines = names().map(|(at, name)| format!("county c{at} - - - {name}\n"));
+    let lines = names().map(|(at, name)| format!("county c{at} - - {at} {name}\n"));
     let units = names().map(|(at, _)| format!("unit u{at} precinct c{at} - Hall\n"));
     let lines: String = lines.chain(units).collect();
     let roster = Roster::parse(&format!("precinct-tally/roster/v1\n{lines}")).unwrap();
@@ -30,7 +30,7 @@ fn map_recognises_counties_as_lists_write_them() {
         ("James City, Charles City County", "Virginia 51095 51036"),
         (
             "Washoe, Clark (district 1), Clark (district 3)",
-            "Nevada 32031 32003 32003",
+            "Nevada 32031 32003",
         ),
         ("Lewis & Clark, Gallatin", "Montana 30049 30031"),
         ("1001, 01003", "Alabama 01001 01003"),

@@ -103,6 +103,14 @@ struct Step {
 }
 
 impl Step {
+    /// Whether it puts other figures in place of the current ones. A correction must change one of these cells.
+    fn replaces(&self, cells: &[&Cell]) -> bool {
+        if let Leaf::Correction(correction) = &*self.leaf {
+            return correction.was.iter().any(|(cell, _)| cells.contains(&cell));
+        }
+        self.changes_head
+    }
+
     /// A count by reviewers that leaves the unit without figures.
     fn is_refusal(&self) -> bool {
         matches!(&*self.leaf, Leaf::Recanvass(it) | Leaf::Recount(it) if it.adopt == Answered::No)
@@ -295,35 +303,20 @@ impl<T: Tables> View<'_, T> {
         let Some((own, earlier)) = earlier.split_last() else {
             return Ok(());
         };
-        let first = |steps: &[Step], is_wanted: &dyn Fn(&Step) -> bool| {
-            for step in steps.iter().filter(|it| is_wanted(it)) {
-                if self.theft_revocation_of_leaf(step.index)?.is_none() {
-                    return Ok(Some(step.index));
-                }
-            }
-            Ok::<_, Fault>(None)
-        };
         let since_void = later.rsplit(|it| matches!(*it.leaf, Leaf::Void(_))).next();
-        let decision = first(since_void.unwrap_or_default(), &|it| it.decides(claims))?;
+        let decision = self.first_valid(since_void.unwrap_or_default(), |it| it.decides(claims))?;
         let corrected = self.corrected_cells(unit)?;
-        let cells = record
-            .cells
-            .iter()
-            .map(|(cell, _)| cell)
-            .filter(|it| rules.part_cell(it).is_some());
-        let correction = corrected.overruling_all(leaf, cells);
+        let cells = record.cells.iter().map(|(cell, _)| cell);
+        let cells: Vec<_> = cells.filter(|it| rules.part_cell(it).is_some()).collect();
+        let correction = corrected.overruling_all(leaf, cells.iter().copied());
         let decision = [decision, correction].into_iter().flatten().min();
-        let replaces = |step: &&Step| {
-            let is_own = |cell: &Cell| {
-                record.cells.iter().any(|it| it.0 == *cell) && rules.part_cell(cell).is_some()
-            };
-            let is_elsewhere = matches!(&*step.leaf, Leaf::Correction(it) if !it.was.iter().any(|(cell, _)| is_own(cell)));
-            step.changes_head && !is_elsewhere
-        };
-        let next_change = later.iter().find(replaces).map(|it| it.index);
+        let next_change = later
+            .iter()
+            .find(|it| it.replaces(&cells))
+            .map(|it| it.index);
         let answer = rows::DISPUTES.get(self.tables, &(unit.clone(), leaf))?;
         let refusal = match record.counted {
-            None => first(later, &Step::is_refusal)?,
+            None => self.first_valid(later, Step::is_refusal)?,
             Some(_) => None,
         };
         let repeats = |it: &Step| it.leaf.worksheet() == own.leaf.worksheet();
@@ -367,6 +360,20 @@ impl<T: Tables> View<'_, T> {
                 .retain(|(cell, _)| corrected.overruling(leaf, cell).is_none());
         }
         Ok(())
+    }
+
+    /// The first of the wanted steps that no stolen key has signed.
+    fn first_valid(
+        &self,
+        steps: &[Step],
+        is_wanted: impl Fn(&Step) -> bool,
+    ) -> Result<Option<LeafIndex>, Fault> {
+        for step in steps.iter().filter(|it| is_wanted(it)) {
+            if self.theft_revocation_of_leaf(step.index)?.is_none() {
+                return Ok(Some(step.index));
+            }
+        }
+        Ok(None)
     }
 
     /// Who has settled a report or a second entry. While it is compared with the head, only a review can.

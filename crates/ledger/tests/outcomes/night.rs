@@ -53,7 +53,7 @@ impl RandomNight {
             state,
         };
         // An older election may still run on nodes of any later release.
-        let levels = Vec::from_iter(election.rules.level()..=night.level);
+        let levels: Vec<_> = (election.rules.level()..=night.level).collect();
         if night.below(2) == 0 {
             night.level = night.choose(&levels).unwrap();
         }

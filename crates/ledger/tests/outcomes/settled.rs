@@ -61,22 +61,7 @@ pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Opt
         Leaf::Answer(answer) if answer.to == record.hash => Some(answer.upheld),
         _ => None,
     });
-    let is_corrected = || {
-        let since_last_sheet = own
-            .iter()
-            .rev()
-            .take_while(|it| !it.changes_head() || matches!(it.leaf, Leaf::Correction(_)));
-        let corrections = since_last_sheet.filter(|it| !is_stolen(log, it));
-        let changed: BTreeSet<&Cell> = corrections
-            .flat_map(|it| match &it.leaf {
-                Leaf::Correction(correction) => {
-                    correction.was.iter().map(|(cell, _)| cell).collect()
-                }
-                _ => Vec::new(),
-            })
-            .collect();
-        differing.iter().all(|cell| changed.contains(cell))
-    };
+    let is_corrected = || are_corrected(log, &own, differing);
     let is_claim = match &record.leaf {
         Leaf::Dispute(_) if answer == Some(Answered::No) => return Some(true),
         // Figures that reviewers choose answer a dispute that claims them, in newer elections.
@@ -114,6 +99,21 @@ pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Opt
     let is_compared =
         matches!(record.leaf, Leaf::Attest(_)) || !repeats_own_report(&log[..index], record);
     (is_undecided && is_compared).then(is_corrected)
+}
+
+/// Whether corrections since the last whole sheet have changed all these cells. `later` are the precinct's later leaves.
+fn are_corrected(log: &[Entry], later: &[&Entry], cells: &[Cell]) -> bool {
+    let since_last_sheet = later
+        .iter()
+        .rev()
+        .take_while(|it| !it.changes_head() || matches!(it.leaf, Leaf::Correction(_)));
+    let mut changed = BTreeSet::new();
+    for entry in since_last_sheet.filter(|it| !is_stolen(log, it)) {
+        if let Leaf::Correction(correction) = &entry.leaf {
+            changed.extend(correction.was.iter().map(|(cell, _)| cell));
+        }
+    }
+    cells.iter().all(|cell| changed.contains(cell))
 }
 
 /// Whether reviewers count the precinct again, or take a record that changes one of the disputed figures.

@@ -169,13 +169,7 @@ impl Act {
         let time = stage.time(made_in) - u64::from(made_in < sent_in);
         let names_leaf = match stage.ids {
             Ids::NameLeaves => true,
-            Ids::Mixed => ![
-                LeafKind::Close,
-                LeafKind::Roster,
-                LeafKind::Amend,
-                LeafKind::Answer,
-            ]
-            .contains(&kind),
+            Ids::Mixed => ![LeafKind::Close, LeafKind::Roster, LeafKind::Amend].contains(&kind),
             Ids::Random => false,
         };
         let mut header = stage.header.clone();

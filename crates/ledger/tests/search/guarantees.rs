@@ -39,7 +39,8 @@ pub(super) struct Step<'s> {
 type Results = ([Option<u64>; 2], Vec<String>, [usize; 2]);
 
 /// The kinds with which people decide about figures, precincts or names.
-const DECISIONS: [LeafKind; 7] = [
+const DECISIONS: [LeafKind; 8] = [
+    LeafKind::Correction,
     LeafKind::Review,
     LeafKind::Answer,
     LeafKind::Recanvass,

@@ -63,10 +63,7 @@ pub(super) async fn desk_response(
     let reading = core.read_tables(ReadPriority::High, move |core, tables| {
         let hq = Headquarters::new(tables, core.now().get());
         let view = View::new(tables);
-        let signed_in = match session {
-            Some(session) => hq.signed_in(&session)?,
-            None => None,
-        };
+        let signed_in = session.map(|it| hq.signed_in(&it)).transpose()?.flatten();
         let active = core.manifests.current(&view)?;
         let mut desk = Desk {
             election: core.whoami.election.clone(),

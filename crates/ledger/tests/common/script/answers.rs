@@ -163,7 +163,7 @@ pub(super) fn told(outcome: &Outcome) -> String {
                 words.push(format!("seq={}", head.unwrap().seq));
             }
             Effect::Rival | Effect::Superseded | Effect::Repeated => {
-                words.push(format!("head={index}"))
+                words.push(format!("head={index}"));
             }
             Effect::AlreadyRecorded | Effect::Applied | Effect::Stray | Effect::Trial => {}
         },
