@@ -160,9 +160,9 @@ codes! {
     KeyHoldersCertify = "key_holders_certify", Note;
     /// The log stays open, so the hold keeps nothing secret.
     HoldNotSecret = "hold_not_secret", Note;
-    /// The act settles the open records in `names`.
+    /// The act settles open records. `names` has the kind of each.
     Settles = "settles", Note;
-    /// The open records in `names` still differ afterwards.
+    /// Open records still differ afterwards. `names` has the kind of each.
     StaysOpen = "stays_open", Note;
     /// The figures are still those of a call without a code afterwards.
     StaysCall = "stays_call", Note;

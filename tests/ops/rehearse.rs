@@ -423,9 +423,7 @@ async fn moved_precinct_counts_in_its_new_district_and_its_county_stays_whole_on
         ),
     );
     assert!(
-        card.contains(
-            "precinct / precinto: Hill, Washoe (district 1)\nelection / elección: Spring vote\n"
-        ),
+        card.contains("precinct / precinto: Hill, Washoe\nelection / elección: Spring vote\n"),
         "{card}"
     );
 
@@ -441,7 +439,7 @@ async fn moved_precinct_counts_in_its_new_district_and_its_county_stays_whole_on
         serde_json::from_str(&rehearsal.get("/v1/page/counties?contest=president").await).unwrap();
     assert_eq!(counties["districts"][1]["lines"][0]["name"], "Elm");
     assert_eq!(counties["districts"][1]["lines"][0]["delegates"], 3);
-    let whole = &counties["whole_counties"][0];
+    let whole = counties["counties"].as_array().unwrap().last().unwrap();
     assert_eq!(
         (&whole["name"], &whole["outline"]),
         (&"Washoe".into(), &"32031".into())

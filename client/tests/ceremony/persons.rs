@@ -22,7 +22,6 @@ const SETUP: &str = "election setup list.csv --night vote --contests contests.cs
 const CONTESTS: &str =
     "contest,name,candidate\ngov,Governor,Ash\ngov,Governor,Elm\nlevy,Levy,Yes\nlevy,Levy,No\n";
 const UNIT: &str = "alder-north";
-const DEPTH: usize = 4;
 
 type Keys = Vec<(Place, VerifierKey)>;
 
@@ -488,6 +487,11 @@ impl Election {
 
 /// The powers that paths from `start` show. `change` names the power to change its figures.
 fn search(start: &Night, keys: &Keys, change: &'static str) -> BTreeSet<&'static str> {
+    let max_depth = if std::env::var_os("TALLY_NIGHTLY").is_some() {
+        4
+    } else {
+        3
+    };
     let (first, mut powers) = (start.public_state(), BTreeSet::new());
     let (mut open, mut known) = (VecDeque::from([(start.clone(), 0)]), BTreeSet::new());
     while let Some((night, depth)) = open.pop_front() {
@@ -517,7 +521,7 @@ fn search(start: &Night, keys: &Keys, change: &'static str) -> BTreeSet<&'static
                     .into_iter()
                     .filter_map(|(power, is_found)| is_found.then_some(power)),
             );
-            if depth + 1 < DEPTH && known.insert(next.likeness()) {
+            if depth + 1 < max_depth && known.insert(next.likeness()) {
                 open.push_back((next, depth + 1));
             }
         }

@@ -13,7 +13,16 @@ import { label, type Night, type Part, rowOf } from "./night.js";
 import { decidedDelegates, soundAmong, type Winners, winnersOf } from "./outcome.js";
 import type { Precincts } from "./precincts.js";
 import { type Json, list, object, type Published, shown } from "./published.js";
-import { type Area, areasOf, columnsOf, delegateWorthByUnit, type Row, rowsOf, sumOf, withWholeCounties } from "./sums.js";
+import {
+  type Area,
+  areasOf,
+  columnsOf,
+  delegateWorthByUnit,
+  type Row,
+  rowsOf,
+  sumOf,
+  withWholeCounties,
+} from "./sums.js";
 
 /** The rows of a published unit on each basis on which it counts. */
 interface Counted {

@@ -140,7 +140,8 @@ export class Course {
     const wasAccepted = open.length === 0 && accepted.length > 0 && !head.isCall;
     if (wasAccepted && this.settled.size === 0) this.settled.set("E_rival_differs", record);
     for (const rival of this.rivals.keys()) {
-      if (differingIn(rival, head.source).some((name) => changedIn(record).includes(name))) this.rivals.set(rival, false);
+      if (differingIn(rival, head.source).some((name) => changedIn(record).includes(name)))
+        this.rivals.set(rival, false);
     }
     const signers = [...head.signers, ...record.signedBy];
     this.head = { record, source: record, seq: head.seq + 1n, signers, isCall: this.staysCall(record) };
@@ -151,13 +152,17 @@ export class Course {
 
   /** Reviewers who change a call's figures prove no more, unless they have the paper. */
   private staysCall(record: LogRecord): boolean {
-    const hasPaper = [...this.entries.values()].some((all) => all.slice(-1).some((one) => field(one, "channel") === "paper"));
+    const hasPaper = [...this.entries.values()].some((all) =>
+      all.slice(-1).some((one) => field(one, "channel") === "paper"),
+    );
     return this.head?.isCall === true && field(record, "evidence") === null && !hasPaper;
   }
 
   /** Whether a record differs from the head in a cell that no later correction has changed. */
   private differs(record: LogRecord, head: Head, around: Surroundings): boolean {
-    const later = this.corrections.filter(({ index, signedBy }) => index > record.index && around.doubtedBy(signedBy) < 0);
+    const later = this.corrections.filter(
+      ({ index, signedBy }) => index > record.index && around.doubtedBy(signedBy) < 0,
+    );
     const overruled = later.flatMap(changedIn);
     return differingIn(record, head.source).some((name) => !overruled.includes(name));
   }

@@ -152,7 +152,8 @@ export class Precincts {
     const { night } = this;
     const parts = night.partsOf(unit);
     const rows = changedIn(correction).map((name) => name.split(" ")[1] ?? "");
-    const isChanged = ({ id }: Part): boolean => id === null || rows.some((row) => row === "-" || row.split(".")[0] === id);
+    const isChanged = ({ id }: Part): boolean =>
+      id === null || rows.some((row) => row === "-" || row.split(".")[0] === id);
     const errors = (some: Part[]): string[] =>
       some.flatMap((part) => errorsOf(night, unit, part, correction.figures?.cells ?? []));
     const ofChanged = errors(parts.filter(isChanged));
@@ -173,7 +174,8 @@ export class Precincts {
     const isLarge = parts.length === 1 || filled.length >= 6 || people > 100n;
     const hasSeveralColumns = second !== undefined || columns.length > 1;
     const smallerSheets = filled.reduce((product, { count }) => product * (count + 1n), 1n);
-    const isRare = this.night.hasLevel(5) && filled.length > 1 && smallerSheets >= 10n ** BigInt(9 - Math.min(filled.length, 4));
+    const isRare =
+      this.night.hasLevel(5) && filled.length > 1 && smallerSheets >= 10n ** BigInt(9 - Math.min(filled.length, 4));
     if (!isRare && !(people > 10n && isLarge && hasSeveralColumns)) return new Set();
     const print = filled.map(({ column, group, count }) => `${column} ${group} ${count}`).join();
     return this.alike.set(print, this.alike.get(print) ?? new Set()).get(print) ?? new Set();

@@ -1,10 +1,10 @@
 /** The texts that people at headquarters sign. The head of crate `receipt` defines their format. */
 import { base64 } from "../../../verifier/src/bytes.ts";
-import { type SheetOfUnit, type Unit, hexOf } from "../shared/api.ts";
+import { hexOf, type SheetOfUnit, type Unit } from "../shared/api.ts";
 import type { Cell, Rules, Sheet } from "../shared/caucus/rules.ts";
 import { bytesOfHex } from "../shared/hex.ts";
-import { entryText, headerLines as header, text } from "../shared/report/note.ts";
 import { linesNamed, valueIn } from "../shared/lines.ts";
+import { entryText, headerLines as header, text } from "../shared/report/note.ts";
 
 export type Figures = Record<string, string>;
 
@@ -19,7 +19,9 @@ const FIGURES = ["attendees", "votes", "delegates", "cell"];
  */
 export function figuresOf(note: string): Figures {
   const lines = linesNamed(note, FIGURES);
-  return Object.fromEntries(lines.map((line) => [line.slice(0, line.lastIndexOf(" ")), line.slice(line.lastIndexOf(" ") + 1)]));
+  return Object.fromEntries(
+    lines.map((line) => [line.slice(0, line.lastIndexOf(" ")), line.slice(line.lastIndexOf(" ") + 1)]),
+  );
 }
 
 /** The hash of the report that a report corrects, in hexadecimal digits. */
@@ -42,43 +44,108 @@ export const evidence = (images: readonly { hash: string; media_type: string; by
   images.map(({ hash, media_type, bytes }) => `evidence ${hash} ${media_type} ${bytes}`).sort();
 
 /** A report that operators enter for a chair. Two operators sign it. */
-export const reportText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, taken: { channel: "phone" | "photo"; voucher: string | null; evidence: string[] }): string =>
-  text({ election: unit.election, genesis: unit.genesis, unit: unit.unit, rules, sheet, head: unit.head, taken }, crypto.getRandomValues(new Uint8Array(16)), Math.floor(Date.now() / 1000));
+export const reportText = (
+  unit: SheetOfUnit,
+  rules: Rules,
+  sheet: Sheet,
+  taken: { channel: "phone" | "photo"; voucher: string | null; evidence: string[] },
+): string =>
+  text(
+    { election: unit.election, genesis: unit.genesis, unit: unit.unit, rules, sheet, head: unit.head, taken },
+    crypto.getRandomValues(new Uint8Array(16)),
+    Math.floor(Date.now() / 1000),
+  );
 
 /** A second entry of a sheet. One operator signs it. */
 export const recordText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, images: string[]): string =>
   entryText({ ...unit, rules, sheet }, "photo", images);
 
 /** A whole sheet with which two reviewers replace the current figures, or which they leave uncounted. */
-export const countText = (kind: string, unit: SheetOfUnit, figures: string[], reason: string, adopt: "yes" | "no"): string =>
-  [`precinct-tally/${kind}/v1`, ...header(unit), `unit ${unit.unit}`, ...figures, `adopt ${adopt}`, `reason ${plain(reason)}`, ""].join("\n");
+export const countText = (
+  kind: string,
+  unit: SheetOfUnit,
+  figures: string[],
+  reason: string,
+  adopt: "yes" | "no",
+): string =>
+  [
+    `precinct-tally/${kind}/v1`,
+    ...header(unit),
+    `unit ${unit.unit}`,
+    ...figures,
+    `adopt ${adopt}`,
+    `reason ${plain(reason)}`,
+    "",
+  ].join("\n");
 
 /** A change of single cells. `was` has each of them with its number before, and `figures` the sheet afterwards. */
-export function correctionText(unit: Unit, genesis: string, was: [Cell, string][], figures: string[], reason: string): string {
+export function correctionText(
+  unit: Unit,
+  genesis: string,
+  was: [Cell, string][],
+  figures: string[],
+  reason: string,
+): string {
   const cells = was.map(([{ column, group }, number]) => `was ${column} ${group ?? "-"} ${number}`).sort();
   return [
-    "precinct-tally/correction/v1", ...header({ election: unit.election, genesis }), `unit ${unit.result.unit}`,
-    `of ${base64OfHex(unit.head?.leaf_hash ?? "")}`, ...cells, ...figures, `reason ${plain(reason)}`, "",
+    "precinct-tally/correction/v1",
+    ...header({ election: unit.election, genesis }),
+    `unit ${unit.result.unit}`,
+    `of ${base64OfHex(unit.head?.leaf_hash ?? "")}`,
+    ...cells,
+    ...figures,
+    `reason ${plain(reason)}`,
+    "",
   ].join("\n");
 }
 
 export type Decision = "accept" | "ask" | "hold" | { take: string };
 
 /** A reviewer's decision. `findings` are the codes of the findings that it settles. */
-export function reviewText(unit: Unit, genesis: string, decision: Decision, findings: readonly string[], reason: string): string {
+export function reviewText(
+  unit: Unit,
+  genesis: string,
+  decision: Decision,
+  findings: readonly string[],
+  reason: string,
+): string {
   const of = base64OfHex(unit.head?.leaf_hash ?? "");
-  const decided = typeof decision === "string" ? [`decision ${decision}`] : ["decision take", `takes ${base64OfHex(decision.take)}`];
+  const decided =
+    typeof decision === "string" ? [`decision ${decision}`] : ["decision take", `takes ${base64OfHex(decision.take)}`];
   return [
-    "precinct-tally/review/v1", ...header({ election: unit.election, genesis }), `unit ${unit.result.unit}`, `of ${of}`, ...decided,
-    ...[...new Set(findings)].sort().map((code) => `finding ${code}`), `reason ${plain(reason)}`, "",
+    "precinct-tally/review/v1",
+    ...header({ election: unit.election, genesis }),
+    `unit ${unit.result.unit}`,
+    `of ${of}`,
+    ...decided,
+    ...[...new Set(findings)].sort().map((code) => `finding ${code}`),
+    `reason ${plain(reason)}`,
+    "",
   ].join("\n");
 }
 
 /** A reviewer's answer to the dispute with this hash. */
-export const answerText = (place: { election: string; genesis: string }, dispute: string, isUpheld: boolean, reason: string): string =>
-  ["precinct-tally/answer/v1", ...header(place), `to ${base64OfHex(dispute)}`, `upheld ${isUpheld ? "yes" : "no"}`, `reason ${plain(reason)}`, ""].join("\n");
+export const answerText = (
+  place: { election: string; genesis: string },
+  dispute: string,
+  isUpheld: boolean,
+  reason: string,
+): string =>
+  [
+    "precinct-tally/answer/v1",
+    ...header(place),
+    `to ${base64OfHex(dispute)}`,
+    `upheld ${isUpheld ? "yes" : "no"}`,
+    `reason ${plain(reason)}`,
+    "",
+  ].join("\n");
 
 const base64OfHex = (hash: string): string => base64(bytesOfHex(hash));
 
 /** In the log, a reason is one line of ASCII. Accents are removed, and their letters are kept. */
-export const plain = (reason: string): string => reason.normalize("NFKD").replace(/[^\x20-\x7e]/g, "").trim().slice(0, 200);
+export const plain = (reason: string): string =>
+  reason
+    .normalize("NFKD")
+    .replace(/[^\x20-\x7e]/g, "")
+    .trim()
+    .slice(0, 200);

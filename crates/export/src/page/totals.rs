@@ -107,6 +107,9 @@ pub struct Counties {
     #[serde(rename = "counties")]
     areas: Vec<Area>,
     pools: Vec<Area>,
+    /// Always absent, because `counties` has each county as a whole.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    whole_counties: Vec<Area>,
     /// The districts that have national delegates; absent if there are none, and while nothing is published.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     districts: Vec<District>,
@@ -336,6 +339,7 @@ impl Counties {
             not_met: not_met.collect(),
             tree_size: view.tree_size()?.get(),
             areas: counties.collect(),
+            whole_counties: Vec::new(),
             pools: pools.collect(),
         }))
     }

@@ -77,6 +77,12 @@ pub struct ContraryRecord {
 }
 
 impl ContraryRecord {
+    /// Its cells that belong to the contest with these rules.
+    fn cells_in(&self, rules: &Rules) -> Vec<&Cell> {
+        let cells = self.cells.iter().map(|(cell, _)| cell);
+        cells.filter(|it| rules.part_cell(it).is_some()).collect()
+    }
+
     /// Whether it is a recanvass or recount that contradicts figures which count.
     pub const fn is_count(&self) -> bool {
         matches!(self.kind, RecordKind::Recanvass | RecordKind::Recount) && self.counted.is_some()
@@ -306,14 +312,11 @@ impl<T: Tables> View<'_, T> {
         let since_void = later.rsplit(|it| matches!(*it.leaf, Leaf::Void(_))).next();
         let decision = self.first_valid(since_void.unwrap_or_default(), |it| it.decides(claims))?;
         let corrected = self.corrected_cells(unit)?;
-        let cells = record.cells.iter().map(|(cell, _)| cell);
-        let cells: Vec<_> = cells.filter(|it| rules.part_cell(it).is_some()).collect();
+        let cells = record.cells_in(rules);
         let correction = corrected.overruling_all(leaf, cells.iter().copied());
         let decision = [decision, correction].into_iter().flatten().min();
-        let next_change = later
-            .iter()
-            .find(|it| it.replaces(&cells))
-            .map(|it| it.index);
+        let next_change = later.iter().find(|it| it.replaces(&cells));
+        let next_change = next_change.map(|it| it.index);
         let answer = rows::DISPUTES.get(self.tables, &(unit.clone(), leaf))?;
         let refusal = match record.counted {
             None => self.first_valid(later, Step::is_refusal)?,

@@ -327,7 +327,8 @@ impl<T: Tables> WarningList<'_, T> {
                 .collect();
             if !names.is_empty() {
                 let text = format!("{label}: {}", names.join(", "));
-                self.add_names(code, names, text);
+                let kinds = records.iter().map(|it| it.kind.to_string());
+                self.add_names(code, kinds.collect(), text);
             }
         }
         if details.stays_call {

@@ -12,6 +12,8 @@ export interface Values {
 
 export const en = {
   quoted: (name: string) => `“${name}”`,
+  /** The kinds of open records, where their words differ from the nodes'. */
+  records: {} as Partial<Record<string, string>>,
   codes: {
     overtaken: ({ names, time }: Values) =>
       `${names === "" ? "Results were withheld or certified, a key was revoked, or the log was recovered," : `${names} got a new record`} at ${time}, after this was first signed. It cannot be signed any more; begin again if it is still right.`,

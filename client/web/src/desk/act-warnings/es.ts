@@ -4,6 +4,17 @@ import type { en } from "./en.ts";
 
 export const es: typeof en = {
   quoted: (name) => `«${name}»`,
+  records: {
+    report: "reporte",
+    "report of a closed precinct": "reporte de un precinto cerrado",
+    "paper sheet": "hoja de papel",
+    "second entry": "segunda toma",
+    dispute: "impugnación",
+    "upheld dispute": "impugnación aceptada",
+    recanvass: "nueva lectura",
+    recount: "recuento",
+    correction: "corrección",
+  },
   codes: {
     overtaken: ({ names, time }) =>
       `${names === "" ? "Se retuvieron o certificaron resultados, se revocó una clave, o se recuperó el registro," : `${names} recibió un registro nuevo`} a las ${time}, después de la primera firma. Esto ya no se puede firmar; empiece de nuevo si sigue siendo correcto.`,

@@ -18,6 +18,7 @@ export function sentenceOf({ code, count: number, names, time, text }: Warning):
 
 function listOf(code: string, names: readonly string[]): string {
   if (code === "under_review_for") return names.map((finding) => findings[finding] ?? finding).join(" ");
+  if (code === "settles" || code === "stays_open") return names.map((kind) => say.records[kind] ?? kind).join(", ");
   return (code === "changes_leader" ? names.map(leaderName) : names).join(", ");
 }
 

@@ -24,7 +24,8 @@ export function sortComments(
   came: number,
 ): Record<"earlier" | "recent" | "requests", Comment[]> {
   const decisions = trail.filter(
-    ({ type, note }) => ["review", "recanvass", "recount", "correction"].includes(type) && !isOfOtherUnit(note, result.unit),
+    ({ type, note }) =>
+      ["review", "recanvass", "recount", "correction"].includes(type) && !isOfOtherUnit(note, result.unit),
   );
   const lastAt = (putsOff: boolean): number =>
     1000 *

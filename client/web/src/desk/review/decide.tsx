@@ -18,7 +18,7 @@ import { type Choice, Choices } from "./choices.tsx";
 import { Correction } from "./correction.tsx";
 import { passedOver } from "./list.tsx";
 import { Overview } from "./overview.tsx";
-import { newestRecordOf, type SheetRecord } from "./records.ts";
+import { newestRecordOf, type SheetRecord, withLaterCorrections } from "./records.ts";
 import { checked, type Reviewed, sheetIn, startOf } from "./reviewed.ts";
 import { Signing, SigningPage } from "./signing.tsx";
 import { say as ofReview } from "./words.ts";
@@ -107,9 +107,12 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
     setCorrected(figures);
   };
   const adopt = (record: SheetRecord): void => {
-    if (!hasReport) return correctWith(record.figures, record);
-    choose("count");
-    setAdopted(record);
+    if (hasReport) {
+      choose("count");
+      setAdopted(withLaterCorrections(unit, rules, record, report.figures));
+    } else {
+      correctWith(record.figures, record);
+    }
   };
   const type = (): void => {
     tell(null);

@@ -1,7 +1,7 @@
 /** The records of a sheet, and where they differ. */
 import type { Unit } from "../../shared/api.ts";
 import { type Rules, tiesIn } from "../../shared/caucus/rules.ts";
-import { linesOf, valueIn } from "../../shared/lines.ts";
+import { linesOf, valueIn, valuesIn } from "../../shared/lines.ts";
 import { type Figure, figuresOn } from "../figures.ts";
 import { type Figures, figuresOf, isOfOtherUnit, supersededBy } from "../notes.ts";
 import { say } from "../words.ts";
@@ -83,6 +83,21 @@ export const uncountedIn = (unit: Unit, records: readonly SheetRecord[]): SheetR
 /** Whether a record is a recanvass or recount that reviewers have neither adopted nor overruled. */
 export const isOpenCount = ({ kind, isCurrent }: SheetRecord): boolean =>
   !isCurrent && ["recanvass", "recount"].includes(kind);
+
+/** A count with the `current` figures in the cells that were corrected after it. Adopting it then undoes no correction. */
+export function withLaterCorrections({ trail }: Unit, rules: Rules, count: SheetRecord, current: Figures): SheetRecord {
+  const later = trail.slice(trail.findIndex(({ leaf_hash: leaf }) => leaf === count.leaf) + 1);
+  const lines = later.flatMap(({ note }) => valuesIn(note, "was"));
+  const isCorrected = ({ name, cell }: Figure): boolean =>
+    count.figures[name] !== current[name] &&
+    lines.some((line) => line.startsWith(`${cell.column} ${cell.group ?? "-"} `));
+  const corrected = figuresOn(rules)
+    .filter(isCorrected)
+    .map(({ name }): [string, string] => [name, current[name] ?? "0"]);
+  if (corrected.length === 0) return count;
+  // No recount has found this sheet.
+  return { ...count, kind: "recanvass", figures: { ...count.figures, ...Object.fromEntries(corrected) } };
+}
 
 export const isDisputed = (records: readonly Pick<SheetRecord, "figures">[], name: string): boolean =>
   new Set(records.map(({ figures }) => figures[name]).filter((figure) => figure !== undefined && figure !== "-")).size >

@@ -110,12 +110,18 @@ export function Review({ current }: { current: CurrentItem }) {
     const effect = await effectOf(text, { isNew: true }).catch(() => null);
     const stop = stopIn(effect);
     if (stop !== undefined) return tell(sentenceOf(stop));
-    const recorded = await recorder.record(await signed(effect === null ? text : naming(leafToName(effect), text), own));
+    const recorded = await recorder.record(
+      await signed(effect === null ? text : naming(leafToName(effect), text), own),
+    );
     if (recorded === null) return;
     if ("why" in recorded) return tell(recorded.why);
     await look();
     const hasOtherWork =
-      openDisputesIn(unit).length > 1 || unit.result.standing === "held" || records.some(isOpenCount) || hasSignature(item) || requests.length > 0;
+      openDisputesIn(unit).length > 1 ||
+      unit.result.standing === "held" ||
+      records.some(isOpenCount) ||
+      hasSignature(item) ||
+      requests.length > 0;
     if (!hasOtherWork && (await does({ end: { item: item.id, ending: "settled" } })) !== null)
       told(isUpheld ? say.decisionRecorded : say.disputeRejected);
   };

@@ -33,7 +33,13 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
   const [why, setWhy] = useState<string | null>(null);
   const isCall = isCallWithoutCode(note) || valueIn(note, "reason") === CALL_REASON;
   const adopt = valueIn(note, "adopt");
-  const ofFigures = isCall ? "phone" : adopt === "no" ? "decline" : adopt === "yes" && unit.head !== null ? "count" : "correct";
+  const ofFigures = isCall
+    ? "phone"
+    : adopt === "no"
+      ? "decline"
+      : adopt === "yes" && unit.head !== null
+        ? "count"
+        : "correct";
   const decision = valueIn(note, "decision") ?? ofFigures;
   const effect = useEffectOf(textIn(note));
   const stop = stopIn(effect);
