@@ -6,7 +6,6 @@ import { hold, launch, open } from "./browser.mjs";
 import { button, next, say, signIn } from "./desks.mjs";
 import { NewElection } from "./new-election.mjs";
 import { isRight, propose, tickAll } from "./reviews.mjs";
-import { hurry } from "./wait.mjs";
 
 const RULES = `precinct-tally/rules/v1
 title Spring vote
@@ -46,7 +45,7 @@ const sees = (page, text) => page.getByText(text).first().waitFor();
 const fetchJson = (page, path) => page.evaluate(async (it) => (await fetch(it)).json(), path);
 
 async function signAsSecond(page) {
-  await hurry(page, next(page, "review"));
+  await next(page, "review");
   await tickAll(page);
   await button(page, say.agree).click();
   await sees(page, say.decisionRecorded);
@@ -81,7 +80,7 @@ test("a correction of the levy leaves the recount for governor as a task", async
   await signAsSecond(ruth);
   assert.match(tally("trace P-1"), /upheld the campaign's dispute, and corrected/);
 
-  await hurry(rita, sees(rita, say.openCount));
+  await rita.getByText(say.openCount, { exact: true }).waitFor();
   await hold(rita, "correction-recount-is-a-task");
   await next(rita, "review");
   await button(rita, isRight("recount")).waitFor();

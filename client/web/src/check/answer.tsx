@@ -280,7 +280,7 @@ function answerOf(
 function sentenceOf(type: string, isChairs: boolean, name: string): string {
   if (type === "submission") return isChairs ? say.sent(name) : say.entered(name);
   if (type === "attest") return say.secondEntry(name);
-  return type === "recount" || type === "recanvass" ? say.countedAgain(name) : say.entry(name);
+  return ["recount", "recanvass", "correction"].includes(type) ? say.countedAgain(name) : say.entry(name);
 }
 
 /** The figures with the names from the rule file. For the form of Iowa 2020 the page has its own names. */

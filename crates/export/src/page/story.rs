@@ -47,9 +47,6 @@ pub struct StoryEvent {
     pub cells: Vec<StoryCell>,
     /// The cells in which the figures that count now differ from its own.
     pub outdated: Vec<StoryCell>,
-    /// The leaves of the disputes whose figures it has made count; absent if there are none.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub upholds: Vec<u64>,
 }
 
 /// Two figures of one cell.
@@ -77,8 +74,10 @@ impl Story {
             None => Vec::new(),
         };
         for event in events.iter_mut().filter(|it| it.kind == "cells_corrected") {
-            let upheld = unit_view.disputes_answered_by(LeafIndex::new(event.leaf_index));
-            event.upholds = upheld.map(LeafIndex::get).collect();
+            let mut upheld = unit_view.disputes_answered_by(LeafIndex::new(event.leaf_index));
+            if upheld.next().is_some() {
+                event.kind = "upheld_and_corrected";
+            }
         }
         events.drain(..events.len().saturating_sub(MAX_EVENTS));
         Ok(Self {
@@ -181,7 +180,6 @@ impl StoryEvent {
             reason: leaf.reason().map(ToString::to_string).unwrap_or_default(),
             cells: Vec::new(),
             outdated: Vec::new(),
-            upholds: Vec::new(),
         }
     }
 }

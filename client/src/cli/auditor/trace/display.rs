@@ -115,6 +115,8 @@ impl TracedUnit {
             "taken" => "chosen by reviewers",
             "adopted" if is_recount => "counted again",
             "adopted" => "decided by reviewers",
+            "corrected" => "corrected by reviewers",
+            "changed_call" => "a call without a code, changed by reviewers",
             other => other,
         };
         let (leaf, number) = (self.wire.figures_leaf, self.unit.seq);

@@ -45,6 +45,10 @@ fn sentence(event: &v1::StoryEvent, wording: &Wording) -> String {
         "reported" => "sent the report",
         "corrected" | "changed" if !changes.is_empty() => &format!("changed {changes}"),
         "corrected" | "changed" => "decided which numbers count",
+        "cells_corrected" => &format!("corrected {changes}"),
+        "upheld_and_corrected" => {
+            &format!("upheld the campaign's dispute, and corrected {changes}")
+        }
         "recounted" if changes.is_empty() => "counted the votes again",
         "recounted" => &format!("counted the votes again, and changed {changes}"),
         "agrees" if is_sheet => "agrees",
@@ -71,4 +75,24 @@ fn sentence(event: &v1::StoryEvent, wording: &Wording) -> String {
         unknown_kind => unknown_kind,
     };
     format!("{actor} {action}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_documented_kind_of_event_has_words() {
+        let manual = include_str!("../../../../../docs/api.md");
+        let (_, kinds) = manual.split_once("An event's `kind` is").unwrap();
+        let (kinds, _) = kinds.split_once('.').unwrap();
+        for kind in kinds.split('`').skip(1).step_by(2) {
+            let event = v1::StoryEvent {
+                kind: kind.to_owned(),
+                ..v1::StoryEvent::default()
+            };
+            let sentence = sentence(&event, &Wording::default());
+            assert_ne!(sentence, format!("Headquarters {kind}"));
+        }
+    }
 }

@@ -17,8 +17,8 @@ function titleOf(rules: Rules, { column, group }: StoryCell): string {
   return isOnlyColumn ? rowTitle(rules, group) : cellTitle(rules, { column, group: group || null });
 }
 
-function sentenceOf(rules: Rules, { kind, by, signers, cells, upholds }: StoryEvent): string {
-  const key = upholds === undefined ? (SAME_WORDS[kind] ?? kind) : "upheld_and_corrected";
+function sentenceOf(rules: Rules, { kind, by, signers, cells }: StoryEvent): string {
+  const key = SAME_WORDS[kind] ?? kind;
   const variant = ["paper", "photo"].includes(by) ? "_sheet" : cells.length === 0 ? "_nothing" : "";
   const parts: Record<string, string | undefined> = {
     "@": say.who[by === "reviewers" && signers === 1 ? "reviewer" : by] ?? say.who.others,

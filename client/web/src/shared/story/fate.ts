@@ -16,7 +16,7 @@ export interface Fate {
 }
 
 /** The kinds of events that replace figures. */
-const CHANGES = ["reported", "corrected", "changed", "cells_corrected", "recounted", "voided"];
+const CHANGES = ["reported", "corrected", "changed", "cells_corrected", "upheld_and_corrected", "recounted", "voided"];
 
 export const isChange = ({ kind, cells }: StoryEvent): boolean => CHANGES.includes(kind) && cells.length > 0;
 
@@ -31,6 +31,7 @@ const SHEETS = [
   "differs",
   "changed",
   "cells_corrected",
+  "upheld_and_corrected",
   "recounted",
   "not_adopted",
 ];
