@@ -6,7 +6,8 @@ use alloc::vec::Vec;
 use core::ops::Bound;
 
 use caucus::Rules;
-use merkle::Hash;
+use merkle::{Hash, leaf_hash};
+use receipt::Leaf;
 
 use crate::changes::{Changes, Row};
 use crate::tables::{Fault, Table, Tables, Visit, read_rules};
@@ -18,6 +19,8 @@ pub struct Memory {
     tables: BTreeMap<Table, BTreeMap<Vec<u8>, Value>>,
     /// The files that are rules, by their keys. Nearly every read needs them, and parsing grows with the contests.
     rules: BTreeMap<Vec<u8>, Arc<Rules>>,
+    /// The leaves that are manifests, by their hashes. Parsing one checks every key in it.
+    manifests: BTreeMap<Hash, Arc<Leaf>>,
 }
 
 impl Memory {
@@ -41,6 +44,14 @@ impl Memory {
                 Some(rules) => self.rules.insert(row.key.clone(), Arc::new(rules)),
                 None => self.rules.remove(&row.key),
             };
+        }
+        if row.table == Table::Leaf
+            && let Some(entry) = row.value.as_deref()
+            && entry.starts_with(b"precinct-tally/manifest/")
+            && let Ok((leaf, _)) = Leaf::parse_entry(entry)
+        {
+            self.manifests
+                .insert(*leaf_hash(entry).as_hash(), Arc::new(leaf));
         }
         let rows = self.tables.entry(row.table).or_default();
         match row.value {
@@ -75,6 +86,9 @@ impl Tables for Memory {
     }
 
     fn recall(&self, hash: &Hash) -> Option<Shared> {
+        if let Some(manifest) = self.manifests.get(hash) {
+            return Some(Arc::<Leaf>::clone(manifest));
+        }
         let rules = self.rules.get(hash.as_bytes().as_slice())?;
         Some(Arc::<Rules>::clone(rules))
     }
