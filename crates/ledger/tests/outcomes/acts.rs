@@ -176,8 +176,8 @@ impl Act {
         let ids = ["A", "B", "C", "D", "E"].map(|it| it.parse().unwrap());
         let units = ids.iter().filter_map(|id| night.view().unit(id).unwrap());
         let units: Vec<UnitView> = units.filter(|it| self.suits(it)).collect();
-        // Calls meet each other only if they are about one precinct.
-        let is_first = self == Self::Call && night.below(4) > 0;
+        // Calls meet each other, and reports, only if they are about one precinct.
+        let is_first = matches!(self, Self::Call | Self::Report) && night.below(4) > 0;
         let unit = night.choose(
             &units[..if is_first {
                 units.len().min(1)

@@ -41,6 +41,8 @@ pub(super) enum Check {
     HoldCoversCounty,
     OlderCallReplacesNothing,
     CorrectionConfirmsNothing,
+    /// Nothing but the paper confirms the figures of a call without a code, and the chair's report replaces them.
+    CallStaysACall,
     RepeatIsNoRival,
 }
 

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use super::acts::Act;
 use super::checks::Check;
 use super::one_act;
+use super::settled::Entry;
 use crate::common::election::{Election, node_line};
 
 pub(super) struct RandomNight {
@@ -25,6 +26,8 @@ pub(super) struct RandomNight {
     state: Memory,
     /// The state before the newest note.
     before: Memory,
+    /// The leaves, as far as they were checked.
+    log: Vec<Entry>,
     /// A note that was signed, and waits on its way.
     delayed: Option<(SignedNote, u64)>,
     copies: Vec<Memory>,
@@ -41,6 +44,7 @@ impl RandomNight {
         let mut night = Self {
             level: RuleLevel::NEWEST.get(),
             before: state.clone(),
+            log: Vec::new(),
             delayed: None,
             election: election.clone(),
             story: Vec::new(),
@@ -64,7 +68,7 @@ impl RandomNight {
 
     /// Some acts are possible only while a precinct has no report.
     pub(super) fn before_reports(&mut self) -> Vec<Act> {
-        let openings: [&[Act]; 5] = [
+        let openings: [&[Act]; 6] = [
             &[],
             &[
                 Act::Call,
@@ -74,6 +78,7 @@ impl RandomNight {
                 Act::SendDelayed,
                 Act::Correct,
             ],
+            &[Act::Call, Act::Correct, Act::Report],
             &[Act::PublishAll, Act::Hold, Act::Move, Act::Hold],
             &[Act::Move, Act::Publish, Act::Move],
             &[Act::AddGroup],
@@ -81,9 +86,14 @@ impl RandomNight {
         self.choose(&openings).unwrap().to_vec()
     }
 
-    pub(super) fn check_newest_act(&self) -> Vec<(Check, String)> {
+    pub(super) fn check_newest_act(&mut self) -> Vec<(Check, String)> {
+        let (before, after) = (View::new(&self.before), View::new(&self.state));
+        let known = u64::try_from(self.log.len()).unwrap();
+        let new_leaves = (known..after.tree_size().unwrap().get()).map(LeafIndex::new);
+        self.log
+            .extend(new_leaves.map(|index| one_act::entry(&after, index)));
         let (act, _) = self.newest.as_ref().unwrap();
-        one_act::check(act, &View::new(&self.before), &self.view(), self.level)
+        one_act::check(act, &self.log, &before, &after, self.level)
     }
 
     pub(super) const fn view(&self) -> View<'_, Memory> {
@@ -187,6 +197,7 @@ impl RandomNight {
         let index = self.choose(&indices)?;
         self.state = self.copies.drain(index..).next()?;
         self.recovered_in = self.step;
+        self.log.clear();
         let view = View::new(&self.state);
         let (size, root) = (view.tree_size().unwrap(), view.root().unwrap());
         let mut manifest = view.manifest_at(size).unwrap().unwrap();

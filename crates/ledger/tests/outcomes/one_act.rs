@@ -13,14 +13,15 @@ use super::settled::{self, Entry};
 
 const UNITS: [&str; 5] = ["A", "B", "C", "D", "E"];
 
-/// The checks that the newest act fails. `level` is that of the nodes.
+/// The checks that the newest act fails. `log` ends with that act, and `level` is that of the nodes.
 pub(super) fn check(
     act: &Leaf,
+    log: &[Entry],
     before: &View<'_, Memory>,
     after: &View<'_, Memory>,
     level: u32,
 ) -> Vec<(Check, String)> {
-    let mut failures = settlements(after);
+    let mut failures = settlements(after, log);
     let is_new_election = after.rules().unwrap().unwrap().level() >= 5;
     let roster = after.roster().unwrap().unwrap();
     for id in UNITS.map(|it| it.parse().unwrap()) {
@@ -63,9 +64,35 @@ pub(super) fn check(
             }
             _ => None,
         };
+        let mut own: Vec<&Entry> = log
+            .iter()
+            .filter(|it| it.leaf.unit() == Some(&id))
+            .collect();
+        let is_confirmed = rests_on_a_call(&own) && new.standing == Standing::Verified;
+        own.pop();
+        let is_ignored = is_own
+            && rests_on_a_call(&own)
+            && matches!(act, Leaf::Submission(it) if it.channel.is_none())
+            && new.rivals.len() > old.rivals.len()
+            && after.certification().unwrap().is_none();
+        let outlasts = is_new_election && (is_confirmed || is_ignored);
+        let failed = failed.or(outlasts.then_some(Check::CallStaysACall));
         failures.extend(failed.map(|check| (check, format!("precinct {id}"))));
     }
     failures
+}
+
+/// Whether a precinct's leaves are calls without a code, disputes, and changes by reviewers who have no paper.
+fn rests_on_a_call(own: &[&Entry]) -> bool {
+    let is_call =
+        |it: &&Entry| matches!(&it.leaf, Leaf::Submission(it) if it.is_call_without_code());
+    let is_change = |it: &&Entry| {
+        matches!(
+            it.leaf,
+            Leaf::Dispute(_) | Leaf::Correction(_) | Leaf::Recanvass(_)
+        )
+    };
+    own.first().is_some_and(is_call) && own.iter().all(|it| is_call(it) || is_change(it))
 }
 
 fn open_rivals(unit: &UnitView) -> usize {
@@ -89,9 +116,7 @@ fn is_same_report(view: &View<'_, Memory>, head: LeafIndex, newest: u64) -> bool
 }
 
 /// Compares the ledger's settlements in each contest with the manual's.
-fn settlements(view: &View<'_, Memory>) -> Vec<(Check, String)> {
-    let indexes = (0..view.tree_size().unwrap().get()).map(LeafIndex::new);
-    let log: Vec<Entry> = indexes.map(|index| entry(view, index)).collect();
+fn settlements(view: &View<'_, Memory>, log: &[Entry]) -> Vec<(Check, String)> {
     let mut failures = Vec::new();
     for contest in view.contests().unwrap() {
         let rules = contest.rules().unwrap().unwrap();
@@ -109,7 +134,7 @@ fn settlements(view: &View<'_, Memory>) -> Vec<(Check, String)> {
                 .collect::<BTreeSet<_>>()
                 .into_iter()
                 .collect();
-            if settled::is_settled(&log, index, &differing)
+            if settled::is_settled(log, index, &differing)
                 .is_some_and(|it| it != record.settled_by.is_some())
             {
                 failures.push((Check::SettledAsTheManualSays, format!("{record:?}")));
@@ -137,7 +162,7 @@ fn leaf(view: &View<'_, Memory>, index: LeafIndex) -> Leaf {
         .0
 }
 
-fn entry(view: &View<'_, Memory>, index: LeafIndex) -> Entry {
+pub(super) fn entry(view: &View<'_, Memory>, index: LeafIndex) -> Entry {
     let bytes = view.leaf(index).unwrap().unwrap();
     let (leaf, note) = Leaf::parse_entry(&bytes).unwrap();
     let changes = view.unit_changes(index).unwrap();
