@@ -18,7 +18,7 @@ use merkle::{Hash, LeafIndex};
 
 use crate::added_groups;
 use crate::apply_error::ApplyError;
-use crate::correction::CorrectedCells;
+use crate::correction::{CorrectedCells, SheetBefore};
 use crate::count_hashes::{self, CountHashes};
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, Counts, HeadRow, RecordSet, RivalStanding, Signer, StatusRow};
@@ -60,18 +60,22 @@ pub(crate) fn update_changed_unit<T: Tables>(
             Some(&stored_figures)
         }
     };
-    let hashes = |figures| CountHashes::new(rules.of_unit(unit), figures);
-    let (new_hashes, old_hashes) = (figures.map(hashes), old_figures.as_ref().map(hashes));
+    let hashes = |status: &StatusRow, figures: Option<&Worksheet>| {
+        let head = status.head.as_ref().zip(figures);
+        head.map(|(head, figures)| CountHashes::of_head(txn, rules.of_unit(unit), head, figures))
+            .transpose()
+    };
+    let new_hashes = hashes(&status, figures)?;
+    let old_hashes = hashes(&old_status, old_figures.as_ref())?;
     if !is_same_head {
-        let hashes_and_leaf = new_hashes
-            .as_ref()
-            .zip(status.head().map(|head| head.index));
-        replace_hashes(txn, &unit.id, old_hashes.as_ref(), hashes_and_leaf);
+        replace_hashes(txn, &unit.id, old_hashes.as_ref(), new_hashes.as_ref());
     }
 
-    let hash = new_hashes.and_then(|it| it.whole_sheet);
+    let hash = new_hashes.as_ref().and_then(|it| it.whole_sheet);
     let duplicates = count_hashes::duplicates(txn, &unit.id, hash)?;
-    let new_status = reassess(txn, unit, rules, status, figures, &duplicates)?;
+    let copies = duplicates.iter().map(|(_, leaf)| *leaf).max();
+    let copied_in = copies.zip(new_hashes).map(|(leaf, own)| leaf.max(own.leaf));
+    let new_status = reassess(txn, unit, rules, status, figures, copied_in)?;
     let [before, after] = [&old_status, &new_status].map(UnitState::from_status);
     txn.put(rows::STATUSES, &unit.id, new_status);
     txn.set_states(&unit.id, before, after);
@@ -106,19 +110,19 @@ fn old_figures<T: Tables>(
     }
 }
 
-/// Replaces the hash rows of a unit's old head by those of the new head, which is the leaf `head_index`.
+/// Replaces the hash rows of a unit's old head by those of the new head.
 fn replace_hashes<T: Tables>(
     txn: &mut Transaction<'_, T>,
     unit: &UnitId,
     old_hashes: Option<&CountHashes>,
-    new_hashes: Option<(&CountHashes, LeafIndex)>,
+    new_hashes: Option<&CountHashes>,
 ) {
     for hash in old_hashes.into_iter().flat_map(CountHashes::iter) {
         txn.delete(rows::COUNT_HASHES, &(hash, unit.clone()));
     }
-    if let Some((new_hashes, head_index)) = new_hashes {
+    if let Some(new_hashes) = new_hashes {
         for hash in new_hashes.iter() {
-            txn.put(rows::COUNT_HASHES, &(hash, unit.clone()), head_index);
+            txn.put(rows::COUNT_HASHES, &(hash, unit.clone()), new_hashes.leaf);
         }
     }
 }
@@ -147,14 +151,15 @@ fn update_duplicates<T: Tables>(
     Ok(())
 }
 
-/// The status with its review reasons, second entries and accepting review recomputed.
+/// The status with its review reasons, second entries and accepting review recomputed. `copied_in` is the last leaf
+/// that made its sheet equal another precinct's.
 fn reassess<T: Tables>(
     txn: &mut Transaction<'_, T>,
     unit: &Unit,
     rules: &Rules,
     mut status: StatusRow,
     figures: Option<&Worksheet>,
-    duplicates: &[(UnitId, LeafIndex)],
+    copied_in: Option<LeafIndex>,
 ) -> Result<StatusRow, Fault> {
     status.open_codes = Vec::new();
     status.confirmations = Vec::new();
@@ -169,12 +174,12 @@ fn reassess<T: Tables>(
             reasons.raise(finding.code, head_index);
         }
     }
-    if !added_groups::missing_added_groups(txn, unit, rules, worksheet)?.is_empty() {
-        reasons.raise(FindingCode::MissingGroup, head_index);
+    let (stated, stated_in) = SheetBefore::stated(txn, head, worksheet)?;
+    if !added_groups::missing_added_groups(txn, unit, rules, &stated)?.is_empty() {
+        reasons.raise(FindingCode::MissingGroup, stated_in);
     }
-    for (_, duplicate) in duplicates {
-        let later = head_index.max(*duplicate);
-        reasons.raise(FindingCode::DuplicateRow, later);
+    if let Some(leaf) = copied_in {
+        reasons.raise(FindingCode::DuplicateRow, leaf);
     }
     let head_keys = second_entry::keys_of(&head.signers);
     if let Some(leaf) = second_entry::last_theft_revocation(txn, head_keys)? {

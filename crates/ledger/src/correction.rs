@@ -1,12 +1,13 @@
 //! A correction changes the cells that it names, and nothing else about its precinct. Reviewers' decisions, questions
 //! and confirmations stay. An earlier record is overruled only in these cells, and is still compared in all others.
 
+use alloc::borrow::Cow;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use caucus::{Cell, Difference, FindingCode, Refusal, Rules, Unit, Worksheet};
 use merkle::LeafIndex;
-use receipt::leaf::{AttestedFigures, Correction, Leaf};
+use receipt::leaf::{AttestedFigures, Correction, Decision, Leaf};
 
 use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;
@@ -68,12 +69,23 @@ pub(crate) fn record<T: Tables>(
     txn.finish_act(act, leaf)
 }
 
-/// Keeps the decisions about other records, and those about the errors in `kept_codes`.
+/// Keeps the decisions about other records and about the whole sheet, and those about the errors in `kept_codes`.
 fn keep_settlements(status: &mut StatusRow, kept_codes: &[FindingCode], leaf: LeafIndex) {
-    use FindingCode::{Asked, AttestDiffers, HeldByReview, KeyDoubted, RivalDiffers};
+    use FindingCode::{
+        Asked, AttestDiffers, DuplicateRow, HeldByReview, KeyDoubted, MissingGroup, RivalDiffers,
+    };
     let was_accepted = status.open_codes.is_empty() && status.acceptance_leaf.is_some();
     status.settlements.retain(|(code, _)| {
-        [Asked, AttestDiffers, HeldByReview, KeyDoubted, RivalDiffers].contains(code)
+        matches!(
+            code,
+            Asked
+                | AttestDiffers
+                | DuplicateRow
+                | HeldByReview
+                | KeyDoubted
+                | MissingGroup
+                | RivalDiffers
+        )
     });
     for code in kept_codes {
         status.settle(*code, leaf);
@@ -93,7 +105,8 @@ fn accepted_elsewhere<T: Tables>(
     [before, after]: [&Worksheet; 2],
 ) -> Result<Vec<FindingCode>, Fault> {
     let mut codes = Vec::new();
-    for finding in caucus::findings(unit, rules, after) {
+    let findings = caucus::findings(unit, rules, after);
+    for finding in &findings {
         if let Some(review) = status.settlement_leaf(finding.code)
             && !status.open_codes.contains(&finding.code)
             && !second_entry::is_signed_by_stolen_key(tables, review)?
@@ -106,8 +119,11 @@ fn accepted_elsewhere<T: Tables>(
             .part(contest)
             .filter(|it| Some(it) != before.part(contest).as_ref())
         {
-            let findings = caucus::findings(unit, contest, &sheet);
-            codes.retain(|code| findings.iter().all(|it| it.code != *code));
+            // Split contests are also checked together.
+            let is_own = |cell: &Cell| cell.group.is_some() && contest.part_cell(cell).is_some();
+            let shared = findings.iter().filter(|it| it.cells.iter().any(is_own));
+            let own = caucus::findings(unit, contest, &sheet);
+            codes.retain(|code| own.iter().chain(shared.clone()).all(|it| it.code != *code));
         }
     }
     Ok(codes)
@@ -134,6 +150,68 @@ fn reset_rivals<T: Tables>(
         }
     }
     Ok(())
+}
+
+/// The whole sheet that corrections have changed. It may be a neighbour's, or lack a candidate, and a correction of other
+/// cells says nothing about that.
+#[derive(Debug)]
+pub(crate) struct SheetBefore {
+    /// The head that the first correction has changed.
+    leaf: LeafIndex,
+    pub(crate) figures: Worksheet,
+}
+
+impl SheetBefore {
+    /// `None` unless the head is a correction.
+    pub(crate) fn of_head<T: Tables>(tables: &T, head: &HeadRow) -> Result<Option<Self>, Fault> {
+        let sheet = CorrectedCells::of_head(tables, Some(head))?.sheet;
+        let Some(leaf) = sheet.filter(|it| *it != head.leaf.index) else {
+            return Ok(None);
+        };
+        let taken = if let Leaf::Review(review) = &*rows::parsed_leaf(tables, leaf)?
+            && let Decision::Take(hash) = &review.decision
+        {
+            rows::LEAF_HASHES.get(tables, hash)?
+        } else {
+            None
+        };
+        let figures = rows::leaf_figures(tables, taken.unwrap_or(leaf))?;
+        Ok(Some(Self { leaf, figures }))
+    }
+
+    /// The sheet that is compared with other precincts, and its leaf. If corrections have changed most figures, it is a
+    /// new sheet.
+    pub(crate) fn compared<'s, T: Tables>(
+        tables: &T,
+        head: &HeadRow,
+        current: &'s Worksheet,
+    ) -> Result<(Cow<'s, Worksheet>, LeafIndex), Fault> {
+        let is_mostly_unchanged = |before: &Self| {
+            let changed = current.cells().iter();
+            let changed = changed.filter(|(cell, it)| before.figures.get(cell).unwrap_or(&0) != it);
+            let filled = before.figures.cells().iter().filter(|(_, it)| *it > 0);
+            changed.count().saturating_mul(2) <= filled.count()
+        };
+        Ok(
+            match Self::of_head(tables, head)?.filter(is_mostly_unchanged) {
+                Some(before) => (Cow::Owned(before.figures), before.leaf),
+                None => (Cow::Borrowed(current), head.leaf.index),
+            },
+        )
+    }
+
+    /// The sheet with only the rows for which somebody has given a figure, and its leaf. A correction lists all rows.
+    pub(crate) fn stated<'s, T: Tables>(
+        tables: &T,
+        head: &HeadRow,
+        current: &'s Worksheet,
+    ) -> Result<(Cow<'s, Worksheet>, LeafIndex), Fault> {
+        let filled = current.cells().iter().filter(|(_, it)| *it > 0).cloned();
+        Ok(match Self::of_head(tables, head)? {
+            Some(before) => (Cow::Owned(before.figures.with(filled)), before.leaf),
+            None => (Cow::Borrowed(current), head.leaf.index),
+        })
+    }
 }
 
 /// The cells that corrections have changed since a whole sheet last became the head, each with its newest correction.

@@ -11,7 +11,8 @@ use alloc::vec::Vec;
 use caucus::{ColumnId, Prints, Rules, UnitId, Worksheet};
 use merkle::{Hash, LeafIndex};
 
-use crate::rows;
+use crate::correction::SheetBefore;
+use crate::rows::{self, HeadRow};
 use crate::tables::{Fault, Tables};
 
 /// How many duplicates of a unit are compared. In 2020 no sheet had more than one.
@@ -23,17 +24,26 @@ pub(crate) struct CountHashes {
     /// The hash of all columns. Units that share it are under review.
     pub(crate) whole_sheet: Option<Hash>,
     pub(crate) columns: Vec<(ColumnId, Hash)>,
+    /// The leaf of the sheet.
+    pub(crate) leaf: LeafIndex,
 }
 
 impl CountHashes {
-    pub(crate) fn new(rules: &Rules, worksheet: &Worksheet) -> Self {
-        let Prints { all, columns } = Prints::of(rules, worksheet);
+    pub(crate) fn of_head<T: Tables>(
+        tables: &T,
+        rules: &Rules,
+        head: &HeadRow,
+        figures: &Worksheet,
+    ) -> Result<Self, Fault> {
+        let (sheet, leaf) = SheetBefore::compared(tables, head, figures)?;
+        let Prints { all, columns } = Prints::of(rules, &sheet);
         let hash = |text: String| merkle::sha256(text.as_bytes());
         let columns = columns.into_iter();
-        Self {
+        Ok(Self {
+            leaf,
             whole_sheet: all.map(hash),
             columns: columns.map(|(column, text)| (column, hash(text))).collect(),
-        }
+        })
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = Hash> {
@@ -42,7 +52,7 @@ impl CountHashes {
     }
 }
 
-/// The other units with this hash and the leaves of their heads, ascending by id.
+/// The other units with this hash and the leaves of their sheets, ascending by id.
 pub(crate) fn duplicates<T: Tables>(
     tables: &T,
     unit: &UnitId,

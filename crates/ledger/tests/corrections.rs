@@ -224,3 +224,44 @@ fn move_keeps_a_precinct_in_its_countys_hold() {
         assert_eq!(["A", "B"].map(|id| unit(&night, id).release), [release; 2]);
     }
 }
+
+#[test]
+fn correction_of_few_cells_leaves_a_copy_under_review() {
+    let mut night = night_with(RULES);
+    send_report(&mut night, [60, 40, 20]);
+    let copy = format!("unit B\nseq 1\nsupersedes -\n{}", cells([60, 40, 20]));
+    night.act("submission", &copy, &["B/a"]);
+    let accept = "decision accept\nfinding E_duplicate_row";
+    about_head(&mut night, "review", accept, &REVIEWERS);
+    for (was, votes, standing) in [
+        ("levy.no 20", [60, 40, 21], Standing::Held),
+        ("gov.ash 60", [59, 40, 21], Standing::Held),
+        ("gov.elm 40", [59, 41, 21], Standing::Received),
+    ] {
+        assert_eq!(correct(&mut night, was, votes), "applied");
+        let standings = ["A", "B"].map(|id| unit(&night, id).standing);
+        assert_eq!(standings, [Standing::Verified, standing], "{was}");
+    }
+}
+
+#[test]
+fn correction_of_the_levy_gives_no_figure_for_an_added_candidate() {
+    let mut night = night_with(RULES);
+    night.act("amend", "edit add gov.oak Oak\nreason test", &["A1", "A2"]);
+    send_report(&mut night, [50, 40, 20]);
+    for (was, oak, held_for) in [
+        ("levy.no 20", 0, vec![FindingCode::MissingGroup]),
+        ("gov.oak 0", 5, Vec::new()),
+    ] {
+        let sheet = cells([50, 40, 21]).replace(
+            "cell votes levy.no",
+            &format!("cell votes gov.oak {oak}\ncell votes levy.no"),
+        );
+        let lines = format!("was votes {was}\n{sheet}");
+        assert_eq!(
+            about_head(&mut night, "correction", &lines, &REVIEWERS),
+            "applied"
+        );
+        assert_eq!(unit(&night, "A").held_for, held_for);
+    }
+}

@@ -2,6 +2,7 @@
 import type { Unit } from "../files.js";
 import type { Precincts } from "./precincts.js";
 import { field, type LogRecord } from "./records.js";
+import { changedIn, nameOf } from "./sheets.js";
 
 export interface Claim {
   unit: Unit;
@@ -12,7 +13,22 @@ export interface Claim {
 
 /** The claims that are surely open, because nothing later can have settled them. */
 export const openClaims = (precincts: Precincts, units: Unit[]): Claim[] =>
-  units.flatMap((unit) => claimsSince(precincts, unit, ({ type }) => type !== "dispute" && type !== "attest"));
+  units.flatMap((unit) => {
+    const claims = claimsSince(precincts, unit, ({ type }) => !["dispute", "attest", "correction"].includes(type));
+    return claims.flatMap((claim) => withLaterCorrections(precincts, claim));
+  });
+
+/** A claim with the current figures in the cells that were corrected after it; none if nothing else differs. */
+function withLaterCorrections(precincts: Precincts, claim: Claim): Claim[] {
+  const { unit, index, sheet } = claim;
+  const later = precincts.night.history(unit).filter((record) => record.index > index);
+  const [corrected, counted] = [later.flatMap(changedIn), precincts.head(unit)?.source];
+  if (corrected.length === 0 || counted?.figures == null || sheet.figures === null) return [claim];
+  const cells = new Map(sheet.figures.cells.map((cell) => [nameOf(cell), cell]));
+  for (const cell of counted.figures.cells) if (corrected.includes(nameOf(cell))) cells.set(nameOf(cell), cell);
+  const differs = counted.figures.cells.some((cell) => (cells.get(nameOf(cell))?.count ?? 0n) !== cell.count);
+  return differs ? [{ ...claim, sheet: { ...sheet, figures: { ...sheet.figures, cells: [...cells.values()] } } }] : [];
+}
 
 /** The claims that may be open. Only an adopted count surely settles those before it, and a void undoes that. */
 export function possibleClaims(precincts: Precincts, unit: Unit): Claim[] {

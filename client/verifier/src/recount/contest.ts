@@ -102,6 +102,7 @@ export class ContestRecount {
     if (this.isFinalUnproven) return;
     if (isCertified && passed !== null) this.outcome = passed ? "Passed" : "Failed";
     if (isCertified && names.length > 0) this.outcome = `Elected: ${names.join("; ")}`;
+    if (this.outcome !== "" && stated.can_change === true) this.outcome += ", but open records can still change that";
   }
 
   private compareDelegates(basis: (typeof BASES)[number]): void {

@@ -1,6 +1,6 @@
 /** Follows a precinct through its records, and derives which one counts and whether it is confirmed. */
 import { field, type LogRecord, type Signer } from "./records.js";
-import { areOthers, changedIn, differingIn, findingsOf, printOf } from "./sheets.js";
+import { areOthers, changedIn, differingIn, findingsOf, isCallWithoutCode, printOf } from "./sheets.js";
 
 /** The record that counts, and the record with its figures. They differ if reviewers took another record. */
 export interface Head {
@@ -10,6 +10,8 @@ export interface Head {
   signers: Signer[];
   /** Whether its figures are those of a call without a code. Nothing confirms them, and every other report replaces them. */
   isCall: boolean;
+  /** If it is a correction: the last head that was a whole sheet. */
+  before?: Head;
 }
 
 /** What the rest of the log says about a precinct, at the record that is being followed. */
@@ -39,12 +41,21 @@ export interface Surroundings {
 /** The nodes record only so many repeats and late predecessors beside a head. */
 const MOST_REPEATS = 16;
 
-/** The findings whose acceptance outlasts a correction, because they are not about the figures. */
-const ABOUT_RECORDS = ["E_asked", "E_attest_differs", "E_held_by_review", "E_key_doubted", "E_rival_differs"];
+/** The findings whose acceptance outlasts a correction, because they are not about single figures. */
+const ABOUT_RECORDS = [
+  ...["E_asked", "E_attest_differs", "E_held_by_review", "E_key_doubted", "E_rival_differs"],
+  ...["E_duplicate_row", "E_missing_group"],
+];
+
+/** The head whose sheet is compared with other precincts. Corrections make a new sheet only if they change most figures. */
+export function comparedSheet(head: Head): Head {
+  const { before = head } = head;
+  const filled = before.source.figures?.cells.filter(({ count }) => count > 0n) ?? [];
+  return 2 * differingIn(head.source, before.source).length <= filled.length ? before : head;
+}
 
 function headOf(record: LogRecord, seq: bigint): Head {
-  const isCall = field(record, "channel") === "phone" && field(record, "voucher") === null;
-  return { record, source: record, seq, signers: record.signedBy, isCall };
+  return { record, source: record, seq, signers: record.signedBy, isCall: isCallWithoutCode(record) };
 }
 
 const tiesOf = ({ text }: LogRecord): string => (text.match(/^tie .*/gm) ?? []).join();
@@ -144,7 +155,8 @@ export class Course {
         this.rivals.set(rival, false);
     }
     const signers = [...head.signers, ...record.signedBy];
-    this.head = { record, source: record, seq: head.seq + 1n, signers, isCall: this.staysCall(record) };
+    const before = head.before ?? head;
+    this.head = { record, source: record, seq: head.seq + 1n, signers, isCall: this.staysCall(record), before };
     this.corrections.push(record);
     this.repeats.clear();
     this.wasConfirmed = false;

@@ -15,6 +15,7 @@ import { Precincts } from "./precincts.js";
 import { causeOf, EXIT, invalidArchive, Problem } from "./problem.js";
 import { EXPORT, object, type Published, readPublished, shown } from "./published.js";
 import { field, type LogRecord, Records } from "./records.js";
+import { isCallWithoutCode, printOf } from "./sheets.js";
 
 export { causeOf, EXIT, Problem } from "./problem.js";
 
@@ -204,14 +205,22 @@ function remarks(precincts: Precincts, contests: ContestRecount[]): string[] {
   ];
 }
 
-/** The reports that neither count nor were corrected. */
+/** The reports whose figures neither count nor were corrected. Any later report replaces a call without a code. */
 function uncounted(history: LogRecord[], head: Head | null): LogRecord[] {
-  const corrected = new Set(history.map(({ report }) => report?.supersedes));
-  return history.filter((record) => record.report !== null && record !== head?.source && !corrected.has(record.hash));
+  const reports = history.filter(({ report }) => report !== null);
+  const corrected = new Set(reports.map(({ report }) => report?.supersedes));
+  const isReplaced = (record: LogRecord): boolean =>
+    corrected.has(record.hash) || (isCallWithoutCode(record) && record !== reports.at(-1));
+  const known = [...reports.filter(isReplaced), ...[head, head?.before].flatMap((one) => one?.source ?? [])].map(
+    printOf,
+  );
+  return reports.filter((record) => !known.includes(printOf(record)));
 }
 
 /** Whether a record can give a precinct other figures. */
 const changesFigures = (record: LogRecord): boolean =>
-  ["submission", "void"].includes(record.type) || field(record, "takes") !== null || field(record, "adopt") === "yes";
+  ["submission", "void", "correction"].includes(record.type) ||
+  field(record, "takes") !== null ||
+  field(record, "adopt") === "yes";
 
 const counted = (count: number, one: string, several = `${one}s`): string => `${count} ${count === 1 ? one : several}`;

@@ -2,7 +2,7 @@
 import type { Cell } from "../figures.js";
 import type { Unit } from "../files.js";
 import { errorsOf } from "./arithmetic.js";
-import { Course, type Head, type Surroundings } from "./course.js";
+import { Course, comparedSheet, type Head, type Surroundings } from "./course.js";
 import { label, Night, type Part, rowOf } from "./night.js";
 import { EXIT, Problem } from "./problem.js";
 import { field, type LogRecord, type Records } from "./records.js";
@@ -134,16 +134,20 @@ export class Precincts {
     return kept.filter((entry) => opening === null || entry.index < opening || entry === entries.at(-1));
   }
 
-  private errorsOf(unit: Unit, { record, source }: Head): [string, number][] {
+  private errorsOf(unit: Unit, head: Head): [string, number][] {
     const { night } = this;
+    const { record, source, before = head } = head;
     const cells = source.figures?.cells ?? [];
     const codes = night.partsOf(unit).flatMap((part) => errorsOf(night, unit, part, cells));
     const isOfCanary = night.countyOf(unit)?.state === 0n && (unit.id === "canary" || !hasVotes(source));
-    if (!this.hasAllRows(unit, cells) && !isOfCanary) codes.push("E_missing_group");
+    // A correction lists all rows, also those for which nobody has given a figure.
+    const stated = [...(before.source.figures?.cells ?? []), ...cells.filter(({ count }) => count > 0n)];
     const others = [...this.duplicatesOf(unit)].filter(({ id }) => id !== unit.id).slice(-MOST_DUPLICATES);
-    const copies = others.map((other) => Math.max(record.index, this.head(other)?.record.index ?? -1));
+    const leafOf = (one: Head | null): number => (one === null ? -1 : comparedSheet(one).record.index);
+    const copies = others.map((other) => Math.max(leafOf(head), leafOf(this.head(other))));
     return [
       ...codes.map((code): [string, number] => [code, record.index]),
+      ["E_missing_group", this.hasAllRows(unit, stated) || isOfCanary ? -1 : before.record.index],
       ["E_duplicate_row", Math.max(-1, ...copies)],
     ];
   }
@@ -165,7 +169,8 @@ export class Precincts {
     const { rules, parts } = this.night;
     const { groups, result } = columnsOf(rules);
     const columns = groups.filter((column) => rules.award === null || column !== result[0]);
-    const cells = this.head(unit)?.source.figures?.cells ?? [];
+    const head = this.head(unit);
+    const cells = (head && comparedSheet(head).source.figures?.cells) ?? [];
     const filled = cells.filter(({ column, count }) => count > 0n && columns.includes(column));
     const [first, second] = this.night.partsOf(unit);
     const isOfFirst = ({ column, group }: Cell): boolean =>

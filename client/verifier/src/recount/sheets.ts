@@ -1,12 +1,15 @@
 /** Compares the records of a precinct: their figures, and the people who signed them. */
 import type { Cell } from "../figures.js";
-import type { LogRecord, Signer } from "./records.js";
+import { field, type LogRecord, type Signer } from "./records.js";
 
-const nameOf = ({ column, group }: Cell): string => `${column} ${group}`;
+export const nameOf = ({ column, group }: Cell): string => `${column} ${group}`;
 
 const cellsOf = ({ figures }: LogRecord): readonly Cell[] => figures?.cells ?? [];
 
 export const hasVotes = (record: LogRecord): boolean => cellsOf(record).some(({ count }) => count > 0n);
+
+export const isCallWithoutCode = (record: LogRecord): boolean =>
+  field(record, "channel") === "phone" && field(record, "voucher") === null;
 
 /** The cells as a text, for comparisons. */
 export const printOf = (record: LogRecord): string =>

@@ -18,7 +18,7 @@ use receipt::leaf::KeyReference;
 use super::membership::Membership;
 use super::{UnitView, View};
 use crate::added_groups;
-use crate::correction::CorrectedCells;
+use crate::correction::{CorrectedCells, SheetBefore};
 use crate::count_hashes::{self, CountHashes};
 use crate::rows::{self, Area, HeadOrigin, HeadRow, RivalStanding, StatusRow};
 use crate::second_entry;
@@ -73,6 +73,13 @@ impl ComparedFinding {
 impl<T: Tables> View<'_, T> {
     pub(super) fn corrected_cells(&self, unit: &UnitId) -> Result<CorrectedCells, Fault> {
         CorrectedCells::of_head(self.tables, rows::status(self.tables, unit)?.head.as_ref())
+    }
+
+    /// The unit's figures before the corrections that count. `None` if there are none.
+    pub fn figures_before_corrections(&self, unit: &UnitId) -> Result<Option<Worksheet>, Fault> {
+        let head = rows::status(self.tables, unit)?.head;
+        let before = head.map(|it| SheetBefore::of_head(self.tables, &it));
+        Ok(before.transpose()?.flatten().map(|it| it.figures))
     }
 
     /// Those of a unit's findings that come from comparisons, with their data.
@@ -159,7 +166,8 @@ impl<T: Tables> View<'_, T> {
         for (group, _) in rows::WITHDRAWALS.all(self.tables)? {
             findings.extend(Finding::withdrawn_group(rules, &group, worksheet));
         }
-        for group in added_groups::missing_added_groups(self.tables, unit, rules, worksheet)? {
+        let (stated, _) = SheetBefore::stated(self.tables, head, worksheet)?;
+        for group in added_groups::missing_added_groups(self.tables, unit, rules, &stated)? {
             findings.push(Finding::missing_group(rules, group));
         }
         let other_record_findings =
@@ -193,7 +201,10 @@ impl<T: Tables> View<'_, T> {
             let duplicates = count_hashes::duplicates(self.tables, &unit.id, hash)?;
             Ok(duplicates.into_iter().map(|(unit, _)| unit).collect())
         };
-        let hashes = CountHashes::new(rules, worksheet);
+        let Some(head) = rows::status(self.tables, &unit.id)?.head else {
+            return Ok(findings);
+        };
+        let hashes = CountHashes::of_head(self.tables, rules, &head, worksheet)?;
         let sheet_duplicates = duplicates(hashes.whole_sheet)?;
         for (column, hash) in hashes.columns {
             let mut column_duplicates = duplicates(Some(hash))?;

@@ -50,6 +50,8 @@ pub(super) enum Act {
     Report,
     /// The chair sends figures that she has sent before, as if for the first time.
     Repeat,
+    /// She sends her neighbour's sheet.
+    Copy,
     /// Two operators report, by a drawn channel.
     TypedReport,
     /// Without a code.
@@ -104,6 +106,7 @@ impl Act {
                 Report,
                 Report,
                 Self::Repeat,
+                Self::Copy,
                 Self::TypedReport,
                 Self::Call,
                 Self::Delay,
@@ -166,6 +169,7 @@ impl Act {
             Self::Uphold | Self::UpholdAndCorrect | Self::Reject => {
                 unit.disputes.iter().any(|it| it.answer.is_none())
             }
+            Self::Copy => ["A", "B"].contains(&unit.unit.id.as_str()),
             Self::Publish => unit.release == ledger::Release::Withheld,
             _ => true,
         }
@@ -218,6 +222,11 @@ impl Act {
         let worksheet = match (self, &view.worksheet) {
             (Self::Agree, Some(current)) => current.clone(),
             (Self::Repeat, _) => night.choose(&own_reports(night, view))?,
+            (Self::Copy, _) => {
+                let neighbour = if unit.as_str() == "A" { "B" } else { "A" };
+                let copied = night.view().unit(&neighbour.parse().unwrap()).unwrap()?;
+                copied.worksheet?
+            }
             (Self::UpholdAndCorrect, Some(current)) => {
                 let dispute = view.disputes.iter().find(|it| it.answer.is_none())?;
                 let Leaf::Dispute(dispute) = leaf_at(night, dispute.leaf.index) else {
@@ -244,7 +253,12 @@ impl Act {
             evidence: Vec::new(),
         };
         Some(match self {
-            Self::FirstReport | Self::Report | Self::Repeat | Self::TypedReport | Self::Call => {
+            Self::FirstReport
+            | Self::Report
+            | Self::Repeat
+            | Self::Copy
+            | Self::TypedReport
+            | Self::Call => {
                 let channel = match self {
                     Self::Call => Some(Channel::Phone),
                     Self::TypedReport => Some(

@@ -84,13 +84,15 @@ impl Memory {
         if let Some((Leaf::Close(close), signed_in)) = &night.newest
             && close.certified().is_some()
         {
+            // Below level 4 the certification of a lost log can be sent again. It names the totals of that log.
+            let is_of_lost_log = *signed_in < night.recovered_in;
             expect(
                 Check::RecoveryEndsCertification,
-                json!(*signed_in < night.recovered_in && night.level >= 4),
+                json!(is_of_lost_log && night.level >= 4),
                 json!(false),
             );
-            self.0
-                .extend(certification.map(|it| (it, certified_now(&view))));
+            let own = certification.filter(|_| !is_of_lost_log);
+            self.0.extend(own.map(|it| (it, certified_now(&view))));
             printed = outputs::statement(&view);
         }
         let records = view.contrary_records().unwrap().into_iter();

@@ -68,7 +68,7 @@ impl RandomNight {
 
     /// Some acts are possible only while a precinct has no report.
     pub(super) fn before_reports(&mut self) -> Vec<Act> {
-        let openings: [&[Act]; 6] = [
+        let openings: [&[Act]; 7] = [
             &[],
             &[
                 Act::Call,
@@ -81,6 +81,7 @@ impl RandomNight {
             &[Act::Call, Act::Correct, Act::Report],
             &[Act::PublishAll, Act::Hold, Act::Move, Act::Hold],
             &[Act::Move, Act::Publish, Act::Move],
+            &[Act::Report, Act::Copy, Act::Copy, Act::Accept, Act::Correct],
             &[Act::AddGroup],
         ];
         self.choose(&openings).unwrap().to_vec()
