@@ -166,6 +166,8 @@ codes! {
     StaysOpen = "stays_open", Note;
     /// The figures are still those of a call without a code afterwards.
     StaysCall = "stays_call", Note;
+    /// A whole sheet sets a corrected figure back to what it was.
+    UndoesCorrection = "undoes_correction", Confirm;
     /// A review takes a record with the figures that count already. That settles no finding.
     TakesSameFigures = "takes_same_figures", Confirm;
 }

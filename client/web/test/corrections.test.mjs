@@ -65,7 +65,8 @@ test("a correction of the levy leaves the recount for governor as a task", async
   night.send("recount --reason cards", "P-1", [60, 40, 20, 30], night.both("reviewer").replace(" --yes", ""));
   tally(`dispute P-1 --cell 'levy.no votes 21' --reason captain ${night.key("observer", 0)} --yes`);
   const correction = `review P-1 --correct 'levy.no votes 21' --reason paper ${night.both("reviewer")}`;
-  assert.match(tally(`${correction} --dry-run`), /settles: dispute \(entry \d+\).*stay open: recount \(entry \d+\)/s);
+  const preview = tally(`${correction} --dry-run`);
+  assert.match(preview, /settles: dispute \(entry \d+\).*stay open: recount \(entry \d+\)/s);
 
   const desks = [];
   for (const card of night.printCards("name,role\nRita,reviewer\nRuth,reviewer\n")) {
@@ -79,6 +80,11 @@ test("a correction of the levy leaves the recount for governor as a task", async
   await propose(rita);
   await signAsSecond(ruth);
   assert.match(tally("trace P-1"), /upheld the campaign's dispute, and corrected/);
+
+  const entry = /recount \(entry (\d+)\)/.exec(preview)[1];
+  const adoption = `--adopt --reason cards ${night.both("reviewer")} --dry-run`;
+  assert.doesNotMatch(tally(`recanvass --from ${entry} ${adoption}`), /undoes a correction/);
+  assert.match(tally(`recount sheet.toml ${adoption}`), /undoes a correction/);
 
   await rita.getByText(say.openCount, { exact: true }).waitFor();
   await hold(rita, "correction-recount-is-a-task");

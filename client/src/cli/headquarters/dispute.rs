@@ -13,10 +13,11 @@ use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, warn
 /// Dispute figures of a unit's current report; one observer signs.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-A cell is a group, a column (first, final or delegates) and the correct number, or `attendees` and a
-number. The dispute is public until a reviewer answers it.
+A cell is a candidate's id, a column (votes, first, final or delegates) and the correct number, or a
+number of the room. `tally sheet` shows the ids. The dispute is public until a reviewer answers it.
 
 Example:
+  tally dispute P-0001 --cell 'levy.yes votes 210' --reason 'see the paper' --key observer-1.key
   tally dispute P-0001 --cell 'biden final 12' --cell 'warren final 31' \\
       --reason 'our captain signed the sheet with 12' --key observer-1.key
   tally dispute P-0001 --cell 'attendees 90' --reason 'sign-in book says 90' --key observer-1.key")]

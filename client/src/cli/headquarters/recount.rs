@@ -20,7 +20,8 @@ The figures are listed in their own column, beside the current ones. With --adop
 the unit's figures.
 
 With --from, the figures are those of an entry in the log, such as a paper sheet that an operator
-typed for a precinct without a report. `tally canvass` lists these entries.
+typed for a precinct without a report. `tally canvass` lists these entries. Figures that reviewers
+have corrected since that entry stay as corrected.
 
 Examples:
   tally recanvass sheet.toml --reason 'sheet against the log, 18 Feb' \\
@@ -97,9 +98,10 @@ async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, Wor
     Ok((unit, worksheet))
 }
 
-/// The unit and the figures of an entry that states every cell.
+/// The unit and the figures of an entry that states every cell. Cells that were corrected since keep their correction.
 async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit, Worksheet)> {
-    let leaf = entry.find(session).await?.leaf.ok_or_else(|| {
+    let found = entry.find(session).await?;
+    let leaf = found.leaf.ok_or_else(|| {
         Failure::usage("that entry cannot be read")
             .advise("give --nodes host:port,… or name the entry by its receipt")
     })?;
@@ -124,7 +126,14 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
         Some(unit) => unit,
         None => sheet_file::require_unit(session, leaf.unit().cloned()).await?,
     };
-    Ok((unit, worksheet))
+    let current = match &session.connections {
+        Some(connections) => current_report::find(connections, &unit.id).await?,
+        None => None,
+    };
+    let corrected = current
+        .iter()
+        .flat_map(|it| it.corrected_since(&found.hash));
+    Ok((unit, worksheet.with(corrected)))
 }
 
 impl CountAgainFlags {

@@ -1,6 +1,6 @@
 //! Fetches a unit's current report from the nodes.
 
-use caucus::{Rules, Unit, UnitId, Worksheet};
+use caucus::{Cell, Rules, Unit, UnitId, Worksheet};
 use client_core::answer::Trouble;
 use client_core::connection::{Connections, Error};
 use merkle::{LeafHash, leaf_hash};
@@ -32,6 +32,24 @@ pub(crate) struct CurrentReport {
     trail: Vec<v1::TrailEntry>,
     /// The figures that count.
     pub(crate) worksheet: Worksheet,
+}
+
+impl CurrentReport {
+    /// The current figures of the cells that corrections have changed after the entry with this hash.
+    pub(crate) fn corrected_since(&self, hash: &LeafHash) -> Vec<(Cell, u64)> {
+        let later = self
+            .trail
+            .iter()
+            .skip_while(|it| leaf_hash(&it.note) != *hash);
+        let mut names = Vec::new();
+        for entry in later {
+            if let Ok((Leaf::Correction(correction), _)) = Leaf::parse_entry(&entry.note) {
+                names.extend(correction.was.into_iter().map(|(cell, _)| cell));
+            }
+        }
+        let cells = self.worksheet.cells().iter().cloned();
+        cells.filter(|(cell, _)| names.contains(cell)).collect()
+    }
 }
 
 /// Fetches a unit's current report; `None` if the unit has not reported.

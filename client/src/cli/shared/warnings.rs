@@ -113,6 +113,7 @@ const fn remedy(code: Code) -> &'static str {
         }
         Code::Settles => "the statement will say so",
         Code::StaysOpen => "`tally trace` shows them",
+        Code::UndoesCorrection => "to keep the correction, put its figures into the sheet",
         Code::StaysCall => "to confirm them, type the paper sheet first",
         Code::Withheld => {
             "the results page says \"certified\" only once `tally publish` shows them"

@@ -1,6 +1,6 @@
 //! What the warnings need to know of a preview, besides the effect.
 
-use caucus::{Finding, FindingCode, Refusal, Severity, UnitId};
+use caucus::{Finding, FindingCode, Refusal, Severity, UnitId, Worksheet};
 use ledger::{ContraryRecord, Fault, HeadOrigin, Tables, View};
 
 #[derive(Default)]
@@ -17,6 +17,8 @@ pub(super) struct PreviewDetails {
     pub(super) still_open: Vec<ContraryRecord>,
     /// Whether its figures are only those of a call without a code, which reviewers have changed.
     pub(super) stays_call: bool,
+    /// Whether it sets a corrected figure back to what it was.
+    pub(super) undoes_correction: bool,
 }
 
 impl PreviewDetails {
@@ -29,7 +31,15 @@ impl PreviewDetails {
         let (Some(rules), Some(unit_view)) = (after.shared_rules()?, after.unit(id)?) else {
             return Ok(Self::default());
         };
-        let keeps_figures = before.unit(id)?.and_then(|it| it.worksheet) == unit_view.worksheet;
+        let old_sheet = before.unit(id)?.and_then(|it| it.worksheet);
+        let keeps_figures = old_sheet == unit_view.worksheet;
+        let uncorrected = before.figures_before_corrections(id)?;
+        let mut old_cells = uncorrected.iter().flat_map(Worksheet::cells);
+        let undoes_correction = old_cells.any(|(cell, number)| {
+            let has_it = |sheet: &Worksheet| sheet.get(cell) == Some(number);
+            unit_view.worksheet.as_ref().is_some_and(has_it)
+                && !old_sheet.as_ref().is_some_and(has_it)
+        });
         let new_sheet = unit_view.worksheet.iter().filter(|_| !keeps_figures);
         let findings = new_sheet.flat_map(|sheet| caucus::findings(&unit_view.unit, &rules, sheet));
         let errors = findings.filter(|it| it.severity() == Severity::Error);
@@ -38,6 +48,7 @@ impl PreviewDetails {
         let (still_open, settled) =
             open_before.partition(|record| open_after.iter().any(|it| it.leaf == record.leaf));
         Ok(Self {
+            undoes_correction,
             settled,
             still_open,
             stays_call: unit_view

@@ -306,6 +306,10 @@ impl<T: Tables> WarningList<'_, T> {
 
     /// Says which open records a correction or a count settles, and which it leaves.
     fn check_records(&mut self) {
+        if self.details.undoes_correction && !matches!(self.leaf, Leaf::Correction(_)) {
+            let text = "this undoes a correction: a figure that reviewers have corrected gets its old value again";
+            self.add(Code::UndoesCorrection, text);
+        }
         if !matches!(
             self.leaf,
             Leaf::Correction(_) | Leaf::Recanvass(_) | Leaf::Recount(_)

@@ -17,10 +17,9 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
     }
     let subjects = amend.edits.iter().map(Edit::subject);
     for unit in subjects.filter_map(|it| roster.unit(it.moved_unit()?)) {
-        let county = export::page::area_name(&roster, &rules, unit);
+        let name = &unit.name;
         lines.push(format!(
-            "  {} will count for {county}. Its cards stay valid.",
-            unit.name
+            "  {name} keeps its county, and its cards stay valid."
         ));
     }
     let contests = latest.rules().parts().zip(rules.parts());

@@ -91,6 +91,8 @@ export const en = {
     stays_open: ({ names }: Values) => `These records still differ, and stay open: ${names}.`,
     stays_call: (_: Values) =>
       "The figures came by a call without a code. They stay unconfirmed, and the chair's own report replaces them.",
+    undoes_correction: (_: Values) =>
+      "This undoes a correction: a figure that reviewers have corrected gets its old value again.",
     takes_same_figures: (_: Values) =>
       "That record has the figures that count already. Taking it settles nothing, so accept the figures instead.",
     under_review_for: ({ names }: Values) => `Reason for that review: ${names}`,

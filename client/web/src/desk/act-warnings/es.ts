@@ -89,6 +89,8 @@ export const es: typeof en = {
     stays_open: ({ names }) => `Estos registros siguen difiriendo y quedan abiertos: ${names}.`,
     stays_call: () =>
       "Las cifras llegaron por una llamada sin código. Siguen sin confirmar, y el reporte del presidente las sustituye.",
+    undoes_correction: () =>
+      "Esto deshace una corrección: una cifra que los revisores corrigieron vuelve a su valor anterior.",
     takes_same_figures: () =>
       "Ese registro tiene las cifras que ya cuentan. Tomarlo no resuelve nada, así que acepte las cifras.",
     under_review_for: ({ names }) => `Motivo de esa revisión: ${names}`,
