@@ -105,6 +105,12 @@ test("reviewers call back chairs without a code, and no card signs a certificati
     await hold(phone, "report-call-without-code");
     night.send("submit", "P-1", [30, 20]);
     assert.match(night.tally("trace P-1"), /The chair changed Bo Best, Votes from 99 to 30/);
+    await rita.locator(".bar button", { hasText: desk.queues.review }).click();
+    await hurry(rita, button(rita, desk.lookAtCall).click());
+    await rita.getByRole("heading", { name: review.callReplaced }).waitFor();
+    await sees(rita, "Bo Best from 99 to 30");
+    await hold(rita, "desk-call-replaced");
+    await button(rita, desk.nothingToCorrect).click();
     const board = await visit("");
     await sees(board, "had figures from a call without a code, which were replaced");
     assert.match(night.tally("results"), /0 confirmed, 2 reported once.*\n.*the same on at least 2 of 3 nodes/);

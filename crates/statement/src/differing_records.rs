@@ -99,7 +99,11 @@ impl DifferingRecords {
                 let outcome = source.change_phrase(changed, "");
                 settled = format!("{settled}\nThe record's figures would change {outcome}.");
             }
-            let kind = capitalise(&record.kind.to_string());
+            let mut kind = capitalise(&record.kind.to_string());
+            if matches!(source.leaf(record.leaf)?, Leaf::Submission(it) if it.is_call_without_code())
+            {
+                kind.push_str(" by telephone, without a code");
+            }
             rows.push([
                 source.unit_name(&record.unit),
                 format!("{kind}, entry {}", record.leaf),

@@ -101,7 +101,7 @@ impl History {
                 .filter(|it| it.leaf.index == index)
                 .flat_map(|it| it.edits);
             let phrases: Vec<_> = edits.map(|it| it.words(&source.night.rules)).collect();
-            phrases.join("; ")
+            phrases.join("; ").replace(" `", " “").replace('`', "”")
         } else if let Leaf::Roster(change) = leaf {
             describe_roster_change(source, &change.amendment)?
         } else if let Leaf::Revoke(revoke) = leaf

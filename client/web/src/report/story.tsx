@@ -46,7 +46,9 @@ export function OwnStory({ leaf, rules }: { leaf?: string; rules: Rules }): JSX.
 /** Why a correction waits for reviewers. */
 export function whySettled(trace: Unit | null, isCertified: boolean): string {
   const events = trace?.story?.events ?? [];
-  const isDecided = events.some(({ kind }) => ["accepted", "kept", "changed", "cells_corrected", "upheld_and_corrected", "recounted"].includes(kind));
+  const isDecided = events.some(({ kind }) =>
+    ["accepted", "kept", "changed", "cells_corrected", "upheld_and_corrected", "recounted"].includes(kind),
+  );
   const cause = isCertified ? "certified" : trace === null ? "unknown" : isDecided ? "decided" : "confirmed";
   return `${say.settled[cause]} ${say.needsReviewers}`.trim();
 }

@@ -18,7 +18,7 @@ import { type Choice, Choices } from "./choices.tsx";
 import { Correction } from "./correction.tsx";
 import { passedOver } from "./list.tsx";
 import { Overview } from "./overview.tsx";
-import { newestRecordOf, type SheetRecord, withLaterCorrections } from "./records.ts";
+import { newestRecordOf, type SheetRecord } from "./records.ts";
 import { checked, type Reviewed, sheetIn, startOf } from "./reviewed.ts";
 import { Signing, SigningPage } from "./signing.tsx";
 import { say as ofReview } from "./words.ts";
@@ -82,7 +82,9 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
         const was = changed.map(({ name, cell }): [Cell, string] => [cell, report.figures[name] ?? "0"]);
         return correctionText(unit, desk.genesis, was, figures, why);
       }
-      const kind = adopted?.kind === "recount" && !adopted.isCurrent ? "recount" : "recanvass";
+      // No recount has found a sheet with later corrections.
+      const kind =
+        adopted?.kind === "recount" && !adopted.isCurrent && !adopted.hasCorrections ? "recount" : "recanvass";
       return countText(kind, place, figures, why, decision === "decline" ? "no" : "yes");
     }
     const codes =
@@ -109,7 +111,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
   const adopt = (record: SheetRecord): void => {
     if (hasReport) {
       choose("count");
-      setAdopted(withLaterCorrections(unit, rules, record, report.figures));
+      setAdopted(record);
     } else {
       correctWith(record.figures, record);
     }

@@ -2,6 +2,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { ofGroup } from "../../shared/caucus/rules.ts";
 import { openDisputesIn } from "../../shared/disputes.ts";
+import { Events } from "../../shared/story/events.tsx";
 import { paperIn } from "../paper/comparison.ts";
 import { say as ofPaper } from "../paper/words.ts";
 import { say as atDesk } from "../words.ts";
@@ -38,6 +39,9 @@ export function Overview({ reviewed, choiceOf, footer, hasNext = false }: Props)
   return (
     <Step reviewed={reviewed} title={title} lede={lede} footer={footer} hasNext={hasNext}>
       <Reasons sentences={reasons} />
+      {title === say.callReplaced && reviewed.unit.story != null && (
+        <Events story={reviewed.unit.story} rules={rules} />
+      )}
       <SideBySide rules={rules} sheets={sheets} />
     </Step>
   );
@@ -91,6 +95,7 @@ function headlineOf(reviewed: Reviewed): [title: string, lede: string] {
   const causes = openCausesOf(reviewed).length;
   if (causes > 0) return [say.breaksRules(causes), advice(say.compareMarked)];
   if (openDisputesIn(unit).length > 0) return [say.disputed, ""];
+  if (unit.result.unit in (reviewed.current.desk.replaced_calls ?? {})) return [say.callReplaced, say.callReplacedHint];
   return [unit.result.standing === "held" ? say.inReview : say.notInReview, ""];
 }
 

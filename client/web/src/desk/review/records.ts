@@ -22,6 +22,8 @@ export interface SheetRecord {
   isDeclined: boolean;
   /** The names of the figures that it repeats from the report that it corrects, although others count by now. */
   outdated: string[];
+  /** Whether it is a count that is shown with the corrections that came after it. */
+  hasCorrections?: boolean;
 }
 
 const WITH_FIGURES = ["submission", "attest", "recount", "recanvass", "correction"];
@@ -94,9 +96,11 @@ export function withLaterCorrections({ trail }: Unit, rules: Rules, count: Sheet
   const corrected = figuresOn(rules)
     .filter(isCorrected)
     .map(({ name }): [string, string] => [name, current[name] ?? "0"]);
-  if (corrected.length === 0) return count;
-  // No recount has found this sheet.
-  return { ...count, kind: "recanvass", figures: { ...count.figures, ...Object.fromEntries(corrected) } };
+  return {
+    ...count,
+    hasCorrections: corrected.length > 0,
+    figures: { ...count.figures, ...Object.fromEntries(corrected) },
+  };
 }
 
 export const isDisputed = (records: readonly Pick<SheetRecord, "figures">[], name: string): boolean =>

@@ -26,7 +26,7 @@ import { Comments, sortComments, useSheetNotes } from "./comments.tsx";
 import { Decide } from "./decide.tsx";
 import { OpenDisputes } from "./disputes.tsx";
 import { passedOver } from "./list.tsx";
-import { differingIn, isOpenCount, newestRecordOf, recordsOf } from "./records.ts";
+import { differingIn, isOpenCount, newestRecordOf, recordsOf, withLaterCorrections } from "./records.ts";
 import type { Reviewed } from "./reviewed.ts";
 import { Second } from "./second.tsx";
 import { useTwins } from "./twins.ts";
@@ -73,8 +73,12 @@ export function Review({ current }: { current: CurrentItem }) {
       </p>,
     );
 
-  const [rules, records] = [parseRules(place.rules), recordsOf(unit)];
-  const report = records.find((record) => record.isCurrent) ?? { figures: {}, note: "" };
+  const rules = parseRules(place.rules);
+  const signedRecords = recordsOf(unit);
+  const report = signedRecords.find((record) => record.isCurrent) ?? { figures: {}, note: "" };
+  const records = signedRecords.map((record) =>
+    isOpenCount(record) ? withLaterCorrections(unit, rules, record, report.figures) : record,
+  );
   const paper = paperIn(records);
   const note = item.matter.review?.note ?? null;
   const isCurrent = async (): Promise<boolean> => {

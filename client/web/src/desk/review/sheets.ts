@@ -44,6 +44,7 @@ export function sheetsOf(reviewed: Reviewed, chosen?: Figures): ShownSheet[] {
       notes: [
         minute(record.at),
         record.isOfSpare && say.spareCard,
+        record.hasCorrections === true && say.withCorrections,
         record === same ? say.countsAfter : record.isCurrent && atDesk.current,
         record.isDeclined && atDesk.declined,
         twins.length > 0 && record.isCurrent && unit.witnesses.length > 0 && say.confirmed,
