@@ -16,6 +16,7 @@ export interface Head {
 
 /** What the rest of the log says about a precinct, at the record that is being followed. */
 export interface Surroundings {
+  leaf: number;
   /** Whether the election has safeguards, and this is no test line. */
   isGuarded: boolean;
   /** Whether figures that reviewers choose settle the records before them. */
@@ -77,8 +78,8 @@ export class Course {
   private settled = new Map<string, LogRecord>();
   private asked = -1;
   private kept = -1;
-  /** Whether the precinct was ever confirmed with this head. */
-  private wasConfirmed = false;
+  /** The last leaf after which the precinct was confirmed. After a void, the head may be older than that. */
+  private confirmedAt = -1;
 
   /** Returns false if the record names another head. The nodes would not have recorded it then. */
   follow(record: LogRecord, around: Surroundings): boolean {
@@ -159,7 +160,6 @@ export class Course {
     this.head = { record, source: record, seq: head.seq + 1n, signers, isCall: this.staysCall(record), before };
     this.corrections.push(record);
     this.repeats.clear();
-    this.wasConfirmed = false;
   }
 
   /** Reviewers who change a call's figures prove no more, unless they have the paper. */
@@ -186,7 +186,7 @@ export class Course {
     if (head === null) return false;
     if (head.record.type !== "submission" && !head.isCall) return true;
     if (!around.isGuarded) return around.isPublished && this.standing(around) === "verified";
-    return this.wasConfirmed || this.judge(head, around).isAgreed;
+    return this.confirmedAt >= head.record.index || this.judge(head, around).isAgreed;
   }
 
   /** A report that the head corrects is no rival, and neither are those that it corrects in turn. */
@@ -234,7 +234,7 @@ export class Course {
   private replace(head: Head | null, seen: number): void {
     for (const rival of this.rivals.keys()) if (rival.index < seen) this.rivals.set(rival, false);
     if ((this.settled.get("E_held_by_review")?.index ?? -1) > this.kept) this.kept = -1;
-    [this.head, this.settled, this.asked, this.wasConfirmed] = [head, new Map(), -1, false];
+    [this.head, this.settled, this.asked] = [head, new Map(), -1];
     this.corrections = [];
     this.repeats.clear();
   }
@@ -246,7 +246,7 @@ export class Course {
       const lacksRows = rival.figures?.cells.length !== this.head.source.figures?.cells.length;
       if (lacksRows || this.differs(rival, this.head, around)) this.rivals.set(rival, true);
     }
-    this.wasConfirmed ||= this.standing(around) === "verified";
+    if (this.standing(around) === "verified") this.confirmedAt = around.leaf;
   }
 
   /** The findings that keep the precinct under review, and whether another person has agreed with its head. */

@@ -99,6 +99,7 @@ export class Precincts {
   private around(unit: Unit): Surroundings {
     const { night } = this;
     return {
+      leaf: night.size - 1,
       isGuarded: night.has("safeguards") && !night.isTestLine(unit),
       decisionsSettle: night.hasLevel(4),
       isLevel5: night.hasLevel(5),

@@ -87,7 +87,13 @@ pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Opt
         let mut decisions = since_void.filter(|it| !is_stolen(log, it));
         return Some(is_corrected() || decisions.any(|it| decides(it, &record.stated())));
     }
-    if record.changes_head() {
+    // A trial begins to count only when the night is opened.
+    let is_head = |it: &&Entry| {
+        it.counted[0]
+            .as_ref()
+            .is_some_and(|it| usize::try_from(it.0) == Ok(index))
+    };
+    if record.changes_head() || own.iter().any(is_head) {
         return Some(true);
     }
     // A report or entry that never counted. If only corrections and other people's records follow, they decide.
