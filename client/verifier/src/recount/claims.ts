@@ -30,24 +30,35 @@ function withLaterCorrections(precincts: Precincts, claim: Claim): Claim[] {
   return differs ? [{ ...claim, sheet: { ...sheet, figures: { ...sheet.figures, cells: [...cells.values()] } } }] : [];
 }
 
-/** The claims that may be open. Only an adopted count surely settles those before it, and a void undoes that. */
-export function possibleClaims(precincts: Precincts, unit: Unit): Claim[] {
-  const hasVoid = precincts.night.history(unit).some(({ type }) => type === "void");
-  return claimsSince(precincts, unit, (one) => !hasVoid && field(one, "adopt") === "yes" && !precincts.isStolen(one));
+/** The word after `upheld` in the answer to a dispute. Undefined if it has none. */
+function verdictOn({ night }: Precincts, { hash, index }: LogRecord): string | null | undefined {
+  const later = night.records.all.slice(index, night.size);
+  const answer = later.find((one) => one.type === "answer" && field(one, "to") === hash);
+  return answer && field(answer, "upheld");
 }
 
-function claimsSince(precincts: Precincts, unit: Unit, settles: (record: LogRecord) => boolean): Claim[] {
+/**
+ * The claims that may be open. Only an adopted count surely settles those before it, and a void undoes that. A dispute
+ * also needs its answer.
+ */
+export function possibleClaims(precincts: Precincts, unit: Unit): Claim[] {
+  const hasVoid = precincts.night.history(unit).some(({ type }) => type === "void");
+  return claimsSince(precincts, unit, (one, claim) => {
+    const isAdopted = !hasVoid && field(one, "adopt") === "yes" && !precincts.isStolen(one);
+    return isAdopted && (claim.type !== "dispute" || verdictOn(precincts, claim) !== undefined);
+  });
+}
+
+type Settles = (later: LogRecord, claim: LogRecord) => boolean;
+
+function claimsSince(precincts: Precincts, unit: Unit, settles: Settles): Claim[] {
   const { night } = precincts;
   const [counted, history] = [precincts.head(unit)?.source, night.history(unit)];
   if (counted?.figures == null || night.isTestLine(unit)) return [];
   const { figures } = counted;
-  const isRejected = ({ hash, index }: LogRecord): boolean =>
-    night.records.all
-      .slice(index, night.size)
-      .some((one) => one.type === "answer" && field(one, "to") === hash && field(one, "upheld") === "no");
-  return history.slice(Math.max(history.map(settles).lastIndexOf(true), 0)).flatMap((record) => {
-    const isClaim = record.type === "dispute" ? !isRejected(record) : field(record, "adopt") === "no";
-    if (!isClaim || precincts.isStolen(record)) return [];
+  return history.flatMap((record, at) => {
+    const isClaim = record.type === "dispute" ? verdictOn(precincts, record) !== "no" : field(record, "adopt") === "no";
+    if (!isClaim || precincts.isStolen(record) || history.slice(at + 1).some((one) => settles(one, record))) return [];
     const claimed = (record.text.match(/^cell .*/gm) ?? []).map((line) => {
       const [, column = "", group = "", count = "0"] = line.split(" ");
       return { column, group, count: BigInt(count) };
