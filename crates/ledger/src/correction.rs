@@ -47,7 +47,8 @@ pub(crate) fn record<T: Tables>(
     if publish_gates::was_shown(txn, &unit, old_head.leaf.index)? {
         status.changed_after_shown = Some(leaf.index);
     }
-    let kept_codes = accepted_elsewhere(txn, &unit, unit_rules, &status, [&old_figures, figures])?;
+    let kept_codes =
+        accepted_elsewhere(txn, &status, lasting_codes(&unit, unit_rules, correction))?;
     keep_settlements(&mut status, &kept_codes, leaf.index);
     let mut signers = old_head.signers;
     signers.retain(|signer| !act.signers.contains(signer));
@@ -96,28 +97,37 @@ fn keep_settlements(status: &mut StatusRow, kept_codes: &[FindingCode], leaf: Le
     }
 }
 
-/// The accepted errors that only unchanged contests have afterwards.
+/// The accepted errors that outlast a correction.
 fn accepted_elsewhere<T: Tables>(
     tables: &T,
-    unit: &Unit,
-    rules: &Rules,
     status: &StatusRow,
-    [before, after]: [&Worksheet; 2],
+    lasting: Vec<FindingCode>,
 ) -> Result<Vec<FindingCode>, Fault> {
     let mut codes = Vec::new();
-    let findings = caucus::findings(unit, rules, after);
-    for finding in &findings {
-        if let Some(review) = status.settlement_leaf(finding.code)
-            && !status.open_codes.contains(&finding.code)
+    for code in lasting {
+        if let Some(review) = status.settlement_leaf(code)
+            && !status.open_codes.contains(&code)
             && !second_entry::is_signed_by_stolen_key(tables, review)?
         {
-            codes.push(finding.code);
+            codes.push(code);
         }
     }
+    Ok(codes)
+}
+
+/// The errors that only unchanged contests have after a correction. Their acceptance stays.
+pub(crate) fn lasting_codes(
+    unit: &Unit,
+    rules: &Rules,
+    correction: &Correction,
+) -> Vec<FindingCode> {
+    let after = &correction.figures.worksheet;
+    let findings = caucus::findings(unit, rules, after);
+    let mut codes: Vec<_> = findings.iter().map(|it| it.code).collect();
     for contest in rules.parts() {
-        if let Some(sheet) = after
-            .part(contest)
-            .filter(|it| Some(it) != before.part(contest).as_ref())
+        let mut changed = correction.was.iter();
+        if changed.any(|(cell, _)| contest.part_cell(cell).is_some())
+            && let Some(sheet) = after.part(contest)
         {
             // Split contests are also checked together.
             let is_own = |cell: &Cell| cell.group.is_some() && contest.part_cell(cell).is_some();
@@ -126,7 +136,7 @@ fn accepted_elsewhere<T: Tables>(
             codes.retain(|code| own.iter().chain(shared.clone()).all(|it| it.code != *code));
         }
     }
-    Ok(codes)
+    codes
 }
 
 /// The rivals that differed in a changed cell are compared anew.

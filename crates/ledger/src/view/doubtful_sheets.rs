@@ -9,6 +9,7 @@ use receipt::leaf::{Decision, Leaf};
 
 use super::View;
 use super::contest::contest_cells;
+use crate::correction::lasting_codes;
 use crate::outcome::Head;
 use crate::rows::history::{UnitChange, UnitEvent};
 use crate::tables::{Fault, Tables};
@@ -71,23 +72,35 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The findings of a head that reviewers had accepted before `end`, with keys that were not yet known to be stolen.
+    /// An acceptance may be older than a correction.
     fn accepted_codes(
         &self,
         unit: &Unit,
         head: &Head,
         end: LeafIndex,
     ) -> Result<Vec<FindingCode>, Fault> {
-        let mut codes = Vec::new();
-        for index in rows::unit_trail(self.tables, &unit.id)? {
-            if let Leaf::Review(review) = &*rows::parsed_leaf(self.tables, index)?
-                && (review.of, &review.decision) == (head.hash, &Decision::Accept)
+        let (mut codes, mut report) = (Vec::new(), head.hash);
+        // The codes that have outlasted each correction since `report`.
+        let mut lasting: Vec<Vec<FindingCode>> = Vec::new();
+        for index in rows::unit_trail(self.tables, &unit.id)?.into_iter().rev() {
+            let leaf = rows::parsed_leaf(self.tables, index)?;
+            if let Leaf::Review(review) = &*leaf
+                && (review.of, &review.decision) == (report, &Decision::Accept)
                 && index < end
                 && self
                     .theft_revocation_of_leaf(index)?
                     .is_none_or(|it| it >= end)
             {
                 let names = review.findings.iter();
-                codes.extend(names.filter_map(|it| FindingCode::parse(it.as_str())));
+                let accepted = names.filter_map(|it| FindingCode::parse(it.as_str()));
+                codes.extend(accepted.filter(|code| lasting.iter().all(|it| it.contains(code))));
+            }
+            if let Leaf::Correction(correction) = &*leaf
+                && rows::LEAF_HASHES.get(self.tables, &report)? == Some(index)
+                && let Some(rules) = rows::rules(self.tables)?
+            {
+                lasting.push(lasting_codes(unit, rules.of_unit(unit), correction));
+                report = correction.of;
             }
         }
         Ok(codes)

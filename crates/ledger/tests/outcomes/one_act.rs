@@ -34,9 +34,8 @@ pub(super) fn check(
                 (old.release != new.release).then_some(Check::MoveShowsNothing)
             }
             Leaf::Hold(hold) if is_new_election && roster.unit(&id).is_some() => {
-                // The names of the counties here differ in their first letter.
-                let letter = |section| roster.section(section).unwrap().name.chars().next();
-                let is_inside = matches!(&hold.scope, Scope::County(county) if new.unit.section().map(letter) == Some(letter(county)));
+                let name = |section| roster.section(section).unwrap().name.split(" (").next();
+                let is_inside = matches!(&hold.scope, Scope::County(county) if new.unit.section().map(name) == Some(name(county)));
                 (is_inside && new.release == Release::Released).then_some(Check::HoldCoversCounty)
             }
             Leaf::Submission(call) if is_own && call.is_call_without_code() && level >= 5 => {
@@ -74,7 +73,8 @@ pub(super) fn check(
             && rests_on_a_call(&own)
             && matches!(act, Leaf::Submission(it) if it.channel.is_none())
             && new.rivals.len() > old.rivals.len()
-            && after.certification().unwrap().is_none();
+            && roster.unit(&id).is_some()
+            && !log.iter().any(|it| is_certification(&it.leaf));
         let outlasts = is_new_election && (is_confirmed || is_ignored);
         let failed = failed.or(outlasts.then_some(Check::CallStaysACall));
         failures.extend(failed.map(|check| (check, format!("precinct {id}"))));
@@ -93,6 +93,10 @@ fn rests_on_a_call(own: &[&Entry]) -> bool {
         )
     };
     own.first().is_some_and(is_call) && own.iter().all(|it| is_call(it) || is_change(it))
+}
+
+fn is_certification(leaf: &Leaf) -> bool {
+    matches!(leaf, Leaf::Close(it) if it.reason.as_str().starts_with("certified"))
 }
 
 fn open_rivals(unit: &UnitView) -> usize {
