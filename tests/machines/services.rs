@@ -84,7 +84,7 @@ fn others_start(machine: &Machine) {
         // The test's card is not listed at headquarters, and only a node can tell that.
         (
             "the mailbox",
-            "journalctl -u tally-mailbox -o cat | grep 'there is no such card'",
+            "journalctl -u tally-mailbox -o cat | grep 'this card is not in use'",
         ),
     ] {
         wait_for(machine, what, script);

@@ -37,7 +37,7 @@ pub enum Refusal {
     #[error("you are signed out; sign in with your card")]
     SignedOut,
     /// There is no such card.
-    #[error("there is no such card; compare it letter by letter")]
+    #[error("this card is not in use; it may have been replaced, or belong to another election")]
     UnknownCard,
     /// The PIN is wrong.
     #[error("{}", wrong_pin(*.left))]

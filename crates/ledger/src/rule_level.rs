@@ -110,6 +110,15 @@ impl RuleLevel {
     /// Headquarters: a count that was not adopted is a task.
     pub const COUNTS_ARE_TASKS: Self = Self(5);
 
+    /// Headquarters: a call ends once nobody needs it.
+    pub const NEEDLESS_CALLS_END: Self = Self(5);
+
+    /// Headquarters: a photograph that one person has read comes first.
+    pub const SECOND_READERS_FIRST: Self = Self(5);
+
+    /// Headquarters: a person who is admitted again under her name is the same person.
+    pub const GUESTS_RETURN: Self = Self(5);
+
     /// No move changes what is shown, and a message goes to a whole county. If the rule file names it: so does a
     /// publication or hold.
     pub const WHOLE_COUNTIES: Self = Self(5);

@@ -133,6 +133,9 @@ impl<T: Tables> Headquarters<'_, T> {
 
     /// Messages to many chairs, the newest first, with the number of chairs who have read them.
     pub fn broadcasts(&self) -> Result<Vec<MessageView>, Fault> {
+        let roster = self.rows.ledger().shared_roster()?;
+        let precincts = roster.iter().flat_map(|it| it.precincts());
+        let precincts: BTreeSet<&str> = precincts.map(|it| it.id.as_str()).collect();
         let mut views = Vec::new();
         for sent in self.rows.all(MESSAGES)?.into_iter().rev() {
             let Some((_, message)) = parse_note::<ChairMessage>(&sent.note) else {
@@ -142,7 +145,9 @@ impl<T: Tables> Headquarters<'_, T> {
                 continue;
             }
             let mut read_count = 0_usize;
-            for unit in &sent.to {
+            // The test line has no chair.
+            let chairs = sent.to.iter().filter(|it| precincts.contains(it.as_str()));
+            for unit in chairs.clone() {
                 let has_read = self.rows.chair(unit)?.read >= sent.number;
                 read_count = read_count.saturating_add(usize::from(has_read));
             }
@@ -152,7 +157,7 @@ impl<T: Tables> Headquarters<'_, T> {
                 by: self.rows.name_of(Some(sent.by))?.unwrap_or_default(),
                 to: message.to,
                 text: message.text,
-                chairs: sent.to.len(),
+                chairs: chairs.count(),
                 read: read_count,
             });
         }

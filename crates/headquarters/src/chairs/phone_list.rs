@@ -139,8 +139,17 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         let mut call = None;
         for unit in units {
-            let unit = self.rows.known_unit(unit)?.to_string();
-            call = Some(self.rows.call_to_chair(unit)?.id);
+            let unit = self.rows.known_unit(unit)?;
+            let is_reminder = self.rows.has_rule_level(RuleLevel::NEEDLESS_CALLS_END)?
+                && self.rows.ledger().head(&unit)?.is_none()
+                && self.rows.open_call_of(unit.as_str())?.is_none();
+            let mut item = self.rows.call_to_chair(unit.to_string())?;
+            if is_reminder {
+                // It only asks for her report, so the report ends it.
+                (item.is_only_questions, item.questioned_report) = (true, Some(0));
+                self.rows.put_item(&item);
+            }
+            call = Some(item.id);
         }
         Ok(Answer::Done { item: call })
     }

@@ -1,4 +1,5 @@
-//! A new report answers a reviewer's question about the old one. The call and the review then end without anybody's act.
+//! A new report answers a reviewer's question about the old one, and a call that asks for a missing one. The call and
+//! the review then end without anybody's act.
 //!
 //! Reports do not pass through this crate. So readers skip such items at once, and a later command moves them.
 

@@ -180,11 +180,16 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// The oldest photographs from a known sender or, if there are none, the oldest of all. Known senders come first,
-    /// because anybody can write to the mailbox.
+    /// because anybody can write to the mailbox. Before all comes one that lacks only its second reader.
     fn next_photo<'i>(
         &self,
-        items: impl Iterator<Item = &'i Item>,
+        items: impl Iterator<Item = &'i Item> + Clone,
     ) -> Result<Option<ItemId>, Fault> {
+        if self.has_rule_level(RuleLevel::SECOND_READERS_FIRST)?
+            && let Some(begun) = items.clone().find(|item| !item.readings.is_empty())
+        {
+            return Ok(Some(begun.id));
+        }
         let prefers_known = self.has_rule_level(RuleLevel::PHOTOGRAPH_LIMITS)?;
         let mut oldest = None;
         for item in items {
@@ -251,7 +256,11 @@ impl<T: Tables> Rows<'_, T> {
                 self.mark_ended(listen_item, None, Ending::Settled);
             }
         }
-        self.put_item(&item);
+        if item.is_blank_call() && self.has_rule_level(RuleLevel::NEEDLESS_CALLS_END)? {
+            self.mark_ended(item, None, Ending::Settled);
+        } else {
+            self.put_item(&item);
+        }
         if let Some(holder) = holder
             && let Some(mut person) = self.person(holder.person)?
         {

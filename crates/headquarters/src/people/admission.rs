@@ -45,15 +45,13 @@ impl<T: Tables> Actor<'_, '_, T> {
         if self.session.key.is_some() && key != request.key.as_deref() {
             return Err(Refusal::NoDoor.into());
         }
-        let people = self.rows.all(PEOPLE)?;
-        let last_number = people.iter().map(|it| it.number.0).max().unwrap_or(0);
-        let number = PersonNumber(last_number.saturating_add(1).max(FIRST_CARDLESS));
-        let admission = is_guarded.then(|| self.decision_now());
+        let person = self.rows.guest_named(request.name, role)?;
+        let number = person.number;
         self.rows.put_person(&Person {
             free_since: self.rows.now,
             proven: self.person.proven && request.key.is_some(),
-            admission,
-            ..Person::new(number, request.name, role)
+            admission: is_guarded.then(|| self.decision_now()),
+            ..person
         });
         self.rows.remove(ADMISSION_REQUESTS, code);
         self.rows
@@ -103,6 +101,37 @@ impl<T: Tables> Actor<'_, '_, T> {
 }
 
 impl<T: Tables> Rows<'_, T> {
+    /// The person who is admitted under this name. If she was admitted before, she keeps her number and role, so that
+    /// she never counts as two people. She gets a new card.
+    fn guest_named(&mut self, name: String, role: Role) -> Result<Person, Failure> {
+        let people = self.all(PEOPLE)?;
+        let last_number = people.iter().map(|it| it.number.0).max().unwrap_or(0);
+        let may_return = self.has_rule_level(RuleLevel::GUESTS_RETURN)?;
+        let words = |name: &str| name.split_whitespace().collect::<String>().to_lowercase();
+        let mut guests = people
+            .into_iter()
+            .filter(|it| it.number.0 >= FIRST_CARDLESS);
+        let Some(guest) =
+            guests.find(|it| may_return && !it.dismissed && words(&it.name) == words(&name))
+        else {
+            let number = PersonNumber(last_number.saturating_add(1).max(FIRST_CARDLESS));
+            return Ok(Person::new(number, name, role));
+        };
+        if self.present_people()?.contains(&guest.number) {
+            let why = format!(
+                "{name} is signed in at another desk; if this is another person, she must add to her name"
+            );
+            return Err(Refusal::StillOpen { why }.into());
+        }
+        self.retire_card(&guest)?;
+        Ok(Person {
+            keys: guest.keys,
+            vouched_keys: guest.vouched_keys,
+            ended: guest.ended,
+            ..Person::new(guest.number, guest.name, guest.role)
+        })
+    }
+
     /// Adds a desk to those that wait for admission.
     pub(crate) fn request_admission(
         &mut self,

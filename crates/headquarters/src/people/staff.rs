@@ -165,7 +165,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Removes a person's card and ends all of the person's sessions.
-    fn retire_card(&mut self, person: &Person) -> Result<(), Fault> {
+    pub(crate) fn retire_card(&mut self, person: &Person) -> Result<(), Fault> {
         if let Some(old_card) = &person.card {
             self.remove(CARDS, old_card.as_str());
         }

@@ -400,6 +400,14 @@ impl Item {
         matches!(self.content, ItemContent::Call { lane, .. } if lane == Caller::Chair)
     }
 
+    /// Whether it is a call about which nothing is known, so that nobody could go on with it.
+    pub(crate) fn is_blank_call(&self) -> bool {
+        matches!(&self.content, ItemContent::Call { phone, caller, .. } if phone.is_empty() && caller.is_empty())
+            && self.unit.is_none()
+            && self.typed.is_none()
+            && self.remarks.is_empty()
+    }
+
     /// The code word that the operator says first when calling a chair. Her page displays it too.
     pub(crate) fn call_word(&self) -> Option<&'static str> {
         self.is_chair_call()

@@ -50,6 +50,9 @@ pub struct ItemView {
     /// The code that the caller has read out. Her report includes it.
     #[serde(default)]
     pub voucher: Option<String>,
+    /// Whether somebody has passed it to a supervisor.
+    #[serde(default)]
+    pub for_supervisor: bool,
     /// Every sheet in the picture; empty if it shows one.
     #[serde(default)]
     pub sheets: Vec<SheetView>,
@@ -180,6 +183,7 @@ impl<T: Tables> Headquarters<'_, T> {
             differs_in: differences.iter().map(|it| it.name.clone()).collect(),
             differences,
             voucher: sheet_item.voucher.clone(),
+            for_supervisor: sheet_item.for_supervisor,
             sheets,
             answers: item.answers.clone(),
             to_sign: sheet_item.note_to_sign(person).map(ToOwned::to_owned),

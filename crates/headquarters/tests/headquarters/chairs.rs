@@ -228,6 +228,19 @@ fn a_late_chair_becomes_one_call_and_is_in_one_pair_of_hands() {
 }
 
 #[test]
+fn call_to_a_late_chair_ends_with_her_report_unless_she_wants_it() {
+    let mut room = room();
+    let units = [0, 1].map(|place| room.unit(place).to_string()).into();
+    room.act(2, Act::CallChairs { units });
+    room.wants_a_call(1);
+    room.reports(0);
+    room.reports(1);
+    let waiting = room.next(2, Queue::Calls).unwrap();
+    assert_eq!(waiting.unit, Some(room.unit(1).to_string()));
+    assert_eq!(room.next(3, Queue::Calls), None);
+}
+
+#[test]
 fn her_page_tells_that_her_card_was_opened_and_that_she_has_practised() {
     let mut room = room();
     assert_eq!(

@@ -52,6 +52,25 @@ fn a_supervisor_lets_in_operators_and_reviewers_and_no_supervisor() {
 }
 
 #[test]
+fn admit_gives_a_returning_guest_her_number_and_role() {
+    let mut room = Room::guarded(&[(1, Role::Supervisor)]);
+    room.sign_in(1);
+    for (desk, name) in [(3, "Nina New"), (4, "nina  new"), (5, "Nina Other")] {
+        room.apply(&knock(desk, name, "192.0.2.7"));
+    }
+    assert_eq!(room.act(1, admit(3, Role::Operator)), DONE);
+    let refusal = refused(room.act(1, admit(4, Role::Reviewer)));
+    assert_eq!(refusal.code(), "still_open");
+    room.act(3, Act::SignOut);
+    for desk in [4, 5] {
+        assert_eq!(room.act(1, admit(desk, Role::Reviewer)), DONE);
+    }
+    let staff = room.view().staff().unwrap();
+    let guests: Vec<_> = staff[1..].iter().map(|it| (it.number.0, it.role)).collect();
+    assert_eq!(guests, [(10_001, Role::Operator), (10_002, Role::Reviewer)]);
+}
+
+#[test]
 fn the_room_does_not_show_the_code_that_a_person_has_to_say() {
     let mut room = Room::guarded(&[(1, Role::Supervisor)]);
     room.apply(&knock(3, "Zoë", "192.0.2.7"));

@@ -331,3 +331,12 @@ fn an_operator_sees_the_earlier_reports_of_the_callers_precinct() {
     assert_eq!(ends, [Some(Ending::Settled), None]);
     assert_eq!(history[0].by.as_deref(), Some("Person 1"));
 }
+
+#[test]
+fn take_call_twice_leaves_no_blank_call_in_the_queue() {
+    let mut room = operators(2);
+    room.act(1, Act::TakeCall);
+    let item = made(&room.act(1, Act::TakeCall));
+    assert_eq!(room.item(1).unwrap().id, item);
+    assert_eq!(room.next(2, Queue::Calls), None);
+}

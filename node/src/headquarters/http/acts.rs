@@ -57,9 +57,10 @@ pub(crate) async fn act(
         networks::check(&core.desk_networks, &extensions)?;
     }
     if let DeskRequest::Card { key, card } = &request {
-        return Ok(response::json(
-            &sign_in::look_up_card(&core, key, card).await?,
-        ));
+        return Ok(match sign_in::look_up_card(&core, key, card).await? {
+            Some(card) => response::json(&card),
+            None => refusal_response(&Refusal::UnknownCard),
+        });
     }
     if let DeskRequest::FindCode { code, unit } = request {
         return lookups::find_code(&core, &headers, code, unit).await;

@@ -83,14 +83,13 @@ pub(super) async fn look_up_card(
     core: &Arc<Core>,
     key: &str,
     card: &SecretHash,
-) -> Result<KnownCard, Problem> {
+) -> Result<Option<KnownCard>, Problem> {
     let person = card_holder(core, Some(key), card).await?;
-    let person = person.ok_or(Refusal::UnknownCard)?;
-    Ok(KnownCard {
+    Ok(person.map(|person| KnownCard {
         number: person.number,
         has_pin: person.has_pin(),
         name: person.name,
-    })
+    }))
 }
 
 /// Whether a person chooses a PIN that is easy to guess. Programs are exempt: they keep their card in a file and need
