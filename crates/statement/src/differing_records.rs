@@ -238,7 +238,11 @@ fn describe_settlement(
     let reason = ending_with_reason(&leaf);
     let changes = source.view.changes(index, 1)?;
     let signers = changes.into_iter().flat_map(|it| it.signers);
-    let signers: Vec<String> = signers.map(|key| key.name.to_string()).collect();
+    let signers = signers.map(|key| match ledger::card_number(&key) {
+        Some(number) => format!("card {number}"),
+        None => key.name.to_string(),
+    });
+    let signers: Vec<String> = signers.collect();
     Ok(format!(
         "{act} on {day}{reason} Entry {index}, signed by {}.",
         caucus::listed(&signers, "and")

@@ -30,7 +30,7 @@ fn english(guide: &GuideInputs) -> GuidePage {
                 "Before the evening",
                 [
                     "Pack the paper “Reporting sheet”. You and the secretary sign it after the count.",
-                    "Scan each code on your card while you have a network, and practise: no number is sent.",
+                    "With a network, scan each code on your card with the Camera app, in no private tab. Practise: no number is sent.",
                     "Scan them again on the day, with a network. iPhones forget the page after a week.",
                 ],
             ),

@@ -131,7 +131,8 @@ impl Rehearse {
             } else {
                 format!("continue with `{command}`")
             };
-            let mut nodes = Nodes::start(&program, &rehearsal, command)?;
+            let readers = proxy.addresses_on_cards().readers.unwrap_or_default();
+            let mut nodes = Nodes::start(&program, &rehearsal, &readers, command)?;
             let outcome = tokio::select! {
                 // Ctrl-C reaches the nodes too. Their end is then no fault.
                 biased;

@@ -72,9 +72,16 @@ struct Node {
 }
 
 impl Nodes {
-    pub(super) fn start(program: &Path, rehearsal: &Rehearsal, command: String) -> Outcome<Self> {
+    pub(super) fn start(
+        program: &Path,
+        rehearsal: &Rehearsal,
+        readers: &str,
+        command: String,
+    ) -> Outcome<Self> {
         let plans = rehearsal.settings.ports.node_plans();
-        let running = plans.iter().map(|it| Node::start(program, rehearsal, it));
+        let running = plans
+            .iter()
+            .map(|it| Node::start(program, rehearsal, readers, it));
         Ok(Self {
             running: running.collect::<Outcome<_>>()?,
             command,
@@ -114,11 +121,16 @@ impl Nodes {
 }
 
 impl Node {
-    fn start(program: &Path, rehearsal: &Rehearsal, plan: &NodePlan) -> Outcome<Self> {
+    fn start(
+        program: &Path,
+        rehearsal: &Rehearsal,
+        readers: &str,
+        plan: &NodePlan,
+    ) -> Outcome<Self> {
         let folder = Folder::at(rehearsal.folder.path(&format!("nodes/{}", plan.id)));
-        // A user's changes to the file last until the ports change.
-        folder.run_if_changed("settings", &plan.api.to_string(), || {
-            folder.write("node.toml", node_toml(rehearsal, plan))
+        // A user's changes to the file last until the addresses change.
+        folder.run_if_changed("settings", &format!("{} {readers}", plan.api), || {
+            folder.write("node.toml", node_toml(rehearsal, readers, plan))
         })?;
         let [first, second, _] = rehearsal.settings.ports.proxy_addresses();
         folder.write("nodes.txt", format!("http://{first}\nhttp://{second}\n"))?;
@@ -166,11 +178,11 @@ impl Drop for Node {
 }
 
 /// The text of `node.toml`. The rehearsal takes place in this computer's time zone.
-fn node_toml(rehearsal: &Rehearsal, plan: &NodePlan) -> String {
+fn node_toml(rehearsal: &Rehearsal, readers: &str, plan: &NodePlan) -> String {
     let zone = TimeZone::system();
     let opens = timestamp(rehearsal.election.first().manifest().opens);
     format!(
-        "{}\n[pages]\nlisten = \"{}\"\n\n[publisher]\nday = \"{}\"\ntime_zone = \"{}\"\n\n{TIMERS}",
+        "{}\n[pages]\nlisten = \"{}\"\n\n[publisher]\nday = \"{}\"\ntime_zone = \"{}\"\nreaders = \"{readers}\"\n\n{TIMERS}",
         ceremony::node_config(plan, rehearsal.election.genesis(), &[]),
         pages_address(plan),
         zone.to_datetime(opens).date(),
