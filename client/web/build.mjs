@@ -32,37 +32,21 @@ const common = {
   nodePaths: [here("node_modules")],
   loader: { ".py": "text", ".sh": "text" },
 };
-/** Bundles the scripts of these pages. Shared code becomes separate chunks. */
-const bundle = (entryPoints) => build({
-  ...common, entryPoints, outdir: here("dist/assets"), entryNames: "[name]-[hash]", chunkNames: "[name]-[hash]",
-  format: "esm", splitting: true, metafile: true, plugins: [counties],
+/**
+ * Each page is one script. A browser may remember for good that it could not load a part, and one file is quicker on a
+ * slow network. Only the maps of the results page are loaded later.
+ */
+const bundle = ([name, source]) => build({
+  ...common, entryPoints: { [name]: here(source) }, outdir: here("dist/assets"), entryNames: "[name]-[hash]", chunkNames: "[name]-[hash]",
+  format: "esm", splitting: name === "board", metafile: true, plugins: [counties],
 });
-const sourceOf = (page) => [page, here(`src/${page}/main.tsx`)];
-const [shared, alone] = await Promise.all([
-  bundle({ tally: here("src/tally.css"), ...Object.fromEntries(PAGES.filter((page) => page !== "board").map(sourceOf)) }),
-  // Most visitors open only the results page, many of them on slow networks. One file needs one request instead of
-  // twelve.
-  bundle(Object.fromEntries([sourceOf("board")])),
-]);
-const metafile = { inputs: { ...shared.metafile.inputs, ...alone.metafile.inputs }, outputs: { ...shared.metafile.outputs, ...alone.metafile.outputs } };
+const bundles = await Promise.all([["tally", "src/tally.css"], ...PAGES.map((page) => [page, `src/${page}/main.tsx`])].map(bundle));
+const merged = (part) => Object.assign({}, ...bundles.map((one) => one.metafile[part]));
+const metafile = { inputs: merged("inputs"), outputs: merged("outputs") };
 
 const outputs = Object.entries(metafile.outputs).map(([path, output]) => ({ name: path.replace(/^.*?dist\//, "/"), ...output }));
 const built = (source) => outputs.find(({ entryPoint }) => entryPoint?.endsWith(source)).name;
 const style = built("src/tally.css");
-
-/**
- * Scripts that a script imports at its start. The page names them, so that a slow network fetches all of them in
- * parallel.
- */
-function preloads(script, named = new Set()) {
-  for (const { path, kind } of outputs.find(({ name }) => name === script).imports) {
-    const name = path.replace(/^.*?dist\//, "/");
-    if (kind !== "import-statement" || named.has(name)) continue;
-    named.add(name);
-    preloads(name, named);
-  }
-  return [...named].map((name) => `<link rel="modulepreload" href="${name}">\n`).join("");
-}
 
 // The maps are derived from `us-atlas`, and the bundle contains no file of that package unchanged. So the
 // package is named here.
@@ -78,7 +62,7 @@ for (const [page, title] of Object.entries(TITLES)) {
   const first = page === "board" ? `<link rel="preload" href="${FIRST}" as="fetch" crossorigin>\n` : "";
   // Only the chair's page is installed as an app, and a cache for readers does not serve its manifest.
   const linked = page === "report" ? own : own.replace(/<link rel="manifest".*\n/, "");
-  writeFileSync(here(`dist/${page}.html`), linked.replace("</head>", `${first}${preloads(built(`src/${page}/main.tsx`))}</head>`));
+  writeFileSync(here(`dist/${page}.html`), linked.replace("</head>", `${first}</head>`));
 }
 cpSync(here("public"), here("dist"), { recursive: true });
 

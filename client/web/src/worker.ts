@@ -65,7 +65,7 @@ async function renewPolicy(path: string): Promise<void> {
 worker.addEventListener("install", (event) => {
   // Nodes refuse the desk's page outside the networks of headquarters.
   const filled = worker.caches.open(own).then((cache) => {
-    const add = async (path: string): Promise<void> => store(cache, path, await fetch(path));
+    const add = async (path: string): Promise<void> => store(cache, path, await fetch(path, { cache: "no-cache" }));
     return Promise.all([cache.addAll(KEPT.filter((path) => !isPage(path))), ...KEPT.filter(isPage).map(add), add(DESK).catch(() => undefined)]);
   });
   (event as Lasting).waitUntil(filled.then(() => worker.skipWaiting()));

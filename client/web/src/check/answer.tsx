@@ -6,9 +6,10 @@ import type { Figures } from "../../../verifier/src/figures.ts";
 import type { Unit } from "../shared/api.ts";
 import { Calling } from "../shared/calling.tsx";
 import { ownNumbers, partGroup, wholeGroup } from "../shared/caucus/contests.ts";
-import type { Column, Rules } from "../shared/caucus/rules.ts";
+import { type Column, type Rules, tiesIn } from "../shared/caucus/rules.ts";
 import { upheldIn } from "../shared/disputes.ts";
 import { Says } from "../shared/frame.tsx";
+import { Games } from "../shared/games.tsx";
 import { ChangedNumbers, Events } from "../shared/story/events.tsx";
 import { type Fate, fateOf, isChange, type Story } from "../shared/story/fate.ts";
 import { label } from "../shared/words/labels.ts";
@@ -21,6 +22,7 @@ import type { Told } from "./en.ts";
 import type { Checked, Judgement } from "./judge.ts";
 import {
   countingIn,
+  entryAgrees,
   type Presence,
   type UnderEmbargo,
   type UnitNow,
@@ -31,8 +33,8 @@ import {
 } from "./now.ts";
 import { say } from "./words.ts";
 
-type Look = "done" | "again" | "wrong";
-const SHAPES = { done: "✓", again: "!", wrong: "✕" };
+type Look = keyof typeof SHAPES;
+const SHAPES = { done: "✓", again: "!", wrong: "✕", wait: "…" };
 
 /** The answer as a heading and a sentence. The heading gets the focus, so that screen readers read it first. */
 function Panel({ look, told: [title, sentence, advice] }: { look: Look; told: Told }) {
@@ -139,6 +141,20 @@ function answerFor(
   return null;
 }
 
+/** Why genuine figures get no green answer: they do not count, or no node has said that they do. Null if they count. */
+function doubtAbout(judgement: Checked, now: UnitNow, presence: Presence, name: string) {
+  const doubt = (look: Look, title: string, sentence: string) => ({ look, title, sentence });
+  if (typeof now === "string" || presence !== "kept")
+    return doubt("wait", say.notKnown, now === "asking" || presence === "asking" ? say.asking : say.cannotAsk);
+  const counts = whichCounts(now, judgement);
+  if (counts === "this") return null;
+  if (counts === "none") return doubt("again", say.outdated, say.nothingCounts(name));
+  if (judgement.found.leaf?.type !== "attest") return doubt("again", say.outdated, say.replaced(name));
+  const agrees = entryAgrees(now, judgement);
+  if (agrees === null) return doubt("again", say.outdated, say.entryNotCompared(name));
+  return agrees ? null : doubt("again", say.entryDiffers, say.entryDiffersFrom(name));
+}
+
 export function Answer({ judgement }: { judgement: Checked }) {
   const { found, opened, leaf: hash, certification } = judgement;
   const { leaf, checks, ignored, verdict, code } = found;
@@ -148,7 +164,8 @@ export function Answer({ judgement }: { judgement: Checked }) {
   // A second entry may mark a number as unreadable.
   const figures =
     isGood && leaf !== null && !/^(attendees|votes|delegates|cell) (.* )?-$/m.test(leaf.text) ? leaf.figures : null;
-  const mayCount = isGood && (leaf?.report !== null || figures !== null);
+  const isEntry = leaf?.type === "attest";
+  const mayCount = isGood && unit !== null && (leaf?.report !== null || figures !== null || isEntry);
   const now = useNow(mayCount ? unit : null, hash);
   const presence = usePresence(judgement, now);
   const [look, told] = answerOf(judgement, name, presence);
@@ -158,22 +175,14 @@ export function Answer({ judgement }: { judgement: Checked }) {
   const own = story?.events.find(({ leaf_hash: other }) => other === hash);
   const fate = story === null || own === undefined || look !== "done" ? null : fateOf(story, own, traced?.head != null);
   const hasSameNumbers = fate?.kind === "counts" || fate?.kind === "certified";
-  // A reader may see only the first screen, so it must say if a genuine report does not count.
-  const isOutdated =
-    look === "done" &&
-    presence === "kept" &&
-    leaf?.type !== "attest" &&
-    typeof now !== "string" &&
-    !hasSameNumbers &&
-    whichCounts(now, judgement) !== "this";
-  const outdated = (one: Unit | UnderEmbargo): Told => [
-    say.outdated,
-    (whichCounts(one, judgement) === "none" ? say.nothingCounts : say.replaced)(name ?? ""),
-    `${say.genuine}: ${told[1]}`,
-  ];
-  const [panelLook, panelText] =
-    answerFor(fate, story, name ?? "", `${say.genuine}: ${told[1]}`, isConfirmed === true) ??
-    (isOutdated ? (["again", outdated(now)] as const) : ([look, told] as const));
+  const genuine = `${say.genuine}: ${told[1]}`;
+  // A secretary types her entry blind, also when she corrects it. So only an entry that agrees leads to other figures.
+  const isBlind = isEntry && (typeof now === "string" || !(hasSameNumbers || entryAgrees(now, judgement)));
+  const doubt =
+    look === "done" && mayCount && !hasSameNumbers ? doubtAbout(judgement, now, presence, name ?? "") : null;
+  const [panelLook, panelText]: [Look, Told] =
+    answerFor(isBlind ? null : fate, story, name ?? "", genuine, isConfirmed === true) ??
+    (doubt === null ? [look, told] : [doubt.look, [doubt.title, doubt.sentence, genuine]]);
   const mayBeEmbargoed = typeof now === "string" ? now === "offline" && opened.rules.hasEmbargo : "current" in now;
   return (
     <>
@@ -183,17 +192,17 @@ export function Answer({ judgement }: { judgement: Checked }) {
       {traced !== null && hasSameNumbers && upheldIn(traced).length > 0 && <Notice>{say.upheld}</Notice>}
       {mayBeEmbargoed && <Notice>{say.embargo.doNotShare}</Notice>}
       {look === "done" && certification !== null && <Certified key={hash} {...certification} />}
-      {fate !== null && <ChangedNumbers fate={fate} rules={opened.rules} />}
-      {isGood && unit !== null && name !== null && (
+      {fate !== null && !isBlind && <ChangedNumbers fate={fate} rules={opened.rules} />}
+      {isGood && unit !== null && name !== null && !isBlind && (
         <Now
           unit={unit}
           name={name}
           judgement={judgement}
-          hasSameNumbers={hasSameNumbers}
+          hasSameNumbers={hasSameNumbers || isEntry}
           now={mayCount && (presence === "kept" || typeof now === "string") ? now : null}
         />
       )}
-      {story !== null && (
+      {story !== null && !isBlind && (
         <>
           <h2>{storyWords.title}</h2>
           <Events story={story} rules={opened.rules} own={own?.leaf_index} />
@@ -208,6 +217,7 @@ export function Answer({ judgement }: { judgement: Checked }) {
         <>
           <h2>{say.onReceipt}</h2>
           <Numbers figures={figures} rules={opened.rules} />
+          <Games rules={opened.rules} ties={tiesIn(leaf?.text ?? "")} />
         </>
       )}
       <details>
@@ -388,8 +398,8 @@ function Now({
       <a href={`/#unit=${encodeURIComponent(unit)}`}>{say.seeUnit(name)}</a>
     </p>
   );
-  if (now === null) return see;
-  if (typeof now !== "string" && "current" in now)
+  if (now === null || typeof now === "string") return see;
+  if ("current" in now)
     return (
       <section>
         <h2>{say.now}</h2>
@@ -400,11 +410,7 @@ function Now({
   return (
     <section>
       <h2>{say.now}</h2>
-      {typeof now === "string" ? (
-        <p role="status">{now === "asking" ? say.asking : say.cannotAsk}</p>
-      ) : (
-        <Standing unit={now} name={name} hash={judgement.leaf} hasSameNumbers={hasSameNumbers} />
-      )}
+      <Standing unit={now} name={name} hash={judgement.leaf} hasSameNumbers={hasSameNumbers} />
       {see}
     </section>
   );
@@ -412,8 +418,9 @@ function Now({
 
 function standingUnderEmbargo(now: UnderEmbargo, name: string, judgement: Checked): string {
   if (now.current === null) return say.nothingCounts(name);
-  if (whichCounts(now, judgement) === "this") return `${say.standing[now.current.standing] ?? ""} ${say.notReleased}`;
-  return judgement.found.leaf?.type === "attest" ? say.embargo.notCompared : say.replaced(name);
+  if (whichCounts(now, judgement) === "this" || entryAgrees(now, judgement))
+    return `${say.standing[now.current.standing] ?? ""} ${say.notReleased}`;
+  return say.replaced(name);
 }
 
 function Standing({

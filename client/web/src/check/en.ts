@@ -48,6 +48,10 @@ export const en = {
     since: "See the current results",
   },
   outdated: "Does not count now",
+  notKnown: "Genuine, but not known to count",
+  entryDiffers: "Differs from the report",
+  entryDiffersFrom: (unit: string) => `The report of ${unit} has other numbers. Compare these with the paper sheet.`,
+  entryNotCompared: (unit: string) => `This entry is not compared with the report of ${unit} now.`,
   recorded: "Recorded",
   admittedSigners: "The nodes have checked who signed them. This page cannot, because the signers were admitted after the election was set up.",
   unknownSigner: (unit: string) => `The log has exactly these numbers for ${unit}. This page cannot check who signed them, because the key was added later. Ask headquarters.`,
@@ -92,7 +96,6 @@ export const en = {
     announced: (time: string, day: string) => `The announced time is ${time}, ${day}.`,
     closed: "The figures cannot be fetched or verified before they are published.",
     doNotShare: "This receipt and the address of this page contain the figures. Do not share them until the figures are published.",
-    notCompared: "This page can compare these numbers with the current report once it is published.",
   },
 
   steps: "How this was checked",

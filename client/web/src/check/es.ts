@@ -45,6 +45,10 @@ export const es: CheckWords = {
     since: "Ver los resultados actuales",
   },
   outdated: "Ahora no cuenta",
+  notKnown: "Auténtico, pero no se sabe si cuenta",
+  entryDiffers: "No coincide con el reporte",
+  entryDiffersFrom: (unit) => `El reporte de ${unit} tiene otros números. Compare estos con la hoja de papel.`,
+  entryNotCompared: (unit) => `Este registro no se compara ahora con el reporte de ${unit}.`,
   recorded: "Registrado",
   admittedSigners: "Los nodos comprobaron quién los firmó. Esta página no puede, porque los firmantes fueron admitidos después de preparar la elección.",
   unknownSigner: (unit) => `El registro tiene exactamente estos números para ${unit}. Esta página no puede comprobar quién los firmó, porque la clave se agregó después. Pregunte a la sede.`,
@@ -89,7 +93,6 @@ export const es: CheckWords = {
     announced: (time, day) => `La hora anunciada es ${time}, ${day}.`,
     closed: "Las cifras no se pueden obtener ni verificar antes de que se publiquen.",
     doNotShare: "Este recibo y la dirección de esta página contienen las cifras. No los comparta hasta que se publiquen las cifras.",
-    notCompared: "Esta página podrá comparar estos números con el reporte vigente cuando se publique.",
   },
 
   steps: "Cómo se comprobó",

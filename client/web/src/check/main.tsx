@@ -7,12 +7,13 @@ import { keepOffline } from "../shared/offline.ts";
 import { useRenewal } from "../shared/renewal.ts";
 import { learnNodes } from "../shared/submission/nodes.ts";
 import { showTimesIn } from "../shared/words/language.ts";
-import type { Judgement } from "./judge.ts";
+import { Answer, Problem } from "./answer.tsx";
+import { type Judgement, blurred, judge, judgeText, openElection } from "./judge.ts";
+import { textOnPhotograph } from "./photograph.ts";
 import { say } from "./words.ts";
 
-/** The verifier is the larger part of the page. It loads while the page is already visible. */
-const judging = Promise.all([import("./judge.ts"), import("./answer.tsx")]).then(([judge, answer]) => ({ ...judge, ...answer }));
-type Judging = Awaited<typeof judging>;
+/** The time between two attempts, if no node has answered. */
+const AGAIN_MS = 4_000;
 
 const hasReceipt = (): boolean => /[#&](code|leaf|receipt)=/.test(location.hash);
 const address = (hash: string): string => `${location.pathname}${location.search}${hash}`;
@@ -30,17 +31,18 @@ function Checker() {
   const [text, setText] = useState("");
   const [isBusy, setBusy] = useState(hasReceipt);
   const [judgement, setJudgement] = useState<Judgement | null>(null);
-  const [shown, setShown] = useState<Judging | null>(null);
   const latest = useRef(0);
 
   /** Runs a check and shows its result, unless another check has started meanwhile. */
-  const run = async (work: (page: Judging) => Promise<Judgement>): Promise<void> => {
+  const run = async (work: () => Promise<Judgement>, isAgain = false): Promise<void> => {
     const own = ++latest.current;
-    setBusy(true);
-    const parts = await judging;
-    const result = await work(parts);
+    setBusy(!isAgain);
+    const result = await work();
     if (own !== latest.current) return;
-    setShown(parts);
+    if (result.kind === "problem" && result.problem.kind === "offline") {
+      setTimeout(() => own === latest.current && void run(work, true), AGAIN_MS);
+      if (isAgain) return;
+    }
     setBusy(false);
     setJudgement(result);
     // The address contains the receipt, so that it survives a reload or a change of language.
@@ -54,38 +56,38 @@ function Checker() {
     setJudgement(null);
     setText("");
   };
-  const submit = (): void => void run(({ judgeText }) => judgeText(text));
+  const submit = (): void => void run(() => judgeText(text));
   const take = (file: File | undefined): void => {
     if (file === undefined) return;
-    void run(async ({ judge, judgeText, blurred }) => {
+    void run(async () => {
       if (!file.type.startsWith("image/")) return judge(new Uint8Array(await file.arrayBuffer()));
-      const found = await (await import("./photograph.ts")).textOnPhotograph(file);
+      const found = await textOnPhotograph(file);
       return found === null ? blurred : judgeText(found);
     });
   };
 
   useEffect(() => {
-    const readAddress = (): void => { if (hasReceipt()) void run(({ judgeText }) => judgeText(location.hash)); else restart(); };
+    const readAddress = (): void => { if (hasReceipt()) void run(() => judgeText(location.hash)); else restart(); };
     readAddress();
     addEventListener("popstate", readAddress);
     void learnNodes().then((node) => showTimesIn(node?.time_zone), () => undefined);
-    void judging.then(({ openElection }) => openElection()).then(({ place: opened }) => setPlace(opened), leaveForArchive);
+    void openElection().then(({ place: opened }) => setPlace(opened), leaveForArchive);
     return () => removeEventListener("popstate", readAddress);
   }, []);
   useRenewal(() => text === "" && judgement === null && !isBusy);
 
   if (isBusy) return <Frame place={place}><h1>{say.title}</h1><p role="status">{say.checking}</p></Frame>;
-  if (shown !== null && judgement?.kind === "checked") {
+  if (judgement?.kind === "checked") {
     return (
       <Frame place={place}>
-        <shown.Answer key={judgement.leaf} judgement={judgement} />
+        <Answer key={judgement.leaf} judgement={judgement} />
         <p class="row quiet"><button class="second" type="button" onClick={() => { history.pushState(null, "", address("")); restart(); }}>{say.another}</button></p>
       </Frame>
     );
   }
   return (
     <Frame place={place}>
-      {shown === null || judgement === null || judgement.kind === "checked" ? <><h1>{say.title}</h1><p>{say.lede}</p></> : <shown.Problem judgement={judgement} check={(code) => { setText(code); void run(({ judgeText }) => judgeText(code)); }} />}
+      {judgement === null ? <><h1>{say.title}</h1><p>{say.lede}</p></> : <Problem judgement={judgement} check={(code) => { setText(code); void run(() => judgeText(code)); }} />}
       {place?.rehearsal === true && judgement?.kind === "problem" && judgement.problem.kind === "unknown" && <p>{say.maybeReset}</p>}
       <form onSubmit={(event) => { event.preventDefault(); submit(); }}>
         <label for="code">{say.code}</label>

@@ -20,11 +20,21 @@ export interface UnderEmbargo {
 
 export type UnitNow = Unit | UnderEmbargo | "asking" | "offline";
 
+/** The time between two attempts, if no node has answered. */
+const AGAIN_MS = 4_000;
+
 export function useNow(unit: string | null, leaf: string): UnitNow {
   const [now, setNow] = useState<UnitNow>("asking");
   useEffect(() => {
     setNow("asking");
-    if (unit !== null) void readUnit(unit, leaf).then(setNow, () => setNow("offline"));
+    let again: ReturnType<typeof setTimeout> | undefined;
+    const ask = (id: string): void =>
+      void readUnit(id, leaf).then(setNow, () => {
+        setNow("offline");
+        again = setTimeout(ask, AGAIN_MS, id);
+      });
+    if (unit !== null) ask(unit);
+    return () => clearTimeout(again);
   }, [unit, leaf]);
   return now;
 }
@@ -75,6 +85,16 @@ export function useIsConfirmed(judgement: Checked, now: UnitNow): boolean | null
 export function whichCounts(now: Unit | UnderEmbargo, { leaf }: { leaf: string }): "this" | "other" | "none" {
   if (("current" in now ? now.current : now.head) === null) return "none";
   return ("current" in now ? now.current?.figures_leaf === now.index : countingIn(now) === leaf) ? "this" : "other";
+}
+
+/** Whether a second entry has the figures that count. Null if no report counts, or if the entry is not compared with it. */
+export function entryAgrees(now: Unit | UnderEmbargo, { leaf }: { leaf: string }): boolean | null {
+  if ("current" in now) {
+    const own = now.current?.secretary_entries?.find(({ leaf_index: index }) => index === now.index);
+    return own === undefined ? null : !own.differs;
+  }
+  const own = now.beside.find(({ leaf_hash: other }) => other === leaf);
+  return now.head === null || own === undefined ? null : own.standing === "attestation, agrees";
 }
 
 /** The hash of the leaf whose figures count. */

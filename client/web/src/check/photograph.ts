@@ -1,4 +1,5 @@
 /** Reads the square code in a photograph, with the browser's own detector or else with a library. */
+import { decodeQR } from "qr/decode.js";
 
 interface Detector { detect(image: ImageBitmap): Promise<{ rawValue: string }[]> }
 type Detectors = (new (options: { formats: string[] }) => Detector) & { getSupportedFormats(): Promise<string[]> };
@@ -30,7 +31,6 @@ async function detected(image: ImageBitmap): Promise<string | null> {
 }
 
 async function decoded(image: ImageBitmap): Promise<string | null> {
-  const { decodeQR } = await import("qr/decode.js");
   for (const side of SIDES) {
     const scale = Math.min(1, side / Math.max(image.width, image.height));
     const [width, height] = [Math.round(image.width * scale), Math.round(image.height * scale)];

@@ -1,11 +1,12 @@
 /** The notes that people write about a call. */
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { plain } from "../../../verifier/src/code.ts";
 import { time } from "../shared/words/index.ts";
 import { type CurrentItem, type KeepDraft, useDraft } from "./current-item.ts";
 import { Problem } from "./problem.tsx";
 import { findCode, type Item } from "./session.ts";
 import { CODE_SYMBOLS } from "./telephone-code.tsx";
+import { useTyped } from "./typed.ts";
 import { say } from "./words.ts";
 
 export interface TypedNote {
@@ -25,12 +26,14 @@ async function isTelephoneCode(text: string): Promise<boolean> {
 
 /** The note that is being typed. It outlasts the screens of its call, and is saved before the call is left. */
 export function useNote({ item, does, drafts }: CurrentItem): TypedNote {
-  const [text, setText] = useState("");
+  const [text, setText] = useTyped(`${item.id} note`, "");
+  const latest = useRef(text);
+  latest.current = text;
   const save: KeepDraft = async (tell) => {
     if (text.trim() === "") return true;
     if (!(await isTelephoneCode(text)) && (await does({ add_note: { item: item.id, text } }, tell)) === null)
       return false;
-    setText((now) => (now.startsWith(text) ? now.slice(text.length) : now));
+    if (latest.current.startsWith(text)) setText(latest.current.slice(text.length));
     return true;
   };
   useDraft(drafts, save);
@@ -39,10 +42,15 @@ export function useNote({ item, does, drafts }: CurrentItem): TypedNote {
 
 export function Notes({ item, note }: { item: Item; note: TypedNote }) {
   const [problem, setProblem] = useState<string | null>(null);
+  const isSaving = useRef(false);
   const submit = (event: Event): void => {
     event.preventDefault();
     setProblem(null);
-    void note.save(setProblem);
+    if (isSaving.current) return;
+    isSaving.current = true;
+    void note.save(setProblem).finally(() => {
+      isSaving.current = false;
+    });
   };
   return (
     <section>

@@ -35,10 +35,14 @@ export function Greeting({
   hasSent?: boolean;
 }) {
   const secondReason = hasSent ? say.ownReport.ask : say.secondReason;
-  const withoutNumber = (current.item.asked ?? []).length > 0 ? say.replyInWriting : say.noNumber;
+  const { chair, matter, asked = [] } = current.item;
+  // Without a number of her own, it is headquarters that wants this call.
+  const isReminder = chair?.reported === false && matter.call?.phone === "" && asked.length === 0;
+  const firstReason = isReminder ? say.reminderReason : say.howHelp;
+  const withoutNumber = asked.length > 0 ? say.replyInWriting : say.noNumber;
   return (
     <>
-      <Dial item={current.item} reason={isFirst ? say.howHelp : secondReason} withoutNumber={withoutNumber} />
+      <Dial item={current.item} reason={isFirst ? firstReason : secondReason} withoutNumber={withoutNumber} />
       <div class="row">
         <button type="button" data-next="" onClick={answered}>
           {isFirst || hasSent ? say.hasFigures : say.hasAnswered}

@@ -18,7 +18,7 @@ import { type CurrentItem, hasSignature, numbersOf, type OpenSheet, useElsewhere
 import { Differences } from "./differences.tsx";
 import { Ends, WrongPrecinct } from "./ends.tsx";
 import { useEntry } from "./entry.tsx";
-import { cellsFrom, changesOf, figuresOn, labelIn, sheetOf, UNREAD, unfinished } from "./figures.ts";
+import { cellsFrom, changesOf, figuresOn, isEmpty, labelIn, sheetOf, UNREAD, unfinished } from "./figures.ts";
 import { useNext } from "./focus.ts";
 import { focusFigure, Grid } from "./grid.tsx";
 import { signed } from "./keys.ts";
@@ -107,6 +107,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   const reported = useReported(unit);
   const [progress, setProgress] = useState<Progress>("new");
   const [isCodeLater, setCodeLater] = useState(false);
+  const [isDialling, setDialling] = useState(false);
   const [isChange, setChange] = useState(false);
   const [at, setAt] = useState<string | null>(null);
   const isSecond = item.read_by_others > 0 || item.matter.listen !== undefined;
@@ -116,6 +117,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   useLayoutEffect(() => {
     if (isBlank && unit.isOvertaken) unit.catchUp();
   }, [isBlank, unit]);
+  const mayRefer = desk.me?.role === "supervisor" && !hasSignature(item);
   const step = stepOf();
   const settled = step === "settled by other" ? item.differences : [];
   /** The figures that this operator would sign. */
@@ -131,7 +133,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
     if (item.to_sign !== null && progress !== "typing") return "agreed";
     if (signer !== null && signer !== desk.me?.number && item.differences.length > 0) return "settled by other";
     if (signer === desk.me?.number && progress !== "typing" && progress !== "typed") return "done";
-    if (!isOnLine) return "dial";
+    if (!isOnLine) return mayRefer && item.for_supervisor && item.voucher === null && !isDialling ? "refer" : "dial";
     if (item.voucher === null && !isSecond && (!isCodeLater || progress === "typed")) return "code";
     if (progress === "typed" || progress === "settled") return "back";
     if (item.differences.length > 0 && progress !== "typing") return "differences";
@@ -152,7 +154,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   };
   const finish = (): void => {
     const open = unfinished(cells, rules) ?? figuresOn(rules).find(({ name }) => cells[name] === UNREAD);
-    tell(open === undefined ? null : say.unfinished(open.label));
+    tell(open === undefined ? null : isEmpty(cells) ? say.emptySheet : say.unfinished(open.label));
     if (open !== undefined) focusFigure(open.name);
     else if (isSecond) void compare("compared");
     else setProgress("typed");
@@ -208,10 +210,19 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
       )}
     </>
   );
-  const mayRefer = desk.me?.role === "supervisor" && !hasSignature(item) && (step === "dial" || step === "code");
   const typedChanges = (changes ?? []).filter(({ name }) => (cells[name] ?? "") !== "");
   const hasSent = isSecond && reported !== null && isSentSince(item, unit, reported);
   const talks = {
+    refer: () => (
+      <>
+        <p class="say">{say.referral.passedOn}</p>
+        <Referral current={current} place={unit} figures={typedChanges.map(inWords)} isNext>
+          <button class="second" type="button" onClick={() => setDialling(true)}>
+            {say.referral.callMyself}
+          </button>
+        </Referral>
+      </>
+    ),
     dial: () => <Greeting {...line} isFirst={!isSecond} hasSent={hasSent} />,
     code: () => (
       <AskCode
@@ -330,14 +341,18 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
                 ? step
                 : step === "purpose" || isTyping
                   ? "figures"
-                  : "back"
+                  : step === "refer"
+                    ? "dial"
+                    : "back"
             }
             isSecond={isSecond}
           />
           <Questions current={current} />
           {talks[step]()}
           {hasSent && step !== "done" && !entry.isSent && <OwnReport current={current} at={reported.at} />}
-          {mayRefer && <Referral current={current} place={unit} figures={typedChanges.map(inWords)} />}
+          {mayRefer && (step === "dial" || step === "code") && (
+            <Referral current={current} place={unit} figures={typedChanges.map(inWords)} />
+          )}
           {unit.certified && <Says what="again">{say.afterCertification}</Says>}
           {entry.trouble}
           {isSecond && item.matter.call !== undefined && !item.read && <SentPhotographs place={unit} />}

@@ -40,8 +40,7 @@ export const en = {
   tellThem: "Tell a supervisor this code:",
   waitingForSupervisor: "This page continues when you are let in.",
   locked: (name: string) => `${name} is still signed in here. Enter the PIN to go on; nothing is lost.`,
-  ended: (name: string) =>
-    `The session of ${name} has ended. Type the code on the card and the PIN to go on; nothing is lost.`,
+  ended: (name: string) => `The session of ${name} has ended. To go on, type the code on the card and the PIN.`,
   writeDownCard: (number: number) =>
     `Write this code down, and keep it secret. It is your card, number ${number}. You need it after you have signed out.`,
   writtenDown: "I have written it down",
@@ -52,7 +51,8 @@ export const en = {
   forgotten: "The name and the keys were removed.",
   refused: {
     signedOut: "You are signed out. Sign in with your card.",
-    unknownCard: "There is no such card. Compare the code letter by letter.",
+    unknownCard:
+      "This card is not in use: it was replaced, or is for another election. Take your newest card, or ask a supervisor.",
     wrongPin: (left: number) =>
       `This is not the PIN of the card. ${left === 1 ? "One more try" : `${left} more tries`}, then the card is locked for a while.`,
     locked: (seconds: number) =>
@@ -69,6 +69,17 @@ export const en = {
   },
   unanswered: "No answer came in time. This is not your mistake. If nothing changes here, try again.",
   signOut: "Sign out",
+  lock: "Lock",
+  cardFirst: "You need this card to come back",
+  withoutThatCard: "Somebody else, or no card",
+  sameName: "If you were let in before, give the same name. You then come back as the same person.",
+  requestLapsed: "No supervisor has let you in, and your request has lapsed. Ask again.",
+  returns: (number: number) => `Was let in before, as card ${number}, and comes back as the same person.`,
+  emptySheet: "Nothing is typed. Did nobody vote? Only then type 0 in the first box.",
+  whichPrecinct: "Several precincts have this name. Choose one, or type its county too.",
+  reminderReason: "Your precinct has not reported yet. Do you have the figures?",
+  takeBack: "Take back my signature",
+  takenBackReason: "The first signature was taken back.",
   leaving: {
     question: {
       calls: "Sign out during this call?",
@@ -93,8 +104,8 @@ export const en = {
   mailboxUnread: (seconds: number) =>
     `Nobody has looked into the mailbox for ${minutes(seconds)} min. Tell a supervisor.`,
   keyWaitsToRead: "Figures are under embargo. You can see them, and start, once two registrars have confirmed you.",
-  keyWaits: "You can start. Your first report is sent once the registrars have confirmed you.",
-  keyId: (id: string) => `Registrars may ask for the id of your key: ${id}`,
+  keyWaits: "You can start. Your first report is sent once the registrars, who hand out the cards, have confirmed you.",
+  keyId: (id: string) => `They may ask you for this check number: ${id}`,
   sentWithKey: "Saved. It is sent once the registrars have confirmed you.",
   queues: { calls: "Calls", photos: "Photographs", review: "Review" },
   nextOf: { calls: "Next caller", photos: "Next photograph", review: "Next review" },
@@ -127,6 +138,10 @@ export const en = {
     remark: "A caller has no card and no code. Call the chair back on her listed number.",
   },
   referral: {
+    passedOn: "An operator has passed this call on. Reviewers call a chair without a code back.",
+    callMyself: "It is something else: call her",
+    readersDiffer: "Two readers differ on this sheet. Reviewers can decide, or you can read it as a third.",
+    ofPhotograph: "What should the reviewers know?",
     open: "Ask for a review",
     question: "Two reviewers can correct this report. What should they check?",
     withoutReport: "If she has no card and no code, two reviewers call her back. What should they know?",
@@ -195,7 +210,8 @@ export const en = {
   signAndSend: "Sign",
   secondReads: "Saved, and passed on to a second reader.",
   notRecordedYet: "Not recorded yet. This page keeps trying; leave it open.",
-  refusedByFew: "A node does not accept this, and too few others have answered. Correct it and sign again, or wait:",
+  refusedByFew:
+    "One of our computers does not accept this, and too few others have answered. Correct it and sign again, or wait:",
   countsAlready: (place: string) => `${place}: a report with the same figures counts already. She is done.`,
   besideReport: (place: string) =>
     `${place}: her figures are recorded, but the earlier ones still count. Tell her that reviewers compare both if they differ.`,
@@ -204,7 +220,7 @@ export const en = {
   callOvertaken:
     "This precinct got a newer record after this call began, and this sheet may lack its changes. Tell her that reviewers compare both if they differ.",
   afterCertification:
-    "Results have been certified before. Her figures are recorded, but they may count only after a review and a new certification.",
+    "Results have been certified before. New figures may count only after a review and a new certification.",
   readCode: "Read this code to the caller:",
   callWithCode: (phone: string | null) =>
     phone === null ? "The chair's page shows this code:" : `Call the chair at ${phone}, and read this code to her:`,
@@ -294,7 +310,7 @@ export const en = {
   accept: "Leave the figures as they are",
   take: "Take these",
   ask: "Ask the chair",
-  hold: "Not decided yet",
+  hold: "Put it under review for now",
   correct: "Correct the figures",
   question: "What do you want to ask her?",
   questionMissing: "Type the question first.",
@@ -365,9 +381,9 @@ export const en = {
   forOthers: (items: number) =>
     `${items} ${items === 1 ? "waits" : "wait"} for another person or for a chair's answer.`,
   cutOff:
-    "This desk reaches no majority of the nodes. Until it does, nothing that you sign takes effect. The administrator must know at once.",
+    "This desk reaches too few of our computers. Until it does, nothing that you sign takes effect. The administrator must know at once.",
   untrusted:
-    "What you type stays on this page. If this lasts, tell a supervisor: this browser may not trust the certificates of the other nodes.",
+    "What you type stays on this page. If this lasts, tell a supervisor: this browser may not trust the certificates of our other computers.",
   roomsCard: "the precinct's card",
   elects: (delegates: number) => `${delegates} ${delegates === 1 ? "delegate" : "delegates"}`,
   /** The heading above the sheet, and the line below it. */
@@ -516,11 +532,24 @@ export const en = {
     `The observer “${signer}” disputes the figures, and claims: ${claims}.`,
   agreeWithReport: (records: string) =>
     records === "" ? "No second record agrees with the report." : `Agreeing with the report: ${records}.`,
-  upholdAndCorrect: "Uphold and correct",
-  disputeAnswer: "Your answer, which the public reads",
-  uphold: "Uphold",
+  upholdAndCorrect: "Uphold the dispute, and correct",
+  uphold: "Uphold the dispute",
   rejectDispute: "Reject the dispute",
-  answerChangesNothing: "Your signature alone closes the dispute, and cannot be undone. It changes no figure.",
+  verdicts: {
+    uphold: {
+      title: "Uphold the dispute",
+      question: "Why is the campaign right? Everybody can read it.",
+      outcome: "No figure changes.",
+      button: "Sign: the campaign is right",
+    },
+    reject: {
+      title: "Reject the dispute",
+      question: "Why is the campaign wrong? Everybody can read it.",
+      outcome: "The report stays as it is, and the campaign's figures do not count.",
+      button: "Sign: the campaign is wrong",
+    },
+  },
+  answerIsFinal: "Your signature alone closes the dispute, and cannot be undone.",
   disputeUpheld: (claims: string) => `A dispute was upheld, and no figure has changed since. It claims: ${claims}.`,
   disputeRejected: "The dispute is rejected. The figures are unchanged.",
   oldParts: (time: string) => `A part of this screen could not be read again. It is from ${time}.`,

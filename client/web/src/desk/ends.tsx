@@ -7,6 +7,7 @@ import { Problem } from "./problem.tsx";
 import type { Ending } from "./session.ts";
 import { Dialog, SureButton } from "./sure.tsx";
 import { TextField } from "./text-field.tsx";
+import { useTyped } from "./typed.ts";
 import { say } from "./words.ts";
 
 /** The time until a chair who does not answer is called again. */
@@ -86,7 +87,7 @@ export function CallLater({ current: { item, does }, kind }: { current: CurrentI
 }
 
 export function AskNumber({ item, does, next }: Pick<CurrentItem, "item" | "does"> & { next?: () => unknown }) {
-  const [phone, setPhone] = useState("");
+  const [phone, setPhone] = useTyped(`${item.id} phone`, "");
   const [problem, setProblem] = useState<string | null>(null);
   const reach = async (event: Event): Promise<void> => {
     event.preventDefault();

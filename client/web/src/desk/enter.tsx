@@ -10,11 +10,14 @@ import { type Desk, type Holder, type Me, forgetPeople, holderOf, knock, lastNum
 import { hasKeys, touchIn } from "./touch.ts";
 import { say } from "./words.ts";
 
+/** For this long supervisors see a request to be let in. Crate `headquarters` has the same limit. */
+const REQUEST_MS = 10 * 60_000;
+
 /** The code of a scanned card, until its holder has signed in. */
 let scanned = /^#card=([0-9A-Za-z-]+)$/.exec(secret)?.[1] ?? "";
 
 /** `owner` is the person who left this desk with an unfinished item. */
-export function Enter({ take, owner }: { take: (desk: Desk) => void; owner: Me | null }) {
+export function Enter({ take, leave, owner }: { take: (desk: Desk) => void; leave: () => void; owner: Me | null }) {
   const [card, setCard] = useState(scanned || lastNumber());
   const [pin, setPin] = useState("");
   const [repeated, setRepeated] = useState("");
@@ -62,6 +65,7 @@ export function Enter({ take, owner }: { take: (desk: Desk) => void; owner: Me |
         </div>
       </form>
       {owner === null && <AskIn attempt={attempt} />}
+      {owner !== null && lastNumber() === "" && <p><button class="plain" type="button" onClick={leave}>{say.withoutThatCard}</button></p>}
       <Forget />
     </>
   );
@@ -76,9 +80,15 @@ function AskIn({ attempt }: { attempt: (work: () => Promise<void>) => Promise<vo
     if (isTrivial(pin, null)) throw new Refused(422, say.trivialPin);
     setCode(await knock(name, pin));
   };
+  const [hasLapsed, setLapsed] = useState(false);
+  useEffect(() => {
+    const lapse = code === null ? undefined : setTimeout(() => { setCode(null); setLapsed(true); }, REQUEST_MS);
+    return () => clearTimeout(lapse);
+  }, [code]);
   return (
-    <details open={code !== null}>
+    <details open={code !== null || hasLapsed}>
       <summary>{say.noCard}</summary>
+      {code === null && (hasLapsed ? <Says what="again">{say.requestLapsed}</Says> : <p>{say.sameName}</p>)}
       {code === null ? (
         <form onSubmit={(event) => { event.preventDefault(); void attempt(ask); }}>
           <p><label for="name">{say.yourName}</label><input id="name" required autocomplete="off" value={name} onInput={({ currentTarget }) => setName(currentTarget.value)} /></p>

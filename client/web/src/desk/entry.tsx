@@ -14,11 +14,15 @@ import { agree, reportText } from "./notes.ts";
 import { Problem } from "./problem.tsx";
 import { endRecorded, pause, useRecorder } from "./recorder.ts";
 import { aboutTrials } from "./trials.tsx";
+import { useTyped } from "./typed.ts";
 import { useUndo } from "./undo.ts";
 import { say } from "./words.ts";
 
 /** Keystrokes are sent to the nodes after this pause in typing. */
 const KEPT_AFTER_MS = 600;
+
+/** The time between two attempts to save them. */
+const AGAIN_MS = 3_000;
 
 export interface Entry {
   rules: Rules;
@@ -49,8 +53,10 @@ export function useEntry(
   recorded: (leaf: string, isRival: boolean) => void,
 ): Entry {
   const rules = parseRules(unit.rules);
-  const [cells, setCells] = useState<Cells>(() => onSheet(rules, item.typed?.cells ?? {}));
-  const [isKept, setKept] = useState(true);
+  // Until the nodes have them, the figures are in this tab.
+  const [unsaved, setUnsaved] = useTyped<Cells | null>(`${item.id} ${unit.unit} figures`, null);
+  const [cells, setCells] = useState<Cells>(() => onSheet(rules, unsaved ?? item.typed?.cells ?? {}));
+  const isKept = unsaved === null;
   const [isSent, setSent] = useState(false);
   const [problem, tell] = useState<string | null>(null);
   const typed = useRef(cells);
@@ -63,14 +69,21 @@ export function useEntry(
     if (isKept) return true;
     const kept = typed.current;
     if ((await does({ keep: { item: item.id, cells: kept } }, tellWhy)) === null) return false;
-    if (typed.current === kept) setKept(true);
+    if (typed.current === kept) setUnsaved(undefined);
     return true;
   };
   useDraft(drafts, keep);
   useLayoutEffect(() => {
     if (isKept) return;
-    keeping.current = setTimeout(() => void keep(() => undefined), KEPT_AFTER_MS);
-    return () => clearTimeout(keeping.current);
+    let isCurrent = true;
+    const attempt = async (): Promise<void> => {
+      if (!(await keep(() => undefined)) && isCurrent) keeping.current = setTimeout(attempt, AGAIN_MS);
+    };
+    keeping.current = setTimeout(attempt, KEPT_AFTER_MS);
+    return () => {
+      isCurrent = false;
+      clearTimeout(keeping.current);
+    };
   }, [cells, isKept]);
 
   useEffect(() => {
@@ -126,7 +139,7 @@ export function useEntry(
     typed.current = changed;
     setWaiting(null);
     setCells(changed);
-    setKept(false);
+    setUnsaved(changed);
   };
   const [starts, setStarts] = useState(0);
   const remember = useUndo(put, starts);

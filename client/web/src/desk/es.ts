@@ -40,8 +40,7 @@ export const es: DeskWords = {
   tellThem: "Diga este código a un supervisor:",
   waitingForSupervisor: "Esta página sigue por sí sola cuando le dejen entrar.",
   locked: (name) => `${name} sigue conectado aquí. Escriba el PIN para seguir; no se ha perdido nada.`,
-  ended: (name) =>
-    `La sesión de ${name} terminó. Escriba el código de la tarjeta y el PIN para seguir; no se ha perdido nada.`,
+  ended: (name) => `La sesión de ${name} terminó. Para seguir, escriba el código de la tarjeta y el PIN.`,
   writeDownCard: (number) =>
     `Anote este código y no lo muestre a nadie. Es su tarjeta, la número ${number}. La necesita después de salir.`,
   writtenDown: "Ya lo anoté",
@@ -52,7 +51,8 @@ export const es: DeskWords = {
   forgotten: "Se quitaron el nombre y las llaves.",
   refused: {
     signedOut: "Ha salido. Entre con su tarjeta.",
-    unknownCard: "No existe esa tarjeta. Compare el código letra por letra.",
+    unknownCard:
+      "Esta tarjeta no está en uso: fue sustituida, o es de otra elección. Use su tarjeta más reciente, o pregunte a un supervisor.",
     wrongPin: (left) =>
       `Este no es el PIN de la tarjeta. ${left === 1 ? "Queda un intento" : `Quedan ${left} intentos`}; después la tarjeta se bloquea un rato.`,
     locked: (seconds) =>
@@ -70,6 +70,17 @@ export const es: DeskWords = {
   },
   unanswered: "No llegó respuesta a tiempo. No es un error suyo. Si aquí no cambia nada, inténtelo otra vez.",
   signOut: "Salir",
+  lock: "Bloquear",
+  cardFirst: "Necesita esta tarjeta para volver",
+  withoutThatCard: "Otra persona, o sin tarjeta",
+  sameName: "Si ya le dejaron entrar antes, escriba el mismo nombre. Así vuelve como la misma persona.",
+  requestLapsed: "Ningún supervisor le dejó entrar, y su petición caducó. Pídalo otra vez.",
+  returns: (number) => `Ya entró antes, con la tarjeta ${number}, y vuelve como la misma persona.`,
+  emptySheet: "No hay nada escrito. ¿No votó nadie? Solo entonces escriba 0 en la primera casilla.",
+  whichPrecinct: "Varios precintos tienen este nombre. Elija uno, o escriba también su condado.",
+  reminderReason: "Su precinto aún no ha reportado. ¿Tiene las cifras?",
+  takeBack: "Retirar mi firma",
+  takenBackReason: "Se retiró la primera firma.",
   leaving: {
     question: {
       calls: "¿Salir durante esta llamada?",
@@ -94,8 +105,9 @@ export const es: DeskWords = {
   mailboxUnread: (seconds) => `Nadie ha mirado el buzón desde hace ${minutes(seconds)} min. Avise a un supervisor.`,
   keyWaitsToRead:
     "Las cifras están bajo embargo. Podrá verlas, y empezar, cuando dos registradores le hayan confirmado.",
-  keyWaits: "Puede empezar. Su primer reporte se envía cuando los registradores le hayan confirmado.",
-  keyId: (id) => `Los registradores pueden pedir el identificador de su clave: ${id}`,
+  keyWaits:
+    "Puede empezar. Su primer reporte se envía cuando lo confirmen los registradores, que entregan las tarjetas.",
+  keyId: (id) => `Puede que le pidan este número de control: ${id}`,
   sentWithKey: "Guardado. Se envía cuando los registradores le hayan confirmado.",
   queues: { calls: "Llamadas", photos: "Fotografías", review: "Revisión" },
   nextOf: { calls: "Siguiente llamada", photos: "Siguiente fotografía", review: "Siguiente revisión" },
@@ -127,6 +139,11 @@ export const es: DeskWords = {
     remark: "Alguien llamó sin tarjeta ni código. Llame al presidente a su número registrado.",
   },
   referral: {
+    passedOn: "Un operador pasó esta llamada. A un presidente sin código lo llaman los revisores.",
+    callMyself: "Es otra cosa: llamarle",
+    readersDiffer:
+      "Dos lectores no coinciden en esta hoja. Pueden decidir los revisores, o puede leerla usted como tercera persona.",
+    ofPhotograph: "¿Qué deben saber los revisores?",
     open: "Pedir una revisión",
     question: "Dos revisores pueden corregir este reporte. ¿Qué deben comprobar?",
     withoutReport: "Si no tiene tarjeta ni código, dos revisores le devuelven la llamada. ¿Qué deben saber?",
@@ -194,7 +211,8 @@ export const es: DeskWords = {
   signAndSend: "Firmar",
   secondReads: "Guardado y pasado a un segundo lector.",
   notRecordedYet: "Aún no está registrado. Esta página sigue intentándolo; déjela abierta.",
-  refusedByFew: "Un nodo no lo acepta, y han respondido muy pocos de los otros. Corríjalo y firme de nuevo, o espere:",
+  refusedByFew:
+    "Una de nuestras computadoras no lo acepta, y muy pocas de las otras han respondido. Corríjalo y firme otra vez, o espere:",
   countsAlready: (place) => `${place}: ya cuenta un reporte con las mismas cifras. Ella ya terminó.`,
   besideReport: (place) =>
     `${place}: sus cifras están registradas, pero siguen contando las anteriores. Dígale que los revisores comparan ambas si difieren.`,
@@ -203,7 +221,7 @@ export const es: DeskWords = {
   callOvertaken:
     "Este precinto recibió un registro más nuevo después de empezar esta llamada, y a esta hoja pueden faltarle sus cambios. Dígale que los revisores comparan ambos si difieren.",
   afterCertification:
-    "Ya se certificaron resultados. Sus cifras se registran, pero quizá solo cuenten tras una revisión y una nueva certificación.",
+    "Los resultados ya se certificaron. Puede que las cifras nuevas solo cuenten tras una revisión y una nueva certificación.",
   readCode: "Lea este código a quien llama:",
   callWithCode: (phone) =>
     phone === null
@@ -292,7 +310,7 @@ export const es: DeskWords = {
   accept: "Dejar las cifras como están",
   take: "Tomar estas",
   ask: "Preguntar al presidente",
-  hold: "Aún sin decidir",
+  hold: "Dejarlo en revisión por ahora",
   correct: "Corregir las cifras",
   question: "¿Qué quiere preguntarle?",
   questionMissing: "Escriba primero la pregunta.",
@@ -363,9 +381,9 @@ export const es: DeskWords = {
   forOthers: (items) =>
     `${items} ${items === 1 ? "espera" : "esperan"} a otra persona o la respuesta de un presidente.`,
   cutOff:
-    "Este puesto no llega a la mayoría de los nodos. Hasta entonces, nada de lo que firme tiene efecto. El administrador debe saberlo de inmediato.",
+    "Este puesto llega a muy pocas de nuestras computadoras. Mientras tanto, nada de lo que firme tiene efecto. El administrador debe saberlo de inmediato.",
   untrusted:
-    "Lo que escribe se queda en esta página. Si esto dura, avise a un supervisor: quizá este navegador no confía en los certificados de los otros nodos.",
+    "Lo que escriba queda en esta página. Si esto dura, avise a un supervisor: puede que este navegador no confíe en los certificados de nuestras otras computadoras.",
   roomsCard: "la tarjeta del precinto",
   elects: (delegates) => `${delegates} ${delegates === 1 ? "delegado" : "delegados"}`,
   tasks: {
@@ -512,11 +530,24 @@ export const es: DeskWords = {
   openDispute: (signer, claims) => `El observador «${signer}» impugna las cifras y afirma: ${claims}.`,
   agreeWithReport: (records) =>
     records === "" ? "Ningún segundo registro coincide con el reporte." : `Coincide con el reporte: ${records}.`,
-  upholdAndCorrect: "Darle la razón y corregir",
-  disputeAnswer: "Su respuesta, que lee el público",
-  uphold: "Darle la razón",
+  upholdAndCorrect: "Aceptar la impugnación y corregir",
+  uphold: "Aceptar la impugnación",
   rejectDispute: "Rechazar la impugnación",
-  answerChangesNothing: "Su sola firma cierra la impugnación y no se puede deshacer. No cambia ninguna cifra.",
+  verdicts: {
+    uphold: {
+      title: "Aceptar la impugnación",
+      question: "¿Por qué tiene razón la campaña? Cualquiera puede leerlo.",
+      outcome: "No cambia ninguna cifra.",
+      button: "Firmar: la campaña tiene razón",
+    },
+    reject: {
+      title: "Rechazar la impugnación",
+      question: "¿Por qué no tiene razón la campaña? Cualquiera puede leerlo.",
+      outcome: "El reporte queda como está, y las cifras de la campaña no cuentan.",
+      button: "Firmar: la campaña no tiene razón",
+    },
+  },
+  answerIsFinal: "Su sola firma cierra la impugnación, y no se puede deshacer.",
   disputeUpheld: (claims) => `Se aceptó una impugnación y ninguna cifra ha cambiado desde entonces. Afirma: ${claims}.`,
   disputeRejected: "La impugnación está rechazada. Las cifras no cambiaron.",
   oldParts: (time) => `Una parte de esta pantalla no se pudo leer otra vez. Es de las ${time}.`,

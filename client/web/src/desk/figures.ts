@@ -57,12 +57,18 @@ export function onSheet(rules: Rules, cells: Cells): Cells {
 
 export const numberIn = (cells: Cells, name: string): number => countIn(cells[name] ?? "");
 
-/** The first figure that keeps a sheet from being finished: an invalid number, or an attendance of 0. */
+const isBlank = (cells: Cells, name: string): boolean => (cells[name] ?? "").trim() === "";
+
+/** Whether nothing is typed. That is never taken for a precinct in which nobody has voted. */
+export const isEmpty = (cells: Cells): boolean => Object.keys(cells).every((name) => isBlank(cells, name));
+
+/** The first figure that keeps a sheet from being finished: an invalid number, an empty one of the room, or an attendance of 0. */
 export const unfinished = (cells: Cells, rules: Rules): Figure | null =>
   figuresOn(rules).find(
-    ({ name }) =>
+    ({ name, cell }) =>
       cells[name] !== UNREAD &&
       (!("count" in readCount(cells[name] ?? "", mostIn(rules))) ||
+        (cell.group === null ? isBlank(cells, name) : isEmpty(cells)) ||
         (isOfIowa(rules) && name === "attendees" && numberIn(cells, name) === 0)),
   ) ?? null;
 

@@ -13,6 +13,8 @@ interface HeldCard {
   number: number;
   code: string;
   until: number;
+  /** Whether this desk has made the card, and its holder has not written it down yet. */
+  isNew: boolean;
 }
 
 // Earlier releases kept the code of every card that was used on the device.
@@ -20,8 +22,8 @@ onDevice.forget("tally.cards");
 
 export const dropCard = (): void => inTab.forget(NAME);
 
-export const holdCard = (number: number, code: string): void =>
-  inTab.write(NAME, JSON.stringify({ number, code, until: Date.now() + SESSION_MS }));
+export const holdCard = (number: number, code: string, isNew: boolean): void =>
+  inTab.write(NAME, JSON.stringify({ number, code, isNew, until: Date.now() + SESSION_MS }));
 
 /** The card, unless its time is over. It is then deleted. */
 export function heldCard(): HeldCard | null {
@@ -34,5 +36,5 @@ export function heldCard(): HeldCard | null {
 /** Keeps the card for as long as an act keeps the session. */
 export function prolongCard(): void {
   const card = heldCard();
-  if (card !== null) holdCard(card.number, card.code);
+  if (card !== null) holdCard(card.number, card.code, card.isNew);
 }

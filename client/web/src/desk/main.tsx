@@ -20,6 +20,7 @@ import { Confirm, type Question } from "./confirm.tsx";
 import { Enter } from "./enter.tsx";
 import type { Does, CurrentItem, KeepDraft } from "./current-item.ts";
 import { type SigningKey, ownKey } from "./keys.ts";
+import { NewCard } from "./new-card.tsx";
 import { draftAt } from "./paper/draft.ts";
 import { Paper } from "./paper/paper.tsx";
 import { Photo } from "./photo.tsx";
@@ -38,6 +39,7 @@ import { isAsked, open } from "./sheets/filter.ts";
 import { Sheets } from "./sheets/sheets.tsx";
 import { SignOut } from "./sign-out.tsx";
 import { hasKeys } from "./touch.ts";
+import { forgetTyped } from "./typed.ts";
 import { say } from "./words.ts";
 
 /** The time between two requests for the queues. Their answers tell the other documents when to be read again. */
@@ -85,8 +87,6 @@ function App() {
   const [outcome, setOutcome] = useState<string | null>(null);
   /** The item that this person closed or left last, which can be undone. */
   const [closed, setClosed] = useState<{ item: number; says: string } | null>(null);
-  /** The code of a card that was just made for a person without one. */
-  const [newCard, setNewCard] = useState<string | null>(null);
   const touched = useRef(Date.now());
   const hasRung = useRef(false);
   /** The review that was opened from the pile of paper. Its end leads back there. */
@@ -129,14 +129,15 @@ function App() {
     }
   };
 
+  const lockDesk = (): void => { lock(); setLocked(true); };
+
   useRepeated(() => void look().then((seen) => take(seen), (error: unknown) => setSilence(reasonOf(error))), LOOKS_MS);
   useEffect(() => {
     const touch = (): void => { touched.current = Date.now(); };
     const staying = setInterval(() => {
       if (!isSignedIn() || owner.current === null) return;
       if (Date.now() - touched.current < LOCKS_MS) return void act("stay").catch(() => undefined);
-      lock();
-      setLocked(true);
+      lockDesk();
     }, STAYS_MS);
     // A person who reads a photograph may only move the mouse or the picture.
     const kinds = ["keydown", "pointerdown", "pointermove", "wheel"];
@@ -144,24 +145,23 @@ function App() {
     return () => { clearInterval(staying); for (const kind of kinds) removeEventListener(kind, touch); };
   }, []);
   const isSilent = silence !== null;
-  useEffect(() => void learnNodes().then((node) => { if (node !== null) { showTimesIn(node.time_zone); setTitle(node.title); setHosts(node.page_hosts ?? []); } }, () => undefined), [isSilent]);
+  useEffect(() => void learnNodes().then((node) => { if (node !== null) { showTimesIn(node.time_zone); setTitle(node.title); setHosts(node.page_hosts ?? []); } }, () => undefined), [isSilent, desk?.me?.number]);
   // A supervisor has assigned this person to another queue.
   const queue = desk?.me?.queue;
   useEffect(() => choose(null), [queue]);
   const number = desk?.me?.number;
+  // The next person sees nothing about this one's items.
+  useEffect(() => { for (const clear of [setRefusal, setOutcome, setClosed, setCode]) clear(null); }, [number]);
   useEffect(() => {
     setOwn(null);
-    setNewCard(null);
     if (desk === null || desk.me === null || isLocked) return;
     const { me } = desk;
     if (desk.item === null && draftAt(desk) !== null) choose("paper");
     let isHere = true;
-    const carded = me.has_card ? Promise.resolve() : takeCard(me).then(setNewCard, () => undefined);
     const take = async (): Promise<void> => {
-      await carded;
       // Without a key no entry can be signed, so this is repeated until there is one.
       for (let made: SigningKey | null | undefined; isHere && made === undefined;) {
-        made = await ownKey(desk).catch(() => undefined);
+        made = await takeCard(me).then(() => ownKey(desk)).catch(() => undefined);
         if (made === undefined) await pause();
         else if (isHere) setOwn(made);
       }
@@ -175,16 +175,16 @@ function App() {
   if (desk === null) return <Frame place={null} kind="calm"><p role="status">{silence ?? words.waitingForNode}</p></Frame>;
   if (isUnprotected(place)) return <Unprotected place={place} />;
   const { me, item } = desk;
-  const enter = <Enter owner={me} take={(seen) => { setLocked(false); touched.current = Date.now(); take(seen); }} />;
-  if (me === null) return <Frame place={place} kind="calm">{enter}</Frame>;
   const leave = (): void => void signOut().then(() => {
     owner.current = null;
     setLocked(false);
     choose(null);
-    // The next person sees nothing about this one's items, also if no node answers.
+    forgetTyped();
+    // No node may answer.
     setDesk({ ...desk, me: null, item: null });
-    for (const clear of [setRefusal, setOutcome, setClosed, setCode]) clear(null);
   });
+  const enter = <Enter owner={me} leave={leave} take={(seen) => { setLocked(false); touched.current = Date.now(); take(seen); }} />;
+  if (me === null) return <Frame place={place} kind="calm">{enter}</Frame>;
   const counting = me.keys.some(({ vkey, in_force: counts }) => counts && vkey === own?.vkey) ? own : null;
   const current: CurrentItem | null = item === null ? null : {
     desk, item, own: counting, does, drafts, ended: (leaf, sentence) => setCode({ code: codeOfHex(leaf), sentence }), hasRung: hasRung.current,
@@ -199,14 +199,14 @@ function App() {
       {isLocked && enter}
       {question !== null && !isLocked && <Confirm me={me} question={question} close={() => setQuestion(null)} />}
       <div hidden={isLocked}>
-        <Bar desk={desk} me={me} view={view} choose={(one) => { select(null); choose(one); }}><SignOut current={isLocked ? null : current} leave={leave} /></Bar>
+        <Bar desk={desk} me={me} view={view} choose={(one) => { select(null); choose(one); }}><button class="plain" type="button" onClick={lockDesk}>{say.lock}</button><SignOut current={isLocked ? null : current} leave={leave} /></Bar>
         <div class="notices">
           <SupervisorRequest desk={desk} does={does} />
           {silence !== null && <Says what="wait">{silence} {say.untrusted}</Says>}
           {silence === null && isCutOff() && <Says what="wait">{say.cutOff}</Says>}
           {old !== null && <Says what="wait">{say.oldParts(time(old))}</Says>}
           <Problem text={refusal} />
-          {newCard !== null && <div class="panel again" role="status"><p>{say.writeDownCard(me.number)}</p><p class="code" id="new-card">{newCard}</p><button class="second" type="button" onClick={() => setNewCard(null)}>{say.writtenDown}</button></div>}
+          {!isLocked && <NewCard />}
           {(desk.mailbox_silent_seconds ?? 0) > UNREAD_SECONDS && <Says what="again">{say.mailboxUnread(desk.mailbox_silent_seconds ?? 0)}</Says>}
           {own !== null && counting === null && <Says what="again">{desk.embargoed ? say.keyWaitsToRead : say.keyWaits} {say.keyId(own.vkey.split("+")[1] ?? "")}</Says>}
           {code !== null && isIdle && <div class="panel done" role="status"><p>{code.sentence}</p><span class="code">{code.code}</span></div>}
@@ -214,7 +214,7 @@ function App() {
           {closed !== null && isIdle && <p class="undo wait" role="status">{closed.says} <button class="plain" type="button" onClick={() => void does({ reopen: { item: closed.item } })}>{say.reopen}</button></p>}
         </div>
         {/* The current item keeps its state while another view is open. */}
-        {current !== null && <div class="item" hidden={current.item.queue !== view}><ItemView key={current.item.id} current={current} /></div>}
+        {current !== null && <div class="item" hidden={current.item.queue !== view}><ItemView key={`${me.number} ${current.item.id}`} current={current} /></div>}
         {view === "publish" ? <div class="view"><Publish desk={desk} own={counting} does={does} /></div>
           : view === "room" ? <Room desk={desk} does={does} confirm={setQuestion} show={(unit) => { open(unit); choose("sheets"); }} isSilent={isSilent} showQueue={choose} showChairs={(list, county = "") => { select({ list, county }); choose("chairs"); }} />
           : view === "chairs" ? <div class="view"><Chairs selection={selection} desk={desk} me={me} own={counting} does={does} /></div>

@@ -10,7 +10,7 @@ import { type CurrentItem, type OpenSheet, useElsewhere, useUnit } from "./curre
 import { Differences } from "./differences.tsx";
 import { Ends, Remarks, WrongPrecinct } from "./ends.tsx";
 import { useEntry } from "./entry.tsx";
-import { type Cells, cellsFrom, changesOf, figuresOn, labelIn, UNREAD, unfinished } from "./figures.ts";
+import { type Cells, cellsFrom, changesOf, figuresOn, isEmpty, labelIn, UNREAD, unfinished } from "./figures.ts";
 import { useNext } from "./focus.ts";
 import { focusFigure, Grid } from "./grid.tsx";
 import { signed } from "./keys.ts";
@@ -19,6 +19,7 @@ import { evidence, figuresOf, recordText, reportText } from "./notes.ts";
 import { Pictures } from "./pictures.tsx";
 import { FindPlace } from "./place.tsx";
 import { useOtherPrecincts } from "./printed/codes.tsx";
+import { Referral } from "./review/referral.tsx";
 import { type Row, rowOf } from "./rows.ts";
 import type { Item } from "./session.ts";
 import { BeforeSigning, SignButton } from "./sign-button.tsx";
@@ -71,6 +72,12 @@ export function Photo({ current }: { current: CurrentItem }) {
           <div class="talk over">
             {mail !== null && <Letter mail={mail} isOpen={item.unit === null} />}
             <Remarks item={item} />
+            {unit !== null && item.for_supervisor && !item.read && item.read_by_others > 1 && (
+              <>
+                <p class="say">{say.referral.readersDiffer}</p>
+                <Referral current={current} place={unit} isNext />
+              </>
+            )}
             {talk}
           </div>
           <Pictures album={album} row={row}>
@@ -156,7 +163,7 @@ function Read({
   /** Compares the figures with the report or the other reader's, and goes to the next step. It signs nothing. */
   const check = async (): Promise<void> => {
     const open = unfinished(cells, rules);
-    tell(open === null ? null : say.typeFirst(open.label));
+    tell(open === null ? null : isEmpty(cells) ? say.emptySheet : say.typeFirst(open.label));
     if (open !== null) return focusFigure(open.name);
     if (unread.length > 0) return askChair();
     if (item.read_by_others === 0) {

@@ -4,7 +4,7 @@ import { get, reasonOf, type UnitRow } from "../shared/api.ts";
 import { labelOf, type Precinct } from "./printed/codes.tsx";
 import { say as printed } from "./printed/words.ts";
 import { Problem } from "./problem.tsx";
-import { bestFirst, byName, wordsOf } from "./unit-search.ts";
+import { bestFirst, byName, isOnlyMatch, wordsOf } from "./unit-search.ts";
 import { say } from "./words.ts";
 
 /** The number of results that are shown. People type more to find others. */
@@ -54,8 +54,12 @@ export function FindPlace({
       setTyped("");
       return scanner.take(typed);
     }
-    const [first] = isEmpty ? proposed : (found ?? (await find(typed).catch(fail)));
-    if (first !== undefined) choose(first.unit);
+    if (isEmpty) return proposed[0] && choose(proposed[0].unit);
+    const rows = found ?? (await find(typed).catch(fail));
+    const [first] = rows;
+    const isAmbiguous = rows.some(({ unit, name }) => unit !== first?.unit && name === first?.name);
+    if (isAmbiguous && !isOnlyMatch(rows, wordsOf(typed))) setProblem(say.whichPrecinct);
+    else if (first !== undefined) choose(first.unit);
   };
   return (
     <form
@@ -87,7 +91,7 @@ export function FindPlace({
           <small>{printed.takeProposed(proposed[0].name)}</small>
         </div>
       )}
-      <Problem text={problem} />
+      <Problem text={problem} what="again" />
       <ul class="plainly">
         {found?.slice(0, SHOWN).map(({ unit, name, county }) => (
           <li key={unit}>

@@ -3,65 +3,142 @@ import { useState } from "preact/hooks";
 import type { SheetOfUnit } from "../shared/api.ts";
 import { parseRules } from "../shared/caucus/rules.ts";
 import { mostIn, readCount } from "../shared/report/count.ts";
+import { useAlbum } from "./album.ts";
 import { messageNote } from "./chairs/compose.tsx";
-import { figuresOn } from "./figures.ts";
 import type { CurrentItem } from "./current-item.ts";
 import { Dial } from "./dial.tsx";
+import { figuresOn } from "./figures.ts";
 import { selectAll, selectOnPress } from "./grid.tsx";
-import { useAlbum } from "./album.ts";
 import { Pictures } from "./pictures.tsx";
 import { Problem } from "./problem.tsx";
 import { rowOf } from "./rows.ts";
 import type { Item } from "./session.ts";
 import { Station } from "./station.tsx";
+import { useTyped } from "./typed.ts";
 import { say } from "./words.ts";
 
 export type Asked = Item["remarks"][number] & { question: NonNullable<Item["remarks"][number]["question"]> };
 
 /** The first question of a call that has no answer yet. */
-export const askedIn = ({ remarks }: Item): Asked | undefined => remarks.find((remark): remark is Asked => remark.question !== null);
+export const askedIn = ({ remarks }: Item): Asked | undefined =>
+  remarks.find((remark): remark is Asked => remark.question !== null);
 
-export function Question({ current: { desk, item, own, does, told }, asked: { by, text, question }, unit, head }: { current: CurrentItem; asked: Asked; unit: SheetOfUnit; head: Pick<Parameters<typeof Station>[0], "place" | "about" | "actions"> }) {
+export function Question({
+  current: { desk, item, own, does, told },
+  asked: { by, text, question },
+  unit,
+  head,
+}: {
+  current: CurrentItem;
+  asked: Asked;
+  unit: SheetOfUnit;
+  head: Pick<Parameters<typeof Station>[0], "place" | "about" | "actions">;
+}) {
   const { about: waiting, cells, images } = question;
   const album = useAlbum(images, unit);
-  const [answers, setAnswers] = useState<Record<string, string>>({});
-  const [said, setSaid] = useState("");
-  const [reply, setReply] = useState(say.thanksForAnswer);
+  const [answers, setAnswers] = useTyped<Record<string, string>>(`${item.id} ${waiting} answers`, {});
+  const [said, setSaid] = useTyped(`${item.id} ${waiting} said`, "");
+  const [reply, setReply] = useTyped(`${item.id} ${waiting} reply`, say.thanksForAnswer);
   const hasWritten = (item.asked ?? []).length > 0;
   const [problem, setProblem] = useState<string | null>(null);
   const rules = parseRules(unit.rules);
   const labelOf = (name: string): string => figuresOn(rules).find((figure) => figure.name === name)?.label ?? name;
   const answer = async (): Promise<void> => {
-    const figures = Object.fromEntries(cells.flatMap((name) => { const read = readCount(answers[name] ?? "", mostIn(rules)); return "count" in read && (answers[name] ?? "") !== "" ? [[name, String(read.count)]] : []; }));
-    if (Object.keys(figures).length < cells.length || (cells.length === 0 && said.trim() === "")) return setProblem(say.answerMissing);
+    const figures = Object.fromEntries(
+      cells.flatMap((name) => {
+        const read = readCount(answers[name] ?? "", mostIn(rules));
+        return "count" in read && (answers[name] ?? "") !== "" ? [[name, String(read.count)]] : [];
+      }),
+    );
+    if (Object.keys(figures).length < cells.length || (cells.length === 0 && said.trim() === ""))
+      return setProblem(say.answerMissing);
     // The call stays open until her writing has a reply.
     if (hasWritten && own !== null && reply.trim() !== "") {
       const note = await messageNote(desk, { unit: unit.unit }, reply, own);
       if ((await does({ tell_chairs: { note } }, setProblem)) === null) return;
     }
-    if ((await does({ answer: { item: item.id, about: waiting, figures, said } }, setProblem)) !== null) told(say.answered);
+    if ((await does({ answer: { item: item.id, about: waiting, figures, said } }, setProblem)) === null) return;
+    for (const discard of [setAnswers, setSaid, setReply]) discard(undefined);
+    told(say.answered);
   };
   return (
-    <Station {...head} task={say.tasks.answer}
-      source={<>
-        <div class="talk over"><Dial item={item} reason={say.questionReason} withoutNumber={say.questionWithoutNumber} /></div>
-        {images.length > 0 && <Pictures album={album} row={rowOf(rules, cells[0] ?? null)} />}
-      </>}
+    <Station
+      {...head}
+      task={say.tasks.answer}
+      source={
+        <>
+          <div class="talk over">
+            <Dial item={item} reason={say.questionReason} withoutNumber={say.questionWithoutNumber} />
+          </div>
+          {images.length > 0 && <Pictures album={album} row={rowOf(rules, cells[0] ?? null)} />}
+        </>
+      }
       sheet={
-        <form class="talk" onSubmit={(event) => { event.preventDefault(); setProblem(null); void answer(); }}>
-          {cells.length === 0 && <p class="say">“{text}” <small>{by}</small></p>}
-          {(item.asked ?? []).map((written) => <p key={written} class="again">{say.sheWrote} <q dir="auto">{written}</q></p>)}
+        <form
+          class="talk"
+          onSubmit={(event) => {
+            event.preventDefault();
+            setProblem(null);
+            void answer();
+          }}
+        >
+          {cells.length === 0 && (
+            <p class="say">
+              “{text}” <small>{by}</small>
+            </p>
+          )}
+          {(item.asked ?? []).map((written) => (
+            <p key={written} class="again">
+              {say.sheWrote} <q dir="auto">{written}</q>
+            </p>
+          ))}
           {cells.map((name, place) => (
             <div key={name}>
-              <p class="say"><label for={`answer-${place}`}>{say.asksCell(labelOf(name))}</label></p>
-              <p><input id={`answer-${place}`} class="count" onFocus={selectAll} onMouseDown={selectOnPress} inputmode="numeric" autocomplete="off" data-next={place === 0 ? "" : undefined} value={answers[name] ?? ""} onInput={({ currentTarget }) => setAnswers({ ...answers, [name]: currentTarget.value })} /></p>
+              <p class="say">
+                <label for={`answer-${place}`}>{say.asksCell(labelOf(name))}</label>
+              </p>
+              <p>
+                <input
+                  id={`answer-${place}`}
+                  class="count"
+                  onFocus={selectAll}
+                  onMouseDown={selectOnPress}
+                  inputmode="numeric"
+                  autocomplete="off"
+                  data-next={place === 0 ? "" : undefined}
+                  value={answers[name] ?? ""}
+                  onInput={({ currentTarget }) => setAnswers({ ...answers, [name]: currentTarget.value })}
+                />
+              </p>
             </div>
           ))}
-          <p><label for="said">{cells.length === 0 ? say.herAnswer : say.whatElse}</label><input id="said" autocomplete="off" maxLength={500} data-next={cells.length === 0 ? "" : undefined} value={said} onInput={({ currentTarget }) => setSaid(currentTarget.value)} /></p>
-          {hasWritten && own !== null && <p><label for="reply">{say.replyToAnswer}</label><input id="reply" autocomplete="off" maxLength={250} value={reply} onInput={({ currentTarget }) => setReply(currentTarget.value)} /></p>}
+          <p>
+            <label for="said">{cells.length === 0 ? say.herAnswer : say.whatElse}</label>
+            <input
+              id="said"
+              autocomplete="off"
+              maxLength={500}
+              data-next={cells.length === 0 ? "" : undefined}
+              value={said}
+              onInput={({ currentTarget }) => setSaid(currentTarget.value)}
+            />
+          </p>
+          {hasWritten && own !== null && (
+            <p>
+              <label for="reply">{say.replyToAnswer}</label>
+              <input
+                id="reply"
+                autocomplete="off"
+                maxLength={250}
+                value={reply}
+                onInput={({ currentTarget }) => setReply(currentTarget.value)}
+              />
+            </p>
+          )}
           <Problem text={problem} />
           <button type="submit">{say.saveAnswer}</button>
         </form>
-      } />
+      }
+    />
   );
 }

@@ -96,6 +96,11 @@ async function asking(path: string, asked: Parameters<typeof ask>[1]): Promise<R
 /** The last answer of a node. */
 let shown: Desk | null = null;
 
+let lastSignedIn = 0;
+
+/** The number of the person whose work this page shows, also while it is locked. */
+export const signedInNumber = (): number => (lastSignedIn = shown?.me?.number ?? lastSignedIn);
+
 export async function look(): Promise<Desk> {
   const asked = token();
   // Reading the card deletes it once its time is over.
@@ -178,30 +183,31 @@ export async function signIn(typed: string, digits: string): Promise<Desk> {
     const text = sessionText(place, { time: place.time, session, key, station: station(), with: { card: { key: card.key.vkey, pin: card.pin(digits) } } });
     return { proven_sign_in: { note: await signed(text, card.key), card: card.hash } };
   });
-  if (desk.me !== null) holdCard(desk.me.number, code);
+  chosen = null;
+  if (desk.me !== null) holdCard(desk.me.number, code, heldCard()?.isNew === true);
   return desk;
 }
 
-/** The PIN of a person without a card, until a supervisor has let the person in. */
-let chosen = "";
+/** The card and the PIN for a person without one, until a supervisor has let the person in. */
+let chosen: { code: string; pin: string } | null = null;
 
 /** Asks a supervisor to let this person in. Returns the code that the person must tell the supervisor. */
 export async function knock(name: string, pin: string): Promise<string> {
   const code = String(1000 + (crypto.getRandomValues(new Uint16Array(1))[0] ?? 0) % 9000);
   await signedInWith(({ token, key }) => ({ knock: { session: token, station: station(), name, code, key } }));
-  chosen = pin;
+  chosen = { code: codeOf(crypto.getRandomValues(new Uint8Array(10))), pin };
   return code;
 }
 
-/** Creates a card for a person who was let in without one. Returns its code, which only this tab has. */
-export async function takeCard({ number }: Me): Promise<string | null> {
-  if (chosen === "") return null;
-  const code = codeOf(crypto.getRandomValues(new Uint8Array(10)));
+/** Creates a card for a person who was let in without one. Only this tab has its code. It may be repeated. */
+export async function takeCard({ number }: Me): Promise<void> {
+  if (chosen === null) return;
+  const { code, pin } = chosen;
   const card = await cardTyped(code);
-  await act({ take_card: { key: card.key.vkey, pin: card.pin(chosen) } });
-  chosen = "";
-  holdCard(number, code);
-  return code;
+  // The answer may get lost, so the code is kept first.
+  holdCard(number, code, true);
+  if (shown?.me?.has_card !== true) await act({ take_card: { key: card.key.vkey, pin: card.pin(pin) } });
+  chosen = null;
 }
 
 /** Removes the card and the name of the desk. */

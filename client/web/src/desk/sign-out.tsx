@@ -1,6 +1,8 @@
 /** The button that ends a session. A person who has an item is asked first, and the item is passed on with its figures. */
 import { useState } from "preact/hooks";
 import { type CurrentItem, numbersOf } from "./current-item.ts";
+import { heldCard } from "./held-card.ts";
+import { NewCard } from "./new-card.tsx";
 import { Problem } from "./problem.tsx";
 import { Dialog } from "./sure.tsx";
 import { say } from "./words.ts";
@@ -12,11 +14,23 @@ const needsSupervisor = ({ desk, item }: CurrentItem): boolean =>
 
 export function SignOut({ current, leave }: { current: CurrentItem | null; leave: () => void }) {
   const [asked, setAsked] = useState<number | null>(null);
+  const [needsCard, setNeedsCard] = useState(false);
+  const press = (): void => {
+    setNeedsCard(heldCard()?.isNew === true);
+    if (heldCard()?.isNew === true) return;
+    if (current === null) leave();
+    else setAsked(current.item.id);
+  };
   return (
     <>
-      <button class="plain" type="button" onClick={() => (current === null ? leave() : setAsked(current.item.id))}>
+      <button class="plain" type="button" onClick={press}>
         {say.signOut}
       </button>
+      {needsCard && (
+        <Dialog title={say.cardFirst} close={() => setNeedsCard(false)}>
+          <NewCard written={press} />
+        </Dialog>
+      )}
       {current?.item.id === asked && <PassOn current={current} leave={leave} close={() => setAsked(null)} />}
     </>
   );

@@ -50,7 +50,7 @@ export function Delegates({ room, rules }: Props) {
       <Sum part={sum} all={elect} say={say.given} />
       {open.kind === "tie" && Array.from({ length: open.tie.prizes }, (_, prize) => (
         <Game key={prize} tie={draft.ties[prize]} kind={open.tie.kind} groups={open.tie.groups} name={name} byCards={rules.variant === "nevada-2020"}
-          settle={(tie) => change((now) => ({ ...now, ties: [...now.ties.slice(0, prize), ...(tie === null ? [] : [tie])] }))} />
+          settle={(tie) => change((now) => ({ ...now, ties: Array.from({ length: open.tie.prizes }, (_, at) => (at === prize ? tie : now.ties[at] ?? { ...tie, settledFor: "" })) }))} />
       ))}
       <ul class="groups counted">
         {standing.map(({ id }) => (
@@ -72,22 +72,23 @@ export function Delegates({ room, rules }: Props) {
 
 /** The question for a game of chance: which group won it, and how it was played. */
 function Game({ tie, kind, groups, name, byCards, settle }: {
-  tie: Tie | undefined; kind: TieKind; groups: string[]; name: (group: string) => string; byCards: boolean; settle: (tie: Tie | null) => void;
+  tie: Tie | undefined; kind: TieKind; groups: string[]; name: (group: string) => string; byCards: boolean; settle: (tie: Tie) => void;
 }) {
   const by = byCards ? "cards" : (tie?.by ?? "coin");
-  const chosen = (settledFor: string, by: Tie["by"]): void => settle(settledFor === "" ? null : { kind, groups, settledFor, by });
+  const chosen = (settledFor: string, by: Tie["by"]): void => settle({ kind, groups, settledFor, by });
+  const winner = tie?.kind === kind && tie.groups.join() === groups.join() ? tie.settledFor : "";
   const tied = listed(groups.map(name));
   const question = say.tieAsks[kind];
   return (
-    <fieldset class="again">
-      <legend>! {byCards ? say.tieByCards(tied) : say.tie(tied)} {question}</legend>
+    <fieldset class={winner === "" ? "again" : "wait"}>
+      <legend>{winner === "" && "! "}{byCards ? say.tieByCards(tied) : say.tie(tied)} {question}</legend>
       <div class="row">
-        <select aria-label={question} value={tie?.settledFor ?? ""} onChange={({ currentTarget }) => chosen(currentTarget.value, by)}>
+        <select aria-label={question} value={winner} onChange={({ currentTarget }) => chosen(currentTarget.value, by)}>
           <option value="">{say.nobody}</option>
           {groups.map((group) => <option key={group} value={group}>{name(group)}</option>)}
         </select>
         {!byCards && (
-          <select aria-label={say.settledBy} value={by} onChange={({ currentTarget }) => chosen(tie?.settledFor ?? "", currentTarget.value === "straws" ? "straws" : "coin")}>
+          <select aria-label={say.settledBy} value={by} onChange={({ currentTarget }) => chosen(winner, currentTarget.value === "straws" ? "straws" : "coin")}>
             <option value="coin">{say.coin}</option><option value="straws">{say.straws}</option>
           </select>
         )}

@@ -3,12 +3,13 @@
  * this phone can be empty or older.
  */
 import { changedCells } from "../shared/caucus/changes.ts";
-import { nameOf } from "../shared/caucus/rules.ts";
+import { nameOf, type Sheet } from "../shared/caucus/rules.ts";
 import type { Reported } from "../shared/report/reported.ts";
 import { cellTitle } from "../shared/titles.ts";
 import { count, time, words } from "../shared/words/report/index.ts";
 import { addressOf, go } from "./address.ts";
 import { say } from "./headquarters-words.ts";
+import { draftOf, hasOtherGames } from "./situation.ts";
 import { type Room, sheetOf } from "./steps.tsx";
 
 /** Lists each figure that sending would change, and lets the chair keep the recorded one. */
@@ -21,12 +22,14 @@ export function Changes({ reported, room }: { reported: Reported | null; room: R
     is,
   }));
   const at = time(new Date(reported.signedMs));
-  if (changes.length === 0) return <p>{say.changesNothing(at)}</p>;
+  const hasGames = hasOtherGames(reported.sheet, sheetOf(room));
+  if (changes.length === 0 && !hasGames) return <p>{say.changesNothing(at)}</p>;
   const keep = (name: string, was: number): void =>
     room.change((draft) => ({ ...draft, cells: { ...draft.cells, [name]: String(was) } }));
   return (
     <section class="next changes">
       <h2>{say.changes(at)}</h2>
+      {hasGames && <p>{say.otherGames}</p>}
       {changes.map(({ name, label, was, is }) => (
         <p key={name} class="row">
           <span>{say.changed(label, count(was), count(is))}</span>
@@ -39,23 +42,17 @@ export function Changes({ reported, room }: { reported: Reported | null; room: R
   );
 }
 
-/** Opens the whole sheet, with the recorded figures in the cells that the chair has not typed. */
-export function StartCorrection({ reported, room }: { reported: Reported | null; room: Room }) {
-  if (reported === null) return null;
-  const start = (): void => {
-    const { numbers, ties } = reported.sheet;
-    const recorded = Object.fromEntries([...numbers].map(([name, number]) => [name, String(number)]));
-    room.change((draft) => ({
-      cells: { ...recorded, ...draft.cells },
-      ties: draft.ties.length > 0 ? draft.ties : [...ties],
-    }));
-    go(addressOf("check"));
-  };
-  return (
-    <p>
-      <button class="second" type="button" onClick={start}>
-        {words.report.corrected}
-      </button>
-    </p>
-  );
+/** Opens the whole sheet, with the `known` figures in the cells that the chair has not typed. */
+export function correct(room: Room, known: Sheet | null): void {
+  const { cells = {}, ties = [] } = known === null ? {} : draftOf(known);
+  room.change((draft) => ({ cells: { ...cells, ...draft.cells }, ties: draft.ties.length > 0 ? draft.ties : ties }));
+  go(addressOf("check"));
 }
+
+export const StartCorrection = ({ known, room, isNext = false }: { known: Sheet; room: Room; isNext?: boolean }) => (
+  <p>
+    <button class={isNext ? "" : "second"} type="button" onClick={() => correct(room, known)}>
+      {words.report.corrected}
+    </button>
+  </p>
+);

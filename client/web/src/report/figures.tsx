@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { hasContests, ownNumbers, partsOf, wholeCell } from "../shared/caucus/contests.ts";
 import { type Cell, type Column, nameOf, partSheet, type Rules, type Sheet, total } from "../shared/caucus/rules.ts";
+import { Games } from "../shared/games.tsx";
 import { titleOf } from "../shared/titles.ts";
 import { label } from "../shared/words/labels.ts";
 import { count, rowsHeading, words } from "../shared/words/report/index.ts";
@@ -19,6 +20,8 @@ interface Props {
   isOpen?: boolean;
   /** The names of the cells and totals to look at again. */
   marks?: readonly string[];
+  /** Tells the tables from those of another sheet on the page. */
+  title?: string;
 }
 
 /** A name from the paper sheet. Browsers do not translate it. */
@@ -26,7 +29,7 @@ export const Name = ({ children }: { children: string }): JSX.Element => (
   <span translate={false}>{label(children)}</span>
 );
 
-export function Figures({ rules, sheet, isOpen = false, marks = [] }: Props): JSX.Element {
+export function Figures({ rules, sheet, isOpen = false, marks = [], title = "" }: Props): JSX.Element {
   const line = (column: Column, group: string | null): JSX.Element => {
     const cell = nameOf({ column: column.id, group });
     return (
@@ -50,10 +53,17 @@ export function Figures({ rules, sheet, isOpen = false, marks = [] }: Props): JS
               {isOpen && <Change step={`contest-${part.contest.id}`} of={part.contest.name} />}
             </p>
           )}
-          <Table rules={part} sheet={partSheet(part, sheet)} isOpen={isOpen && !hasContests(rules)} marks={marks} />
+          <Table
+            rules={part}
+            sheet={partSheet(part, sheet)}
+            isOpen={isOpen && !hasContests(rules)}
+            marks={marks}
+            title={title}
+          />
           {ownNumbers(part).map((column) => line(column, part.contest?.id ?? null))}
         </section>
       ))}
+      <Games rules={rules} ties={sheet.ties} />
     </>
   );
 }
@@ -69,12 +79,14 @@ const Change = ({ step, of }: { step: string; of: string }): JSX.Element => (
 );
 
 /** The groups of a sheet without contests, or of one contest. */
-function Table({ rules, sheet, isOpen, marks }: Required<Props>): JSX.Element {
+function Table({ rules, sheet, isOpen, marks, title }: Required<Props>): JSX.Element {
   const { columns } = rules.form;
   const isNumbered = columns.length > MOST_NAMED;
   const head = (column: Column): JSX.Element => (
     <>
-      {titleOf(column)} {isOpen && <Change step={`column-${column.id}`} of={titleOf(column)} />}
+      {/* Without this break, a narrow head would divide a word that fits on the next line. */}
+      {column.name === "" ? titleOf(column).replace(" ", "\n") : titleOf(column)}{" "}
+      {isOpen && <Change step={`column-${column.id}`} of={titleOf(column)} />}
     </>
   );
   const cells = (group: string | null): JSX.Element[] =>
@@ -96,7 +108,7 @@ function Table({ rules, sheet, isOpen, marks }: Required<Props>): JSX.Element {
           ))}
         </ol>
       )}
-      <section class="scroll" tabIndex={0} aria-label={rules.contest?.name ?? words.sheet}>
+      <section class="scroll" tabIndex={0} aria-label={`${title} ${rules.contest?.name ?? words.sheet}`.trim()}>
         <table class="sheet">
           <thead>
             <tr>

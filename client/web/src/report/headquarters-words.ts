@@ -1,4 +1,4 @@
-/** The chair's page: texts about headquarters, loaded once a card is open. */
+/** The chair's page: texts about headquarters. */
 import { table } from "../shared/words/forms.ts";
 import { language } from "../shared/words/report/index.ts";
 
@@ -7,6 +7,34 @@ export const en = {
   doNotShare:
     "Your receipt contains your figures. Until the embargo ends, share neither: no file, printout, link or square code.",
   fromHeadquarters: "From headquarters",
+  /** These replace the states of a report without a receipt, if other numbers count. */
+  correctionStates: {
+    waiting: [
+      "Your correction is NOT SENT",
+      "Headquarters does not have your new numbers. Find a place with a signal and open this page there: it sends them by itself. Or call headquarters ☎.",
+    ],
+    unconfirmed: [
+      "No receipt yet for your correction",
+      "Headquarters may not have your new numbers. Keep this page open: it tries again until it says “Received”. If that takes long, call headquarters ☎.",
+    ],
+  },
+  countsNow: "What counts now",
+  earlierCounts: "Your earlier report still counts.",
+  earlierCounted: "As far as this phone knows, your earlier report still counts.",
+  otherStillCounts: "Other numbers count for your precinct.",
+  unlessArrived: "Your correction may have arrived since. Only its receipt will tell.",
+  itsCode: "Its code is",
+  numbersWithoutReceipt: "Your numbers, still without a receipt",
+  newCode: "Your correction has arrived, and has a new code.",
+  crossOut: "Cross out the old one,",
+  begunNotSent: "You have typed numbers on this phone. They are not sent.",
+  typedNotSent: "You have typed changes on this phone. They are not sent, and do not count.",
+  typedInstead: (label: string, was: string, is: string) => `${label}: ${is} instead of ${was}.`,
+  lookAtTyped: "Go on with them",
+  discardTyped: "Discard them",
+  reallyDiscard: "Discard what you have typed and not sent?",
+  discardPhotograph: "Discard it",
+  otherGames: "The coin toss or draw is not the recorded one.",
   callSteps:
     "To report by telephone, have your paper sheet and a telephone code ready. You get two calls: a second person calls with the same word and takes your figures again. Your report is recorded after that call.",
   secondCall: "The first operator has your figures. The call records nothing until a second person takes them again.",
@@ -110,7 +138,7 @@ export const en = {
   youAsk: "You wrote:",
   answerComes: "Headquarters has not replied yet.",
   readyOffline:
-    "Ready without a network: this browser has your card and your sheet. Use the same browser on the night, and open this page again that day: some phones forget it after a week.",
+    "Ready without a network: this browser has your card and your sheet. A private window forgets them when it is closed. Use the same browser on the night, and open this page again that day: some phones forget it after a week.",
   notOpen: (opens: string) =>
     `The night begins on ${opens}. A report that you send now is not practice: it counts as your precinct's result.`,
   areReal: "These are the real results",
@@ -145,6 +173,33 @@ export const es: typeof en = {
   doNotShare:
     "Su recibo contiene sus cifras. No comparta ni las cifras ni el recibo hasta que termine el embargo: ni archivo, ni impresión, ni enlace, ni código cuadrado.",
   fromHeadquarters: "De la sede",
+  correctionStates: {
+    waiting: [
+      "Su corrección NO ESTÁ ENVIADA",
+      "La sede no tiene sus nuevos números. Busque un lugar con señal y abra allí esta página: los envía sola. O llame a la sede ☎.",
+    ],
+    unconfirmed: [
+      "Su corrección aún no tiene recibo",
+      "Es posible que la sede no tenga sus nuevos números. No cierre esta página: lo intenta otra vez hasta que diga «Recibido». Si tarda mucho, llame a la sede ☎.",
+    ],
+  },
+  countsNow: "Lo que cuenta ahora",
+  earlierCounts: "Su reporte anterior sigue contando.",
+  earlierCounted: "Hasta donde sabe este teléfono, su reporte anterior sigue contando.",
+  otherStillCounts: "Para su precinto cuentan otros números.",
+  unlessArrived: "Puede que su corrección ya haya llegado. Solo su recibo lo dirá.",
+  itsCode: "Su código es",
+  numbersWithoutReceipt: "Sus números, aún sin recibo",
+  newCode: "Su corrección llegó y tiene un código nuevo.",
+  crossOut: "Tache el anterior,",
+  begunNotSent: "Escribió números en este teléfono. No están enviados.",
+  typedNotSent: "Escribió cambios en este teléfono. No están enviados y no cuentan.",
+  typedInstead: (label, was, is) => `${label}: ${is} en lugar de ${was}.`,
+  lookAtTyped: "Seguir con ellos",
+  discardTyped: "Descartarlos",
+  reallyDiscard: "¿Descartar lo que escribió y no envió?",
+  discardPhotograph: "Descartarla",
+  otherGames: "El sorteo no es el que está registrado.",
   callSteps:
     "Para reportar por teléfono, tenga a mano su hoja de papel y un código telefónico. Recibirá dos llamadas: una segunda persona llama con la misma palabra y toma sus cifras otra vez. Su reporte se registra después de esa llamada.",
   secondCall:
@@ -249,7 +304,7 @@ export const es: typeof en = {
   youAsk: "Usted escribió:",
   answerComes: "Todavía no hay respuesta.",
   readyOffline:
-    "Lista sin conexión: este navegador tiene su tarjeta y su hoja. Use el mismo navegador esa noche, y abra esta página otra vez ese día: algunos teléfonos la olvidan tras una semana.",
+    "Lista sin conexión: este navegador tiene su tarjeta y su hoja. Una ventana privada las olvida al cerrarse. Use el mismo navegador esa noche, y abra esta página otra vez ese día: algunos teléfonos la olvidan tras una semana.",
   notOpen: (opens) =>
     `La noche empieza el ${opens}. Un reporte que envíe ahora no es una práctica: cuenta como el resultado de su precinto.`,
   areReal: "Estos son los resultados reales",

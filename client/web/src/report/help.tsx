@@ -1,19 +1,17 @@
-/** How a chair reaches headquarters. The forms are loaded only when she opens them. */
+/** How a chair reaches headquarters. */
 import { useState } from "preact/hooks";
 import { Calling } from "../shared/calling.tsx";
 import { Says } from "../shared/frame.tsx";
-import { kept } from "../shared/kept.ts";
 import { words } from "../shared/words/report/index.ts";
 import { CallWord } from "./call-word.tsx";
 import { say } from "./headquarters-words.ts";
 import type { Line } from "./line.ts";
-import { useLoaded } from "./loaded.ts";
-import { readMessages } from "./progress.ts";
+import { Asked, Messages } from "./messages.tsx";
+import { Telephone } from "./telephone.tsx";
 
 /** Headquarters' telephone number, and the forms for a call or a question. */
 export function Headquarters({ line, label, telephone }: { line: Line; label: string; telephone: string | null }) {
-  const [isOpen, setOpen] = useState(false);
-  const parts = useLoaded(isOpen ? () => import("./headquarters.tsx") : null);
+  const [isOpen, setOpen] = useState(line.wishes.typed.question !== "" || line.wishes.state !== "sent");
   return (
     <>
       {telephone !== null && (
@@ -21,14 +19,9 @@ export function Headquarters({ line, label, telephone }: { line: Line; label: st
           <Calling text={words.report.callUs} telephone={telephone} />
         </p>
       )}
-      <details
-        class="quiet"
-        onToggle={({ currentTarget }) => {
-          if (currentTarget.open) setOpen(true);
-        }}
-      >
+      <details class="quiet" open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
         <summary>{label}</summary>
-        {parts !== null && <parts.Telephone line={line} />}
+        {isOpen && <Telephone line={line} />}
       </details>
     </>
   );
@@ -36,17 +29,10 @@ export function Headquarters({ line, label, telephone }: { line: Line; label: st
 
 /** Messages and questions from headquarters for this chair. */
 export function FromHeadquarters({ line: { held, place, call } }: { line: Line }) {
-  const hasMessages =
-    (call?.messages ?? []).length > 0 || (call?.asked ?? []).length > 0 || kept(readMessages(place)) !== null;
-  const parts = useLoaded(hasMessages ? () => import("./messages.tsx") : null);
   return (
     <>
-      {parts !== null && (
-        <>
-          <parts.Messages held={held} place={place} unread={call?.messages ?? []} />
-          <parts.Asked asked={call?.asked ?? []} />
-        </>
-      )}
+      <Messages held={held} place={place} unread={call?.messages ?? []} />
+      <Asked asked={call?.asked ?? []} />
       {call?.questions.map((question) => (
         <Says key={question} what="again">
           <strong>{words.report.headquartersAsks}</strong> {question}

@@ -5,6 +5,7 @@ import type { Held } from "../shared/report/storage.ts";
 import { type Call, ownCall, type Place } from "./call.ts";
 import { useFollowed } from "./news.ts";
 import { followLog, tellProgress } from "./progress.ts";
+import { useWishes, type Wishes } from "./wishes.ts";
 
 export interface Line {
   held: Held;
@@ -15,6 +16,7 @@ export interface Line {
   isRefused: boolean;
   /** Reads the state again. If no node answers, the last state stays. */
   refresh: () => Promise<void>;
+  wishes: Wishes;
 }
 
 /** Follows the state. It is also read at once when one of `on` changes. */
@@ -39,5 +41,6 @@ export function useLine(held: Held, place: Place, on: readonly unknown[]): Line 
     await tellProgress(held, place);
   };
   useFollowed(poll, [held, place.genesis, place.unit, ...on]);
-  return { held, place, call, isRefused, refresh: () => read().catch(() => undefined) };
+  const refresh = (): Promise<void> => read().catch(() => undefined);
+  return { held, place, call, isRefused, refresh, wishes: useWishes(held, place, refresh) };
 }

@@ -16,7 +16,10 @@ import { label } from "../shared/words/labels.ts";
 import { words } from "../shared/words/report/index.ts";
 import { type BadCard, type Card, SLOTS, type Typed, readScanned, readTyped, unitOf } from "../shared/report/card.ts";
 import { OtherWays } from "./other-ways.tsx";
-import { useLoaded } from "./loaded.ts";
+import { Archived } from "./archived.tsx";
+import { Night } from "./night.tsx";
+import { StillSending } from "./opened-card.tsx";
+import { Practice } from "./practice.tsx";
 import { hold, publicKey } from "../shared/report/note.ts";
 import { type Held, keys } from "../shared/report/storage.ts";
 import { keep, kept } from "../shared/kept.ts";
@@ -26,7 +29,7 @@ const say = words.report;
 /** The time between two readings of the current report while a chair compares her sheet with it. */
 const COMPARES_MS = 10_000;
 
-/** The time between two attempts to import a card's key. */
+/** The time between two attempts to find the owner of a typed card. */
 const AGAIN_MS = 4_000;
 
 const scanned = secret === "" ? null : secret.slice(1);
@@ -54,14 +57,6 @@ function App() {
     // Firefox 129 to 135 signs with such a key but cannot store it.
     if (!(await keys.put(taken))) await keys.put({ ...taken, key: card.seed });
   };
-  /**
-   * Tries again until the key is imported. A browser that cannot sign must first load a library, and the network may be
-   * down.
-   */
-  const insist = (card: Card): Promise<void> => take(card).catch(() => {
-    setProblem(words.noAnswer);
-    setTimeout(() => void insist(card), AGAIN_MS);
-  });
   const leave = (): void => {
     void keys.clear();
     setLeft(held === null ? null : { election: held.election });
@@ -72,7 +67,7 @@ function App() {
   useEffect(() => {
     void (async () => {
       const card = scanned === null ? null : readScanned(scanned);
-      if (card !== null && unitOf(card) !== null) await insist(card);
+      if (card !== null && unitOf(card) !== null) await take(card);
       else {
         if (scanned !== null) setProblem(say.noCard);
         const [known] = await keys.all();
@@ -123,23 +118,20 @@ function App() {
     };
   }, [held]);
 
-  const night = useLoaded(held === null ? null : () => import("./night.tsx"));
-  const archive = useLoaded(isArchived ? () => import("./archived.tsx") : null);
-
   const place = unit === null ? null : { rehearsal: unit.rehearsal, title: label(/^title (.*)$/m.exec(unit.rules)?.[1] ?? unit.election) };
   if (isUnprotected(place)) return <Unprotected place={place} />;
-  if (isArchived) return <Frame place={place}>{archive === null ? <p>{say.archived}</p> : <archive.Archived unit={id} />}</Frame>;
+  if (isArchived) return <Frame place={place}><Archived unit={id} /></Frame>;
   if (!isReady) return <Frame place={null}><p role="status">…</p></Frame>;
   return (
     <Frame place={place} kind={held === null ? "plain" : "calm"}>
       {held !== null && unit === null && problem !== null && <h1>{say.title}</h1>}
       {/* With a stored form she needs no answer until she sends. */}
       {problem !== null && (problem !== words.noAnswer || unit === null) && <Says what="wrong">{problem}</Says>}
-      {held === null && left !== null && night !== null && <night.StillSending election={left.election} />}
-      {held !== null && (unit === null || night === null) && [null, words.noAnswer].includes(problem) && <OtherWays />}
+      {held === null && left !== null && <StillSending election={left.election} />}
+      {held !== null && unit === null && [null, words.noAnswer].includes(problem) && <OtherWays />}
       {held === null ? <TypeCard take={take} />
-        : unit !== null && night !== null ? <night.Night held={held} unit={unit} form={latest?.unit === unit.unit ? latest : unit} readForm={() => void formOf(unit.unit, "no-cache", unit).then(learn, () => undefined)} opensAt={opensAt} leave={leave} />
-          : problem === null || (problem === words.noAnswer && unit !== null) ? <p role="status">{words.waitingForNode}</p>
+        : unit !== null ? <Night key={held.name} held={held} unit={unit} form={latest?.unit === unit.unit ? latest : unit} readForm={() => void formOf(unit.unit, "no-cache", unit).then(learn, () => undefined)} opensAt={opensAt} leave={leave} />
+          : problem === null ? <p role="status">{words.waitingForNode}</p>
             : <button class="second" type="button" onClick={leave}>{say.no}</button>}
     </Frame>
   );
@@ -199,7 +191,7 @@ function TypeCard({ take }: { take: (card: Card) => Promise<void> }) {
         <label for="groups">{say.groups}</label>
         <textarea id="groups" class="card" required autocomplete="off" autocapitalize="characters" spellcheck={false} enterkeyhint="go" translate={false} value={groups}
           onInput={({ currentTarget }) => { setGroups(currentTarget.value); setProblem(null); }}
-          onKeyDown={(event) => { if (event.key === "Enter") { event.preventDefault(); event.currentTarget.form?.requestSubmit(); } }} />
+          onKeyDown={(event) => { if (event.key === "Enter") { event.preventDefault(); void open(); } }} />
         <small role="status">{shown === null && !isUnfinished ? say.cardRight : ""}</small>
       </p>
       {shown !== null && <Says what="wrong">{shown}</Says>}
@@ -211,16 +203,11 @@ function TypeCard({ take }: { take: (card: Card) => Promise<void> }) {
   );
 }
 
-/** Practice needs no card and stores nothing. Opening a card ends it. */
-function Practising() {
-  const practice = useLoaded(() => import("./practice.tsx"));
-  return practice === null ? <Frame place={null}><p role="status">…</p></Frame> : <practice.Practice />;
-}
-
+// Practice needs no card and stores nothing. Opening a card ends it.
 const isPractice = new URLSearchParams(location.search).has("practice");
 if (isPractice && scanned !== null) history.replaceState(null, "", location.pathname);
 document.title = say.title;
 keepOffline();
 // This address may fail at any moment, and the stored page may next be opened while it is dead.
 if (members().length === 0) void learnNodes();
-render(isPractice && scanned === null ? <Practising /> : <App />, document.body);
+render(isPractice && scanned === null ? <Practice /> : <App />, document.body);

@@ -1,4 +1,4 @@
-/** What headquarters tells this chair. This part is loaded only if there is something. */
+/** What headquarters tells this chair. */
 import { useEffect, useState } from "preact/hooks";
 import { time } from "../shared/words/report/index.ts";
 import type { Call, Place } from "./call.ts";

@@ -1,7 +1,4 @@
-/**
- * A chair's own report: her precinct, the questions, and the outcome of sending. This part is loaded once a card is
- * known.
- */
+/** A chair's own report: her precinct, the questions, and the outcome of sending. */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { hex } from "../../../verifier/src/bytes.ts";
 import { Calling } from "../shared/calling.tsx";
@@ -10,7 +7,7 @@ import { Says } from "../shared/frame.tsx";
 import { useRenewal } from "../shared/renewal.ts";
 import { isSecretary, isSpare } from "../shared/report/card.ts";
 import { sign } from "../shared/report/note.ts";
-import { useReported } from "../shared/report/reported.ts";
+import { reportedIn, useReported } from "../shared/report/reported.ts";
 import { words } from "../shared/words/report/index.ts";
 import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
 import { addressOf, useAddress } from "./address.ts";
@@ -24,23 +21,23 @@ import { useLine } from "./line.ts";
 import { Trace, useNews, useOnNews } from "./news.ts";
 import { type OpenedCard, OtherElection, PlaceLine, useReadiness, WeakerKey } from "./opened-card.tsx";
 import { headFor } from "./order.ts";
-import { receiptOf, stateOf } from "./outcome.tsx";
+import { stateOf } from "./outcome.tsx";
 import { Elsewhere, isCallOpen, Own, Start, useIsCallLater } from "./overview.tsx";
 import { useReports, useSheet } from "./phone.ts";
-import { Questions, stepAt, useAwarding } from "./questions.tsx";
-import { sameReport } from "./recorded.tsx";
+import { Camera, usePhotograph } from "./photograph.tsx";
+import { Questions, stepAt } from "./questions.tsx";
+import { isSignedBy, sameReport } from "./recorded.tsx";
 import { Secretary } from "./secretary.tsx";
 import { headBeside } from "./send.ts";
+import { receiptOf, saysAlready, situationOf } from "./situation.ts";
 import { type Room, sheetOf } from "./steps.tsx";
 import { whySettled } from "./story.tsx";
 import { isTrial, signingTime, Trial, useTrial } from "./trials.tsx";
+import { Typed } from "./unsent.tsx";
 import { useElectionZone } from "./zone.ts";
 
 const say = words.report;
 
-export { StillSending } from "./opened-card.tsx";
-
-/** Both pages are loaded together, so that a shared phone changes cards without a network. */
 export function Night(card: OpenedCard) {
   useElectionZone();
   return <WithCard card={card}>{isSecretary(card.held) ? <Secretary {...card} /> : <Chair {...card} />}</WithCard>;
@@ -49,12 +46,11 @@ export function Night(card: OpenedCard) {
 function Chair(card: OpenedCard) {
   const { held, unit, form, readForm } = card;
   const { draft, isKept, change } = useSheet(`${unit.election}.${unit.unit}`);
-  const { reports: all, areKept, isPartnerWaiting, latest, add } = useReports(held, unit);
+  const { reports: all, areRead, areKept, isPartnerWaiting, latest, add } = useReports(held, unit);
   const withoutTrials = (some: typeof all) => some.filter((report) => !isTrial(card, report));
   const reports = withoutTrials(all);
   const rules = parseRules(unit.rules);
   const room: Room = { rules, size: unit.delegates ?? unit.voters ?? null, draft, change };
-  const awarding = useAwarding(room);
   const [isSigning, setSigning] = useState(false);
   const [isOvertaken, setOvertaken] = useState(false);
   const { isOnline, isStored, isOther } = useReadiness(card);
@@ -76,6 +72,15 @@ function Chair(card: OpenedCard) {
   const isReplacing = head !== null && !isVoided;
   const send = async (): Promise<void> => {
     if (headFor(withoutTrials(await latest()), unit.head)?.leaf_hash !== head?.leaf_hash) return setOvertaken(true);
+    if (
+      newest !== undefined &&
+      isSignedBy(held, newest.note) &&
+      newest.leaf === head?.leaf_hash &&
+      saysAlready(newest, { rules, sheet: sheetOf(room) })
+    ) {
+      location.hash = "";
+      return;
+    }
     const content = {
       election: unit.election,
       genesis: unit.genesis,
@@ -91,16 +96,22 @@ function Chair(card: OpenedCard) {
     setCorrected(line.call?.entered?.leaf_hash);
     location.hash = "";
   };
-  useRenewal(
-    () => step === null && !isSigning && isKept && areKept && all.every(({ sent }) => sent.state !== "waiting"),
-  );
-
   const place = { election: unit.election, genesis: unit.genesis, unit: unit.unit };
   const line = useLine(held, place, [step === null, newest?.sent.state]);
   const hasReported = unit.head !== null || line.call?.entered != null || reports.some(receiptOf);
   const trace = useNews(hasReported ? unit.unit : null, true, [newest?.sent.state, line.call?.entered?.leaf_hash]);
   const needsReviewers = isReplacing ? whySettled(trace, form.certified) : own.afterCertification;
   const reported = useReported(step?.asks === "check" && isReplacing ? unit : null);
+  const camera = usePhotograph(held, place, trace);
+  useRenewal(
+    () =>
+      step === null &&
+      !isSigning &&
+      isKept &&
+      areKept &&
+      !camera.isBegun &&
+      all.every(({ sent }) => sent.state !== "waiting"),
+  );
   const isCallLater = useIsCallLater(line, newest);
   const entered = isCallOpen(line) || line.call?.entered?.leaf_hash === corrected ? null : line.call?.entered;
   // Above a question, only a report that operators have recorded meanwhile is news.
@@ -120,6 +131,7 @@ function Chair(card: OpenedCard) {
   );
   const telephone = <Headquarters line={line} label={say.help} telephone={rules.telephone} />;
   if (isOther) return <OtherElection card={card} />;
+  if (!areRead && step === null) return <p role="status">{words.waitingForNode}</p>;
   if (step !== null) {
     const isSuspended = form.suspended?.includes(hex(held.id)) === true;
     const [caution] = [
@@ -150,7 +162,6 @@ function Chair(card: OpenedCard) {
           room={room}
           address={address}
           step={step}
-          awarding={awarding}
           header={header}
           changes={isReplacing && <Changes reported={reported} room={room} />}
           isSigning={isSigning}
@@ -172,39 +183,50 @@ function Chair(card: OpenedCard) {
     );
   }
   // A report that operators have entered is newer than every report with a receipt on this phone.
-  const isOwnNewest = newest !== undefined && (receiptOf(newest) === null || entered?.counts !== true);
+  const isEntered = entered?.counts === true;
+  const isOwnNewest = newest !== undefined && (receiptOf(newest) === null || !isEntered);
+  const figures = (trace && reportedIn(trace, rules)?.sheet) ?? null;
+  const told = { hasReport: (trace ?? form).head !== null || isEntered, figures, isEntered };
+  const situation = situationOf({ rules, reports, draft, typed: sheetOf(room) }, told);
   const common = { card, room, line, isSettled, whySettled: whySettled(trace, form.certified) };
   const withoutOwn = head !== null || line.call?.entered != null ? <Elsewhere {...common} /> : <Start {...common} />;
   return (
     <Trace.Provider value={trace}>
-      {notices}
-      {trial !== undefined && head === null && newest === undefined && (
-        <Trial card={card} trial={trial} telephone={rules.telephone} />
-      )}
-      {isOwnNewest ? (
-        <>
-          {placeLine}
-          <AddedSinceSigned report={newest} rules={rules} />
-          <Own
-            {...common}
-            report={newest}
-            isKept={areKept}
-            isCallLater={isCallLater}
-            hasEntered={entered != null && receiptOf(newest) !== null}
-          />
-        </>
-      ) : (
-        withoutOwn
-      )}
-      {newest !== undefined && form.closed && <p class="soft">{own.isClosed}</p>}
-      {telephone}
-      {newest === undefined && (
-        <>
-          {isStored && isKept && <p class="soft">{own.readyOffline}</p>}
-          <p class="soft">{own.told}</p>
-          <WeakerKey held={held} />
-        </>
-      )}
+      <Camera.Provider value={camera}>
+        {notices}
+        {trial === undefined || newest !== undefined
+          ? situation.unsent.map((unsent) => <Typed key={unsent.kind} unsent={unsent} room={room} />)
+          : null}
+        {trial !== undefined && head === null && newest === undefined && (
+          <Trial card={card} trial={trial} telephone={rules.telephone} />
+        )}
+        {isOwnNewest ? (
+          <>
+            {placeLine}
+            <AddedSinceSigned report={newest} rules={rules} />
+            <Own
+              {...common}
+              report={newest}
+              situation={situation}
+              figures={figures}
+              isKept={areKept}
+              isCallLater={isCallLater}
+              hasEntered={entered != null && receiptOf(newest) !== null}
+            />
+          </>
+        ) : (
+          withoutOwn
+        )}
+        {newest !== undefined && form.closed && <p class="soft">{own.isClosed}</p>}
+        {telephone}
+        {newest === undefined && (
+          <>
+            {isStored && isKept && <p class="soft">{own.readyOffline}</p>}
+            <p class="soft">{own.told}</p>
+            <WeakerKey held={held} />
+          </>
+        )}
+      </Camera.Provider>
     </Trace.Provider>
   );
 }

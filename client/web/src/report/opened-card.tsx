@@ -4,12 +4,13 @@ import { useEffect, useState } from "preact/hooks";
 import type { SheetOfUnit } from "../shared/api.ts";
 import { hasContests } from "../shared/caucus/contests.ts";
 import { Says } from "../shared/frame.tsx";
+import { isOf } from "../shared/report/prove.ts";
 import { type Held, keys, reports } from "../shared/report/storage.ts";
 import { words } from "../shared/words/report/index.ts";
 import { go } from "./address.ts";
 import { say as own } from "./headquarters-words.ts";
 import { firstOf } from "./questions.tsx";
-import { keepSending, loadSending } from "./send.ts";
+import { keepSending } from "./send.ts";
 import type { Room } from "./steps.tsx";
 
 const say = words.report;
@@ -35,19 +36,11 @@ interface Readiness {
   isOther: boolean;
 }
 
-/** Prepares this phone for signing and sending. */
+/** Prepares this phone for a night without a network. */
 export function useReadiness({ held, unit }: OpenedCard): Readiness {
-  const [isOther, setOther] = useState(false);
+  const isOther = held.election !== null && !isOf(unit.genesis, held.election);
   const [isOnline, setOnline] = useState(navigator.onLine);
   const [isStored, setStored] = useState(false);
-  useEffect(
-    () =>
-      void loadSending(held, unit.genesis).then(
-        (isOwn) => setOther(!isOwn),
-        () => undefined,
-      ),
-    [held, unit.genesis, isOnline],
-  );
   useEffect(() => {
     const wired = (): void => setOnline(navigator.onLine);
     for (const event of ["online", "offline"]) addEventListener(event, wired);

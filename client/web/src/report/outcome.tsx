@@ -1,27 +1,21 @@
 /** The page after sending: the state of the report, the next step, and the receipt to print, save or scan. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { encode } from "uqr";
 import { Calling } from "../shared/calling.tsx";
 import { Says } from "../shared/frame.tsx";
-import { kept } from "../shared/kept.ts";
 import { sheetIn } from "../shared/report/note.ts";
-import {
-  checkedLeaves,
-  type Held,
-  PHOTOGRAPHS,
-  type Received,
-  type Report,
-  type Sent,
-} from "../shared/report/storage.ts";
+import { checkedLeaves, type Report, type Sent } from "../shared/report/storage.ts";
 import { day, time, words } from "../shared/words/report/index.ts";
-import type { Place } from "./call.ts";
+import { StartCorrection } from "./correction.tsx";
 import { CheckLink, DoNotShare } from "./embargo.tsx";
 import { SentFigures } from "./figures.tsx";
 import { say as own } from "./headquarters-words.ts";
-import { useLoaded } from "./loaded.ts";
 import { SendAgain } from "./lost.tsx";
 import { OtherWays } from "./other-ways.tsx";
+import { BegunPhotograph, PhotographSection } from "./photograph.tsx";
 import { useReview } from "./review.tsx";
+import { receiptOf, type Situation } from "./situation.ts";
 import type { Room } from "./steps.tsx";
 import { OwnStory } from "./story.tsx";
 
@@ -54,9 +48,6 @@ export function stateOf({ sent, leaf }: Report): keyof typeof LOOK {
   return LOOK[standing][0] === "done" && !checkedLeaves.has(leaf) ? "unknown" : standing;
 }
 
-export const receiptOf = ({ sent }: Report): Received | null =>
-  sent.state === "received" || sent.state === "verified" ? sent : null;
-
 /** The one state of a page, in large words. */
 export function Panel({
   look: [colour, shape],
@@ -86,37 +77,31 @@ export function Panel({
 
 interface Props {
   report: Report;
+  situation: Situation;
   isKept: boolean;
-  held: Held;
-  place: { election: string; genesis: string; rehearsal: boolean };
+  isRehearsal: boolean;
   room: Room;
-  correct: () => void;
   /** Replaces the next step of the state. */
   instead: string | null;
   /** Stands below the next step. */
   children: ComponentChildren;
 }
 
-export function Outcome({ report, isKept, instead, held, place, room: { rules, size }, correct, children }: Props) {
+export function Outcome({ report, situation, isKept, instead, isRehearsal, room, children }: Props) {
   const { sent, unit, note } = report;
+  const { rules, size } = room;
   const state = stateOf(report);
-  const [title, next = ""] = { ...say.states, ...(place.rehearsal && say.rehearsed) }[state];
+  const corrects = situation.counting.kind !== "nothing";
+  const [title, next = ""] = {
+    ...say.states,
+    ...(isRehearsal && say.rehearsed),
+    ...(corrects && own.correctionStates),
+  }[state];
   const receipt = receiptOf(report);
-  const review = useReview(state === "review" ? unit : null, { rules, size }, sheetIn(note, rules, size));
+  const sheet = sheetIn(note, rules, size);
+  const review = useReview(state === "review" ? unit : null, room, sheet);
   const isHers = review.isOwn || state === "refused";
-  // A correction would name a report that the log lacks.
-  const correction = state !== "lost" && (
-    <p>
-      <button class={isHers ? "" : "second"} type="button" onClick={correct}>
-        {say.corrected}
-      </button>
-    </p>
-  );
-  const photograph = <Photograph held={held} place={{ election: place.election, genesis: place.genesis, unit }} />;
-  const asksPhotograph =
-    receipt !== null &&
-    !["none", "lost"].includes(state) &&
-    (state !== "verified" || kept<boolean>(PHOTOGRAPHS) === true);
+  const isOnRecord = receipt !== null && !["none", "lost"].includes(state);
   return (
     <>
       <Panel
@@ -124,7 +109,7 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
         title={title}
         code={receipt?.code}
       >
-        {receipt !== null && !["none", "replaced", "declined"].includes(state) && <p>{say.writeCode}</p>}
+        {receipt !== null && !["none", "replaced", "declined"].includes(state) && <WriteCode {...situation} />}
       </Panel>
       {review.why}
       <p>
@@ -132,27 +117,32 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
       </p>
       <AfterReceipt report={report} telephone={rules.telephone} />
       <Unrecorded sent={sent} isKept={isKept} telephone={rules.telephone} />
-      {isHers && correction}
+      {/* A correction would name a report that the log lacks. */}
+      {state !== "lost" && <StartCorrection known={sheet} room={room} isNext={isHers} />}
       {children}
-      {asksPhotograph && (
-        <section class={`next quiet ${isHers ? "later" : ""}`}>
-          <h2>{isHers ? own.photographIfRight : say.photograph}</h2>
-          {photograph}
-        </section>
+      {isOnRecord ? (
+        <PhotographSection
+          title={isHers ? own.photographIfRight : say.photograph}
+          isAsked={state !== "verified"}
+          isLater={isHers}
+        />
+      ) : (
+        <BegunPhotograph />
       )}
-      <OwnFigures report={report} room={{ rules, size }} marks={review.marks}>
-        {!isHers && correction}
-        {state === "verified" && !asksPhotograph && (
-          <details class="quiet photograph">
-            <summary>{own.morePhotographs}</summary>
-            {photograph}
-          </details>
-        )}
-      </OwnFigures>
+      <OwnFigures report={report} room={room} marks={review.marks} />
       {receipt !== null && state !== "lost" && <OwnStory leaf={report.leaf} rules={rules} />}
     </>
   );
 }
+
+const WriteCode = ({ oldCode }: Situation) =>
+  oldCode === null ? (
+    <p>{say.writeCode}</p>
+  ) : (
+    <p>
+      <b>{own.newCode}</b> {own.crossOut} <s translate={false}>{oldCode}</s>. {say.writeCode}
+    </p>
+  );
 
 /** How current the state is, or what to do about a loss. */
 export function AfterReceipt({ report, telephone }: { report: Report; telephone: string | null }) {
@@ -205,12 +195,12 @@ export function OwnFigures({
   report: Report;
   room: Pick<Room, "rules" | "size">;
   marks?: readonly string[];
-  children: ComponentChildren;
+  children?: ComponentChildren;
 }) {
   const receipt = receiptOf(report);
   return (
     <>
-      <h2>{say.yourNumbers}</h2>
+      <h2>{receipt === null ? own.numbersWithoutReceipt : say.yourNumbers}</h2>
       <p class="soft">{say.signedAt(`${time(new Date(report.at))}, ${day(new Date(report.at))}`)}</p>
       <SentFigures rules={rules} sheet={sheetIn(report.note, rules, size)} marks={marks} />
       {children}
@@ -233,12 +223,6 @@ export function OwnFigures({
   );
 }
 
-/** The form for a photograph of the sheet. */
-export function Photograph({ held, place }: { held: Held; place: Place }) {
-  const parts = useLoaded(() => import("./headquarters.tsx"));
-  return parts === null ? <p role="status">…</p> : <parts.Photograph held={held} place={place} />;
-}
-
 function Keep({ receipt, name, code }: { receipt: string; name: string; code: string }) {
   const [drawn, setDrawn] = useState<string | null>(null);
   const save = (): void => {
@@ -248,8 +232,7 @@ function Keep({ receipt, name, code }: { receipt: string; name: string; code: st
     link.click();
     URL.revokeObjectURL(link.href);
   };
-  const draw = async (): Promise<void> => {
-    const { encode } = await import("uqr");
+  const draw = (): void => {
     const { data, size } = encode(`${location.origin}/check#code=${code}`, { border: 2 });
     const dark = data.flatMap((row, y) => row.flatMap((isDark, x) => (isDark ? [`M${x} ${y}h1v1h-1z`] : [])));
     const svg = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${size} ${size}"><path fill="#fff" d="M0 0h${size}v${size}H0z"/><path d="${dark.join("")}"/></svg>`;
@@ -264,7 +247,7 @@ function Keep({ receipt, name, code }: { receipt: string; name: string; code: st
         <button class="plain" type="button" onClick={save}>
           {say.save}
         </button>
-        <button class="plain" type="button" onClick={() => void draw()}>
+        <button class="plain" type="button" onClick={draw}>
           {say.showCode}
         </button>
       </div>

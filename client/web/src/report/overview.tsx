@@ -1,22 +1,27 @@
 /** The chair's page between the questions. It shows one state, from this phone, from the nodes or from her call. */
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import type { Sheet } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
 import { keep, kept } from "../shared/kept.ts";
+import { sheetIn } from "../shared/report/note.ts";
 import { useReported } from "../shared/report/reported.ts";
 import type { Report } from "../shared/report/storage.ts";
 import { words } from "../shared/words/report/index.ts";
-import { addressOf, go } from "./address.ts";
+import { StartCorrection } from "./correction.tsx";
 import { isEarly, PractiseFirst } from "./early.tsx";
 import { Entered } from "./entered.tsx";
 import { say } from "./headquarters-words.ts";
 import { ExpectedCall } from "./help.tsx";
 import type { Line } from "./line.ts";
 import { AnotherCard, IsThisYours, type OpenedCard, practiceOf } from "./opened-card.tsx";
-import { LOOK, Outcome, OwnFigures, Panel, receiptOf, stateOf } from "./outcome.tsx";
+import { LOOK, Outcome, OwnFigures, Panel, stateOf } from "./outcome.tsx";
+import { BegunPhotograph } from "./photograph.tsx";
 import { Recorded } from "./recorded.tsx";
+import { receiptOf, type Situation } from "./situation.ts";
 import type { Room } from "./steps.tsx";
 import { Overruled } from "./story.tsx";
+import { StillCounts } from "./unsent.tsx";
 
 interface Props {
   card: OpenedCard;
@@ -54,6 +59,7 @@ export function Start({ card, room, line, isSettled }: Props): JSX.Element {
           <a href={practice}>{words.report.practise}</a>
         </p>
       )}
+      <BegunPhotograph />
     </>
   );
 }
@@ -108,6 +114,9 @@ export function useIsCallLater(line: Line, report: Report | undefined): boolean 
 
 interface OwnProps extends Props {
   report: Report;
+  situation: Situation;
+  /** The figures that count, if they are not hers and the nodes have sent them. */
+  figures: Sheet | null;
   isKept: boolean;
   isCallLater: boolean;
   /** Whether to mention a newer report from operators that does not count. */
@@ -115,22 +124,18 @@ interface OwnProps extends Props {
 }
 
 /** The newest report came from this phone. */
-export function Own({ card, room, line, isSettled, report, isKept, isCallLater, hasEntered }: OwnProps): JSX.Element {
+export function Own(props: OwnProps): JSX.Element {
+  const { card, room, line, isSettled, report, situation, figures, isKept, isCallLater, hasEntered } = props;
   const state = stateOf(report);
-  const correct = (): void => go(addressOf("check"));
   const isReceived = receiptOf(report) !== null;
   if (isCallLater && isReceived) {
     return (
       <>
         <OpenCall line={line} />
         <ExpectedCall line={line} />
-        <OwnFigures report={report} room={room}>
-          <p>
-            <button class="second" type="button" onClick={correct}>
-              {words.report.corrected}
-            </button>
-          </p>
-        </OwnFigures>
+        <StartCorrection known={sheetIn(report.note, room.rules, room.size)} room={room} />
+        <BegunPhotograph />
+        <OwnFigures report={report} room={room} />
         <AnotherCard card={card} />
       </>
     );
@@ -141,11 +146,18 @@ export function Own({ card, room, line, isSettled, report, isKept, isCallLater, 
         report={report}
         isKept={isKept}
         instead={state === "none" && isSettled ? say.reviewersDecide : null}
-        held={card.held}
-        place={card.unit}
+        situation={situation}
+        isRehearsal={card.unit.rehearsal}
         room={room}
-        correct={correct}
       >
+        {!isReceived && (
+          <StillCounts
+            counting={situation.counting}
+            figures={figures}
+            mayHaveArrived={state === "sending" || state === "unconfirmed"}
+            room={room}
+          />
+        )}
         {["rival", "declined", "replaced"].includes(state) && <Overruled leaf={report.leaf} rules={room.rules} />}
         {isCallOpen(line) && isReceived && <p>{say.sentSinceCall}</p>}
         <ExpectedCall line={line} />

@@ -33,6 +33,8 @@ export function useSheet(place: string): { draft: Draft; isKept: boolean; change
 export interface Reports {
   /** The reports of this precinct, or for a secretary the entries of her card, the newest first. */
   reports: readonly Report[];
+  /** False until the browser's database was read. */
+  areRead: boolean;
   /** False if closing the page loses a report. */
   areKept: boolean;
   /** Whether chair and secretary share this phone, and the other one has no receipt yet. */
@@ -49,7 +51,9 @@ export function useReports(held: Held, { unit, genesis }: SheetOfUnit): Reports 
   const own = (): Report[] => newestFirst(ofUnit().filter(({ entry }) => entry?.keyId === keyId));
   const [reports, setReports] = useState<readonly Report[]>(own);
   const [areKept, setKept] = useState(true);
+  const [areRead, setRead] = useState(false);
   const show = (isKept: boolean): void => {
+    setRead(true);
     setReports(own());
     setKept(isKept);
   };
@@ -66,7 +70,7 @@ export function useReports(held: Held, { unit, genesis }: SheetOfUnit): Reports 
     return () => removeEventListener("beforeunload", ask);
   }, [isLost]);
   return {
-    reports, areKept, isPartnerWaiting,
+    reports, areRead, areKept, isPartnerWaiting,
     latest: async () => {
       await stored.all();
       setReports(own());

@@ -14,7 +14,7 @@ import { go, useAddress } from "./address.ts";
 import { isSecretary } from "../shared/report/card.ts";
 import { en, es } from "./practice-words.ts";
 import { tellProgress } from "./progress.ts";
-import { Questions, firstOf, stepAt, useAwarding } from "./questions.tsx";
+import { Questions, firstOf, stepAt } from "./questions.tsx";
 import { label } from "../shared/words/labels.ts";
 import { Figures } from "./figures.tsx";
 import { type Room, type Step, cellsAsked, sheetOf } from "./steps.tsx";
@@ -67,7 +67,6 @@ export function Practice() {
   const [isOver, setOver] = useState(false);
   const [isTold, setTold] = useState(false);
   const room: Room = { rules, size, draft, change: (edit) => setDraft(edit) };
-  const awarding = useAwarding(room);
   const address = useAddress();
   const step = stepAt(room, address);
   const sheet = sheetFrom(rules, size, [], (cell) => paper[nameOf(cell)] ?? 0);
@@ -86,7 +85,7 @@ export function Practice() {
   const header = <div class="practised"><strong>{say.saved}</strong><Paper rules={rules} sheet={sheet} step={step} /></div>;
   return (
     <Frame place={null} banner={say.banner} kind="calm">
-      {step !== null ? <Questions room={room} address={address} step={step} awarding={awarding} header={header} footer={say.banner} send={finish} />
+      {step !== null ? <Questions room={room} address={address} step={step} header={header} footer={say.banner} send={finish} />
         : isOver ? <Over room={room} paper={sheet} begin={begin} isTold={isTold} />
           : (
             <>

@@ -8,14 +8,7 @@ import { say } from "./headquarters-words.ts";
 
 const fileOf = ({ bytes }: Photograph): Blob => new Blob([bytes], { type: "image/jpeg" });
 
-/** The longest wait for the reader, which may still have to come over a bad network. */
-const PATIENCE_MS = 15_000;
-
-export interface CheckedPage {
-  photograph: Photograph;
-  codes: SheetCode[];
-  warnings: string[];
-}
+const codesOn = ({ check }: Photograph): SheetCode[] => check?.codes ?? [];
 
 /**
  * Checks new photographs. They replace the `earlier` ones, except for other pages of a long sheet: a reader at
@@ -23,62 +16,57 @@ export interface CheckedPage {
  */
 export async function checkPages(
   photographs: readonly Photograph[],
-  earlier: readonly CheckedPage[],
+  earlier: readonly Photograph[],
   expected: Expected,
-): Promise<CheckedPage[]> {
-  const checked: CheckedPage[] = [];
+): Promise<Photograph[]> {
+  const checked: Photograph[] = [];
   // Phones have the memory for one page at a time.
   for (const photograph of photographs) checked.push(await checkPage(photograph, expected));
-  const taken = checked.flatMap(({ codes }) => codes.map(({ page }) => page));
-  const others = earlier.filter(({ codes }) => codes.some(({ page, pages }) => pages > 1 && !taken.includes(page)));
+  const taken = checked.flatMap(codesOn).map(({ page }) => page);
+  const others = earlier.filter((one) => codesOn(one).some(({ page, pages }) => pages > 1 && !taken.includes(page)));
   return [...others, ...checked];
 }
 
-async function checkPage(photograph: Photograph, expected: Expected): Promise<CheckedPage> {
-  const late = new Promise<null>((done) => setTimeout(done, PATIENCE_MS, null));
-  const { sheets = [], flaws = [] } = (await Promise.race([readImage(fileOf(photograph)), late])) ?? {};
+async function checkPage(photograph: Photograph, expected: Expected): Promise<Photograph> {
+  const { sheets = [], flaws = [] } = (await readImage(fileOf(photograph))) ?? {};
   const codes = sheets.map(({ code }) => code);
   const mismatches = new Set(codes.flatMap((code) => mismatchOf(code, expected) ?? []));
   const own = codes.filter((code) => mismatchOf(code, expected) === null);
-  return {
-    photograph: { ...photograph, isOfOthers: mismatches.size > 0 && own.length === 0 },
-    codes: own,
-    warnings: [...mismatches, ...flaws].map((kind) => say.photographWarning[kind]),
-  };
+  const check = { codes: own, flaws: [...mismatches, ...flaws] };
+  return { ...photograph, isOfOthers: mismatches.size > 0 && own.length === 0, check };
 }
 
 interface Props {
-  pages: readonly CheckedPage[];
+  pages: readonly Photograph[];
   /** `missing` is the first page of her sheet that is not among them. */
-  send: (all: Photograph[], missing: number | undefined) => void;
+  send: (missing: number | undefined) => void;
+  discard: () => void;
 }
 
-export function Preview({ pages, send }: Props) {
-  const codes = pages.flatMap((page) => page.codes);
+const warningsOf = ({ check }: Photograph): string[] => check?.flaws.map((kind) => say.photographWarning[kind]) ?? [];
+
+export function Preview({ pages, send, discard }: Props) {
+  const codes = pages.flatMap(codesOn);
   const [missing] = missingPages(codes);
-  const hasWarning = missing !== undefined || pages.some(({ warnings }) => warnings.length > 0);
+  const hasWarning = missing !== undefined || pages.flatMap(warningsOf).length > 0;
   return (
     <>
-      {pages.map(({ photograph, warnings }, at) => (
-        <Page key={photograph.hash} page={photograph} name={say.page(at + 1)} warnings={warnings} />
+      {pages.map((page, at) => (
+        <Page key={page.hash} page={page} name={say.page(at + 1)} warnings={warningsOf(page)} />
       ))}
       {missing !== undefined && <Says what="again">{say.addPage(missing)}</Says>}
       {!hasWarning && codes.length === 0 && <p>{say.checkCorners}</p>}
       <p role="status">
         <strong>{say.lookAtPhotograph(pages.length)}</strong>
       </p>
-      <button
-        class={hasWarning ? "second" : ""}
-        type="button"
-        onClick={() =>
-          send(
-            pages.map(({ photograph }) => photograph),
-            missing,
-          )
-        }
-      >
-        {hasWarning ? say.sendAnyway : say.sendPhotograph}
-      </button>
+      <div class="row">
+        <button class={hasWarning ? "second" : ""} type="button" onClick={() => send(missing)}>
+          {hasWarning ? say.sendAnyway : say.sendPhotograph}
+        </button>
+        <button class="plain" type="button" onClick={discard}>
+          {say.discardPhotograph}
+        </button>
+      </div>
     </>
   );
 }

@@ -1,19 +1,14 @@
 /** Shows one question at a time. Real reports and practice use the same questions. */
 import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Says } from "../shared/frame.tsx";
 import { words } from "../shared/words/report/index.ts";
 import { addressOf, go, readAddress } from "./address.ts";
+import { Delegates, Final } from "./award.tsx";
 import { Contest } from "./contest.tsx";
-import { useLoaded } from "./loaded.ts";
-import { Check, Counted, People, type Room, type Step, isReadable, stepsOf } from "./steps.tsx";
+import { Check, Counted, HasTried, People, type Room, type Step, isReadable, stepsOf } from "./steps.tsx";
 
 const say = words.report;
-
-type Awarding = typeof import("./award.tsx");
-
-/** The questions about the award. They are loaded while the chair types; a count does not need them. */
-export const useAwarding = (room: Room): Awarding | null => useLoaded(room.rules.award === null ? null : () => import("./award.tsx"));
 
 /** The question with this address; null if there is none. */
 export const stepAt = (room: Room, address: string): Step | null => stepsOf(room).find(({ name }) => name === readAddress(address).name) ?? null;
@@ -22,7 +17,7 @@ export const stepAt = (room: Room, address: string): Step | null => stepsOf(room
 export const firstOf = (room: Room): string => addressOf(stepsOf(room)[0]?.name ?? "");
 
 interface Props {
-  room: Room; address: string; step: Step; awarding: Awarding | null;
+  room: Room; address: string; step: Step;
   /** Shown above each question. */
   header: ComponentChildren;
   /** A note about sending, shown below each question. */
@@ -35,8 +30,10 @@ interface Props {
   send: () => void;
 }
 
-export function Questions({ room, address, step, awarding, header, footer = say.unsent, warning, changes, isSigning = false, isOvertaken = false, send }: Props) {
+export function Questions({ room, address, step, header, footer = say.unsent, warning, changes, isSigning = false, isOvertaken = false, send }: Props) {
   const form = useRef<HTMLFormElement>(null);
+  const [tried, setTried] = useState<{ address: string } | null>(null);
+  useLayoutEffect(() => { if (tried !== null) form.current?.querySelector<HTMLElement>("[aria-invalid=true], a.fault")?.focus(); }, [tried]);
   // Focuses the first field. A question without fields is read aloud from its heading on.
   useLayoutEffect(() => {
     const first = form.current?.querySelector<HTMLElement>("input.count") ?? form.current?.querySelector("h1");
@@ -51,12 +48,14 @@ export function Questions({ room, address, step, awarding, header, footer = say.
   return (
     <form ref={form} onKeyDown={onToNextField} onSubmit={(event) => {
       event.preventDefault();
-      if (!isReadable(room, step)) event.currentTarget.querySelector<HTMLElement>("[aria-invalid=true], input")?.focus();
+      if (!isReadable(room, step)) setTried({ address });
       else if (!isLast) go(addressOf(next?.name ?? ""));
       else if (!isSigning) send();
     }}>
       {header}
-      <Question key={step.name} step={step} room={room} awarding={awarding} changes={changes} />
+      <HasTried.Provider value={tried?.address === address}>
+        <Question key={step.name} step={step} room={room} changes={changes} />
+      </HasTried.Provider>
       {isOvertaken && <Says what="again">{say.overtaken}</Says>}
       {isLast && warning}
       <div class="row">
@@ -68,15 +67,15 @@ export function Questions({ room, address, step, awarding, header, footer = say.
   );
 }
 
-function Question({ step, room, awarding, changes }: { step: Step; room: Room; awarding: Awarding | null; changes: ComponentChildren }) {
+function Question({ step, room, changes }: { step: Step; room: Room; changes: ComponentChildren }) {
   if (step.asks === "room") return <People room={room} />;
   if (step.asks === "contest") return <Contest room={room} step={step} />;
   if (step.asks !== "column") return <Check room={room} changes={changes} />;
   const { award } = room.rules;
   const { column } = step;
-  if (award !== null && awarding !== null) {
-    if (award.reads.delegates.includes(column.id)) return <awarding.Delegates room={room} rules={award} />;
-    if (step.isAfterMoving) return <awarding.Final room={room} rules={award} column={column} />;
+  if (award !== null) {
+    if (award.reads.delegates.includes(column.id)) return <Delegates room={room} rules={award} />;
+    if (step.isAfterMoving) return <Final room={room} rules={award} column={column} />;
   }
   return <Counted room={room} column={column} />;
 }

@@ -6,14 +6,14 @@ import { leafHash } from "../../../verifier/src/merkle.ts";
 import { ask } from "../shared/api.ts";
 import { Calling } from "../shared/calling.tsx";
 import { nameOf } from "../shared/caucus/rules.ts";
-import { kept } from "../shared/kept.ts";
 import { signaturesIn } from "../shared/lines.ts";
 import { type Content, figureLines } from "../shared/report/note.ts";
+import { prove } from "../shared/report/prove.ts";
 import type { Reported } from "../shared/report/reported.ts";
-import { type Held, PHOTOGRAPHS, type Report } from "../shared/report/storage.ts";
+import type { Held, Report } from "../shared/report/storage.ts";
 import { ChangedNumbers, Reason } from "../shared/story/events.tsx";
 import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
-import type { Standing } from "../shared/submission/standing.ts";
+import { type Standing, standingOf } from "../shared/submission/standing.ts";
 import { time, words } from "../shared/words/report/index.ts";
 import { StartCorrection } from "./correction.tsx";
 import { CheckLink, DoNotShare } from "./embargo.tsx";
@@ -21,14 +21,15 @@ import { SentFigures } from "./figures.tsx";
 import { say } from "./headquarters-words.ts";
 import { useFollowed } from "./news.ts";
 import { Begin, type OpenedCard } from "./opened-card.tsx";
-import { Checked, LOOK, Panel, Photograph } from "./outcome.tsx";
+import { Checked, LOOK, Panel } from "./outcome.tsx";
+import { PhotographSection } from "./photograph.tsx";
 import { useReview } from "./review.tsx";
 import type { Room } from "./steps.tsx";
 import { OwnStory, useFate } from "./story.tsx";
 
 const leafOf = (note: string): string => hex(leafHash(utf8(note)));
 
-function isSignedBy({ name, id }: Held, note: string): boolean {
+export function isSignedBy({ name, id }: Held, note: string): boolean {
   const [first, second] = signaturesIn(note);
   return (
     first?.name === name &&
@@ -52,9 +53,7 @@ export function sameReport(reported: Reported | null, content: Content, held: He
 /** The code of a note's receipt, once this page has verified it, and a way to ask a majority about the note. */
 async function proofOf(note: string, { held, unit }: OpenedCard) {
   const leaf = leafOf(note);
-  const [{ prove }, { standingOf }, answer] = await Promise.all([
-    import("../shared/report/prove.ts"),
-    import("../shared/submission/standing.ts"),
+  const [answer] = await Promise.all([
     ask(`/v1/receipts/${leaf}`, { headers: { accept: "text/plain" } }),
     members().length === 0 && learnNodes(),
   ]);
@@ -101,13 +100,12 @@ function useProof(note: string | undefined, card: OpenedCard, moved: Props["move
 }
 
 export function Recorded({ reported, card, room, moved, instead, entered, children }: Props): JSX.Element {
-  const { held, unit } = card;
+  const { unit } = card;
   const proof = useProof(reported?.note, card, moved);
   const state = (["counts", "verified", "review"] as const).find((one) => one === proof?.standing) ?? "unknown";
   const sheet = reported === null ? null : { ...reported.sheet, size: room.size };
   const review = useReview(state === "review" && instead === null ? unit.unit : null, room, sheet);
   const needsPaper = reported?.needsPaper === true && instead === null;
-  const [isSending] = useState(kept<boolean>(PHOTOGRAPHS) === true);
   const fate = useFate(null);
   const changed = fate?.kind === "byReviewers" ? fate : null;
   const look = changed !== null ? LOOK.replaced : state === "unknown" && proof?.isUnchecked ? LOOK.review : LOOK[state];
@@ -144,6 +142,7 @@ export function Recorded({ reported, card, room, moved, instead, entered, childr
           </>
         ))}
       {changed !== null && <ChangedNumbers fate={changed} rules={room.rules} />}
+      {reported !== null && <StartCorrection known={reported.sheet} room={room} />}
       {children}
       {reported !== null && sheet !== null && (
         <>
@@ -154,11 +153,7 @@ export function Recorded({ reported, card, room, moved, instead, entered, childr
         </>
       )}
       <OwnStory rules={room.rules} />
-      <StartCorrection reported={reported} room={room} />
-      <details class="quiet photograph" open={needsPaper || isSending}>
-        <summary>{needsPaper ? words.report.photograph : say.morePhotographs}</summary>
-        <Photograph held={held} place={{ election: unit.election, genesis: unit.genesis, unit: unit.unit }} />
-      </details>
+      <PhotographSection title={words.report.photograph} isAsked={needsPaper} />
       <p class="quiet">
         <Begin room={room}>{words.report.typeAgain}</Begin>
       </p>

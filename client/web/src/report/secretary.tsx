@@ -28,24 +28,25 @@ import {
   WeakerKey,
 } from "./opened-card.tsx";
 import { nextEntry } from "./order.ts";
-import { AfterReceipt, isRevoked, LOOK, OwnFigures, Panel, receiptOf, stateOf, Unrecorded } from "./outcome.tsx";
+import { AfterReceipt, isRevoked, LOOK, OwnFigures, Panel, stateOf, Unrecorded } from "./outcome.tsx";
 import { useReports, useSheet } from "./phone.ts";
-import { Questions, stepAt, useAwarding } from "./questions.tsx";
+import { Questions, stepAt } from "./questions.tsx";
 import { say } from "./secretary-words.ts";
+import { receiptOf, situationOf } from "./situation.ts";
 import { type Room, sheetOf } from "./steps.tsx";
 import { isTrial, signingTime, Trial, useTrial } from "./trials.tsx";
+import { Typed } from "./unsent.tsx";
 
 export function Secretary(card: OpenedCard) {
   const { held, unit } = card;
   // The chair may have typed her own sheet on this phone.
   const { draft, isKept, change } = useSheet(`${unit.election}.${unit.unit}/s`);
-  const { reports: all, areKept, isPartnerWaiting, latest, add } = useReports(held, unit);
+  const { reports: all, areRead, areKept, isPartnerWaiting, latest, add } = useReports(held, unit);
   const reports = all.filter((entry) => !isTrial(card, entry));
   useNews(reports.some(({ sent }) => sent.state === "received") ? unit.unit : null, false);
   const { isOnline, isStored, isOther } = useReadiness(card);
   const rules = parseRules(unit.rules);
   const room: Room = { rules, size: unit.delegates ?? unit.voters ?? null, draft, change };
-  const awarding = useAwarding(room);
   const [isSigning, setSigning] = useState(false);
   const address = useAddress();
   const step = stepAt(room, address);
@@ -70,7 +71,12 @@ export function Secretary(card: OpenedCard) {
   };
 
   if (isOther) return <OtherElection card={card} />;
+  if (!areRead && step === null) return <p role="status">{words.waitingForNode}</p>;
   const [newest] = reports;
+  // She is told nothing about the chair's figures.
+  const told = { hasReport: false, figures: null, isEntered: false };
+  const { unsent, oldCode } = situationOf({ rules, reports, draft, typed: sheetOf(room) }, told);
+  const isTyped = step === null && (trial === undefined || newest !== undefined);
   const place = <PlaceLine name={unit.name} isKept={isKept && areKept} isOffline={!isOnline && step !== null} />;
   const warning = (
     <>
@@ -82,13 +88,13 @@ export function Secretary(card: OpenedCard) {
     <>
       <p class="role">{say.title}</p>
       {isPartnerWaiting && <Says what="again">{say.chairWaits}</Says>}
+      {isTyped && unsent.map((one) => <Typed key={one.kind} unsent={one} room={room} />)}
       {step !== null && <AddedSinceBegun place={held.name} room={room} />}
       {step !== null && (
         <Questions
           room={room}
           address={address}
           step={step}
-          awarding={awarding}
           header={place}
           isSigning={isSigning}
           warning={warning}
@@ -103,7 +109,12 @@ export function Secretary(card: OpenedCard) {
         <>
           {place}
           <AddedSinceSigned report={newest} rules={rules} />
-          <EntryOutcome entry={newest} isKept={areKept} room={room} />
+          <EntryOutcome entry={newest} isKept={areKept} isNewCode={oldCode !== null} room={room} />
+          {receiptOf(newest) === null && reports.some(receiptOf) && (
+            <p>
+              <b>{say.earlierStands}</b>
+            </p>
+          )}
           <AnotherCard card={card} />
         </>
       )}
@@ -140,7 +151,17 @@ function Start({ card, room, isReadyOffline }: { card: OpenedCard; room: Room; i
 /** An entry that waits for the chair's report is in order. One that differs, or may differ, is not. */
 const ENTRY_LOOK = { ...LOOK, unknown: LOOK.sending, none: LOOK.unknown, rival: LOOK.declined };
 
-function EntryOutcome({ entry, isKept, room }: { entry: Report; isKept: boolean; room: Room }) {
+function EntryOutcome({
+  entry,
+  isKept,
+  isNewCode,
+  room,
+}: {
+  entry: Report;
+  isKept: boolean;
+  isNewCode: boolean;
+  room: Room;
+}) {
   const [state, receipt] = [stateOf(entry), receiptOf(entry)];
   const [title, next = ""] = isRevoked(entry.sent) ? say.revoked : { ...words.report.states, ...say.states }[state];
   const { telephone } = room.rules;
@@ -148,7 +169,7 @@ function EntryOutcome({ entry, isKept, room }: { entry: Report; isKept: boolean;
   return (
     <>
       <Panel look={ENTRY_LOOK[state]} title={title} code={receipt?.code}>
-        {receipt !== null && <p>{say.code}</p>}
+        {receipt !== null && <p>{isNewCode ? say.newCode : say.code}</p>}
       </Panel>
       {differing.map((id) => (
         <p key={id}>

@@ -4,6 +4,8 @@
  */
 import { confirmRun } from "../shared/rehearsal.ts";
 import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
+import { standingOf } from "../shared/submission/standing.ts";
+import { submit } from "../shared/submission/submit.ts";
 import type { Head } from "../shared/report/note.ts";
 import { NEWS } from "./news.ts";
 import { areOfOneSeries, asSigned, isBehind, lastLeaf, newestFirst } from "./order.ts";
@@ -18,19 +20,8 @@ const PAUSE_MS = 4_000;
 /** The time between two checks whether a report counts. It doubles each time. News restarts it. */
 const [FIRST_LOOK_MS, LONGEST_LOOK_MS, RETRY_MS] = [4_000, 56_000, 12_000];
 
-/**
- * Loads the code for sending and verifying while the chair types, since the network may be down when she signs. False
- * if the card belongs to another election.
- */
-export async function loadSending({ election, key }: Held, genesis: string): Promise<boolean> {
-  const [{ isOf }] = await Promise.all([import("../shared/report/prove.ts"), import("../shared/submission/submit.ts"), import("../shared/submission/standing.ts")]);
-  if (key instanceof Uint8Array) await import("../shared/report/ed25519.ts");
-  return election === null || isOf(genesis, election);
-}
-
 async function attempt(report: Report, printed: string | null): Promise<Sent> {
   if (isBehind(report, reports.known())) return late(report.sent);
-  const { submit } = await import("../shared/submission/submit.ts");
   const delivery = await submit({ note: report.note, genesis: report.genesis, printed });
   if (delivery.kind === "received") return { state: "received", ...delivery.receipt };
   const reason = delivery.refusal?.reason ?? null;
@@ -44,9 +35,9 @@ async function attempt(report: Report, printed: string | null): Promise<Sent> {
  */
 const late = (sent: Sent): Waiting => ({ state: "waiting", isLate: true, isUntried: sent.state === "waiting" && sent.isUntried === true && !navigator.onLine });
 
-/** The last report of each unit, and the last entry of each secretary. The log shows what happened to earlier ones. */
+/** The last receipt of each unit, and of each secretary. The log shows what happened to earlier ones. */
 function newest(): Report[] {
-  const ordered = newestFirst(reports.known());
+  const ordered = newestFirst(reports.known().filter(({ sent }) => "receipt" in sent));
   return ordered.filter((report, at) => ordered.findIndex((other) => areOfOneSeries(report, other)) === at);
 }
 
@@ -72,7 +63,6 @@ class Looks {
 
 async function look({ unit, leaf, sent, entry }: Report): Promise<Sent> {
   if (sent.state !== "received" && sent.state !== "verified") return sent;
-  const { standingOf } = await import("../shared/submission/standing.ts");
   const said = await standingOf({ unit, leaf, isEntry: entry !== undefined }, neededOf(sent));
   if (said !== null) checkedLeaves.add(leaf);
   // The last majority's answer stays until another majority gives a different one.
@@ -84,7 +74,6 @@ async function look({ unit, leaf, sent, entry }: Report): Promise<Sent> {
  * twice. The first receipts stay, because they prove the loss. False if a report gets no receipt.
  */
 export async function sendAgain(lost: Report): Promise<boolean> {
-  const { submit } = await import("../shared/submission/submit.ts");
   const series = reports.known().filter((other) => areOfOneSeries(lost, other) && "receipt" in other.sent);
   for (const { note, genesis } of asSigned(series)) {
     if ((await submit({ note, genesis, printed: null })).kind !== "received") return false;
@@ -135,10 +124,10 @@ export function keepSending(held: Pick<Held, "election">, tell: (isKept: boolean
       note(tried, await attempt(tried, held.election).catch(() => late(tried.sent)));
     }
     for (const report of newest()) {
-      if (!isSameLog || !looks.isDue(report)) continue;
+      if (!looks.isDue(report)) continue;
       const wasChecked = checkedLeaves.has(report.leaf);
       const unchecked = "receipt" in report.sent ? { ...report.sent, isUnchecked: true } : report.sent;
-      note(report, await look(report).catch(() => unchecked));
+      note(report, isSameLog ? await look(report).catch(() => unchecked) : unchecked);
       if (!wasChecked) tell(isKept);
     }
   };

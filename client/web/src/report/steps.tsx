@@ -1,7 +1,7 @@
 /** The questions in the order of the evening: the room, each column or contest, and the whole sheet for comparison. */
-import type { ComponentChildren } from "preact";
-import { useId } from "preact/hooks";
-import { isAgainstChance, isCountedOnce } from "../shared/caucus/award.ts";
+import { type ComponentChildren, createContext } from "preact";
+import { useContext, useId } from "preact/hooks";
+import { alignmentsOf, award, gamesThatApply, isAgainstChance, isCountedOnce } from "../shared/caucus/award.ts";
 import { hasContests, partCell, partOfRow } from "../shared/caucus/contests.ts";
 import { type Finding, findings, isError } from "../shared/caucus/findings.ts";
 import {
@@ -25,6 +25,7 @@ import { cellTitle } from "../shared/titles.ts";
 import { label as translated } from "../shared/words/labels.ts";
 import { methodInWords } from "../shared/words/method.ts";
 import { count, sayFinding, words } from "../shared/words/report/index.ts";
+import { addressOf } from "./address.ts";
 import { cellsIn, firstCause, firstCauses, isAllowed, isOfColumn, limitOf, marksOf, targetOf } from "./causes.ts";
 import { Figures, Name } from "./figures.tsx";
 
@@ -55,8 +56,8 @@ const say = words.report;
 
 /** All questions for an election. */
 export function stepsOf(room: Pick<Room, "rules" | "size">): Step[] {
-  const { form, award, parts } = room.rules;
-  const final = form.columns.find(({ id }) => award?.reads.final.includes(id) === true);
+  const { form, parts } = room.rules;
+  const final = form.columns.find(({ id }) => room.rules.award?.reads.final.includes(id) === true);
   return [
     ...(form.room.length === 0 ? [] : [{ name: "people", isAsked: true, asks: "room" } as const]),
     ...parts.flatMap((part): Step[] =>
@@ -81,9 +82,11 @@ export const typedIn = (draft: Draft, cell: string): string => draft.cells[cell]
 
 const numberIn = (draft: Draft, cell: string): number => countIn(typedIn(draft, cell));
 
-/** The sheet with the current figures. */
-export const sheetOf = ({ rules, size, draft }: Room): Sheet =>
-  sheetFrom(rules, size, draft.ties, (cell) => numberIn(draft, nameOf(cell)));
+/** The sheet with the current figures. The draft may still have the game of chance for a tie that is gone. */
+export function sheetOf({ rules, size, draft }: Omit<Room, "change">): Sheet {
+  const sheet = sheetFrom(rules, size, draft.ties, (cell) => numberIn(draft, nameOf(cell)));
+  return { ...sheet, ties: gamesThatApply(rules, sheet) };
+}
 
 /** The cells of a question, in the order of the paper. */
 export const cellsAsked = (rules: Rules, step: Step): Cell[] =>
@@ -92,16 +95,24 @@ export const cellsAsked = (rules: Rules, step: Step): Cell[] =>
     return step.asks === "column" ? step.column.id === cell.column : step.asks === "room" && cell.group === null;
   });
 
-/** Whether every cell of a question contains a valid number. Numbers of the whole room must not be empty. */
-export function isReadable({ draft, rules }: Room, step: Step): boolean {
-  return cellsAsked(rules, step)
-    .map(nameOf)
-    .every(
-      (cell) =>
-        "count" in readCount(typedIn(draft, cell), mostIn(rules)) &&
-        (step.asks !== "room" || (isOfIowa(rules) ? numberIn(draft, cell) > 0 : typedIn(draft, cell).trim() !== "")),
-    );
+/** Why a cell cannot be sent as it is; null if it can. Numbers of the whole room must not be empty. */
+function faultOf({ draft, rules }: Room, cell: Cell): string | null {
+  const typed = typedIn(draft, nameOf(cell));
+  const read = readCount(typed, mostIn(rules));
+  if ("wrong" in read) return say.wrongNumber[read.wrong];
+  if (cell.group !== null) return null;
+  if (isOfIowa(rules)) return read.count === 0 ? say.peopleMissing : null;
+  return typed.trim() === "" ? say.numberMissing : null;
 }
+
+/** Whether every cell of a question can be sent. The last one has all cells. */
+export const isReadable = (room: Room, step: Step): boolean =>
+  (step.asks === "check" ? cellsOf(room.rules) : cellsAsked(room.rules, step)).every(
+    (cell) => faultOf(room, cell) === null,
+  );
+
+/** Whether she has tried to leave the current question. Until then an empty field is no mistake. */
+export const HasTried = createContext(false);
 
 /** Shows findings. The paper may really contain these numbers, so none is called wrong. */
 export function Found({
@@ -216,6 +227,7 @@ export function Count({
   const isMarked = doubt !== null || !says.every(isAllowed);
   const twin = twinOf(room, cell);
   const read = readCount(typed, mostIn(rules));
+  const fault = useContext(HasTried) || "wrong" in read ? faultOf(room, place) : null;
   const isOdd = "count" in read && typed.trim() !== "" && typed.trim() !== String(read.count);
   return (
     <>
@@ -227,7 +239,7 @@ export function Count({
         enterkeyhint="next"
         autocomplete="off"
         value={typed}
-        aria-invalid={"wrong" in read}
+        aria-invalid={fault !== null}
         aria-describedby={`${id}-says`}
         onFocus={selectFigure}
         onClick={selectFigure}
@@ -247,7 +259,7 @@ export function Count({
       <div class="says" id={`${id}-says`}>
         {hint}
         {isOdd && <small>{say.readAs(count(read.count))}</small>}
-        {"wrong" in read && <Says what="wrong">{say.wrongNumber[read.wrong]}</Says>}
+        {fault !== null && <Says what="wrong">{fault}</Says>}
         {doubt !== null && "count" in read && <Says what="again">{doubt}</Says>}
         <Found rules={rules} says={says} />
       </div>
@@ -439,28 +451,33 @@ export function causesOn(
 export function Check({ room, changes }: { room: Room; changes: ComponentChildren }) {
   const { rules, draft } = room;
   const sheet = sheetOf(room);
-  const found = findings(rules, sheet);
+  const isSettled =
+    rules.award !== null && award(rules.award, alignmentsOf(rules, rules.award, sheet)).kind === "settled";
+  const found = findings(rules, sheet).filter(({ code }) => !isSettled || code !== "I_game_of_chance");
   const { marks, says } = causesOn(room, sheet, found);
+  const faults = stepsOf(room).flatMap((step) =>
+    cellsAsked(rules, step).flatMap((cell) => {
+      const fault = faultOf(room, cell);
+      return fault === null ? [] : { step, cell, fault };
+    }),
+  );
   const isEmpty = cellsOf(rules).some((cell) => typedIn(draft, nameOf(cell)).trim() === "");
   return (
     <>
       <h1 tabIndex={-1}>{say.checkTitle}</h1>
       {changes}
       <p>{say.checkHint}</p>
-      <Figures rules={rules} sheet={sheet} marks={marks} isOpen />
-      {draft.ties.map(({ kind, settledFor, by }) => (
-        <p key={settledFor}>
-          {say.tieAsks[kind]} <strong translate={false}>{rowTitle(rules, settledFor)}</strong> ({say[by]})
-        </p>
+      {faults.map(({ step, cell, fault }) => (
+        <Says key={nameOf(cell)} what="wrong">
+          <strong>{cellTitle(rules, cell)}: </strong>
+          {fault}{" "}
+          <a class="fault" href={addressOf(step.name, true)}>
+            {say.change}
+          </a>
+        </Says>
       ))}
+      <Figures rules={rules} sheet={sheet} marks={[...marks, ...faults.map(({ cell }) => nameOf(cell))]} isOpen />
       {isAgainstChance(rules, sheet) && <Says what="again">{words.againstChance}</Says>}
-      {draft.ties.length > 0 && (
-        <p>
-          <button class="plain" type="button" onClick={() => room.change((now) => ({ ...now, ties: [] }))}>
-            {say.noGame}
-          </button>
-        </p>
-      )}
       {isCountedOnce(room) && <p>{say.countedOnce}</p>}
       {says}
       {found.some(isError) && (

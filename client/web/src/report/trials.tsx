@@ -11,7 +11,8 @@ import { day, time, words } from "../shared/words/report/index.ts";
 import { say } from "./headquarters-words.ts";
 import { useFollowed } from "./news.ts";
 import type { OpenedCard } from "./opened-card.tsx";
-import { LOOK, Panel, receiptOf, stateOf } from "./outcome.tsx";
+import { LOOK, Panel, stateOf } from "./outcome.tsx";
+import { receiptOf } from "./situation.ts";
 import type { Room } from "./steps.tsx";
 
 /** For so long a trial starts to count if publishers open the night. */

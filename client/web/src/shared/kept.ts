@@ -1,5 +1,7 @@
 /** Small values that a page keeps in the browser. */
 
+import { useState } from "preact/hooks";
+
 /** A copy of everything stored since the page was opened, because a browser may refuse its storage or empty it. */
 const memory = new Map<string, unknown>();
 
@@ -27,4 +29,14 @@ export function kept<T>(name: string): T | null {
     // Use the copy in the page's memory.
   }
   return (memory.get(name) ?? null) as T | null;
+}
+
+/** A value that outlasts its screen and a reload. */
+export function useKept<T>(name: string, initial: T): [T, (value: T) => void] {
+  const [, redraw] = useState({});
+  const change = (value: T): void => {
+    keep(name, value);
+    redraw({});
+  };
+  return [kept<T>(name) ?? initial, change];
 }

@@ -1,3 +1,6 @@
+/** The time between two attempts to store the pages. */
+const AGAIN_MS = 15_000;
+
 /** Registers the service worker that stores pages for use without a network (`worker.ts`). */
 export function keepOffline(): void {
   if (!("serviceWorker" in navigator)) return;
@@ -10,5 +13,9 @@ export function keepOffline(): void {
       return url;
     },
   });
-  void navigator.serviceWorker.register(policy?.createScriptURL(address) ?? address, { scope: "/" }).catch(() => undefined);
+  const register = (): void => void navigator.serviceWorker.register(policy?.createScriptURL(address) ?? address, { scope: "/" }).catch(() => undefined);
+  register();
+  // One lost request ends the worker's installation.
+  const again = setInterval(register, AGAIN_MS);
+  void navigator.serviceWorker.ready.then(() => clearInterval(again));
 }

@@ -4,9 +4,6 @@ const NAME = "tally.secret";
 const holder = window as { tallySecret?: string };
 const isInAddress = /PRIVATE|^#card=/.test(location.hash);
 
-// `pages/secret.js` is about to reload the page without the secret, so nothing else may run.
-if (isInAddress && holder.tallySecret !== undefined) await new Promise(() => undefined);
-
 function take(): string {
   if (isInAddress) {
     // A web server's policy has prevented that script from running.

@@ -7,6 +7,7 @@ import type { AtDesk } from "../current-item.ts";
 import { type SigningKey, signed } from "../keys.ts";
 import { Problem } from "../problem.tsx";
 import type { Desk } from "../session.ts";
+import { useTyped } from "../typed.ts";
 import { say } from "./words.ts";
 
 export type Addressees = components["schemas"]["Addressees"];
@@ -21,7 +22,8 @@ export const messageNote = ({ election, genesis, time }: Desk, to: Addressees, t
 
 export function Compose({ desk, to, label, own, does, sent }: Props) {
   const id = useId();
-  const [text, setText] = useState("");
+  const [text, setText] = useTyped(`message ${JSON.stringify(typeof to === "object" && "unit" in to ? to : "many")}`, "");
+  const [isSending, setSending] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
   const left = LONGEST - new TextEncoder().encode(text.trim()).length;
   if (own === null) return <Says what="again">{say.noKey}</Says>;
@@ -33,14 +35,14 @@ export function Compose({ desk, to, label, own, does, sent }: Props) {
     sent();
   };
   return (
-    <form onSubmit={(event) => { event.preventDefault(); void send(); }}>
+    <form onSubmit={(event) => { event.preventDefault(); setSending(true); void send().finally(() => setSending(false)); }}>
       <p>
         <label for={id}>{label}</label>
         <textarea id={id} required rows={4} value={text} onInput={({ currentTarget }) => setText(currentTarget.value)} />
         {left < 200 && <small role="status">{say.left(left)}</small>}
       </p>
       <Problem text={problem} />
-      <button type="submit" disabled={left < 0 || text.trim() === ""}>{say.send}</button>
+      <button type="submit" disabled={isSending || left < 0 || text.trim() === ""}>{say.send}</button>
     </form>
   );
 }

@@ -2,7 +2,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { entryText } from "../../shared/report/note.ts";
 import type { AtDesk } from "../current-item.ts";
-import { type Cells, figuresOn, sheetOf, UNREAD, unfinished } from "../figures.ts";
+import { type Cells, figuresOn, isEmpty, sheetOf, UNREAD, unfinished } from "../figures.ts";
 import { focusFigure } from "../grid.tsx";
 import { signed } from "../keys.ts";
 import { useRecorder } from "../recorder.ts";
@@ -111,6 +111,6 @@ function gapIn({ rules }: Precinct, { cells, earlier }: Typed): { name: string; 
   const unread = figures.find(({ name }) => cells[name] === UNREAD);
   if (unread !== undefined) return { name: unread.name, sentence: say.unreadFigure(unread.label) };
   const empty = figures.filter(({ name }) => (cells[name] ?? "").trim() === "");
-  const open = empty.find(({ name }) => name in earlier || empty.length === figures.length) ?? unfinished(cells, rules);
-  return open === null ? null : { name: open.name, sentence: atDesk.typeFirst(open.label) };
+  const open = empty.find(({ name }) => name in earlier) ?? unfinished(cells, rules);
+  return open && { name: open.name, sentence: isEmpty(cells) ? atDesk.emptySheet : atDesk.typeFirst(open.label) };
 }

@@ -11,6 +11,7 @@ import { useReasonCheck } from "../public-reason.tsx";
 import { SignButton } from "../sign-button.tsx";
 import { TextField } from "../text-field.tsx";
 import { aboutTrials, OPENING_REASON } from "../trials.tsx";
+import { useTyped } from "../typed.ts";
 import { actText, hasScope, type Scope, scopeIn, written } from "./act.ts";
 import { namesOf } from "./effect.tsx";
 import { OUTDATED, useFigures, useTotalsReason } from "./figures.ts";
@@ -22,11 +23,15 @@ import { ScopeFields } from "./scope.tsx";
 import { say } from "./words.ts";
 
 export function Choose({ start, publisher }: { start: NewAct; publisher: Publisher }) {
-  const { desk, own, does, counties, now, open, leave } = publisher;
+  const { desk, own, does, counties, now, open } = publisher;
   const { kind, opensNight = false } = start;
   const isAllOnly = kind === "publish" && now.all_or_nothing === true;
   const [scope, setScope] = useState<Scope | null>(start.scope ?? (kind === "hold" ? null : { of: "all" }));
-  const [reason, setReason] = useState(opensNight ? OPENING_REASON : "");
+  const [reason, setReason] = useTyped(`${kind} ${opensNight} reason`, opensNight ? OPENING_REASON : "");
+  const leave = (): void => {
+    setReason(undefined);
+    publisher.leave();
+  };
   const [problem, setProblem] = useState<string | null>(null);
   const name = useName(scope ?? { of: "all" }, counties);
   const [liftsHolds, setLiftsHolds] = useState(false);

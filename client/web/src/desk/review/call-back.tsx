@@ -7,12 +7,14 @@ import { say } from "./words.ts";
 /** The reason in an election whose log has no such report, and takes the figures as a recanvass. */
 export const CALL_REASON = "by telephone, without a code";
 
-export function CallBack({ reviewed }: { reviewed: Reviewed }): JSX.Element {
+/** If it `isAsked` for by a colleague, it is only one way to check the figures that count. */
+export function CallBack({ reviewed, isAsked = false }: { reviewed: Reviewed; isAsked?: boolean }): JSX.Element {
   const people = reviewed.current.item.chair?.people ?? [];
   return (
     <div class="dial">
-      <p>{people.length === 0 ? say.callBack.noNumber : say.callBack.dial}</p>
+      <p>{people.length === 0 ? say.callBack.noNumber : isAsked ? say.callBack.numbers : say.callBack.dial}</p>
       {people.length > 0 && <People people={people} />}
+      {isAsked && reviewed.unit.head !== null && <p>{say.callBack.hasReport}</p>}
     </div>
   );
 }

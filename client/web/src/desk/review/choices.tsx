@@ -12,7 +12,8 @@ import { say as ofPaper } from "../paper/words.ts";
 import type { Act } from "../session.ts";
 import { SureButton } from "../sure.tsx";
 import { say as atDesk } from "../words.ts";
-import { CALL_REASON } from "./call-back.tsx";
+import type { Verdict } from "./answer.tsx";
+import { CALL_REASON, CallBack } from "./call-back.tsx";
 import { claimedFigures } from "./disputes.tsx";
 import { choiceLabel, Overview } from "./overview.tsx";
 import { differencesIn, isOpenCount, isWhole, type SheetRecord, uncountedIn } from "./records.ts";
@@ -21,7 +22,7 @@ import { awaitsDecision, headingOf, type Reviewed, startOf } from "./reviewed.ts
 import { twinsIn } from "./twins.ts";
 import { say } from "./words.ts";
 
-export type Choice = Decision | "correct" | "count" | "decline" | "phone";
+export type Choice = Decision | Verdict | "correct" | "count" | "decline" | "phone";
 
 interface Props {
   reviewed: Reviewed;
@@ -59,20 +60,33 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
   };
   const ask = button(atDesk.ask, () => choose("ask", hasTwin ? say.sameCountsQuestion : difference), hasTwin);
   const disputes = [...openDisputesIn(unit), ...upheldIn(unit)];
-  const claims = disputes.map((dispute) => claimedFigures(unit, rules, dispute)).filter((one) => one !== null);
   const isCall = unit.origin === "changed_call" || isCallWithoutCode(reviewed.report.note);
   const mayCallBack = hasReport ? isCall : !isLate && adopted === undefined;
-  const isPlain = !mustChoose && claims.length === 0;
+  const isPlain = !mustChoose && disputes.length === 0;
+  const verdictsOn = (dispute: (typeof disputes)[number], at: number): JSX.Element => {
+    const named = (label: string): string => (disputes.length > 1 ? `${label} (${at + 1})` : label);
+    const figures = claimedFigures(unit, rules, dispute);
+    const answer = (isUpheld: boolean) => () => choose({ dispute: dispute.leaf_hash, isUpheld });
+    const isAnswered = !openDisputesIn(unit).includes(dispute);
+    return (
+      <span key={dispute.leaf_hash} class="verdicts">
+        {figures !== null && button(named(atDesk.upholdAndCorrect), () => uphold(figures))}
+        {figures === null && !isAnswered && button(named(atDesk.uphold), answer(true))}
+        {!isAnswered && button(named(atDesk.rejectDispute), answer(false))}
+      </span>
+    );
+  };
+  // Two readers could not agree on a photograph that is the precinct's only record.
+  const mayType = !hasReport && !isLate && adopted === undefined && reviewed.hasPicture;
   const footer = (
     <>
       {hasTwin && ask}
-      {claims.map((figures, at) =>
-        button(atDesk.upholdAndCorrect + (claims.length > 1 ? ` (${at + 1})` : ""), () => uphold(figures)),
-      )}
+      {disputes.map(verdictsOn)}
       {hasReport &&
         button(mustChoose ? say.neither : atDesk.correct, () => choose("correct"), isPlain && !hasTwin && !isCall)}
       {adopted !== undefined && button(headingOf(reviewed, "correct"), () => adopt(adopted), true)}
-      {mayCallBack && button(say.callBack.open, () => choose("phone", CALL_REASON), true)}
+      {mayType && button(say.typePhotograph, () => choose("correct"), true)}
+      {mayCallBack && button(say.callBack.open, () => choose("phone", CALL_REASON), !mayType)}
       {isLate && button(atDesk.decisions.decline ?? "", () => choose("decline"))}
       {isOpen && !mustChoose && button(atDesk.accept, () => choose("accept"))}
       {!hasTwin && ask}
@@ -85,7 +99,8 @@ export function Choices({ reviewed, choose, adopt, uphold }: Props): JSX.Element
     </>
   );
   const hasNext = hasReport ? isPlain : adopted !== undefined || mayCallBack;
-  const first = { ...reviewed, notices: reviewed.firstNotices };
+  const numbers = reviewed.requests.length > 0 && !mayCallBack && <CallBack reviewed={reviewed} isAsked />;
+  const first = { ...reviewed, notices: [reviewed.notices, numbers] };
   if (stop?.code === "key_files_only") {
     const notice = (
       <>

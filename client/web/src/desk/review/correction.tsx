@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import { partOfRow } from "../../shared/caucus/contests.ts";
 import { Says } from "../../shared/frame.tsx";
-import { type Cells, type Figure, figuresOn } from "../figures.ts";
+import { type Cells, type Figure, figuresOn, isEmpty } from "../figures.ts";
 import { Grid } from "../grid.tsx";
 import { totalName } from "../totals.tsx";
 import { say as atDesk } from "../words.ts";
@@ -49,7 +49,7 @@ export function Correction({ reviewed, shown, change, done, cancel, isCall }: Pr
       {refusal === null ? (
         <Reasons sentences={causes.map(({ sentence }) => sentence)} />
       ) : (
-        <Says what="wrong">{refusal}</Says>
+        <Says what={isEmpty(shown.figures) ? "again" : "wrong"}>{refusal}</Says>
       )}
       <button ref={button} type="button" disabled={refusal !== null || isUnchanged} onClick={done}>
         {say.seeEffect}
@@ -63,12 +63,12 @@ export function Correction({ reviewed, shown, change, done, cancel, isCall }: Pr
   return (
     <Step
       reviewed={reviewed}
-      title={isCall ? headingOf(reviewed, "phone") : atDesk.correct}
+      title={isCall || unit.head === null ? headingOf(reviewed, isCall ? "phone" : "correct") : atDesk.correct}
       lede={!isCall && say.correctHint}
       footer={footer}
       hasNext
     >
-      {isCall && <CallBack reviewed={reviewed} />}
+      {(isCall || reviewed.requests.length > 0) && <CallBack reviewed={reviewed} isAsked={!isCall} />}
       <Grid
         rules={rules}
         cells={shown.figures}

@@ -1,8 +1,9 @@
 /** The first reviewer's way from a choice, through any correction, to her signature. */
 import type { JSX } from "preact";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { withFittingTies } from "../../shared/caucus/award.ts";
 import type { Cell } from "../../shared/caucus/rules.ts";
+import { openDisputesIn } from "../../shared/disputes.ts";
 import { valueIn } from "../../shared/lines.ts";
 import { figureLines } from "../../shared/report/note.ts";
 import { type Effect, leafToName, naming, useEffectOf } from "../act-effect.ts";
@@ -10,10 +11,11 @@ import { type Cells, changesOf, figuresOn } from "../figures.ts";
 import { signed } from "../keys.ts";
 import { correctionText, countText, evidence, plain, reportText, reviewText } from "../notes.ts";
 import { useReasonCheck } from "../public-reason.tsx";
-import { inTab } from "../remembered.ts";
 import { TextField } from "../text-field.tsx";
+import { useTyped } from "../typed.ts";
 import { useUndo } from "../undo.ts";
 import { say } from "../words.ts";
+import { Answer } from "./answer.tsx";
 import { type Choice, Choices } from "./choices.tsx";
 import { Correction } from "./correction.tsx";
 import { passedOver } from "./list.tsx";
@@ -23,13 +25,24 @@ import { checked, type Reviewed, sheetIn, startOf } from "./reviewed.ts";
 import { Signing, SigningPage } from "./signing.tsx";
 import { say as ofReview } from "./words.ts";
 
-/** An unsigned correction, which outlasts a reload. `of` names the person, the item and the figures that it corrects. */
+/** An unsigned decision. */
 interface Draft {
-  of: string;
-  corrected: Cells;
+  decision: Choice | null;
+  /** The leaf of the figures that counted when she chose. */
+  of: number | null | undefined;
+  /** The leaf of the record that it adopts. */
+  adopts?: string | undefined;
+  /** The cells that she has changed. The others follow the record from which she starts. */
+  typed: Cells;
+  isTyping: boolean;
   reason: string;
-  isTyping?: boolean;
-  decision?: Choice;
+}
+
+/** Whether a choice still applies. If other figures count meanwhile, she chooses anew, and keeps what she has typed. */
+function applies({ decision, of }: Draft, { unit }: Reviewed): boolean {
+  const isAnswer = typeof decision === "object" && decision !== null && "dispute" in decision;
+  const isAnswered = isAnswer && openDisputesIn(unit).every(({ leaf_hash: leaf }) => leaf !== decision.dispute);
+  return of === unit.figures_leaf && !isAnswered;
 }
 
 export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
@@ -45,29 +58,31 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
   } = reviewed;
   // Without a report there is nothing to take or to hold. A correction then adopts a late report, or the paper.
   const hasReport = unit.head !== null;
-  const [adopted, setAdopted] = useState<SheetRecord | undefined>(undefined);
+  const empty: Draft = { decision: null, of: unit.figures_leaf, typed: {}, isTyping: false, reason: "" };
+  const [draft, setDraft] = useTyped(`${item.id} decision`, empty);
+  const change = (part: Partial<Draft>): void => setDraft({ ...draft, ...part });
+  const { reason, isTyping } = draft;
+  const decision = applies(draft, reviewed) ? draft.decision : null;
+  const adopted = records.find(({ leaf }) => leaf === draft.adopts);
   const start = adopted ?? startOf(reviewed);
-  const of = `${desk.me?.number} ${item.id} ${unit.figures_leaf}`;
-  const kept = JSON.parse(inTab.read("review") ?? "null") as Draft | null;
-  const draft = kept?.of === of ? kept : null;
-  const [decision, setDecision] = useState<Choice | null>(draft === null ? null : (draft.decision ?? "correct"));
   const isCall = decision === "phone";
   const hasOwnFigures = isCall || decision === "correct";
-  const [isTyping, setTyping] = useState(draft !== null && draft.isTyping !== false);
-  const [corrected, setCorrected] = useState<Cells>(draft?.corrected ?? report.figures);
-  const [reason, setReason] = useState(draft?.reason ?? "");
-  useEffect(
-    () => inTab.write("review", JSON.stringify(hasOwnFigures ? { of, corrected, reason, isTyping, decision } : null)),
-    [decision, corrected, reason, isTyping],
-  );
+  const corrected = { ...start.figures, ...draft.typed };
+  const changedIn = (cells: Cells): Cells =>
+    Object.fromEntries(Object.entries(cells).filter(([name, figure]) => figure !== start.figures[name]));
+  const setCorrected = (cells: Cells): void => change({ typed: changedIn(cells) });
+  const setReason = (text: string): void => change({ reason: text });
   const reasonCheck = useReasonCheck(reason, place.unit, does);
-  const remember = useUndo(setCorrected, decision);
+  const remember = useUndo(setCorrected, JSON.stringify(decision));
   const correct = (cells: Cells): void => {
     remember(corrected, cells);
     setCorrected(cells);
   };
   const kind = decision === null ? "" : typeof decision === "string" ? decision : "take";
-  const taken = typeof decision === "object" ? records.find(({ leaf }) => leaf === decision?.take) : undefined;
+  const verdict = typeof decision === "object" && decision !== null && "dispute" in decision ? decision : null;
+  const taken = records.find(
+    ({ leaf }) => typeof decision === "object" && decision !== null && "take" in decision && decision.take === leaf,
+  );
   const shown = hasOwnFigures ? { figures: corrected, note: start.note } : (taken ?? start);
   const checks = checked(reviewed, kind, shown);
   const textWith = (why: string): string | null => {
@@ -89,36 +104,28 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
     }
     const codes =
       decision === "accept" ? unit.findings.filter(({ state }) => state === "open").map(({ code }) => code) : [];
-    return decision === null ? null : reviewText(unit, desk.genesis, decision, codes, why);
+    if (decision === null || (typeof decision === "object" && "dispute" in decision)) return null;
+    return reviewText(unit, desk.genesis, decision, codes, why);
   };
-  const preview = useMemo(() => textWith("preview"), [decision, corrected, adopted, newestRecordOf(unit)]);
+  const preview = useMemo(
+    () => textWith("preview"),
+    [JSON.stringify([decision, draft.typed, draft.adopts]), newestRecordOf(unit)],
+  );
   const isSigning = checks.refusal === null && decision !== "ask" && !isTyping;
   const effect = useEffectOf(isSigning ? preview : null, { isNew: true });
-  const choose = (chosen: Choice | null, text = ""): void => {
+  const choose = (chosen: Choice, text = "", others: Partial<Draft> = {}): void => {
     tell(null);
-    setDecision(chosen);
-    setTyping(chosen === "correct" || chosen === "phone");
-    setAdopted(undefined);
-    setCorrected(startOf(reviewed).figures);
-    setReason(text);
+    // A decision that news has ended is not discarded.
+    const kept = decision === null && JSON.stringify(chosen) === JSON.stringify(draft.decision) ? draft : empty;
+    const begun = { decision: chosen, of: unit.figures_leaf, isTyping: chosen === "correct" || chosen === "phone" };
+    setDraft({ ...kept, ...begun, adopts: undefined, reason: kept.reason || text, ...others });
   };
-  const correctWith = (figures: Cells, record?: SheetRecord): void => {
-    choose("correct");
-    setTyping(false);
-    setAdopted(record);
-    setCorrected(figures);
-  };
-  const adopt = (record: SheetRecord): void => {
-    if (hasReport) {
-      choose("count");
-      setAdopted(record);
-    } else {
-      correctWith(record.figures, record);
-    }
-  };
+  const correctWith = (figures: Cells): void => choose("correct", "", { typed: changedIn(figures), isTyping: false });
+  const adopt = ({ leaf }: SheetRecord): void =>
+    choose(hasReport ? "count" : "correct", "", { adopts: leaf, typed: {}, isTyping: false });
   const type = (): void => {
     tell(null);
-    setTyping(true);
+    change({ isTyping: true });
   };
   const sign = async (seen: Effect): Promise<void> => {
     const text = textWith(reason);
@@ -126,10 +133,10 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
     if (plain(reason) === "") return document.getElementById("reason")?.focus();
     if (own === null || text === null || !(await reasonCheck.passes(text))) return;
     const note = await signed(naming(leafToName(seen), text), own);
-    if (seen.signers === 1) return settle(note);
+    if (seen.signers === 1) return (await settle(note)) ? setDraft(undefined) : undefined;
     if (!(await reviewed.isCurrent())) return;
     if ((await does({ countersign: { item: item.id, note } }, tell)) === null) return;
-    inTab.forget("review");
+    setDraft(undefined);
     // If the second reviewer rejects it, it returns to its place in this desk's list.
     passedOver.delete(item.id);
     told(say.waitsForReviewer);
@@ -137,12 +144,18 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
   const ask = async (): Promise<void> => {
     if (reason.trim() === "") return tell(say.questionMissing);
     if ((await does({ ask: { item: item.id, question: reason, cells: [], waits: true } }, tell)) === null) return;
+    setDraft(undefined);
     passedOver.delete(item.id);
     told(say.chairAsked(""));
   };
 
-  const cancel = (): void => choose(null);
+  const cancel = (): void => {
+    tell(null);
+    setDraft(undefined);
+  };
   if (decision === null) return <Choices reviewed={reviewed} choose={choose} adopt={adopt} uphold={correctWith} />;
+  if (verdict !== null)
+    return <Answer reviewed={reviewed} {...verdict} reason={reason} setReason={setReason} back={cancel} />;
   if (isTyping)
     return (
       <Correction
@@ -150,7 +163,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
         reviewed={reviewed}
         shown={shown}
         change={correct}
-        done={() => setTyping(false)}
+        done={() => change({ isTyping: false })}
         cancel={cancel}
       />
     );

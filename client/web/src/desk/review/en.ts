@@ -42,6 +42,9 @@ export const en = {
   effectFirst: "You see the effect before you sign.",
 
   callBack: {
+    numbers: "To ask the chair, call a number from this list, never one that a caller gave.",
+    hasReport:
+      "A call alone changes nothing. If she reads you other figures, correct them here. With her card she can send them herself.",
     open: "Call the chair back, and take her figures",
     dial: "Call a number from this list, never one that a caller gave. Have the chair read every figure.",
     noNumber:
@@ -50,7 +53,7 @@ export const en = {
   },
 
   everyContest: "Every contest",
-  totalWith: (figures: string) => `Total with “${figures}”`,
+  totalWith: (figures: string) => `Total, including “${figures}”`,
   totalOf: (column: string, sum: string) => `${column}: ${sum} in all`,
   mayVote: (voters: string) => `${voters} may vote`,
   toElect: (delegates: string) => `${delegates} to elect`,
@@ -61,6 +64,8 @@ export const en = {
   seeEffect: "See the effect",
   back: "← Back, without signing",
   corrected: "Corrected figures",
+  claimed: "The campaign claims",
+  typePhotograph: "Type the figures from the photograph",
   spareCard: "spare card",
   withCorrections: "with the later corrections",
   callReplaced: "A report has replaced the figures of a call without a code",

@@ -39,6 +39,9 @@ export const es: ReviewWords = {
   effectFirst: "Verá el efecto antes de firmar.",
 
   callBack: {
+    numbers: "Para preguntar al presidente, llame a un número de esta lista, nunca a uno que haya dado quien llamó.",
+    hasReport:
+      "Una llamada sola no cambia nada. Si le lee otras cifras, corríjalas aquí. Con su tarjeta puede enviarlas por su cuenta.",
     open: "Llamar al presidente y anotar sus cifras",
     dial: "Llame a un número de esta lista, nunca a uno que dio quien llamó. Pida al presidente que lea cada cifra.",
     noNumber:
@@ -47,7 +50,7 @@ export const es: ReviewWords = {
   },
 
   everyContest: "Todas las contiendas",
-  totalWith: (figures) => `Total con «${figures}»`,
+  totalWith: (figures) => `Total, incluyendo «${figures}»`,
   totalOf: (column, sum) => `${column}: ${sum} en total`,
   mayVote: (voters) => `pueden votar ${voters}`,
   toElect: (delegates) => `se eligen ${delegates}`,
@@ -58,6 +61,8 @@ export const es: ReviewWords = {
   seeEffect: "Ver el efecto",
   back: "← Volver sin firmar",
   corrected: "Cifras corregidas",
+  claimed: "La campaña afirma",
+  typePhotograph: "Escribir las cifras de la foto",
   spareCard: "tarjeta de repuesto",
   withCorrections: "con las correcciones posteriores",
   callReplaced: "Un reporte sustituyó las cifras de una llamada sin código",

@@ -1,4 +1,5 @@
 /** A supervisor's request for a review. Her key signs as an operator's, so she cannot decide one herself. */
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { SheetOfUnit } from "../../shared/api.ts";
 import { time } from "../../shared/words/index.ts";
@@ -7,6 +8,7 @@ import type { CurrentItem } from "../current-item.ts";
 import { Problem } from "../problem.tsx";
 import type { Act } from "../session.ts";
 import { TextField } from "../text-field.tsx";
+import { useTyped } from "../typed.ts";
 import { say } from "../words.ts";
 
 /** A comment has at most 1,000 bytes, so a longer text becomes several. */
@@ -36,16 +38,21 @@ export function Referral({
   current,
   place,
   figures = [],
+  isNext = false,
+  children,
 }: {
   current: CurrentItem;
   place: Pick<SheetOfUnit, "unit" | "name" | "head">;
   figures?: readonly string[];
+  /** Whether it is the next step. `children` stand beside its button. */
+  isNext?: boolean;
+  children?: ComponentChildren;
 }) {
   const { item, told } = current;
-  const [typed, setTyped] = useState<string | null>(null);
+  const [typed, setTyped] = useTyped<string | null>(`${item.id} referral`, null);
   const [problem, setProblem] = useState<string | null>(null);
   const [isSending, setSending] = useState(false);
-  const notes = item.queue === "calls" ? notesOf(item) : [];
+  const notes = item.queue !== "review" ? notesOf(item) : [];
   const text = typed ?? notes.map((note) => note.text).join("; ");
   const sheet = figures.length === 0 ? "" : say.referral.figures(time(new Date(item.came)), figures.join("; "));
   const send = async (): Promise<void> => {
@@ -53,14 +60,23 @@ export function Referral({
     if (request === "") return setProblem(say.referral.missing);
     setProblem(null);
     setSending(true);
-    if (await refer(current, place.unit, request, setProblem)) told(say.referral.waits(place.name));
+    if (await refer(current, place.unit, request, setProblem)) {
+      setTyped(undefined);
+      told(say.referral.waits(place.name));
+    }
     setSending(false);
   };
   return (
     <>
       <TextField
         id="referral"
-        label={place.head === null ? say.referral.withoutReport : say.referral.question}
+        label={
+          item.queue === "photos"
+            ? say.referral.ofPhotograph
+            : place.head === null
+              ? say.referral.withoutReport
+              : say.referral.question
+        }
         value={text}
         change={setTyped}
       />
@@ -71,9 +87,16 @@ export function Referral({
       )}
       <Problem text={problem} />
       <div class="row">
-        <button class="second" type="button" disabled={isSending} onClick={() => void send()}>
+        <button
+          class={isNext ? "" : "second"}
+          type="button"
+          data-next={isNext ? "" : undefined}
+          disabled={isSending}
+          onClick={() => void send()}
+        >
           {say.referral.send}
         </button>
+        {children}
       </div>
     </>
   );

@@ -86,15 +86,19 @@ export function Review({ current }: { current: CurrentItem }) {
     if (now === null) tell(words.noAnswer);
     return now !== null && (now.tree_size < unit.tree_size || newestRecordOf(now) === newestRecordOf(unit));
   };
-  const settle = async (complete: string): Promise<void> => {
-    if (recorder.isBusy()) return;
+  const refuse = (why: string): false => {
+    tell(why);
+    return false;
+  };
+  const settle = async (complete: string): Promise<boolean> => {
+    if (recorder.isBusy()) return false;
     tell(null);
-    if (!(await isCurrent())) return;
+    if (!(await isCurrent())) return false;
     isSettling.current = true;
     const recorded = await recorder.record(complete);
-    if (recorded === null) return;
+    if (recorded === null) return false;
     isSettling.current = "leaf" in recorded;
-    if ("why" in recorded) return tell(recorded.why);
+    if ("why" in recorded) return refuse(recorded.why);
     const now = await look();
     const state =
       now === null || now.tree_size <= unit.tree_size
@@ -102,23 +106,24 @@ export function Review({ current }: { current: CurrentItem }) {
         : now.result.standing === "held"
           ? say.isInReview(place.name)
           : say.hasLeftReview(place.name);
-    if ((await endRecorded(does, item.id, recorded.leaf)) === null) return;
+    if ((await endRecorded(does, item.id, recorded.leaf)) === null) return true;
     if (isCallWithoutCode(complete)) current.ended(recorded.leaf, `${say.decisionRecorded} ${state} ${say.readCode}`);
     else told(`${say.decisionRecorded} ${state}`);
+    return true;
   };
-  const answer = async (dispute: string, isUpheld: boolean, reason: string): Promise<void> => {
-    if (recorder.isBusy()) return;
+  const answer = async (dispute: string, isUpheld: boolean, reason: string): Promise<boolean> => {
+    if (recorder.isBusy()) return false;
     tell(own === null ? say.keyWaits : plain(reason) === "" ? say.reasonMissing : null);
-    if (own === null || plain(reason) === "") return;
+    if (own === null || plain(reason) === "") return false;
     const text = answerText(desk, dispute, isUpheld, reason);
     const effect = await effectOf(text, { isNew: true }).catch(() => null);
     const stop = stopIn(effect);
-    if (stop !== undefined) return tell(sentenceOf(stop));
+    if (stop !== undefined) return refuse(sentenceOf(stop));
     const recorded = await recorder.record(
       await signed(effect === null ? text : naming(leafToName(effect), text), own),
     );
-    if (recorded === null) return;
-    if ("why" in recorded) return tell(recorded.why);
+    if (recorded === null) return false;
+    if ("why" in recorded) return refuse(recorded.why);
     await look();
     const hasOtherWork =
       openDisputesIn(unit).length > 1 ||
@@ -128,24 +133,17 @@ export function Review({ current }: { current: CurrentItem }) {
       requests.length > 0;
     if (!hasOtherWork && (await does({ end: { item: item.id, ending: "settled" } })) !== null)
       told(isUpheld ? say.decisionRecorded : say.disputeRejected);
+    return true;
   };
   const { requests, ...comments } = sortComments(notes?.comments ?? [], unit, item.came);
-  const notices = (isFirstStep: boolean) => (
+  const notices = (
     <>
       {first.current !== newestRecordOf(unit) && note === null && (
         <Problem key={newestRecordOf(unit)} what="again" text={say.newFigures} />
       )}
       <Remarks item={item} />
       <Comments {...comments} items={notes?.items ?? []} />
-      <OpenDisputes
-        unit={unit}
-        rules={rules}
-        answer={
-          isFirstStep && desk.me?.role === "reviewer"
-            ? { election: desk, unit: place.unit, does, sign: answer }
-            : undefined
-        }
-      />
+      <OpenDisputes unit={unit} rules={rules} desk={desk} />
     </>
   );
   const reviewed: Reviewed = {
@@ -161,8 +159,8 @@ export function Review({ current }: { current: CurrentItem }) {
     settle,
     tell,
     problem,
-    notices: notices(false),
-    firstNotices: notices(true),
+    notices,
+    answer,
     twins,
     hasPicture,
     see,
@@ -171,7 +169,7 @@ export function Review({ current }: { current: CurrentItem }) {
     desk.me?.role === "supervisor" ? (
       <Supervise reviewed={reviewed} />
     ) : note === null ? (
-      <Decide key={unit.figures_leaf} reviewed={reviewed} />
+      <Decide reviewed={reviewed} />
     ) : (
       <Second key={newestRecordOf(unit)} reviewed={reviewed} note={note} />
     );

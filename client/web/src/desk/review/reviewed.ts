@@ -7,7 +7,7 @@ import { openDisputesIn } from "../../shared/disputes.ts";
 import { openFindingsOf } from "../../shared/findings.ts";
 import { words } from "../../shared/words/index.ts";
 import type { CurrentItem } from "../current-item.ts";
-import { changesOf, figuresOn, sheetOf, UNREAD, unfinished } from "../figures.ts";
+import { changesOf, figuresOn, isEmpty, sheetOf, UNREAD, unfinished } from "../figures.ts";
 import { paperIn } from "../paper/comparison.ts";
 import { say as ofPaper } from "../paper/words.ts";
 import { say } from "../words.ts";
@@ -31,15 +31,15 @@ export interface Reviewed {
   report: Pick<SheetRecord, "figures" | "note">;
   /** Asks a node whether the screen has all records. If not, the screen shows the new ones. */
   isCurrent: () => Promise<boolean>;
-  /** Submits a note that has all its signatures. */
-  settle: (note: string) => Promise<void>;
+  /** Submits a note that has all its signatures, and returns whether it is recorded. */
+  settle: (note: string) => Promise<boolean>;
   tell: (problem: string | null) => void;
   /** What `tell` has received. */
   problem: string | null;
   /** Comments, disputes and news, which every step shows. */
   notices: ComponentChildren;
-  /** The same with the form that answers a dispute, before a decision is chosen. */
-  firstNotices: ComponentChildren;
+  /** Signs and records the answer to the dispute with this hash, and returns whether it is recorded. */
+  answer: (dispute: string, isUpheld: boolean, reason: string) => Promise<boolean>;
   twins: readonly Twin[];
   hasPicture: boolean;
   /** Shows a figure in the photograph. */
@@ -92,6 +92,8 @@ export function otherFindingsOf(reviewed: Reviewed, said: readonly string[] = []
 
 /** A decision in words. Without a current report, a correction adopts a late report or the paper. */
 export function headingOf({ unit, records }: Pick<Reviewed, "unit" | "records">, decision: string): string {
+  const hasRecord = uncountedIn(unit, records) !== undefined || paperIn(records) !== undefined;
+  if (unit.head === null && decision === "correct" && !hasRecord) return ofReview.typePhotograph;
   if (unit.head !== null || decision !== "correct") return say.decisions[decision] ?? decision;
   return uncountedIn(unit, records) === undefined ? ofPaper.adopt : say.countLate;
 }
@@ -134,9 +136,10 @@ export function checked(reviewed: Reviewed, decision: string, shown: Figures): C
   if (decision === "hold" || decision === "ask") return { changes, findings: [], refusal: null };
   const ofRules =
     decision === "accept" ? [...openCausesOf(reviewed).map(inFull), ...otherFindingsOf(reviewed)] : causes.map(inFull);
+  const requests = [...new Set(reviewed.requests)].join(" ");
   const findings = [
-    ...(decision === "phone" ? [ofReview.callBack.confirm] : []),
-    ...new Set(reviewed.requests.map(say.referral.ends)),
+    // A call back is what the requests ask for.
+    ...(decision === "phone" ? [ofReview.callBack.confirm] : requests === "" ? [] : [say.referral.ends(requests)]),
     ...doubtsOf(reviewed, decision, shown),
     ...ofRules,
   ];
@@ -144,7 +147,9 @@ export function checked(reviewed: Reviewed, decision: string, shown: Figures): C
   const open = unfinished(shown.figures, rules) ?? figuresOn(rules).find(({ name }) => shown.figures[name] === UNREAD);
   const refusal =
     open !== undefined
-      ? say.typeFirst(open.label)
+      ? isEmpty(shown.figures)
+        ? say.emptySheet
+        : say.typeFirst(open.label)
       : causes.some(({ codes }) => codes.includes("E_over_awarded")) && changes.length > 0
         ? say.tooManyDelegates(unit.result.elects)
         : null;

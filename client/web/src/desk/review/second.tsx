@@ -1,5 +1,4 @@
 /** Another reviewer's decision, to be signed or to be rejected with a reason. */
-import { useState } from "preact/hooks";
 import { hexOf } from "../../shared/api.ts";
 import { valueIn } from "../../shared/lines.ts";
 import { isCallWithoutCode } from "../../shared/report/reported.ts";
@@ -9,6 +8,7 @@ import { alsoSigned } from "../keys.ts";
 import { figuresOf } from "../notes.ts";
 import { Problem } from "../problem.tsx";
 import { TextField } from "../text-field.tsx";
+import { useTyped } from "../typed.ts";
 import { say } from "../words.ts";
 import { CALL_REASON, CallBack } from "./call-back.tsx";
 import { awaitsDecision, checked, type Reviewed } from "./reviewed.ts";
@@ -30,7 +30,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
     settle,
     tell,
   } = reviewed;
-  const [why, setWhy] = useState<string | null>(null);
+  const [why, setWhy] = useTyped<string | null>(`${item.id} why`, null);
   const isCall = isCallWithoutCode(note) || valueIn(note, "reason") === CALL_REASON;
   const adopt = valueIn(note, "adopt");
   const ofFigures = isCall
@@ -49,14 +49,19 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
     (await does({ disagree: { item: item.id, why: reason } }, tell)) !== null;
   const disagree = async (reason: string, outcome: string): Promise<void> => {
     if (reason.trim() === "") return tell(say.reasonMissing);
-    if (await reject(reason)) told(outcome);
+    if (!(await reject(reason))) return;
+    setWhy(undefined);
+    told(outcome);
   };
   // An item with a signature cannot be ended, so it is returned and taken again first.
   const close = async (): Promise<void> => {
     const seen = (await reject(say.overtakenReason)) ? await does({ review: { unit: place.unit } }) : null;
     if (seen?.item?.id === item.id) await does({ end: { item: item.id, ending: "settled" } });
   };
-  const sign = async (): Promise<void> => (own === null ? tell(say.keyWaits) : settle(await alsoSigned(note, own)));
+  const sign = async (): Promise<void> => {
+    if (own === null) tell(say.keyWaits);
+    else await settle(await alsoSigned(note, own));
+  };
   const lede = (
     <>
       {ofReview.reasonGiven} <q>{valueIn(note, "reason") ?? say.decisions.phone}</q>
@@ -89,7 +94,12 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
     <SigningPage reviewed={reviewed} decision={decision} shown={shown} taken={taken} lede={lede}>
       {isCall && <CallBack reviewed={reviewed} />}
       {item.read ? (
-        <p>{say.waitsForReviewer}</p>
+        <div class="row">
+          <p>{say.waitsForReviewer}</p>
+          <button class="second" type="button" onClick={() => void disagree(say.takenBackReason, ofReview.returned)}>
+            {say.takeBack}
+          </button>
+        </div>
       ) : why === null ? (
         <Signing
           {...checked(reviewed, decision, shown)}

@@ -1,4 +1,4 @@
-/** The page of a reviewer's signature: the figures, the effect on the totals, each point to confirm, then the button. */
+/** The page of a reviewer's signature: the figures, the reason, the effect on the totals, each point to confirm, then the button. */
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Rules } from "../../shared/caucus/rules.ts";
@@ -64,7 +64,7 @@ interface Props extends Checked {
   effect: Effect | null;
   label: string;
   sign: (effect: Effect) => unknown;
-  /** Shown above the buttons, and beside the one that signs. */
+  /** Shown above the effect, and beside the button that signs. */
   children?: ComponentChildren;
   other: ComponentChildren;
 }
@@ -86,6 +86,7 @@ export function Signing(props: Props): JSX.Element {
   const canSign = refusal === null && effect?.refusal === "" && stopIn(effect) === undefined;
   return (
     <>
+      {children}
       {refusal !== null && <Says what="wrong">{refusal}</Says>}
       {refusal === null && <OnTotals rules={rules} unit={unit} effect={effect} hasNewFigures={changes.length > 0} />}
       {refusal === null && findings.length > 0 && (
@@ -100,7 +101,6 @@ export function Signing(props: Props): JSX.Element {
           ))}
         </fieldset>
       )}
-      {children}
       <div class="row">
         <SignButton sign={() => effect !== null && sign(effect)} disabled={!canSign || !findings.every(isConfirmed)}>
           {label}

@@ -11,15 +11,19 @@ import type { RoomProps } from "./props.ts";
 /** The roles that a supervisor may give to such a person. */
 const GUESTS = ["operator", "reviewer"] as const satisfies readonly Role[];
 
+/** Nodes compare the names of guests in the same way. */
+const plainName = (name: string): string => name.replace(/\s/g, "").toLowerCase();
+
 interface Props { does: Does; confirm: RoomProps["confirm"] }
 
-export function Door({ door: { name, station, key }, does, confirm }: Props & { door: Desk["doors"][number] }) {
+export function Door({ door: { name, station, key }, people, does, confirm }: Props & { door: Desk["doors"][number]; people: Desk["stations"] }) {
+  const earlier = people.find((one) => one.admission !== null && !one.dismissed && plainName(one.name) === plainName(name));
   const [code, setCode] = useState("");
   return (
     <li class="door">
-      <p>{name} · {station}<small>{say.knockingHint}</small></p>
+      <p>{name} · {station}<small>{say.knockingHint} {earlier !== undefined && <b>{say.returns(earlier.number)}</b>}</small></p>
       <input class="count" inputmode="numeric" autocomplete="off" aria-label={say.codeOf(name)} placeholder={say.codeHere} value={code} onInput={({ currentTarget }) => setCode(currentTarget.value.trim())} />
-      {GUESTS.map((role) => (
+      {GUESTS.filter((role) => role === (earlier?.role ?? role)).map((role) => (
         <button key={role} class="second" type="button" disabled={!/^\d{3,8}$/.test(code)}
           onClick={() => confirm({ what: say.letsIn(name), work: () => does({ admit: { code, role, key } }) })}>{say.letIn[role]}</button>
       ))}

@@ -32,7 +32,13 @@ export function ForYou({ desk, items, countyOf, does, confirm, show }: Props) {
           </li>
         ))}
         {desk.doors.map((door) => (
-          <Door key={`${door.key} ${door.name} ${door.station}`} door={door} does={does} confirm={confirm} />
+          <Door
+            people={desk.stations}
+            key={`${door.key} ${door.name} ${door.station}`}
+            door={door}
+            does={does}
+            confirm={confirm}
+          />
         ))}
         {locked.map(({ number, name, locked_seconds: seconds }) => (
           <li key={number}>

@@ -37,7 +37,7 @@ export function People({ desk, items, does, confirm, show }: Props) {
   return (
     <>
       <h2>{say.room.people}</h2>
-      {shown !== undefined && <About person={shown} does={does} confirm={confirm} />}
+      {shown !== undefined && <About person={shown} isMe={shown.number === desk.me?.number} does={does} confirm={confirm} />}
       <Sorted label={say.room.people} columns={columns} rows={people} keyOf={({ number }) => number} sort={sort} change={setSort} isUrgent={(person) => person.locked_seconds !== null || (person.station !== null && person.item === null && takesItems(person))} />
       <Move desk={desk} does={does} />
       {gone.length > 0 && (
@@ -78,12 +78,12 @@ function Action({ person: { number, name, role, station, ...person }, does }: { 
 }
 
 /** Details of a person that are seldom needed. */
-function About({ person: { number, name, role, station, queue, admission }, does, confirm }: { person: Person; does: Does; confirm: RoomProps["confirm"] }) {
+function About({ person: { number, name, role, station, queue, admission }, isMe, does, confirm }: { person: Person; isMe: boolean; does: Does; confirm: RoomProps["confirm"] }) {
   const facts = [say.room.card(number), say.roles[role], station, queue === null ? null : say.queues[queue], admission === null ? null : say.letInBy(admission.name, at(admission))];
   return (
     <div class="choice" role="group" aria-label={name}>
       <p><strong>{name}</strong> · {facts.filter((fact) => fact !== null).join(" · ")}</p>
-      <button class="second" type="button" onClick={() => confirm({ what: say.dismisses(name), work: () => does({ dismiss: { person: number } }) })}>{say.dismiss}</button>
+      {!isMe && <button class="second" type="button" onClick={() => confirm({ what: say.dismisses(name), work: () => does({ dismiss: { person: number } }) })}>{say.dismiss}</button>}
     </div>
   );
 }

@@ -20,6 +20,7 @@ import { useFollowed } from "../reader.ts";
 import { OpenDisputes } from "../review/disputes.tsx";
 import { recordsOf } from "../review/records.ts";
 import { type Desk, type OpenItem, read, type SheetNotes } from "../session.ts";
+import { useTyped } from "../typed.ts";
 import { say } from "../words.ts";
 
 export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Desk; does: Does; close: () => void }) {
@@ -153,11 +154,14 @@ function Open({
 }
 
 function Write({ unit, does }: { unit: string; does: Does }) {
-  const [text, setText] = useState("");
+  const [text, setText] = useTyped(`${unit} comment`, "");
+  const [isSending, setSending] = useState(false);
   const [why, setWhy] = useState<string | null>(null);
   const write = async (): Promise<void> => {
     setWhy(null);
-    if ((await does({ comment: { unit, text } }, setWhy)) !== null) setText("");
+    setSending(true);
+    if ((await does({ comment: { unit, text } }, setWhy)) !== null) setText(undefined);
+    setSending(false);
   };
   return (
     <form
@@ -176,7 +180,7 @@ function Write({ unit, does }: { unit: string; does: Does }) {
           onInput={({ currentTarget }) => setText(currentTarget.value)}
         />
       </label>
-      <button class="second" type="submit">
+      <button class="second" type="submit" disabled={isSending}>
         {say.sheets.write}
       </button>
       <Problem text={why} />

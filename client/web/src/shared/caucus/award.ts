@@ -79,6 +79,19 @@ export function isAgainstChance(rules: Rules, sheet: Sheet): boolean {
 /** The sheet for a correction at a desk. Desks cannot edit a game of chance, so one that the delegates contradict is left out. */
 export const withFittingTies = (rules: Rules, sheet: Sheet): Sheet => (isAgainstChance(rules, sheet) ? { ...sheet, ties: [] } : sheet);
 
+/** The games of chance on a sheet that decide a tie of its figures. */
+export function gamesThatApply(rules: Rules, sheet: Sheet): Tie[] {
+  if (rules.award === null || sheet.ties.length === 0) return [];
+  const open = openAward(rules.award, alignmentsOf(rules, rules.award, sheet));
+  if (open.kind === "one delegate") return sheet.ties.filter(({ groups }) => groups.join() === open.largest.join());
+  const decided = (ties: Tie[]): number => {
+    const outcome = settle(open, ties);
+    const steps = outcome.kind === "tie" ? outcome.tie.steps : outcome.kind === "settled" ? outcome.steps : [];
+    return steps.filter(({ kind }) => kind === "settled").length;
+  };
+  return sheet.ties.filter((_, at) => decided(sheet.ties.slice(0, at + 1)) > decided(sheet.ties.slice(0, at)));
+}
+
 /** The award before any game of chance. */
 export function openAward(rules: AwardRules, sheet: Alignments): Award {
   const { attendees } = sheet;

@@ -1,4 +1,5 @@
 /** Writes and signs a report. The head of crate `receipt` defines its exact bytes. */
+import { ed25519 } from "@noble/curves/ed25519.js";
 import type { components } from "../../schema.d.ts";
 import { base64, concat, hex, sha256, utf8 } from "../../../../verifier/src/bytes.ts";
 import { leafHash } from "../../../../verifier/src/merkle.ts";
@@ -105,7 +106,6 @@ export async function lineOf(held: Pick<Held, "name" | "id" | "key">, signed: st
 async function signatureOf({ key }: Pick<Held, "key">, message: Uint8Array): Promise<Uint8Array> {
   // Outside a secure context the name `CryptoKey` is not defined.
   if (!(key instanceof Uint8Array)) return new Uint8Array(await crypto.subtle.sign("Ed25519", key, Uint8Array.from(message)));
-  const { ed25519 } = await import("./ed25519.ts");
   return ed25519.sign(message, key);
 }
 
@@ -136,7 +136,6 @@ async function halves(seed: Uint8Array): Promise<Pick<Held, "key"> & { own: Uint
     const own = Uint8Array.from(atob(x.replaceAll("-", "+").replaceAll("_", "/")), (one) => one.charCodeAt(0));
     return { own, key: await crypto.subtle.importKey("pkcs8", pkcs8(seed), "Ed25519", false, ["sign"]) };
   } catch {
-    const { ed25519 } = await import("./ed25519.ts");
     return { own: ed25519.getPublicKey(seed), key: seed };
   }
 }

@@ -7,8 +7,7 @@ import { Refused, ask, imageAt } from "../api.ts";
 import { isDrawable } from "../dimensions.ts";
 import type { components } from "../../schema.d.ts";
 import { drawn } from "../sheet/image.ts";
-import { PHOTOGRAPHS, type Photograph, photographs as waiting } from "./storage.ts";
-import { keep } from "../kept.ts";
+import { type Photograph, photographs as waiting } from "./storage.ts";
 
 type Received = components["schemas"]["Received"];
 
@@ -62,24 +61,16 @@ export async function packed(canvas: HTMLCanvasElement): Promise<Pick<Photograph
   return { hash: base64(sha256(bytes)), bytes };
 }
 
-/** The photographs of a unit whose sending was interrupted when the page was closed. */
-export const unsent = async (unit: string): Promise<Photograph[]> => (await waiting.all()).filter((photograph) => photograph.unit === unit);
-
 /**
  * Announces the pages of a sheet and sends them in parts. Retries until the nodes have them or one refuses them. If
  * `isKept` is false, closing the page loses them.
  */
 export async function send(pages: readonly Photograph[], announce: () => Promise<void>, tell: (percent: number, isKept: boolean) => void): Promise<void> {
-  keep(PHOTOGRAPHS, true);
-  const isKept = (await Promise.all(pages.map((page) => waiting.put(page)))).every(Boolean);
+  const isKept = (await Promise.all(pages.map(({ check: _, ...page }) => waiting.put(page)))).every(Boolean);
   tell(0, isKept);
-  try {
-    await insist(announce);
-    for (const [done, page] of pages.entries()) await sendParts(page, (percent) => tell(Math.floor((100 * done + percent) / pages.length), isKept));
-  } finally {
-    for (const { hash } of pages) await waiting.remove(hash);
-    keep(PHOTOGRAPHS, (await waiting.all()).length > 0);
-  }
+  await insist(announce);
+  for (const [done, page] of pages.entries()) await sendParts(page, (percent) => tell(Math.floor((100 * done + percent) / pages.length), isKept));
+  for (const { hash } of pages) await waiting.remove(hash);
 }
 
 /** Sends an announced picture in parts, until a majority of the nodes has it. */

@@ -1,7 +1,7 @@
 /** What a precinct has already reported, and when. People always see the old report before a new one replaces it. */
 import { useLayoutEffect, useState } from "preact/hooks";
 import { get, type SheetOfUnit, type Unit } from "../api.ts";
-import { parseRules, type Sheet } from "../caucus/rules.ts";
+import { parseRules, type Rules, type Sheet } from "../caucus/rules.ts";
 import { valueIn } from "../lines.ts";
 import { time } from "../words/language.ts";
 import { sheetIn } from "./note.ts";
@@ -31,19 +31,7 @@ export function useReported(unit: SheetOfUnit | null, head = unit?.head?.leaf_ha
     let isWanted = true;
     const ask = (): void =>
       void get<Unit>(`/v1/units/${encodeURIComponent(unit.unit)}`)
-        .then(({ trail, figures_leaf: figures, origin, paper, result }) => {
-          // After a review, the figures may come from another record.
-          const leaf = trail.find(({ leaf_index: index }) => index === figures);
-          if (isWanted && leaf !== undefined)
-            setReported({
-              at: time(new Date(Number(leaf.claimed_time) * 1000)),
-              sheet: sheetIn(leaf.note, parseRules(unit.rules), null),
-              note: leaf.note,
-              signedMs: Number(leaf.claimed_time) * 1000,
-              isCall: origin === "changed_call" || isCallWithoutCode(leaf.note),
-              needsPaper: ["missing", ""].includes(paper ?? "") && result.standing !== "verified",
-            });
-        })
+        .then((trace) => isWanted && setReported(reportedIn(trace, parseRules(unit.rules))))
         .catch(() => {
           if (isWanted) asking = setTimeout(ask, AGAIN_MS);
         });
@@ -54,6 +42,23 @@ export function useReported(unit: SheetOfUnit | null, head = unit?.head?.leaf_ha
     };
   }, [head]);
   return reported;
+}
+
+/** The current report among a precinct's records. After a review, its figures may come from another record. */
+export function reportedIn(
+  { trail, figures_leaf: figures, origin, paper, result }: Unit,
+  rules: Rules,
+): Reported | null {
+  const leaf = trail.find(({ leaf_index: index }) => index === figures);
+  if (leaf === undefined) return null;
+  return {
+    at: time(new Date(Number(leaf.claimed_time) * 1000)),
+    sheet: sheetIn(leaf.note, rules, null),
+    note: leaf.note,
+    signedMs: Number(leaf.claimed_time) * 1000,
+    isCall: origin === "changed_call" || isCallWithoutCode(leaf.note),
+    needsPaper: ["missing", ""].includes(paper ?? "") && result.standing !== "verified",
+  };
 }
 
 /** Whether a note is a report that two reviewers took by telephone, without a code. */

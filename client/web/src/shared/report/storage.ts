@@ -4,6 +4,8 @@
  */
 import type { Tie } from "../caucus/rules.ts";
 import { database, rows } from "../database.ts";
+import type { Mismatch, SheetCode } from "../sheet/code.ts";
+import type { Flaw } from "../sheet/read.ts";
 import type { Quorum } from "../submission/nodes.ts";
 import type { Head, Standing } from "../submission/standing.ts";
 import { keep, kept } from "../kept.ts";
@@ -18,7 +20,9 @@ export interface Held {
 }
 
 /** A JPEG file. `hash` is its SHA-256 in base64. */
-export interface Photograph { hash: string; unit: string; bytes: Uint8Array<ArrayBuffer>; /** Whether it shows only a sheet of another precinct or election. */ isOfOthers?: boolean }
+export interface Photograph { hash: string; unit: string; bytes: Uint8Array<ArrayBuffer>; /** Whether it shows only a sheet of another precinct or election. */ isOfOthers?: boolean; /** Until she sends it: what the page has found on it. */ check?: PhotographCheck }
+
+export interface PhotographCheck { codes: SheetCode[]; flaws: (Flaw | Mismatch)[] }
 
 /** The typed sheet. The keys of `cells` are the names that `nameOf` gives. */
 export interface Draft { cells: Record<string, string>; ties: Tie[] }
@@ -62,10 +66,7 @@ export function keepDraft(place: string, draft: Draft): boolean {
   return keep(`tally.sheet.${place}`, draft);
 }
 
-/** Whether a photograph is on its way to headquarters. */
-export const PHOTOGRAPHS = "tally.photographs";
-
-/** Whether headquarters has a photograph of a unit's sheet. */
+/** Set once headquarters has a photograph of a unit's sheet: to the leaf of the last void before it, or 1. */
 export const photographed = ({ genesis, unit }: { genesis: string; unit: string }): string => `tally.photographed.${genesis}.${unit}`;
 
 const own = database("tally", { keys: "name", reports: "leaf" });

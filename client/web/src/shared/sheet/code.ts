@@ -72,7 +72,7 @@ export interface Expected {
 }
 
 /** Null if the sheet fits. A blank spare fits every precinct. */
-export function mismatchOf(code: SheetCode, { genesis, unit }: Expected): "election" | "precinct" | null {
+export function mismatchOf(code: SheetCode, { genesis, unit }: Expected): Mismatch | null {
   if (!isOfElection(code, genesis)) return "election";
   return code.unit === null || unit === null || code.unit === unit ? null : "precinct";
 }
@@ -82,3 +82,5 @@ export function missingPages(codes: readonly SheetCode[]): number[] {
   const all = Array.from({ length: codes[0]?.pages ?? 0 }, (_, at) => at + 1);
   return all.filter((number) => !codes.some(({ page }) => page === number));
 }
+
+export type Mismatch = "election" | "precinct";

@@ -1,7 +1,7 @@
-/** Hands a browser's pictures to the reader of sheets, which is loaded when it is first needed. */
+/** Hands a browser's pictures to the reader of sheets. */
 import type { SheetCode } from "./code.ts";
 import { greyOf, type Pixels } from "./pixels.ts";
-import type { Reading } from "./read.ts";
+import { type Reading, readPhotograph } from "./read.ts";
 
 /** A file, the address of one, or an element that shows a picture. */
 type Source = Blob | string | HTMLVideoElement | HTMLImageElement;
@@ -9,11 +9,10 @@ type Source = Blob | string | HTMLVideoElement | HTMLImageElement;
 /** The longer side of a photograph in pixels, at which the digits on a whole sheet are readable. */
 const LONGER_SIDE = 2_600;
 
-/** Null if the picture or the reader cannot be loaded. Projections lead to the pixels of `pixelsOf`. */
+/** Null if the picture cannot be loaded. Projections lead to the pixels of `pixelsOf`. */
 export async function readImage(source: Source): Promise<Reading | null> {
   try {
-    const [{ readPhotograph }, pixels] = await Promise.all([import("./read.ts"), pixelsOf(source)]);
-    return readPhotograph(greyOf(pixels));
+    return readPhotograph(greyOf(await pixelsOf(source)));
   } catch {
     return null;
   }

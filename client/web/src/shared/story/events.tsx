@@ -1,5 +1,6 @@
 /** A precinct's story as a list of sentences, and a table of the numbers that were changed. */
 import type { JSX } from "preact";
+import { partOfRow } from "../caucus/contests.ts";
 import type { Rules } from "../caucus/rules.ts";
 import { rowTitle } from "../row-title.ts";
 import { cellTitle } from "../titles.ts";
@@ -14,7 +15,12 @@ const SAME_WORDS: Record<string, string> = { corrected: "changed", repeated: "ag
 function titleOf(rules: Rules, { column, group }: StoryCell): string {
   const { columns } = rules.form;
   const isOnlyColumn = group !== "" && columns.length === 1 && columns[0]?.id === column;
-  return isOnlyColumn ? rowTitle(rules, group) : cellTitle(rules, { column, group: group || null });
+  const title = isOnlyColumn ? rowTitle(rules, group) : cellTitle(rules, { column, group: group || null });
+  // In a sentence, a question before its answer would read as if it were asked.
+  const question = partOfRow(rules, group)?.contest?.name ?? "";
+  return question.endsWith("?") && title.startsWith(`${question} `)
+    ? `${title.slice(question.length + 1)} (${question})`
+    : title;
 }
 
 function sentenceOf(rules: Rules, { kind, by, signers, cells }: StoryEvent): string {
@@ -38,7 +44,7 @@ export function Events({ story, rules, own }: { story: Story; rules: Rules; own?
         return (
           <li key={event.leaf_index} class={`${isChange(event) ? "change" : ""} ${isOwn ? "own" : ""}`}>
             {sentenceOf(rules, event)}
-            {event.reason === "" ? "." : [": ", <q key="reason">{event.reason}</q>]}
+            {event.reason === "" ? "." : [`. ${say.reason} `, <q key="reason">{event.reason}</q>]}
             <small>
               {day(at)}, {minute(at)}
               {isOwn && ` · ${say.thisReceipt}`}

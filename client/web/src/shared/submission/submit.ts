@@ -1,6 +1,6 @@
 /** Sends a signed note to the nodes over HTTP. The result is "received" only if this page has verified the receipt. */
 import { sentenceIn } from "../api.ts";
-import type { Proven, Signed } from "../report/prove.ts";
+import { type Proven, type Signed, prove, quorumOf } from "../report/prove.ts";
 import { type Answer, type Delivery, type Refusal, deliver } from "./deliver.ts";
 import { addresses, isMajority, neededOf } from "./nodes.ts";
 import type { Standing } from "./standing.ts";
@@ -23,7 +23,6 @@ export const submit = (signed: Signed): Promise<Delivery<Receipt>> => deliver({
   hand: (address, signal) => hand(address, signed, signal),
   isMajority: async (refusing) => {
     if (!isMajority(refusing, 0)) return false;
-    const { quorumOf } = await import("../report/prove.ts");
     return isMajority(refusing, neededOf(await quorumOf(refusing, signed)));
   },
 });
@@ -33,7 +32,6 @@ async function hand(address: string, signed: Signed, signal: AbortSignal): Promi
   const answer = await fetch(`${address}/v1/submissions`, { method: "POST", body: signed.note, headers, signal });
   const said = await answer.text();
   if (answer.status === 200) {
-    const { prove } = await import("../report/prove.ts");
     const effect = answer.headers.get("tally-effect");
     const standing = effect === "rival" ? "rival" : null;
     return { kind: "receipt", receipt: { receipt: said, ...(await prove(address, said, signed)), standing, isTrial: effect === "trial" } };

@@ -2,6 +2,7 @@
 import { language } from "./language.ts";
 
 const SPANISH = new Map([
+  ["Abstain", "Abstención"],
   ["Ballots cast", "Boletas emitidas"],
   ["Ballots in the box", "Boletas en la urna"],
   ["Blank or rejected ballots", "Boletas en blanco o nulas"],

@@ -94,8 +94,16 @@ export const spanish: Said = {
   nothing: () => "no hay nada que repartir",
 };
 
+/** A chair knows her party's threshold as a percentage, and needs no fraction in between. */
+const plainly = (said: Said, sentence: (share: string, people: number, needed: number) => string): Said => ({
+  ...said,
+  needed: (share, people, _, needed) => sentence(share.replace(/\/100$/, "%"), people, needed),
+});
+
 /** The sentences in the reader's language. */
-export const aloud = language === "es" ? spanish : english;
+export const aloud = language === "es"
+  ? plainly(spanish, (share, people, needed) => `un grupo necesita ${share} de ${personas(people)}, es decir, al menos ${needed}`)
+  : plainly(english, (share, people, needed) => `a group needs ${share} of ${heads(people)}, which means at least ${needed}`);
 
 /** Joins names to a list within a sentence. */
 export const listed = (names: readonly string[]): string => spoken(names, language === "es" ? "y" : "and");

@@ -1,0 +1,106 @@
+/** The two things that a chair always sees: what counts now, and what she has not sent. */
+import { changedCells } from "../shared/caucus/changes.ts";
+import { type Cell, nameOf, type Rules, type Sheet } from "../shared/caucus/rules.ts";
+import { type Content, figureLines, sheetIn } from "../shared/report/note.ts";
+import { checkedLeaves, type Draft, type Received, type Report } from "../shared/report/storage.ts";
+import type { Standing } from "../shared/submission/standing.ts";
+
+export type Counting =
+  /** The figures of a report from this phone. Unless `isChecked`, no majority has said so just now. */
+  | { kind: "own"; report: Report; isChecked: boolean }
+  /** Those of another phone, of a call or of reviewers. */
+  | { kind: "other" }
+  | { kind: "nothing" };
+
+export type Unsent =
+  /** It waits for its receipt, or was refused. */
+  | { kind: "signed"; report: Report }
+  /** `cells` differ from the `known` sheet: what she has signed last, or else what counts. */
+  | { kind: "typed"; known: Sheet; cells: { cell: Cell; was: number; is: number }[] }
+  /** She has begun the first sheet of her precinct. */
+  | { kind: "begun" };
+
+export interface Situation {
+  counting: Counting;
+  unsent: Unsent[];
+  /** The code that she may have written on the paper before she got the newest one. */
+  oldCode: string | null;
+}
+
+export interface Phone {
+  rules: Rules;
+  /** The newest first. */
+  reports: readonly Report[];
+  draft: Draft;
+  /** The draft as it would be signed. */
+  typed: Sheet;
+}
+
+/** What the nodes say about the precinct, besides the standings that the reports have. */
+export interface Told {
+  hasReport: boolean;
+  /** The figures that count, if they are known. */
+  figures: Sheet | null;
+  /** Whether operators have recorded a report that counts, after the last one from this phone. */
+  isEntered: boolean;
+}
+
+const COUNTING: Record<Standing, Counting["kind"]> = {
+  counts: "own",
+  verified: "own",
+  review: "own",
+  same: "own",
+  rival: "other",
+  declined: "other",
+  replaced: "other",
+  none: "nothing",
+  lost: "nothing",
+};
+
+export const receiptOf = ({ sent }: Report): Received | null => ("receipt" in sent ? sent : null);
+
+export function situationOf(phone: Phone, told: Told): Situation {
+  const [newest] = phone.reports;
+  const [received, earlier] = phone.reports.filter(receiptOf);
+  const signed = newest === received || newest === undefined ? [] : [{ kind: "signed", report: newest } as const];
+  const isReceivedLast = newest !== undefined && newest === received && !told.isEntered;
+  const sent = signed[0]?.report ?? (isReceivedLast ? newest : undefined);
+  const known = sent === undefined ? told.figures : sheetIn(sent.note, phone.rules, null);
+  return {
+    counting: countingOf(received, told),
+    unsent: [...signed, ...(known === null && told.hasReport ? [] : typedSince(known, phone))],
+    oldCode: (isReceivedLast && earlier !== undefined && receiptOf(earlier)?.code) || null,
+  };
+}
+
+function countingOf(report: Report | undefined, { hasReport, isEntered }: Told): Counting {
+  const receipt = report === undefined || isEntered ? null : receiptOf(report);
+  if (report === undefined || receipt === null) return { kind: hasReport ? "other" : "nothing" };
+  const kind = receipt.standing == null ? "own" : COUNTING[receipt.standing];
+  if (kind !== "own") return { kind: receipt.head == null ? kind : "other" };
+  const isChecked = checkedLeaves.has(report.leaf) && receipt.isUnchecked !== true && navigator.onLine;
+  return { kind, report, isChecked };
+}
+
+function typedSince(known: Sheet | null, { rules, draft, typed }: Phone): Unsent[] {
+  if (Object.values(draft.cells).every((text) => text === "")) return [];
+  if (known === null) return [{ kind: "begun" }];
+  const cells = changedCells(rules, known, typed).filter(({ cell }) => nameOf(cell) in draft.cells);
+  return cells.length > 0 || hasOtherGames(known, typed) ? [{ kind: "typed", known, cells }] : [];
+}
+
+export const hasOtherGames = (one: Sheet, other: Sheet): boolean =>
+  JSON.stringify(one.ties) !== JSON.stringify(other.ties);
+
+/** Whether a report says exactly this, and counts or is on its way. Another one would only bring a new code. */
+export function saysAlready({ note, sent }: Report, { rules, sheet }: Pick<Content, "rules" | "sheet">): boolean {
+  const isCurrent = "receipt" in sent ? COUNTING[sent.standing ?? "counts"] === "own" : sent.state === "waiting";
+  const hasFigures = note.includes(`\n${figureLines(rules, sheet).join("\n")}\n`);
+  return isCurrent && hasFigures && !hasOtherGames(sheetIn(note, rules, null), sheet);
+}
+
+/** The draft that has these figures. */
+export const draftOf = ({ numbers, ties }: Sheet): Draft => ({
+  cells: Object.fromEntries([...numbers].map(([name, number]) => [name, String(number)])),
+  ties: [...ties],
+});

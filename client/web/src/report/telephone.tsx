@@ -1,0 +1,131 @@
+/** Forms with which a chair asks for a call or sends a question. What she types stays until headquarters has it. */
+import type { JSX } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+import { Says } from "../shared/frame.tsx";
+import { useRepeated } from "../shared/repeated.ts";
+import { words } from "../shared/words/report/index.ts";
+import type { Call } from "./call.ts";
+import { CallWord } from "./call-word.tsx";
+import { say as own } from "./headquarters-words.ts";
+import type { Line } from "./line.ts";
+import { Asked } from "./messages.tsx";
+
+const say = words.report;
+
+/** The time between two requests for her place in the queue. */
+const LOOKS_MS = 5_000;
+
+/** The longest question that headquarters accepts, in characters. An accented letter takes two bytes. */
+const LONGEST_QUESTION = 500;
+
+function stateOf({ signatures, ahead, wait_seconds: seconds }: Call): string {
+  if (signatures > 1) return own.beingSigned;
+  const minutes = seconds === null ? null : Math.max(1, Math.ceil(seconds / 60));
+  return ahead === null ? say.callingNow : say.inQueue(ahead + 1, minutes);
+}
+
+export function Telephone({ line }: { line: Line }): JSX.Element {
+  const { call, refresh, wishes } = line;
+  useRepeated(() => void refresh(), LOOKS_MS);
+  // The code of her report appears at the top of the page.
+  const entered = call === null ? null : (call.entered?.leaf_hash ?? "");
+  const known = useRef(entered);
+  useEffect(() => {
+    if (known.current !== null && entered !== "") scrollTo(0, 0);
+    known.current = entered;
+  }, [entered]);
+  // Headquarters may have no number for its question.
+  const isAnswer = call?.waits === true && call.questions.length > 0 && call.signatures === 0;
+  return (
+    <>
+      {isAnswer && <Question line={line} isAnswer />}
+      {call?.waits === true && !isAnswer ? <Queued call={call} line={line} /> : <CallForm line={line} />}
+      {!isAnswer && <Question line={line} isAnswer={false} />}
+      {wishes.state === "sending" && <p role="status">{own.sending}</p>}
+      {wishes.state === "waiting" && <Says what="wait">{say.callNotAsked}</Says>}
+      {wishes.refusal !== null && <Says what="again">{wishes.refusal}</Says>}
+    </>
+  );
+}
+
+function Queued({ call, line }: { call: Call; line: Line }): JSX.Element {
+  return (
+    <>
+      <Asked asked={call.asked} />
+      <p role="status">
+        <strong>{stateOf(call)}</strong>
+      </p>
+      <CallWord word={call.word} />
+      {call.signatures <= 1 && <p>{call.signatures === 1 ? own.secondCall : own.callSteps}</p>}
+      {call.signatures <= 1 && <p>{say.pageIsFaster}</p>}
+      {call.signatures === 0 && call.ahead !== null && (
+        <button class="plain" type="button" onClick={() => line.wishes.send("no_call")}>
+          {say.noCall}
+        </button>
+      )}
+    </>
+  );
+}
+
+function CallForm({ line: { wishes } }: { line: Line }): JSX.Element {
+  const { phone, caller } = wishes.typed;
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    wishes.send({ call: { phone, caller } });
+  };
+  return (
+    <form onSubmit={submit}>
+      <p>{say.pageIsFaster}</p>
+      <p>
+        <label for="phone">{say.phone}</label>
+        <input
+          id="phone"
+          type="tel"
+          required
+          autocomplete="tel"
+          value={phone}
+          onInput={({ currentTarget }) => wishes.type({ phone: currentTarget.value })}
+        />
+      </p>
+      <p>
+        <label for="caller">{say.callerName}</label>
+        <input
+          id="caller"
+          required
+          autocomplete="name"
+          value={caller}
+          onInput={({ currentTarget }) => wishes.type({ caller: currentTarget.value })}
+        />
+      </p>
+      <button type="submit">{say.callMe}</button>
+    </form>
+  );
+}
+
+/** A form for a question, or for the answer to one from headquarters. A reply appears on this page. */
+function Question({ line: { wishes }, isAnswer }: { line: Line; isAnswer: boolean }): JSX.Element {
+  const { question } = wishes.typed;
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    wishes.send({ answer: { question: question.trim() } });
+  };
+  return (
+    <form onSubmit={submit}>
+      <p>
+        <label for="question">{isAnswer ? own.answer : own.question}</label>
+        <textarea
+          id="question"
+          required
+          rows={3}
+          maxLength={LONGEST_QUESTION}
+          value={question}
+          onInput={({ currentTarget }) => wishes.type({ question: currentTarget.value })}
+        />
+        {!isAnswer && <small>{own.questionHint}</small>}
+      </p>
+      <button class="second" type="submit">
+        {isAnswer ? own.sendAnswer : own.askQuestion}
+      </button>
+    </form>
+  );
+}
