@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { withoutStorage } from "./blocked.mjs";
 import { NARROW, WORKER, hold, launch, open, picture } from "./browser.mjs";
+import { chair } from "./chair-words.mjs";
 import { NIGHTLY, kept, test, unit } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { old } from "./older.mjs";
@@ -125,7 +126,7 @@ test("a chair whose report is not sent reads whom to call", async () => {
   const page = await chairs();
   await fill(page, { first: "36" });
   await signOffline(page);
-  const [, next] = states.waiting;
+  const [, next] = chair.correctionStates.waiting;
   await page.getByText(next.replace("☎", `${say.at} 515-555-0100`)).waitFor();
   assert.equal(await page.getByRole("link", { name: "515-555-0100" }).first().getAttribute("href"), "tel:5155550100");
   assert.match(await page.locator("main").innerText(), /Or call headquarters at 515/, "the spaces are not drawn");
@@ -364,6 +365,9 @@ test("two tabs of one card have one sheet, and the second report corrects the fi
   await one.evaluate(() => { location.hash = "check"; });
   await sign(one);
   const first = await code(one);
+  await other.evaluate(() => { location.hash = "people"; });
+  await other.getByLabel(say.peopleHere).fill("40");
+  await other.evaluate(() => { location.hash = "check"; });
   await sign(other);
   // The page warns her that there is already a report before she signs, unless the other tab's report has arrived here.
   await other.getByText(say.overtaken).or(other.locator(".panel")).first().waitFor();
@@ -457,6 +461,10 @@ test("the whole sheet shows the game of chance that the chair signs", async () =
   await fill(page, { first: "20", second: "20", look: (step) => step === "delegates" && toss() });
   assert.equal(await page.getByText(sentence).count(), 1);
   await hold(page, "report-check-tie");
-  await page.getByRole("button", { name: say.noGame }).click();
-  await page.getByText(sentence).waitFor({ state: "detached" });
+  // Other figures have no tie, so the toss is neither shown nor signed.
+  await fill(page, { first: "30", second: "10" });
+  assert.equal(await page.getByText(sentence).count(), 0);
+  const sent = page.waitForRequest("**/v1/submissions");
+  await sign(page);
+  assert.doesNotMatch((await sent).postData(), /^tie /m);
 });

@@ -125,7 +125,7 @@ test("a page that was opened once checks without a network, and says what it can
   await page.reload();
   await page.getByText(en.opened).waitFor();
   await page.getByLabel(en.file).setInputFiles(file);
-  await genuine(page);
+  await page.getByRole("heading", { name: en.notKnown }).waitFor();
   await page.getByText(en.cannotAsk).waitFor();
   await page.getByRole("button", { name: en.another }).click();
   await type(page, code);

@@ -76,7 +76,7 @@ test("isReadable looks only at the fields of its contest", () => {
   const unreadable = pages.stepsOf(room).filter((step) => !pages.isReadable(room, step));
   assert.deepEqual(
     unreadable.map(({ name }) => name),
-    ["contest-levy"],
+    ["contest-levy", "check"],
   );
 });
 

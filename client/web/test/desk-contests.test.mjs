@@ -123,7 +123,8 @@ async function review(rita, ruth) {
   await button(rita, "North").click();
   await rita.getByText(say.openDispute("observer-1", "East ward: Rejected 1; East ward: Oak, Votes 21")).waitFor();
   await rita.locator(".again li", { hasText: /^East ward: / }).waitFor();
-  assert.deepEqual(await rita.locator(".side-by-side .marked").allTextContents(), ["! 51 of 50"]);
+  const reportAndClaim = ["! 22", "! 21", "! 2", "! 1", "! 51 of 50", "! 49 of 50"];
+  assert.deepEqual(await rita.locator(".side-by-side .marked").allTextContents(), reportAndClaim);
   await picture(rita, "contests-review");
   await button(rita, say.correct).click();
   await rita.getByLabel("East ward: Rejected").fill("1");

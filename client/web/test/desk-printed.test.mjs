@@ -1,20 +1,22 @@
 // Photographs of the printed sheet, on the chair's phone and at the desk.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { after, before } from "node:test";
 import { decodeQR } from "qr/decode.js";
 import { encode } from "uqr";
 import { hold, launch, open, picture, WORKER } from "./browser.mjs";
 import { CAREFUL, jpegOf, photograph, printed } from "./camera.mjs";
 import { chair } from "./chair-words.mjs";
-import { button, gridIsReady, leave, next, say, signIn, unitOf } from "./desks.mjs";
-import { isolatedTest, kept, NIGHTLY, test, unit } from "./fixture.mjs";
+import { button, figuresOf, gridIsReady, leave, next, read, say, signIn, unitOf } from "./desks.mjs";
+import { cluster, isolatedTest, kept, NIGHTLY, test, unit } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { electionFolder, PROGRAMS } from "./night.mjs";
+import { Person } from "./person.mjs";
 import { beginning, en, fill } from "./sheet.mjs";
 
 const { en: onPaper } = await load('export { en } from "./desk/printed/words.ts";');
+const PROGRAM = resolve(PROGRAMS, "tally");
 const LAPTOP = { width: 1366, height: 768 };
 let browser;
 
@@ -23,8 +25,7 @@ before(async () => {
 });
 after(() => browser?.close());
 
-const tally = (words) =>
-  execFileSync(join(PROGRAMS, "tally"), words.split(" "), { cwd: electionFolder(kept), stdio: "pipe" });
+const tally = (words) => execFileSync(PROGRAM, words.split(" "), { cwd: electionFolder(kept), stdio: "pipe" });
 const units = async () => (await fetch(new URL("/v1/units", kept.board))).json();
 const shot = (page, paper, changes) => jpegOf(page, photograph(paper, { ...CAREFUL, side: 800, ...changes }));
 const operator = () => signIn(browser, kept.headquarters.operators[1], "desk 8", { size: LAPTOP });
@@ -93,17 +94,22 @@ test("a sideways sheet is straightened, follows the typed cell, and keeps its or
   await page.getByText(say.closed).waitFor();
 });
 
-test("a code proposes a mail's precinct, and is pointed out if a person overrules it", async () => {
-  const [page, sam] = await Promise.all([operator(), signIn(browser, kept.headquarters.supervisor, "desk 5")]);
-  const [coded, other] = await units();
-  const label = `${coded.name} · ${coded.county}`;
-  await serve(page, await shot(page, sheetOf(coded.unit), { turns: 2, light: 90 }));
+/** A supervisor assigns the mail that names no precinct. */
+async function giveMail(sam, page) {
   await sam.locator("tr", { hasText: say.room.unknownPlace }).getByRole("button", { name: say.room.assign }).click();
   await sam
     .getByRole("group", { name: say.room.whoTakes(say.room.unknownPlace) })
     .getByRole("button", { name: /Oscar/ })
     .click();
   await button(page, say.room.takeIt).click();
+}
+
+test("a code proposes a mail's precinct, and is pointed out if a person overrules it", async () => {
+  const [page, sam] = await Promise.all([operator(), signIn(browser, kept.headquarters.supervisor, "desk 5")]);
+  const [coded, other] = await units();
+  const label = `${coded.name} · ${coded.county}`;
+  await serve(page, await shot(page, sheetOf(coded.unit), { turns: 2, light: 90 }));
+  await giveMail(sam, page);
   await button(page, label).waitFor();
   await page.getByRole("img").waitFor();
   await picture(page, "desk-proposed");
@@ -123,6 +129,30 @@ test("a code proposes a mail's precinct, and is pointed out if a person overrule
   assert.equal(await page.locator(".pictures p").count(), 0);
   await leave(page, say.settled);
   await page.getByText(say.closed).waitFor();
+});
+
+isolatedTest("two readers make a report of a mail from a precinct that has none", async () => {
+  const [ana, jo] = await Promise.all([operator(), signIn(browser, kept.headquarters.operators[0], "desk 9")]);
+  const sam = await signIn(browser, kept.headquarters.supervisor, "desk 5");
+  const { name, county } = (await units()).find((one) => one.unit === unit);
+  const figures = await figuresOf(unit);
+  const registrars = "--key keys/registrar/registrar-1.key --key keys/registrar/registrar-2.key";
+  execFileSync("sh", ["-c", `. ./tally.env && "$0" void ${unit} --reason wrong ${registrars} --yes`, PROGRAM], {
+    cwd: electionFolder(kept),
+  });
+  await serve(ana, await shot(ana, sheetOf(unit)));
+  await giveMail(sam, ana);
+  await button(ana, `${name} · ${county}`).click();
+  await read(new Person(ana), figures);
+  await button(ana, say.signAndSend).click();
+  await ana.getByText(say.secondReads).waitFor();
+  await next(jo, "photos");
+  assert.equal(await unitOf(jo), unit);
+  await read(new Person(jo), figures);
+  await button(jo, say.signAndSend).click();
+  await jo.getByText(say.photoReported(name)).waitFor();
+  await cluster.settle();
+  assert.deepEqual(await figuresOf(unit), figures);
 });
 
 /** A chair who has her receipt, and the field for her photograph. */
@@ -160,7 +190,6 @@ test("a chair without a network is told what is wrong with her photograph, and c
   await page.getByText(en.report.photographDone).waitFor();
 
   const otherPhone = await open(browser, kept.chair);
-  await otherPhone.locator("details.photograph").evaluate((one) => one.setAttribute("open", ""));
   await otherPhone.getByLabel(en.report.gallery).setInputFiles(await shot(page, other));
   await button(otherPhone, chair.sendAnyway).click();
   await otherPhone.getByText(chair.sentOtherSheet).waitFor();

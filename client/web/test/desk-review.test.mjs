@@ -175,7 +175,7 @@ test("an acceptance needs each finding confirmed, and the first reviewer reads w
     await picture(rita, "desk-private-reason");
     await button(rita, say.saveAsComment).click();
     await rita.getByText(say.savedAsComment).waitFor();
-    await rita.getByLabel(`“${reason}”`).check();
+    await rita.getByLabel(`${reason}”`).check();
   }
   await rita.getByLabel(say.reason).fill("the chair confirms it by telephone");
   await button(rita, say.propose).click();

@@ -138,9 +138,10 @@ isolatedTest("a supervisor sees the room, moves people, and lets a desk in", asy
   await guest.getByRole("button", { name: say.signOut }).waitFor();
   await sam.getByRole("button", { name: "Zoë =1+1 <b>", exact: true }).click();
   await sam.getByText(/let in by Sam/).waitFor();
-  const written = await guest.locator("#new-card").textContent();
+  const written = await guest.locator(".new-card").textContent();
   await hold(guest, "desk-new-card");
   await guest.getByRole("button", { name: say.signOut }).click();
+  await guest.getByRole("dialog").getByRole("button", { name: say.writtenDown }).click();
   await guest.getByLabel(say.card).fill(written);
   await enter(guest, { pin: "5831" });
   await guest.reload();

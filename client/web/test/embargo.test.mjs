@@ -174,7 +174,8 @@ async function takeCall(ana, sam) {
 
 /** A supervisor opens every view, and writes to the chairs. */
 async function supervise(sam) {
-  for (const view of await sam.locator(".bar button").filter({ hasNotText: desk.signOut }).all()) await view.click();
+  const views = sam.locator(".bar button").filter({ hasNotText: new RegExp(`${desk.signOut}|${desk.lock}`) });
+  for (const view of await views.all()) await view.click();
   await sam.locator(".bar button", { hasText: chairs.title }).click();
   await sam.getByLabel(chairs.text).fill("Keep your sheets.");
   await sam.getByRole("button", { name: chairs.send }).click();

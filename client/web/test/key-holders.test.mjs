@@ -15,7 +15,7 @@ import { warning } from "./warnings.mjs";
 
 const PEOPLE = "name,role\nOlga,operator\nSam,supervisor\nRita,reviewer\nRuth,reviewer\nPaula,publisher\n";
 
-setUp(STRAW_POLL.replace("safeguards\n", "safeguards\nlevel 4\n"), "--time-zone America/Chicago");
+setUp(STRAW_POLL.replace("safeguards\n", "safeguards\nlevel 5\n"), "--time-zone America/Chicago");
 
 async function passOn(olga, sam, precinct) {
   await button(olga, desk.takeCall).click();

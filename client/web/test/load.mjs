@@ -17,7 +17,7 @@ export async function load(contents) {
   try {
     const resolveDir = fileURLToPath(new URL("../src", import.meta.url));
     await build({
-      stdin: { contents, resolveDir, loader: "ts" }, bundle: true, format: "esm", platform: "node", outfile,
+      stdin: { contents, resolveDir, loader: "ts" }, bundle: true, format: "esm", outfile,
       nodePaths: [fileURLToPath(new URL("../node_modules", import.meta.url))],
     });
     return await import(pathToFileURL(outfile).href);

@@ -5,6 +5,9 @@ import { pipeline } from "node:stream/promises";
 /** Stands for an answer that never comes. */
 export const SILENCE = Symbol("silence");
 
+/** How long a lost request fails. */
+const LOSS_MS = 500;
+
 /** Changes the file names and the version to those of another build. Applied twice, it gives the original names. */
 const renamed = (text) => text.replace(/(?<=-)[0-9A-Z]{8}(?=\.(js|css))|\b[0-9a-f]{12}\b/g, (hash) => [...hash].reverse().join(""));
 
@@ -26,6 +29,17 @@ export class MockNode {
     return node;
   }
 
+  /** Lets the request with this method and path fail. That lasts some time, because browsers try it again at once. */
+  loses(name) { this.loss = { name, until: null }; }
+
+  isLost(name) {
+    const { loss } = this;
+    // Without the first request there is no page.
+    if (loss?.name !== name || this.asked.length === 1) return false;
+    loss.until ??= performance.now() + LOSS_MS;
+    return performance.now() < loss.until;
+  }
+
   /** Replaces answers. `path` is a pattern; `lie` is an answer, `SILENCE`, or a function that changes the real one. */
   says(path, lie) { this.lies.unshift({ path, lie }); return this; }
 
@@ -38,6 +52,7 @@ export class MockNode {
     const chunks = [];
     for await (const chunk of request) chunks.push(chunk);
     this.asked.push(`${request.method} ${request.url}`);
+    if (this.isLost(this.asked.at(-1))) return response.destroy();
     const { lie } = this.lies.find(({ path }) => path.test(request.url)) ?? {};
     if (lie === SILENCE) return;
     const change = this.isOlder && !request.url.startsWith("/v1/") ? renamed : lie;

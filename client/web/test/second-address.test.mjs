@@ -70,7 +70,7 @@ test("a report that was stuck at the first address brings no review when it arri
   await shows(first, en.report.states[result.standing === "held" ? "review" : "same"]);
   const later = await records();
   assert.equal(later.result.standing, result.standing);
-  assert.equal(later.beside.at(-1).standing, "agrees");
+  assert.equal(later.beside.at(-1).standing, "repeated");
 });
 
 isolatedTest("stored pages start while their node is frozen, and use another node", async () => {

@@ -24,7 +24,7 @@ group ash Di Ash
 group yew Cy Yew
 `;
 const REASON = "Two <b>rows</b> were exchanged";
-const CHANGE = `Two reviewers changed Di Ash from 52 to 62; Cy Yew from 62 to 52: ${REASON}`;
+const CHANGE = `Two reviewers changed Di Ash from 52 to 62; Cy Yew from 62 to 52. Reason: ${REASON}`;
 const CHANGED = "! Reviewers changed 2 of your numbers";
 
 const night = new NewElection();
@@ -86,9 +86,11 @@ async function correctionEndsQuestion(rita) {
 async function disputeIsTask(rita) {
   tally(`dispute P-2 --cell 'ash votes 70' --reason captain ${night.key("observer", 0)} --yes`);
   await button(rita, "South").click();
-  await rita.getByLabel(say.disputeAnswer).fill("the paper has 60");
   await picture(rita, "story-dispute");
   await button(rita, say.rejectDispute).click();
+  await rita.getByLabel(say.verdicts.reject.question).fill("the paper has 60");
+  await picture(rita, "story-answer");
+  await button(rita, say.verdicts.reject.button).click();
   await sees(rita, say.disputeRejected);
   assert.match(tally("trace P-2"), /A reviewer rejected the dispute: "the paper has 60"/);
 }

@@ -46,6 +46,12 @@ test("a page imports only its own files and the shared ones", () => {
   assert.deepEqual(breachesIn(imports), []);
 });
 
+// A browser may remember for good that an import has failed.
+test("no page imports a source file later", () => {
+  const isLate = (file) => /\bimport\(/.test(readFileSync(join(SOURCE, file), "utf8"));
+  assert.deepEqual([...imports.keys()].filter(isLate), []);
+});
+
 test("no import leads in a circle", () => {
   assert.deepEqual(cyclesIn(imports), []);
 });

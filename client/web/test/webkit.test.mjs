@@ -1,25 +1,57 @@
-// One walk from a chair's card to the check of her receipt in WebKit, the engine of Safari.
+// The way from a chair's card to her receipt in WebKit, the engine of Safari. It remembers a script that has failed.
 import assert from "node:assert/strict";
 import { kept, test } from "./fixture.mjs";
+import { MockNode } from "./mock-node.mjs";
 import { en } from "./sheet.mjs";
 import { needs } from "./tools.mjs";
+import { until } from "./wait.mjs";
 import { openWebKit } from "./webkit.mjs";
 
 const ONLY_PAGES = process.env.TALLY_WEBKIT ? needs("WebKit") : { skip: "runs with ./ops/test --only pages" };
 
-test("WebKit sends a report, gets its receipt, and checks it", ONLY_PAGES, async (t) => {
-  const page = await openWebKit(t);
-  await page.call("/url", { url: kept.chair });
+async function report(page, card, people) {
+  await page.call("/url", { url: card });
+  const script = "return getComputedStyle(document.body).marginLeft === '0px'";
+  await until("the page has its style", () => page.call("/execute/sync", { script, args: [] }));
   await page.click("a.begin");
   await page.call("/execute/sync", { script: "location.assign('#people')", args: [] });
-  await answer(page, en.report.peopleHere, ["139"]);
-  await answer(page, en.report.firstTitle, ["137", "2"]);
-  await answer(page, en.report.finalTitle, ["137", "2"]);
+  await answer(page, en.report.peopleHere, [`${people + 2}`]);
+  await answer(page, en.report.firstTitle, [`${people}`, "2"]);
+  await answer(page, en.report.finalTitle, [`${people}`, "2"]);
   await page.find(withText("h1", en.report.delegatesTitle));
   const byRules = (await page.text(".groups .says")).replace(/\D/g, "");
   await answer(page, en.report.delegatesTitle, [byRules]);
+  // The differences from the recorded report move the button.
+  await page.find("section.changes");
   await page.click(withText("button", en.report.send));
   await page.find(withText("h1", "Received"));
+}
+
+test("a first visit ends with a receipt, whichever request is lost", ONLY_PAGES, async (t) => {
+  const page = await openWebKit(t);
+  const { origin } = new URL(kept.chair);
+  let people = 100;
+  // Each proxy has a new origin, of which the browser knows nothing.
+  const visit = async (name) => {
+    const node = await MockNode.before(origin);
+    t.after(() => node.close());
+    node.loses(name);
+    await report(page, kept.chair.replace(origin, node.address), people++);
+    return node;
+  };
+  const [, ...asked] = (await visit()).asked;
+  let lost = 0;
+  for (const name of new Set(asked)) {
+    const { loss } = await visit(name).catch((error) => assert.fail(`${name}: ${error}`));
+    if (loss.until !== null) lost += 1;
+  }
+  console.log(`figures {"requests_lost_in_turn":${lost}}`);
+  assert.ok(lost >= 8, `only ${lost} requests were lost`);
+});
+
+test("WebKit sends a report, gets its receipt, and checks it", ONLY_PAGES, async (t) => {
+  const page = await openWebKit(t);
+  await report(page, kept.chair, 137);
 
   // The menu also has a link to `/check`, without a receipt.
   await page.click("a[href*='/check#']");

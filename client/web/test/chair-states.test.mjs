@@ -1,0 +1,129 @@
+// Crosses each state of the chair's page with each event that can arrive meanwhile. No cluster runs.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { hold, launch, open } from "./browser.mjs";
+import { chair as own } from "./chair-words.mjs";
+import { en } from "./sheet.mjs";
+import { StandIn } from "./stand-in.mjs";
+import { hurry } from "./wait.mjs";
+
+const { states, ...say } = en.report;
+let browser;
+
+before(async () => {
+  browser = await launch();
+});
+after(() => browser?.close());
+
+const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+const sees = (page, text) => hurry(page, page.getByText(text).first().waitFor());
+const ash = (page) => page.locator("input.count").first();
+
+async function type(page, votes) {
+  await page.evaluate(() => location.assign("#column-votes"));
+  await ash(page).fill(votes);
+  await page.locator("input.count").last().fill("20");
+}
+
+async function send(page, votes) {
+  await type(page, votes);
+  await press(page, say.next);
+  await press(page, say.send);
+}
+
+async function choosePhotograph(page) {
+  const file = { name: "sheet.png", mimeType: "image/png", buffer: await page.screenshot() };
+  await page.getByLabel(say.gallery).setInputFiles(file);
+  await page.locator("img.chosen").waitFor();
+}
+
+/** What her receipt says after each event. */
+const RECEIPT = {
+  confirmed: states.verified[1],
+  "differing entry": states.review[0],
+  review: states.review[0],
+  void: states.none[0],
+  close: own.isClosed,
+  "no network": own.unchecked,
+};
+
+const showsReceipt = (page, event) => sees(page, RECEIPT[event]);
+
+/** Each begins after a receipt. `keeps` checks what she has entered, and `says` the sentence about what counts. */
+const STATES = {
+  "her receipt": { begin: () => undefined, keeps: (page) => sees(page, "CODE-1"), says: showsReceipt },
+  "a question of the form": {
+    begin: (page) => type(page, "41"),
+    keeps: async (page) => assert.equal(await ash(page).inputValue(), "41"),
+    says: async (page, event) => {
+      await page.evaluate(() => location.assign("#"));
+      await sees(page, own.typedInstead("Ash", "30", "41").replace("Ash", ""));
+      await showsReceipt(page, event);
+      await page.evaluate(() => location.assign("#column-votes"));
+    },
+  },
+  "a correction without a receipt": {
+    begin: (page, node) => {
+      node.losesReports = true;
+      return send(page, "41");
+    },
+    keeps: (page) => sees(page, own.numbersWithoutReceipt).then(() => sees(page, "41")),
+    says: (page, event) => {
+      if (event === "void") return hurry(page, page.getByText(own.countsNow).waitFor({ state: "detached" }));
+      return sees(page, event === "no network" ? own.earlierCounted : own.earlierCounts);
+    },
+  },
+  "a chosen photograph": {
+    begin: choosePhotograph,
+    keeps: (page) => page.locator("img.chosen").waitFor(),
+    says: showsReceipt,
+  },
+  "a photograph on its way": {
+    begin: async (page, node) => {
+      node.losesPhotographs = true;
+      await choosePhotograph(page);
+      await page.getByRole("button", { name: new RegExp(`${own.sendAnyway}|${own.sendPhotograph}`) }).click();
+    },
+    keeps: (page) => sees(page, say.photographSending(0)),
+    says: showsReceipt,
+  },
+  "a question to headquarters": {
+    begin: async (page) => {
+      await page.getByText(say.help).click();
+      await page.getByLabel(own.question).fill("Is Elm viable?");
+    },
+    keeps: async (page) => assert.equal(await page.getByLabel(own.question).inputValue(), "Is Elm viable?"),
+    says: showsReceipt,
+  },
+};
+
+test("every event has its sentence", () => {
+  assert.deepEqual(Object.keys(RECEIPT), [...Object.keys(StandIn.EVENTS), "no network"]);
+});
+
+for (const [state, { begin, keeps, says }] of Object.entries(STATES)) {
+  for (const event of Object.keys(RECEIPT)) {
+    test(`${state} outlasts ${event} and a reload, and the page says what counts`, (t) =>
+      StandIn.during(t, async (node) => {
+        const page = await open(browser, node.chair, { clock: Date.now() });
+        await page.locator("a.begin").click();
+        await send(page, "30");
+        await sees(page, states.counts[0]);
+        await begin(page, node);
+        await keeps(page);
+
+        if (event === "no network") await page.context().setOffline(true);
+        else StandIn.EVENTS[event](node);
+        // She takes the phone out of her pocket.
+        await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+        await says(page, event);
+        await keeps(page);
+
+        await page.context().setOffline(false);
+        await page.reload();
+        await keeps(page);
+        if (event === "confirmed") await hold(page, `state-${state.replaceAll(" ", "-")}`);
+        assert.deepEqual(page.faults, []);
+      }));
+  }
+}
