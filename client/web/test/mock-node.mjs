@@ -6,7 +6,7 @@ import { pipeline } from "node:stream/promises";
 export const SILENCE = Symbol("silence");
 
 /** How long a lost request fails. */
-const LOSS_MS = 500;
+const LOSS_MS = 3_000;
 
 /** Changes the file names and the version to those of another build. Applied twice, it gives the original names. */
 const renamed = (text) => text.replace(/(?<=-)[0-9A-Z]{8}(?=\.(js|css))|\b[0-9a-f]{12}\b/g, (hash) => [...hash].reverse().join(""));

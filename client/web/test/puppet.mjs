@@ -13,15 +13,18 @@ async function answer(page, title, figures) {
 }
 
 /** Goes from the first screen to the verified receipt. */
-export async function report(page) {
+export async function report(page, people = 30) {
   await page.locator("a.begin").click();
   await page.evaluate(() => location.assign("#people"));
-  await answer(page, en.report.peopleHere, ["32"]);
-  await answer(page, en.report.firstTitle, ["30", "2"]);
-  await answer(page, en.report.finalTitle, ["30", "2"]);
+  await answer(page, en.report.peopleHere, [`${people + 2}`]);
+  await answer(page, en.report.firstTitle, [`${people}`, "2"]);
+  await answer(page, en.report.finalTitle, [`${people}`, "2"]);
   await withText(page, "h1", en.report.delegatesTitle).wait();
   const byRules = await page.$eval(".groups .says", ({ textContent }) => textContent.replace(/\D/g, ""));
   await answer(page, en.report.delegatesTitle, [byRules]);
-  await withText(page, "button", en.report.send).click();
+  // Differences from a recorded report may still move the button.
+  await withText(page, "button", en.report.send)
+    .map((button) => button.click())
+    .wait();
   await withText(page, "h1", "Received").wait();
 }

@@ -1,7 +1,7 @@
-// The way from a chair's card to her receipt in WebKit, the engine of Safari. It remembers a script that has failed.
+// The way from a chair's card to her receipt in WebKit, the engine of Safari.
 import assert from "node:assert/strict";
 import { kept, test } from "./fixture.mjs";
-import { MockNode } from "./mock-node.mjs";
+import { loseEachRequest } from "./lost-requests.mjs";
 import { en } from "./sheet.mjs";
 import { needs } from "./tools.mjs";
 import { until } from "./wait.mjs";
@@ -29,24 +29,7 @@ async function report(page, card, people) {
 
 test("a first visit ends with a receipt, whichever request is lost", ONLY_PAGES, async (t) => {
   const page = await openWebKit(t);
-  const { origin } = new URL(kept.chair);
-  let people = 100;
-  // Each proxy has a new origin, of which the browser knows nothing.
-  const visit = async (name) => {
-    const node = await MockNode.before(origin);
-    t.after(() => node.close());
-    node.loses(name);
-    await report(page, kept.chair.replace(origin, node.address), people++);
-    return node;
-  };
-  const [, ...asked] = (await visit()).asked;
-  let lost = 0;
-  for (const name of new Set(asked)) {
-    const { loss } = await visit(name).catch((error) => assert.fail(`${name}: ${error}`));
-    if (loss.until !== null) lost += 1;
-  }
-  console.log(`figures {"requests_lost_in_turn":${lost}}`);
-  assert.ok(lost >= 8, `only ${lost} requests were lost`);
+  await loseEachRequest(t, (card, people) => report(page, card, people));
 });
 
 test("WebKit sends a report, gets its receipt, and checks it", ONLY_PAGES, async (t) => {
