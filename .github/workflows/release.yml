@@ -14,7 +14,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     # The oldest system on which the package must install. A release uses no cache.
-    container: { image: "rust:1.95-bookworm", options: --privileged --init }
+    container: { image: "rust:1.100-bookworm", options: --privileged --init }
     steps:
       - uses: actions/checkout@v6
         with: { persist-credentials: false }

@@ -19,10 +19,10 @@ jobs:
   run:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
-    # Debian 13 has the versions of Node.js and Python that the tests need. Some tests make network namespaces and
+    # Debian 13 has the version of Python that the tests need. Some tests make network namespaces and
     # mount loop devices.
     container:
-      image: rust:1.95-trixie
+      image: rust:1.100-trixie
       options: --privileged --init --shm-size 2g
     env:
       TALLY_CACHE_DIR: /var/cache/tally
@@ -48,8 +48,8 @@ jobs:
             /var/cache/tally/ci
             /var/cache/tally/node-*
             /var/cache/tally/rocksdb-*
-          key: rust-1.95-trixie-${{ inputs.cache }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'tests/released/releases.txt') }}
-          restore-keys: rust-1.95-trixie-
+          key: rust-1.100-trixie-${{ inputs.cache }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'tests/released/releases.txt') }}
+          restore-keys: rust-1.100-trixie-
       - name: Use the date as the seed
         if: github.event_name == 'schedule'
         run: echo "TALLY_SEED=$(date --utc +%Y%m%d)" >>"$GITHUB_ENV"

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs, io};
 
-const ADVICE: &str = "install Node.js 18 or later with npm (Debian: `apt install npm`), check that npm reaches its \
-                      registry, and run `cargo install` again with --force";
+const ADVICE: &str = "install Node.js 26 or later with npm, check that npm reaches its registry, and \
+                      run `cargo install` again with --force";
 
 fn main() -> io::Result<()> {
     println!("cargo::rerun-if-changed=build.rs");

@@ -5,7 +5,6 @@
 #   ops/dev/install.sh --has TOOL   ends with 0 if the tool is installed, and installs nothing
 #
 #   build      a C++ compiler, and libclang for RocksDB's bindings
-#   pages      Node with npm
 #   python     Python and git, which choose the checks of ./ops/test --quick
 #   paper      Poppler, which reads PDF files
 #   watch      Prometheus and Alertmanager
@@ -22,7 +21,8 @@
 #   bench, cache, firefox   the group `build`, with etcd and Valgrind, with nginx and wrk, or with Firefox
 #
 # On Debian and Ubuntu it installs packages. On other systems it prints their names. It never installs the Rust
-# toolchain. If an optional tool cannot be installed, this script succeeds, and ./ops/test skips that tool's tests.
+# toolchain, and ops/dev/node.sh gets Node.js.
+# If an optional tool cannot be installed, this script succeeds, and ./ops/test skips that tool's tests.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # Debian keeps servers there, and only root has these folders on the PATH.
@@ -33,7 +33,6 @@ say() { printf '%s\n' "$*" >&2; }
 # The tools of each group. An optional one ends with a question mark.
 declare -A groups=(
     [build]="c++ libclang"
-    [pages]="node npm"
     [python]="git python3"
     [paper]="Poppler"
     [watch]="Prometheus"
@@ -41,15 +40,15 @@ declare -A groups=(
     [package]="dpkg-shlibdeps help2man python3"
     [image]="buildah mmdebstrap"
     [release]="git python3 skopeo"
-    [try]="node npm Chromium ip script skopeo socat"
+    [try]="Chromium ip script skopeo socat"
     [browser]="Poppler Chromium? chromium-headless-shell? nginx?"
-    [lint]="node npm curl unzip zstd git shellcheck venv"
+    [lint]="curl unzip zstd git shellcheck venv"
     [bench]="c++ libclang etcd valgrind"
     [cache]="c++ libclang nginx wrk"
     [firefox]="c++ libclang Firefox"
     [webkit]="WebKit?"
 )
-groups[first]="${groups[build]} ${groups[pages]} ${groups[download]} ${groups[python]} Poppler Chromium?
+groups[first]="${groups[build]} ${groups[download]} ${groups[python]} Poppler Chromium?
     chromium-headless-shell? ip? libheif?"
 groups[test]="${groups[first]} venv xz nginx? Dovecot? faketime? HAProxy? Prometheus? systemd?"
 groups[ops]="${groups[test]} ${groups[package]} ${groups[image]} ${groups[try]} bindfs docker-registry lintian nft systemd-nspawn"
@@ -57,7 +56,7 @@ groups[ops]="${groups[test]} ${groups[package]} ${groups[image]} ${groups[try]} 
 # Debian's packages of each tool whose name differs.
 declare -A packages=(
     [c++]=build-essential [Chromium]=chromium [Dovecot]=dovecot-imapd [dpkg-shlibdeps]=dpkg-dev [etcd]=etcd-server
-    [Firefox]=firefox-esr [HAProxy]=haproxy [ip]=iproute2 [libclang]=libclang-dev [nginx]=nginx-light [node]=nodejs
+    [Firefox]=firefox-esr [HAProxy]=haproxy [ip]=iproute2 [libclang]=libclang-dev [nginx]=nginx-light
     [Poppler]=poppler-utils [script]=bsdutils [systemd-nspawn]=systemd-container [venv]=python3-venv [xz]=xz-utils
     [libheif]="libheif-examples libheif-plugin-libde265 libheif-plugin-x265"
     [mmdebstrap]="mmdebstrap debian-archive-keyring"
@@ -136,7 +135,7 @@ if ! command -v apt-get >/dev/null || { [ "$(id -u)" -ne 0 ] && ! command -v sud
     if ((${#optional[@]} > 0)); then say "some tests are skipped without these packages of Debian: ${optional[*]}"; fi
     if ((${#required[@]} == 0)); then exit 0; fi
     say "as root, install these packages of Debian or their equivalents, and run this again: ${required[*]}"
-    say "Tally needs a C++20 compiler, libclang 14, Node 18 and promtool 2.42, or newer versions"
+    say "Tally needs a C++20 compiler, libclang 14 and promtool 2.42, or newer versions"
     exit 69
 fi
 # If the system is known to lack the missing tools, no run asks for a password again.

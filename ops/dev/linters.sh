@@ -11,7 +11,7 @@ cd "$(dirname "$0")/../.."
 
 usage() { sed -n '2,/^set -euo/s/^# \{0,1\}//p' ops/dev/linters.sh; }
 
-declare -A versions=([biome]=2.6.11 [ruff]=0.17.8 [ty]=1.5.0)
+declare -A versions=([biome]=2.6.13 [ruff]=0.17.9 [ty]=1.6.0)
 cache=${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tally}
 
 # Runs a command with the files of a language as its last arguments. If there are no files, it does nothing.
@@ -54,7 +54,7 @@ ruff=(ruff --config .config/ruff.toml)
 export RUFF_NO_CACHE=true
 
 case ${1:-} in
-    biome | ruff | shellcheck | ty | fix) ops/dev/install.sh lint ;;
+    biome | ruff | shellcheck | ty | fix) ops/dev/install.sh lint && . ops/dev/node.sh ;;
     -h | --help) usage && exit 0 ;;
     *) usage >&2 && exit 64 ;;
 esac

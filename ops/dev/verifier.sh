@@ -7,7 +7,7 @@
 #   ops/dev/verifier.sh lock     checks the lock file against package.json
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-if [ "${1:-}" = types ] || [ "${1:-}" = lock ]; then ops/dev/install.sh pages; fi
+. ops/dev/node.sh
 cd client/verifier
 
 if [ "${1:-}" = lock ]; then

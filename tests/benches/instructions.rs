@@ -8,14 +8,6 @@
 //! The count of a step is the difference between a run that takes it [`ROUNDS`] times and a run that never takes it, so
 //! that the creation of the night does not count.
 
-#![expect(
-    clippy::unwrap_used,
-    clippy::expect_used,
-    clippy::panic,
-    clippy::print_stdout,
-    reason = "a benchmark fails by panicking, and prints its counts"
-)]
-
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -142,7 +134,7 @@ impl Step {
                 let command = Command::note(UnixMillis::default(), note.bytes().to_vec());
                 repeat(rounds, || {
                     let (outcome, changes) = apply(&state, &command).unwrap();
-                    assert!(outcome.effect() == Some(Effect::Recorded));
+                    assert_eq!(outcome.effect(), Some(Effect::Recorded));
                     changes
                 });
             }
@@ -154,7 +146,7 @@ impl Step {
                 let command = Command::note(UnixMillis::default(), correction.bytes().to_vec());
                 repeat(rounds, || {
                     let (outcome, changes) = apply(&state, &command).unwrap();
-                    assert!(outcome.effect() == Some(Effect::Corrected));
+                    assert_eq!(outcome.effect(), Some(Effect::Corrected));
                     changes
                 });
             }

@@ -1,7 +1,6 @@
 //! Runs the parser of untrusted bytes that `TALLY_FUZZ_TARGET` names. `run.sh` builds this program with `cargo fuzz`,
 //! which then makes the inputs. Any other build reads one input from standard input, to repeat a failure.
 #![cfg_attr(fuzzing, no_main)]
-#![expect(clippy::expect_used, reason = "a fuzzer stops at an unexpected result")]
 
 mod targets;
 

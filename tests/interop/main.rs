@@ -4,11 +4,6 @@
 //! `./ops/test --only interop` prints what each program accepts and refuses. The test needs
 //! Python 3.12 and, on its first run, the package registry. `ops/dev/interop.sh` has the pinned versions. `check.py`
 //! calls the programs and makes the changes that they must refuse.
-#![expect(
-    clippy::unwrap_used,
-    clippy::print_stdout,
-    reason = "a test should stop at an unexpected result, and prints its figures"
-)]
 
 mod openapi;
 

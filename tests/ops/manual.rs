@@ -192,7 +192,7 @@ fn settings_are_listed() {
             } else {
                 format!("{}.{}", setting.name, part.name)
             };
-            let default = defaults.get(&name).map(String::as_str).unwrap_or_default();
+            let default = defaults.get(&name).map_or_default(String::as_str);
             writeln!(rows, "| `{name}` | {default} | {} |", part.meaning).unwrap();
         }
     }

@@ -9,6 +9,8 @@ cd "$1"
 
 if [ -z "${TALLY_IMAGE_STORE:-}" ]; then
     "$here/../../ops/dev/install.sh" try
+    # shellcheck source=../../ops/dev/node.sh
+    . "$here/../../ops/dev/node.sh"
     "$here/../../ops/pages" tools
     if ! docker info >/dev/null 2>&1; then
         if [ "$(id -u)" -ne 0 ]; then printf 'start Docker, or run this as root\n' >&2 && exit 69; fi

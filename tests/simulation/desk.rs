@@ -173,6 +173,7 @@ impl NodeService {
         }
     }
 
+    #[expect(clippy::result_large_err, reason = "the error is the response")]
     async fn record(&self, command: Command) -> Result<Outcome, Response> {
         let bytes = codec::encode(command).map_err(trouble)?;
         let leader = match self.propose(bytes.clone()).await {

@@ -206,7 +206,7 @@ fn areas_of(results: &Results) -> impl Iterator<Item = (&str, &Vec<ResultRow>)> 
 fn is_same(rules: &Rules, shown: &v1::GroupResult, computed: &ResultRow) -> bool {
     let group = computed.group.as_ref();
     let mut row = v1::GroupResult {
-        group: group.map(ToString::to_string).unwrap_or_default(),
+        group: group.map_or_default(ToString::to_string),
         name: shown.name.clone(),
         sde: shown.sde.clone(),
         ..v1::GroupResult::default()

@@ -415,7 +415,7 @@ impl Cluster {
     ) -> anyhow::Result<v1::ResultsSnapshot> {
         let request = v1::GetResultsRequest {
             local: true,
-            contest: contest.map(|id| id.to_string()).unwrap_or_default(),
+            contest: contest.map_or_default(|id| id.to_string()),
             ..v1::GetResultsRequest::default()
         };
         self.all_units(ordinal, request).await

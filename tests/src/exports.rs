@@ -23,7 +23,7 @@ async fn fetch_contest(
 ) -> anyhow::Result<Vec<u8>> {
     let request = v1::GetExportRequest {
         format: format.as_str().to_owned(),
-        contest: contest.map(|id| id.to_string()).unwrap_or_default(),
+        contest: contest.map_or_default(|id| id.to_string()),
         ..v1::GetExportRequest::default()
     };
     let ask = |channel| {

@@ -7,10 +7,6 @@ use testkit::Program;
 use crate::cluster::{Cluster, beside_this_program};
 
 /// The program `tally` of this build. It knows no election.
-#[expect(
-    clippy::expect_used,
-    reason = "only tests call this, and they need the program"
-)]
 pub fn tally() -> Program {
     Program::new(beside_this_program("tally").expect("the program"))
 }

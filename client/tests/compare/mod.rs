@@ -47,7 +47,7 @@ fn result(rules: &Rules, unit: &UnitId, sheet: &Worksheet) -> UnitResult {
             .iter()
             .filter(|(cell, _)| cell.group.as_ref() == group);
         GroupResult {
-            group: group.map(ToString::to_string).unwrap_or_default(),
+            group: group.map_or_default(ToString::to_string),
             numbers: cells
                 .map(|(cell, figure)| (cell.column.to_string(), *figure))
                 .collect(),

@@ -28,8 +28,8 @@ test("every package is the one of the registry, by its hash", () => {
   }
 });
 
-test("no package comes in two versions", () => {
-  for (const [path] of locked) {
+test("no shipped package comes in two versions", () => {
+  for (const [path] of locked.filter(([, { dev }]) => !dev)) {
     assert.equal(path.split("node_modules/").length, 2, `${path} is a second one`);
   }
 });

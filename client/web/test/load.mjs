@@ -1,14 +1,9 @@
 // Loads the pages' sources for tests that need no browser.
-import { webcrypto } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
-
-// Node 18 lacks these globals, which the pages use.
-globalThis.crypto ??= webcrypto;
-globalThis.CryptoKey ??= webcrypto.CryptoKey;
 
 /** The exports of a module with this text. Its imports are relative to `src`. */
 export async function load(contents) {

@@ -375,7 +375,7 @@ test("the feeds page shows examples, and they run", async () => {
 });
 
 test("pages are small: what is loaded before the first report", async () => {
-  const most = { board: 62, report: 160 };
+  const most = { board: 62, report: 150 };
   for (const [name, kilobytes] of Object.entries(most)) {
     const page = await browser.newPage();
     track(page.context());

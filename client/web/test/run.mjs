@@ -48,9 +48,7 @@ const queue = all.filter((name) => named.length === 0 || named.includes(name));
 queue.sort((one, other) => statSync(pathOf(other)).size - statSync(pathOf(one)).size);
 if (isReversed) queue.reverse();
 
-const isNodeOld = Number.parseInt(process.versions.node, 10) < 20;
-if (isNodeOld && process.env.TALLY_STRICT) exitWithUsage("Playwright needs Node 20 or newer");
-const reasonToSkip = isNodeOld ? "needs Node 20" : needs("Chromium").skip;
+const reasonToSkip = needs("Chromium").skip;
 if (reasonToSkip) for (const name of queue.splice(0)) console.log(`skipped: ${name} # ${reasonToSkip}`);
 
 const running = new Set();

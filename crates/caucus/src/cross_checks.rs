@@ -76,7 +76,7 @@ impl Prints {
             columns.len() > 1 && first_people.is_some_and(|people| people > CHANCE_SHEET_PEOPLE)
         };
         let is_rare = rules.level() >= RARE_SHEETS_LEVEL && is_rare(&columns, worksheet);
-        prints.all = Some(all_text).filter(|_| is_distinct || is_rare);
+        prints.all = (is_distinct || is_rare).then_some(all_text);
         prints
     }
 }

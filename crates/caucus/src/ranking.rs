@@ -201,7 +201,7 @@ impl Ranking {
                 group: group.id.clone(),
                 name: group.name.clone(),
                 place,
-                total: row.map(&total).unwrap_or_default(),
+                total: row.map_or_default(&total),
                 seat: Seat::Never,
                 withdrawn: withdrawn.contains(&group.id),
                 kind: part.line_kind(&group.id),
@@ -414,7 +414,7 @@ impl Ranking {
         let seats = usize::from(self.method.seats());
         let total = |index: usize| {
             let line = self.lines.get(index).filter(|it| it.can_lead());
-            line.map(|it| it.total.clone()).unwrap_or_default()
+            line.map_or_default(|it| it.total.clone())
         };
         let (last, next) = (total(seats.saturating_sub(1)), total(seats));
         let has_votes = total(0) > Sde::zero();

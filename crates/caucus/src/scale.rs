@@ -9,12 +9,11 @@ use alloc::borrow::Cow;
 use alloc::vec::Vec;
 
 use num_bigint::{BigInt, BigUint};
-use num_rational::BigRational;
 use num_traits::{CheckedAdd, CheckedDiv, CheckedMul, CheckedSub, One};
 
 use crate::count::Delegates;
 use crate::roster::County;
-use crate::sde::Sde;
+use crate::sde::{BigRational, Sde};
 
 /// The least common denominator of the ratios of all counties: at least one.
 #[derive(Debug, Clone, PartialEq, Eq)]

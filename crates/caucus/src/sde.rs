@@ -5,10 +5,12 @@ use core::fmt;
 use core::iter::Sum;
 
 use num_bigint::BigInt;
-use num_rational::BigRational;
+use num_rational::Ratio;
 use num_traits::{CheckedAdd, CheckedDiv, CheckedMul, CheckedSub, Zero};
 
 use crate::count::{Delegates, People};
+
+pub(crate) type BigRational = Ratio<BigInt>;
 
 /// An exact, never negative number of state delegate equivalents.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -82,7 +82,7 @@ fn sde_of(results: &Results, contest: &OutlookArea, group: &GroupId) -> Sde {
         OutlookArea::District(id) => results.districts.get(id),
     };
     let row = rows.and_then(|rows| rows.iter().find(|row| row.group.as_ref() == Some(group)));
-    row.map(|row| row.sde.clone()).unwrap_or_default()
+    row.map_or_default(|row| row.sde.clone())
 }
 
 fn night() -> impl Strategy<Value = Vec<Told>> {

@@ -167,7 +167,7 @@ fn params(common_name: &str, now: UnixSeconds, days: i64) -> CertificateParams {
 
 /// Year, month and day of the date that is this many days after `now`, in UTC.
 fn date_after(now: UnixSeconds, days: i64) -> (i32, u8, u8) {
-    let today = timestamp(now).to_zoned(TimeZone::UTC).date();
+    let today = timestamp(now).to_zoned_datetime(TimeZone::UTC).date();
     let date = today.saturating_add(days.days());
     let byte = |value: i8| u8::try_from(value).unwrap_or(1);
     (i32::from(date.year()), byte(date.month()), byte(date.day()))

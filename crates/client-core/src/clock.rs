@@ -27,7 +27,7 @@ pub fn timestamp(time: UnixSeconds) -> Timestamp {
 
 /// A moment for proofreading: `Monday, January 31, 2028, 7:00 PM (America/Chicago)`.
 pub fn in_words(moment: UnixSeconds, zone: &TimeZone) -> String {
-    let zoned = timestamp(moment).to_zoned(zone.clone());
+    let zoned = timestamp(moment).to_zoned_datetime(zone.clone());
     zoned
         .strftime("%A, %B %-d, %Y, %-I:%M %p (%:Q)")
         .to_string()

@@ -197,7 +197,7 @@ impl<'a> ContestListing<'a> {
         let comparison = self.comparison;
         let ids = |units: &[&Unit]| units.iter().map(|it| it.id.as_str()).collect::<Value>();
         let [lead, claimed_lead] = comparison.rankings.each_ref().map(|ranking| {
-            let (top_lines, margin) = ranking.as_ref().map(Ranking::first).unwrap_or_default();
+            let (top_lines, margin) = ranking.as_ref().map_or_default(Ranking::first);
             let leaders: Vec<&str> = top_lines.iter().map(|line| line.group.as_str()).collect();
             json!({ "leaders": leaders, "margin": self.amount_text(&margin) })
         });
@@ -301,12 +301,10 @@ impl<'a> ContestListing<'a> {
         let different = figures_text(differing_cells, differing.len());
         let top_remark = (self.listed_units.len() < differing.len())
             .then(|| format!("; --top lists {}", self.listed_units.len()));
-        let [published, claimed] = comparison.rankings.each_ref().map(|ranking| {
-            ranking
-                .as_ref()
-                .map(Ranking::headline_text)
-                .unwrap_or_default()
-        });
+        let [published, claimed] = comparison
+            .rankings
+            .each_ref()
+            .map(|ranking| ranking.as_ref().map_or_default(Ranking::headline_text));
         let mut lines = vec![
             compared_line,
             format!("Different: {different}{}.", top_remark.unwrap_or_default()),

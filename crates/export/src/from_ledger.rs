@@ -112,7 +112,7 @@ fn national_rows(rules: &Rules, delegates: Option<&NationalDelegates>) -> Option
         rows.extend(rules.groups().iter().map(|group| NationalRow {
             part: part.clone(),
             group: group.id.clone(),
-            delegates: seats.map(|it| it.of(&group.id)).unwrap_or_default(),
+            delegates: seats.map_or_default(|it| it.of(&group.id)),
         }));
     }
     Some(rows)

@@ -242,7 +242,7 @@ fn area_row(
             (Some(row), Some(_)) => {
                 let cells = crate::cells::area_cells(rules, Basis::Reported, row);
                 let cell = cells.into_iter().find(|(_, id, _)| id == column);
-                cell.map(|(.., figure)| figure).unwrap_or_default()
+                cell.map_or_default(|(.., figure)| figure)
             }
             // The ledger does not add up the room's numbers of every form.
             (_, None) if sums.is_some() && is_of_contest(*column) => {

@@ -118,7 +118,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
             findings: join_words(&unit_row.findings),
             seq: head.map(|head| head.seq),
             leaf: head.map(|head| head.leaf.get()),
-            leaf_hash: head.map(|head| head.hash.to_hex()).unwrap_or_default(),
+            leaf_hash: head.map_or_default(|head| head.hash.to_hex()),
             test_line: publication.roster.is_test_line(unit).then_some(true),
             fips_code: publication.fips(publication.county_or_pool_of(unit)),
             ..base_row(unit.kind.as_str(), unit.id.as_str())

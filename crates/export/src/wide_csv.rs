@@ -106,8 +106,8 @@ fn unit_description_cells(publication: &Publication, unit: &Unit, row: &UnitRow)
         row.standing.to_string(),
         join_words(&row.marks),
         join_words(&row.findings),
-        head.map(|head| head.seq.to_string()).unwrap_or_default(),
-        head.map(|head| head.leaf.to_string()).unwrap_or_default(),
-        head.map(|head| head.hash.to_hex()).unwrap_or_default(),
+        head.map_or_default(|head| head.seq.to_string()),
+        head.map_or_default(|head| head.leaf.to_string()),
+        head.map_or_default(|head| head.hash.to_hex()),
     ]
 }

@@ -53,7 +53,7 @@ impl History {
             start,
             receipts: answers.as_ref().map(|it| it.receipts),
             longest_wait_ms: with_receipts.map(|it| it.longest_wait_ms).max(outage_ms),
-            stopped: [old_minute.map(|it| it.stopped).unwrap_or_default(), stopped].concat(),
+            stopped: [old_minute.map_or_default(|it| it.stopped), stopped].concat(),
         });
     }
 

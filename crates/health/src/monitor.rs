@@ -98,7 +98,7 @@ impl Monitor {
             self.external = Some((Instant::now(), external));
         }
         self.browser.expect_election_of(&observation.view);
-        observation.external = self.external.clone().map(|(_, it)| it).unwrap_or_default();
+        observation.external = self.external.clone().map_or_default(|(_, it)| it);
         observation.canary = canary;
         observation.comparisons = self.comparisons.borrow().clone();
         self.history.add(&observation);

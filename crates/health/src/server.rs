@@ -42,7 +42,7 @@ impl LatestHealth {
 
     /// The metrics for Prometheus; empty without a current poll.
     pub fn metrics(&self) -> String {
-        self.current().map(|it| it.metrics).unwrap_or_default()
+        self.current().map_or_default(|it| it.metrics)
     }
 
     pub(crate) fn replace(&self, health: Health, metrics: String) -> Arc<Health> {

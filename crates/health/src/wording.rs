@@ -20,7 +20,7 @@ pub(crate) fn duration_text(seconds: u64) -> String {
 
 /// A time of day in the format of `strftime`.
 pub(crate) fn time(unix_seconds: u64, zone: &TimeZone, format: &str) -> String {
-    let zoned = timestamp(UnixSeconds::new(unix_seconds)).to_zoned(zone.clone());
+    let zoned = timestamp(UnixSeconds::new(unix_seconds)).to_zoned_datetime(zone.clone());
     zoned.strftime(format).to_string()
 }
 

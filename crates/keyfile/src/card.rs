@@ -133,8 +133,8 @@ impl CardForm {
 
     /// The numbers of the chunks whose check symbol does not match.
     fn misread_chunks(self, symbols: &[u8]) -> Vec<usize> {
-        let chunks = (1..).zip(symbols.chunks_exact(CHUNK_LEN));
-        let misread = chunks.filter(|(number, chunk)| !self.is_valid_chunk(*number, chunk));
+        let chunks = (1..).zip(symbols.as_chunks::<CHUNK_LEN>().0);
+        let misread = chunks.filter(|(number, chunk)| !self.is_valid_chunk(*number, *chunk));
         misread.map(|(number, _)| number).collect()
     }
 }
@@ -168,13 +168,13 @@ pub fn card_chunks(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
         }
         None => (CardForm::Long, regroup_bits(seed, 8, 5)),
     };
-    let chunk = |(number, data): (usize, &[u8])| {
+    let chunk = |(number, data): (usize, &[u8; CHUNK_LEN - 1])| {
         let last = form.check_symbol(number, data);
         let symbols = data.iter().chain([&last]);
         symbols.map(|symbol| crockford::symbol(*symbol)).collect()
     };
     (1..)
-        .zip(data.chunks_exact(CHUNK_LEN - 1))
+        .zip(data.as_chunks::<{ CHUNK_LEN - 1 }>().0)
         .map(chunk)
         .collect()
 }
@@ -208,7 +208,7 @@ pub fn parse_card(text: &str) -> Result<TypedCard, BadCard> {
             chunks: form.chunk_count(),
         });
     }
-    let chunks = symbols.chunks_exact(CHUNK_LEN);
+    let chunks = symbols.as_chunks::<CHUNK_LEN>().0.iter();
     let data: Vec<u8> = chunks
         .flat_map(|chunk| chunk.iter().take(CHUNK_LEN - 1))
         .copied()

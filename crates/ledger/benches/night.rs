@@ -140,7 +140,7 @@ fn correction(criterion: &mut Criterion) {
         group.bench_function(BenchmarkId::from_parameter(size), |bencher| {
             bencher.iter(|| {
                 let (outcome, changes) = apply(&state, &command).unwrap();
-                assert!(outcome.effect() == Some(Effect::Corrected));
+                assert_eq!(outcome.effect(), Some(Effect::Corrected));
                 changes
             });
         });

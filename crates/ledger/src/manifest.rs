@@ -192,7 +192,7 @@ impl Files {
             by_hash.insert(hash, file);
         }
         let text = |hash: &Hash| {
-            let bytes = by_hash.get(hash).map(Vec::as_slice).unwrap_or_default();
+            let bytes = by_hash.get(hash).map_or_default(Vec::as_slice);
             core::str::from_utf8(bytes).unwrap_or_default()
         };
         let rules = Rules::parse(text(&manifest.rules))

@@ -319,7 +319,7 @@ mod tests {
         // An earlier time is not recorded.
         let before = digest(&late);
         let known = late.apply(&Command::note(UnixMillis::new(5), note.bytes()));
-        assert!(known.effect() == Some(Effect::AlreadyRecorded));
+        assert_eq!(known.effect(), Some(Effect::AlreadyRecorded));
         assert_eq!(digest(&late), before);
     }
 

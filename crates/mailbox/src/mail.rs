@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use caucus::Roster;
 use headquarters::Mail;
 use mail_parser::decoders::html::html_to_text;
-use mail_parser::{Message, MessageParser, MessagePart, MimeHeaders as _, PartType};
+use mail_parser::{MessageParser, MessagePart, MessageRef, PartKind};
 use merkle::sha256;
 use note::b64;
 
@@ -60,11 +60,12 @@ pub fn take_apart(raw: &[u8], roster: &Roster) -> Taken {
 /// A message without its precinct, and the words from which the precinct is guessed.
 pub(super) fn parse_message(raw: &[u8]) -> (Taken, String) {
     let mut parsed = unreadable(raw);
-    let Some(message) = MessageParser::default().parse(raw) else {
+    let parser = MessageParser::new().max_encoded_nesting(MAX_DEPTH);
+    let Some(message) = parser.parse(raw) else {
         return (parsed, String::new());
     };
     parsed.mail.remarks.clear();
-    let sender = message.from().and_then(mail_parser::Address::first);
+    let sender = message.from().and_then(|list| list.first());
     let sender = sender.map(|sender| {
         let name = sender.name().unwrap_or_default();
         format!("{name} {}", sender.address().unwrap_or_default())
@@ -75,7 +76,7 @@ pub(super) fn parse_message(raw: &[u8]) -> (Taken, String) {
     let (text, _) = text.split_at(text.floor_char_boundary(MAX_DISPLAYED_BYTES));
     text.trim().clone_into(&mut parsed.mail.text);
     let mut search_text = vec![parsed.mail.subject.clone()];
-    parsed.collect_contents(message, &mut search_text);
+    parsed.collect_contents(message.root(), &mut search_text);
     if parsed.images.is_empty() {
         let sentence = "there is no photograph in this message";
         parsed.mail.remarks.insert(0, sentence.to_owned());
@@ -85,20 +86,19 @@ pub(super) fn parse_message(raw: &[u8]) -> (Taken, String) {
 
 impl Taken {
     /// Collects the contents of a message, and then those of the messages that were forwarded with it.
-    fn collect_contents(&mut self, message: Message<'_>, search_text: &mut Vec<String>) {
+    fn collect_contents(&mut self, message: MessageRef<'_>, search_text: &mut Vec<String>) {
         let (mut pictures, mut text_budget) = (Pictures::new(), MAX_SEARCHED_BYTES);
-        // A queue and no recursion, also for dropping: a hundred thousand messages can be nested in one.
         let mut messages = VecDeque::from([(message, 0_usize)]);
         while let Some((message, depth)) = messages.pop_front() {
             if depth == MAX_DEPTH {
                 self.add_remark("messages within messages are not shown from the fifth on; open it in the mailbox".to_owned());
+                continue;
             }
-            for part in message.parts {
-                if let PartType::Message(forwarded) = part.body {
+            for part in message.parts() {
+                if let Some(forwarded) = part.nested() {
                     messages.push_back((forwarded, depth.saturating_add(1)));
-                } else if depth < MAX_DEPTH {
-                    collect_part(&part, &mut pictures, &mut text_budget, search_text);
                 }
+                collect_part(&part, &mut pictures, &mut text_budget, search_text);
             }
         }
         let (images, remarks) = pictures.select();
@@ -123,15 +123,15 @@ fn collect_part(
     search_text: &mut Vec<String>,
 ) {
     let name = one_line(part.attachment_name().unwrap_or("an attachment"));
-    let text = match &part.body {
-        PartType::Text(_) | PartType::Html(_) if *text_budget == 0 => return,
-        PartType::Text(text) => text.to_string(),
-        PartType::Html(page) => html_to_text(page),
-        PartType::Binary(bytes) | PartType::InlineBinary(bytes) => {
-            pictures.add(&name, bytes);
+    let text = match part.kind() {
+        PartKind::Text | PartKind::Html if *text_budget == 0 => return,
+        PartKind::Text => part.text().unwrap_or_default().into_owned(),
+        PartKind::Html => html_to_text(&part.text().unwrap_or_default()),
+        PartKind::Binary | PartKind::InlineBinary => {
+            pictures.add(&name, &part.decoded());
             name
         }
-        PartType::Message(_) | PartType::Multipart(_) => return,
+        PartKind::Message(_) | PartKind::Multipart => return,
     };
     *text_budget = text_budget.saturating_sub(text.len());
     search_text.push(text);

@@ -178,7 +178,7 @@ mod tests {
         let (early, late) = (freeze(100, "1.0.0"), freeze(101, "*"));
         assert!(late.replaces(&early) && !early.replaces(&late));
         let (one, two) = (freeze(100, "1.0.0"), freeze(100, "1.0.1"));
-        assert!(one.replaces(&two) != two.replaces(&one));
+        assert_ne!(one.replaces(&two), two.replaces(&one));
         assert!(!one.replaces(&one));
     }
 

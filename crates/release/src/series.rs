@@ -98,7 +98,7 @@ fn cells_after(before: &CellsByUnit, snapshot: &Snapshot) -> CellsByUnit {
 /// The counts of one row with the equivalents of another.
 fn merge_equivalents(counts: &PublishedRow, other: &PublishedRow) -> PublishedRow {
     let cells = counts.iter().map(|(group, cell)| {
-        let sde = other.get(group).map(|other| other.sde).unwrap_or_default();
+        let sde = other.get(group).map_or_default(|other| other.sde);
         (group.clone(), PublishedFigure { sde, ..*cell })
     });
     cells.collect()

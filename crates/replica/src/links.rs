@@ -193,7 +193,7 @@ impl Links {
                 cannot_lead: true,
                 ..WatchdogStatus::default()
             },
-            watchdog => watchdog.map(|(watchdog, _)| watchdog).unwrap_or_default(),
+            watchdog => watchdog.map_or_default(|(watchdog, _)| watchdog),
         };
         watchdog.cannot_lead |= state.is_drained;
         LinkReport {

@@ -90,6 +90,7 @@ impl<S: State> Replica<S> {
     /// Writes to the log. A new leader accepts writes only after a majority has answered it once.
     /// That takes one round trip, and this function waits for it, because no other node could
     /// accept the write.
+    #[expect(clippy::result_large_err, reason = "the error is openraft's")]
     pub(crate) async fn write<F>(&self, propose: impl Fn() -> F) -> WriteResult
     where
         F: Future<Output = WriteResult>,

@@ -231,10 +231,7 @@ fn describe_settlement(
         (_, LeafKind::Attest) => "Its signer replaced it",
         _ => "Another report replaced it",
     };
-    let day = leaf
-        .header()
-        .map(|it| source.day(it.time))
-        .unwrap_or_default();
+    let day = leaf.header().map_or_default(|it| source.day(it.time));
     let reason = ending_with_reason(&leaf);
     let changes = source.view.changes(index, 1)?;
     let signers = changes.into_iter().flat_map(|it| it.signers);

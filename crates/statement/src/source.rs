@@ -143,7 +143,7 @@ impl<'v> Source<'v> {
     }
 
     fn format_time(&self, time: UnixSeconds, format: &str) -> String {
-        let local_time = timestamp(time).to_zoned(self.zone.clone());
+        let local_time = timestamp(time).to_zoned_datetime(self.zone.clone());
         local_time.strftime(format).to_string()
     }
 }

@@ -47,7 +47,7 @@ fn entry(index: u64) -> Entry {
 fn write_until_killed(folder: &Path) {
     let (log, _directory) = open(folder);
     let start = log.flushed_end();
-    for index in start.. {
+    for index in start..u64::MAX {
         log.append(
             vec![entry(index)],
             Box::new(move |result| {

@@ -94,7 +94,7 @@ fn check_all_signed(
             let why = authorities
                 .last()
                 .and_then(|it| it.endorses(unverified_note).err());
-            let why = why.map(|why| format!(": {why}")).unwrap_or_default();
+            let why = why.map_or_default(|why| format!(": {why}"));
             return Err(Status::permission_denied(format!(
                 "the election's authority has not signed a version of the bundle{why}"
             )));

@@ -28,7 +28,7 @@ const PRECISION: Duration = Duration::from_secs(2);
 impl Core {
     /// The time for a new command. If the cluster's time is unknown, it is 0, which leaves the log's time as it is.
     pub(crate) fn command_time(&self) -> UnixMillis {
-        self.cluster_time().map(to_millis).unwrap_or_default()
+        self.cluster_time().map_or_default(to_millis)
     }
 
     /// The time for reads that are compared with times in the log. If the cluster's time is unknown, it is this

@@ -118,10 +118,10 @@ fn own_gossip(core: &Core, tables: &TablesSnapshot<'_>) -> Result<GossipResponse
     Ok(GossipResponse {
         digests: Some(digests),
         clock_unix_seconds: core.clock.seconds().get(),
-        signed: signed.as_ref().map(encode).unwrap_or_default(),
-        published: published.as_deref().map(encode).unwrap_or_default(),
+        signed: signed.as_ref().map_or_default(encode),
+        published: published.as_deref().map_or_default(encode),
         // This checkpoint may have gained its last line after larger ones were published.
-        completed: newest_final.as_ref().map(encode).unwrap_or_default(),
+        completed: newest_final.as_ref().map_or_default(encode),
         freeze: core.disk.allowed_builds.bytes().into(),
         // This build supports headquarters.
         work: true,

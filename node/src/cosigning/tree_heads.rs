@@ -75,8 +75,7 @@ fn own_head<T: Tables>(
     let published = warn_if_unreadable(core.disk.checkpoints.at_size(size));
     let published = published
         .filter(|published| *published.checkpoint() == checkpoint)
-        .map(|published| published.lines().to_vec())
-        .unwrap_or_default();
+        .map_or_default(|published| published.lines().to_vec());
     let last = core.disk.cosigner.last_signed();
     let last = last.filter(|(signed, _)| *signed == checkpoint);
     let lines = last.map(|(_, line)| line).into_iter().chain(published);

@@ -290,7 +290,7 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
         reported: count(reported.count()),
         verified: count_with(Standing::Verified),
         published: summary.as_ref().map_or(0, |it| it.progress().included()),
-        official: (summary.map(|it| it.official().as_str().to_owned())).unwrap_or_default(),
+        official: (summary.map_or_default(|it| it.official().as_str().to_owned())),
         under_review: count_with(Standing::Held),
         embargoed: view.is_embargoed()?,
         closed: view.closed()?.is_some(),
@@ -399,7 +399,7 @@ fn list_units<B: Tables, A: Tables>(
         let (standing_after, report_after) = unit_state(after, &id)?;
         effect.units.push(UnitEffect {
             unit: id.to_string(),
-            name: after.unit(&id)?.map(|it| it.unit.name).unwrap_or_default(),
+            name: after.unit(&id)?.map_or_default(|it| it.unit.name),
             standing_before,
             standing_after,
             report_before,

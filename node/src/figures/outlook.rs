@@ -158,17 +158,17 @@ fn encode_area(
         let unit = roster.unit(id).or_else(|| open_units.unit(id));
         v1::OpenUnit {
             unit: id.to_string(),
-            name: unit.map(|unit| unit.name.clone()).unwrap_or_default(),
+            name: unit.map_or_default(|unit| unit.name.clone()),
             question: open_reason_label(id, question.kind, open_units).to_owned(),
             effect: question.effect.decimal(decimals),
-            pool: pool.map(ToString::to_string).unwrap_or_default(),
+            pool: pool.map_or_default(ToString::to_string),
         }
     });
     let rivals = outlook.rivals.iter().map(|it| encode_rival(it, decimals));
     let tied: Vec<String> = outlook.tied().iter().map(ToString::to_string).collect();
     let leader = tied.is_empty().then(|| outlook.leader.to_string());
     v1::ContestOutlook {
-        headline: ranking.map(|it| it.headline_text()).unwrap_or_default(),
+        headline: ranking.map_or_default(|it| it.headline_text()),
         questions: count_open_units(outlook, rules, roster, open_units),
         outcome_decided: outlook.outcome.map(|it| it == Decision::Decided),
         id,

@@ -17,7 +17,7 @@ fn encode_row(rules: &Rules, row: &ResultRow) -> GroupResult {
     let group = row.group.as_ref();
     let name = group.and_then(|group| rules.row_name(group));
     let mut result = GroupResult {
-        group: group.map(ToString::to_string).unwrap_or_default(),
+        group: group.map_or_default(ToString::to_string),
         name: name.unwrap_or_default().to_owned(),
         ..GroupResult::default()
     };

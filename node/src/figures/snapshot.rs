@@ -183,8 +183,7 @@ fn encode_area(
             return Vec::new();
         }
         let rows = night.on(basis).and_then(&rows);
-        rows.map(|rows| rows::encode_area(&night.rules, rows))
-            .unwrap_or_default()
+        rows.map_or_default(|rows| rows::encode_area(&night.rules, rows))
     };
     let groups = rows_for_basis(Basis::Reported);
     let ranking = ranking.filter(|_| !groups.is_empty());
@@ -225,7 +224,7 @@ fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
         });
         let withhold_reason = night.withheld.get(&county.id);
         snapshot.counties.push(AreaResult {
-            withheld_because: withhold_reason.map(ToString::to_string).unwrap_or_default(),
+            withheld_because: withhold_reason.map_or_default(ToString::to_string),
             test_line: night.roster.is_test_county(county),
             ..area
         });

@@ -16,7 +16,7 @@ pub(super) fn encode<T: Tables>(
     let contest = rules.contest();
     Ok(v1::Summary {
         outcome: outcome(view, summary)?,
-        contest_name: contest.map(|it| it.name.clone()).unwrap_or_default(),
+        contest_name: contest.map_or_default(|it| it.name.clone()),
         ranking: summary.ranking().map(|it| ranking(rules, &it)),
         official: summary.official().as_str().to_owned(),
         progress: Some(v1::Progress {
@@ -43,8 +43,8 @@ pub(super) fn outcome<T: Tables>(
         is_final: it.is_final,
         can_change: it.can_change,
         elected: it.elected,
-        contest: contest.map(|it| it.id.to_string()).unwrap_or_default(),
-        contest_name: contest.map(|it| it.name.clone()).unwrap_or_default(),
+        contest: contest.map_or_default(|it| it.id.to_string()),
+        contest_name: contest.map_or_default(|it| it.name.clone()),
     }))
 }
 

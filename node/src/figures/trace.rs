@@ -111,7 +111,7 @@ fn build<T: Tables>(
         kind: unit.kind.as_str().to_owned(),
         county,
         pool,
-        district: district.map(ToString::to_string).unwrap_or_default(),
+        district: district.map_or_default(ToString::to_string),
         roster_line: unit_view.unit.to_line(),
         open: unit_view.membership == Membership::InForce,
         head: unit_view.head.map(Into::into),

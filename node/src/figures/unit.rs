@@ -70,5 +70,5 @@ impl UnitRow {
 /// The name of a unit's county; empty for a satellite.
 pub(crate) fn county_name(roster: &Roster, unit: &Unit) -> String {
     let county = roster.county_of(unit);
-    county.map(|county| county.name.clone()).unwrap_or_default()
+    county.map_or_default(|county| county.name.clone())
 }

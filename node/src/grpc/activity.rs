@@ -46,7 +46,7 @@ fn read_activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fau
     let witnesses = core.observations().witnesses.values().cloned().collect();
     Ok(NodeActivity {
         title: title.unwrap_or_default(),
-        time_zone: zone.map(|zone| zone.0).unwrap_or_default(),
+        time_zone: zone.map_or_default(|zone| zone.0),
         precincts: progress.total,
         reported: progress.reported,
         stalled_seconds: progress.stalled_seconds(core, view)?,

@@ -29,7 +29,7 @@ impl Transparency for Service {
         let (size, root) = reading.await?;
         let newest = core.disk.checkpoints.newest();
         Ok(Response::new(GetCheckpointResponse {
-            checkpoint: newest.map(|it| it.to_bytes().into()).unwrap_or_default(),
+            checkpoint: newest.map_or_default(|it| it.to_bytes().into()),
             tree_size: size.get(),
             root: root.as_bytes().to_vec().into(),
         }))

@@ -7,6 +7,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 
 use caucus::ElectionId;
 use replica::grpc::PeerTls;
+use rustls::crypto::aws_lc_rs::default_provider;
 use rustls::server::WebPkiClientVerifier;
 use rustls::{RootCertStore, ServerConfig};
 use rustls_pki_types::pem::PemObject;
@@ -77,9 +78,9 @@ pub(crate) fn load_api(
     let key = secret_policy.read("api key", &config.key)?;
     let key = PrivateKeyDer::from_pem_slice(key.bytes())
         .map_err(|error| unusable(&config.key, error.to_string()))?;
-    let mut server = ServerConfig::builder()
-        .with_no_client_auth()
-        .with_single_cert(chain, key)
+    let mut server = ServerConfig::builder_with_provider(Arc::new(default_provider()))
+        .with_safe_default_protocol_versions()
+        .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, key))
         .map_err(|error| unusable(&config.certificate, error.to_string()))?;
     server.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
     let config = Arc::new(server);
@@ -127,14 +128,17 @@ fn peer_server(
             .add(ca_certificate)
             .map_err(|error| unusable(&config.ca, error.to_string()))?;
     }
-    let verifier = WebPkiClientVerifier::builder(Arc::new(ca_store))
-        .build()
-        .map_err(|error| unusable(&config.ca, error.to_string()))?;
+    let provider = Arc::new(default_provider());
+    let verifier =
+        WebPkiClientVerifier::builder_with_provider(Arc::new(ca_store), Arc::clone(&provider))
+            .build()
+            .map_err(|error| unusable(&config.ca, error.to_string()))?;
     let key = PrivateKeyDer::from_pem_slice(key)
         .map_err(|error| unusable(&config.key, error.to_string()))?;
-    let mut server = ServerConfig::builder()
-        .with_client_cert_verifier(verifier)
-        .with_single_cert(own_chain, key)
+    let mut server = ServerConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .map(|builder| builder.with_client_cert_verifier(verifier))
+        .and_then(|builder| builder.with_single_cert(own_chain, key))
         .map_err(|error| unusable(&config.certificate, error.to_string()))?;
     server.alpn_protocols = vec![b"h2".to_vec()];
     Ok(server)

@@ -54,7 +54,7 @@ impl Summary {
                     .entry("is an example marked `ignore`".to_owned())
                     .or_default() += ignored;
             }
-        } else if let Some(count) = line.strip_prefix("# ").or_else(|| line.strip_prefix("ℹ ")) {
+        } else if let Some(count) = line.strip_prefix("ℹ ") {
             match count
                 .split_once(' ')
                 .map(|(kind, count)| (kind, count.parse::<u64>()))
@@ -75,17 +75,10 @@ impl Summary {
     }
 }
 
-/// The reason, if the line reports a skipped test: in this project's form, in TAP, or in Node's form for terminals.
+/// The reason, if the line reports a skipped test in this project's form or in Node's.
 fn skip_reason(line: &str) -> Option<&str> {
-    let indented = line.trim_start();
-    let separator = if indented.starts_with("ok ") {
-        " # SKIP "
-    } else if line.starts_with(SKIPPED) || indented.starts_with("﹣ ") {
-        " # "
-    } else {
-        return None;
-    };
-    line.rsplit_once(separator).map(|(_, reason)| reason)
+    let (_, reason) = line.rsplit_once(" # ")?;
+    (line.starts_with(SKIPPED) || line.trim_start().starts_with("﹣ ")).then_some(reason)
 }
 
 /// The number before the first word that starts with `word`, or 0. Of `3/5` it is the 3.
@@ -134,9 +127,9 @@ mod tests {
      Summary [   9.1s] 5 tests run: 3 passed (1 slow), 1 failed, 1 timed out, 1 skipped
 step failed: Rust tests
 test result: ok. 10 passed; 0 failed; 0 ignored; 0 measured; 0 filtered out
-ok 3 - vectors # SKIP needs the shared data
-# pass 100
-# fail 0
+﹣ vectors (0.1ms) # needs the shared data
+ℹ pass 100
+ℹ fail 0
 ﹣ 200 phones (0.1ms) # runs with ./ops/test --nightly
 ℹ pass 1000
 ℹ cancelled 1

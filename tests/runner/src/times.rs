@@ -18,15 +18,7 @@ impl<'o> Times<'o> {
     /// Reads the output of a run, without its colours.
     pub(crate) fn of(output: &'o str) -> Self {
         let mut times = Self::default();
-        // TAP gives the time on a later line than the name.
-        let mut tap_name = None;
         for line in output.lines().map(str::trim) {
-            if let Some(("ok" | "not", rest)) = line.split_once(' ') {
-                tap_name = rest.split_once(" - ").map(|(_, name)| name);
-            } else if let Some(milliseconds) = line.strip_prefix("duration_ms: ") {
-                let time = seconds(milliseconds).map(|time| time / 1000);
-                times.tests.extend(time.zip(tap_name.take()));
-            }
             times.steps.extend(step(line));
             times.tests.extend(nextest(line).or_else(|| node(line)));
         }
@@ -56,7 +48,7 @@ fn nextest(line: &str) -> Option<(Duration, &str)> {
     Some((seconds(time)?, name))
 }
 
-/// `✔ NAME (12.5ms)`, which newer versions of Node.js print instead of TAP.
+/// `✔ NAME (12.5ms)`, as Node.js prints it.
 fn node(line: &str) -> Option<(Duration, &str)> {
     let rest = line.strip_prefix(['✔', '✖'])?.strip_suffix("ms)")?;
     let (name, milliseconds) = rest.trim_start().rsplit_once(" (")?;
@@ -96,10 +88,8 @@ mod tests {
         FAIL [  61.500s] (1/2) tests::cluster soak
         PASS [   2.004s] (2/2) ledger apply
         FAIL [  61.500s] (1/2) tests::cluster soak
-ok 1 - a chair - any chair - reports
-  ---
-  duration_ms: 30500.25
-# duration_ms 99000
+✖ a chair - any chair - reports (30500.25ms)
+ℹ duration_ms 99000
 ✔ a desk (of two) signs (7000.1ms)
 step took 70 s: Rust tests";
         let expected = "The slowest tests:

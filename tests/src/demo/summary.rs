@@ -83,7 +83,7 @@ fn headline(part: &PartResults) -> String {
         .summary
         .as_ref()
         .and_then(|it| it.ranking.as_ref());
-    ranking.map(|it| it.headline.clone()).unwrap_or_default()
+    ranking.map_or_default(|it| it.headline.clone())
 }
 
 impl ContestTotals {
@@ -172,14 +172,14 @@ impl Summary {
             leader_killed: course.leaders.0,
             leader_after: course.leaders.1,
             tree_size: status.map_or(0, |status| status.tree_size),
-            root: status.map(|status| hex(&status.root)).unwrap_or_default(),
+            root: status.map_or_default(|status| hex(&status.root)),
             node_memory_mib: checked
                 .resident_kib
                 .iter()
                 .map(|kib| kib.div_ceil(1024))
                 .collect(),
             units_held: checked.units_held,
-            results: checked.parts.first().map(results).unwrap_or_default(),
+            results: checked.parts.first().map_or_default(results),
             contests: checked.parts.iter().filter_map(ContestTotals::of).collect(),
             delegates: (checked
                 .parts

@@ -164,7 +164,7 @@ fn totals(rules: &Rules, audit: &AuditResult) -> Value {
     let rows = &audit.results.statewide;
     let name = |row: &ResultRow| {
         let group = row.group.as_ref();
-        group.map(ToString::to_string).unwrap_or_default()
+        group.map_or_default(ToString::to_string)
     };
     let vote_totals = |sum: &Sum| {
         let count = |row: &ResultRow| row.of(rules, sum);

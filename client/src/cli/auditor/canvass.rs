@@ -150,7 +150,7 @@ fn units_table(units: &[CanvassUnit]) -> String {
             unit.unit.clone(),
             unit.name.clone(),
             unit.paper.to_string(),
-            unit.entry.map(|it| it.to_string()).unwrap_or_default(),
+            unit.entry.map_or_default(|it| it.to_string()),
             unit.reason.clone().unwrap_or_default(),
         ]
     };

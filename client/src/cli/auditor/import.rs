@@ -263,7 +263,7 @@ impl ReplayedRelease {
             is_equal: true,
             differences: Vec::new(),
             standings: replayer.standings()?,
-            totals: results.map(|it| it.statewide).unwrap_or_default(),
+            totals: results.map_or_default(|it| it.statewide),
         })
     }
 

@@ -73,7 +73,7 @@ impl OpeningTime {
         }
         let day = self
             .time
-            .map(|time| timestamp(time).to_zoned(self.zone.clone()).date());
+            .map(|time| timestamp(time).to_zoned_datetime(self.zone.clone()).date());
         let parsed = match day {
             Some(day) => WrittenTime::parse_on(day, text)?,
             None => text.parse()?,

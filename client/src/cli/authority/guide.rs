@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use caucus::Telephone;
 use clap::{Args, ValueEnum};
 use client_core::chair;
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use pdf::{Guide as GuidePage, Section, banner};
 
 use crate::cli::shared::card_addresses::{
@@ -72,7 +72,7 @@ struct GuideInputs {
     telephone: String,
     has_embargo: bool,
     /// The planned end of the embargo, if the election names one.
-    planned_release: Option<Zoned>,
+    planned_release: Option<ZonedDateTime>,
     /// Whether a sheet has several contests.
     has_contests: bool,
 }

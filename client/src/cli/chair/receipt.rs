@@ -199,9 +199,7 @@ impl ReceiptVerdict {
             ignored: verification.ignored.clone(),
             unit: leaf.and_then(Leaf::unit).map(ToString::to_string),
             exit,
-            figure_lines: leaf
-                .map(|leaf| figures_text(leaf, election))
-                .unwrap_or_default(),
+            figure_lines: leaf.map_or_default(|leaf| figures_text(leaf, election)),
             ..ReceiptVerdict::default()
         };
         let (index, level, signers, lost) = match &verification.verdict {
@@ -310,8 +308,7 @@ fn figures_text(leaf: &Leaf, election: &receipt::Election) -> String {
     };
     let (roster, rules) = (election.latest().roster(), election.latest().rules());
     let unit = roster.unit(&submission.unit);
-    unit.map(|unit| describe::summary(rules, unit, &submission.figures.worksheet))
-        .unwrap_or_default()
+    unit.map_or_default(|unit| describe::summary(rules, unit, &submission.figures.worksheet))
 }
 
 fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool) -> String {

@@ -94,7 +94,7 @@ async fn fetch_results(
         units: false,
         local: false,
         unreleased: true,
-        contest: contest.map(|id| id.to_string()).unwrap_or_default(),
+        contest: contest.map_or_default(|id| id.to_string()),
         all_contests: contest.is_none(),
     };
     results::fetch(connections, request).await

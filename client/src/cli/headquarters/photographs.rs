@@ -107,7 +107,7 @@ fn row(photograph: &Photograph, file: &Path, hash: &Hash) -> [String; 5] {
         export::as_text(&subfolder_name(photograph)),
         export::as_text(&file.display().to_string()),
         hash.to_hex(),
-        received_at.map(|time| time.to_string()).unwrap_or_default(),
+        received_at.map_or_default(|time| time.to_string()),
         cards.join(" and "),
     ]
 }

@@ -8,7 +8,7 @@ use client_core::clock::timestamp;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::fmt::temporal::DateTimeParser;
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, Zoned};
+use jiff::{Timestamp, ZonedDateTime};
 use note::UnixSeconds;
 
 use super::{Failure, Outcome};
@@ -71,7 +71,7 @@ impl WrittenTime {
 
 /// A moment in the form of a rule file, which has no seconds.
 pub(crate) fn to_local_time(moment: UnixSeconds, zone: &TimeZone) -> Option<LocalTime> {
-    let zoned = timestamp(moment).to_zoned(zone.clone());
+    let zoned = timestamp(moment).to_zoned_datetime(zone.clone());
     LocalTime::parse(&zoned.strftime("%FT%H:%M%:z").to_string())
 }
 
@@ -83,10 +83,10 @@ pub(crate) fn local_in_words(time: &LocalTime) -> String {
 }
 
 /// A time of a rule file, at its own distance from UTC.
-pub(crate) fn zoned(time: &LocalTime) -> Option<Zoned> {
+pub(crate) fn zoned(time: &LocalTime) -> Option<ZonedDateTime> {
     let parsed: WrittenTime = time.to_string().parse().ok()?;
     let zone = parsed.zone_or(&TimeZone::UTC);
-    Some(timestamp(parsed.resolve(&zone).ok()?).to_zoned(zone))
+    Some(timestamp(parsed.resolve(&zone).ok()?).to_zoned_datetime(zone))
 }
 
 /// Tells a person which opening and closing time a command understood.

@@ -40,7 +40,7 @@ impl ZoneFlag {
     /// The date on which the night opens and the time zone, if one was given.
     pub(crate) fn day_and_zone(&self, opens: UnixSeconds) -> Option<(String, String)> {
         let zone = self.time_zone.as_ref()?;
-        let day = timestamp(opens).to_zoned(zone.clone()).date();
+        let day = timestamp(opens).to_zoned_datetime(zone.clone()).date();
         Some((day.to_string(), zone_name(zone).to_owned()))
     }
 }

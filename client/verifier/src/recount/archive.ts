@@ -114,7 +114,7 @@ export function entriesPath(index: number, width: number): string {
 /** Each entry follows its length in two bytes. Null if the file ends within an entry. */
 function split(file: Uint8Array): Uint8Array[] | null {
   const entries: Uint8Array[] = [];
-  for (let at = 0; at < file.length; ) {
+  for (let at = 0; at < file.length;) {
     const end = at + 2 + 256 * (file[at] ?? 0) + (file[at + 1] ?? 0);
     if (end > file.length) return null;
     entries.push(file.subarray(at + 2, end));

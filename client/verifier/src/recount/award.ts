@@ -99,7 +99,7 @@ function isAward(
     const rounded = (2n * group.final * elects + present - (night.has("half up") ? 0n : 1n)) / (2n * present);
     return { ...group, due: hasTooMany || rounded < 1n ? 1n : rounded > elects ? elects : rounded };
   });
-  for (let surplus = shares.reduce((sum, { due }) => sum + due, -seats); surplus !== 0n; ) {
+  for (let surplus = shares.reduce((sum, { due }) => sum + due, -seats); surplus !== 0n;) {
     const step = surplus > 0n ? -1n : 1n;
     // The largest claim gains or loses one. Of equal claims, it is the one that the sheet has chosen.
     const claimOf = ({ final, due, given }: (typeof shares)[number]): bigint =>

@@ -34,7 +34,7 @@ pub fn untested_nodes(view: &View) -> Vec<&str> {
 pub fn voters(view: &View) -> BTreeSet<u64> {
     let started = view.statuses().filter(|it| it.tree_size > 0);
     let newest = started.max_by_key(|it| it.membership_index);
-    newest.map(view::voters).unwrap_or_default()
+    newest.map_or_default(view::voters)
 }
 
 /// Whether a leader with a majority has answered this node recently.

@@ -146,7 +146,7 @@ fn verify_with<R>(
         reported: counts.reported,
         held: counts.held,
         edits: view.edits()?,
-        statewide: results.map(|results| results.statewide).unwrap_or_default(),
+        statewide: results.map_or_default(|results| results.statewide),
     };
     Ok(read(verified, &state))
 }

@@ -182,7 +182,7 @@ impl OpenPool<'_> {
     pub(super) fn swing(&self, leader: usize, rival: usize) -> Sde {
         let sde_of = |index: usize| {
             let row = self.rows.and_then(|rows| rows.get(index));
-            row.map(|row| row.sde.clone()).unwrap_or_default()
+            row.map_or_default(|row| row.sde.clone())
         };
         let max = self.max.minus(&sde_of(rival)).unwrap_or_default();
         max.plus(&sde_of(leader))

@@ -140,7 +140,7 @@ impl AttestedSheet {
         };
         let cells = worksheet.cells().iter();
         let cells =
-            cells.map(|(cell, number)| (cell.clone(), Some(*number).filter(|_| is_readable(cell))));
+            cells.map(|(cell, number)| (cell.clone(), is_readable(cell).then_some(*number)));
         Ok(AttestedFigures {
             worksheet: Worksheet::new(cells, worksheet.ties.clone()),
             evidence,

@@ -212,7 +212,7 @@ impl Connections {
     /// The same connections, which refuse the nodes of any other election than this one.
     #[must_use]
     pub fn of_election(self, fingerprint: Option<Fingerprint>) -> Connections {
-        let election = Arc::new(fingerprint.map(OnceLock::from).unwrap_or_default());
+        let election = Arc::new(fingerprint.map_or_default(OnceLock::from));
         Connections { election, ..self }
     }
 

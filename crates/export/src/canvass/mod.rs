@@ -135,7 +135,7 @@ impl Canvass {
                 as_text(&unit.unit),
                 as_name("Precinct", &unit.name),
                 unit.paper.to_string(),
-                unit.entry.map(|it| it.to_string()).unwrap_or_default(),
+                unit.entry.map_or_default(|it| it.to_string()),
                 as_text(unit.reason.as_deref().unwrap_or_default()),
             ])?;
         }

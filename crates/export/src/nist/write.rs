@@ -26,7 +26,7 @@ use crate::publication::{Mark, Publication, Published, UnitRow};
 /// The document's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
     let (areas, contests) = (areas(publication), Contest::all(publication));
-    let state_counts = areas.first().map(|area| area.counts).unwrap_or_default();
+    let state_counts = areas.first().map_or_default(|area| area.counts);
     let registered = BTreeMap::from_iter(sheet_wide_numbers(publication, &areas, REGISTERED));
     let (prefix, test_type) = match publication.mode {
         ElectionKind::Live => ("", None),

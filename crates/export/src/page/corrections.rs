@@ -228,7 +228,7 @@ impl RecordedChange {
             time: self.time,
             unit: self.unit.to_string(),
             name: unit.map_or_else(|| self.unit.to_string(), |unit| unit.name.clone()),
-            county: county.map(|it| it.name.clone()).unwrap_or_default(),
+            county: county.map_or_default(|it| it.name.clone()),
             kind: self.kind.as_str(),
             recount: self.is_recount,
             first: self.is_first_report,

@@ -87,7 +87,7 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
             unit_name: None,
             before: None,
             after: group.name.clone(),
-            reason: reason.map(|it| it.to_string()).unwrap_or_default(),
+            reason: reason.map_or_default(|it| it.to_string()),
         });
     }
     listed.sort_by_key(|it| Reverse(it.leaf));

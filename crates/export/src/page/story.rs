@@ -177,7 +177,7 @@ impl StoryEvent {
             kind,
             by: author_of(leaf),
             signers: change.signers.len().try_into().unwrap_or(u32::MAX),
-            reason: leaf.reason().map(ToString::to_string).unwrap_or_default(),
+            reason: leaf.reason().map_or_default(ToString::to_string),
             cells: Vec::new(),
             outdated: Vec::new(),
         }
@@ -207,7 +207,7 @@ fn story_cells(rules: &Rules, differences: Vec<Difference>) -> Vec<StoryCell> {
     let ordered = in_order_of_paper(rules, differences).into_iter();
     let cells = ordered.map(|Difference { cell, head, other }| StoryCell {
         column: cell.column.to_string(),
-        group: cell.group.map(|it| it.to_string()).unwrap_or_default(),
+        group: cell.group.map_or_default(|it| it.to_string()),
         before: head,
         after: other,
     });

@@ -108,8 +108,8 @@ pub struct Counties {
     areas: Vec<Area>,
     pools: Vec<Area>,
     /// Always absent, because `counties` has each county as a whole.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    whole_counties: Vec<Area>,
+    #[serde(rename = "whole_counties", skip_serializing_if = "Vec::is_empty")]
+    joined: Vec<Area>,
     /// The districts that have national delegates; absent if there are none, and while nothing is published.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     districts: Vec<District>,
@@ -215,7 +215,7 @@ impl Totals {
             whole.headline.announcement = Announcement::read(view, &summary)?;
         }
         let contests = contests::list(view, &rules, &units, colours)?;
-        let colours = Some(colours).filter(|_| !whole.values.is_empty());
+        let colours = (!whole.values.is_empty()).then_some(colours);
         Ok(Some(Self {
             election: manifest.header.election.to_string(),
             title: rules.title().to_owned(),
@@ -339,7 +339,7 @@ impl Counties {
             not_met: not_met.collect(),
             tree_size: view.tree_size()?.get(),
             areas: counties.collect(),
-            whole_counties: Vec::new(),
+            joined: Vec::new(),
             pools: pools.collect(),
         }))
     }
@@ -484,7 +484,7 @@ fn active_holds<T: Tables>(
         Ok(Hold {
             scope: scope.to_string(),
             name: name.cloned().unwrap_or_default(),
-            reason: reason.map(|it| it.to_string()).unwrap_or_default(),
+            reason: reason.map_or_default(|it| it.to_string()),
             units,
             leaf: leaf.get(),
         })

@@ -61,10 +61,12 @@ impl<T: Tables> Actor<'_, '_, T> {
                 let needs_signature =
                     |item: &&Item| prefers_signing && item.reading_of(actor.number).is_some();
                 let eligible = || items.iter().filter(is_eligible);
-                let (rows, listen_item) = (&mut self.rows, eligible().find(is_listen_item));
+                let listen_item = eligible().find(is_listen_item);
                 match listen_item.or_else(|| eligible().find(needs_signature)) {
                     Some(urgent) => Some(urgent.id),
-                    None => rows.next_call(&items, &present, |it| is_eligible(&it))?,
+                    None => self
+                        .rows
+                        .next_call(&items, &present, |it| is_eligible(&it))?,
                 }
             }
             Queue::Photos => self.rows.next_photo(items.iter().filter(is_eligible))?,

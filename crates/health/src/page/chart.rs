@@ -2,7 +2,7 @@
 //! its size.
 
 use caucus::with_commas;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::health::{ChartData, ChartMinute};
 use crate::history::CHART_MINUTES;
@@ -19,7 +19,7 @@ pub(super) fn bars(
     title: &str,
     charts: &ChartData,
     figure: fn(&ChartMinute) -> Option<u64>,
-) -> Markup {
+) -> Html {
     chart(title, charts, figure, |points, scale_max| {
         html! {
             @for (column, value) in points {
@@ -35,7 +35,7 @@ pub(super) fn line(
     title: &str,
     charts: &ChartData,
     figure: fn(&ChartMinute) -> Option<u64>,
-) -> Markup {
+) -> Html {
     chart(title, charts, figure, |points, scale_max| {
         html! {
             @for (column, value) in points { circle cx=(x_percent(*column, 5)) cy=(y_pixel(*value, scale_max)) r="2" {} }
@@ -52,8 +52,8 @@ fn chart(
     title: &str,
     charts: &ChartData,
     figure: fn(&ChartMinute) -> Option<u64>,
-    draw: impl Fn(&[Point], u64) -> Markup,
-) -> Markup {
+    draw: impl Fn(&[Point], u64) -> Html,
+) -> Html {
     let now = charts.minutes.last();
     let column = |minute: &ChartMinute| {
         let ago = now.map_or(0, |now| now.start.saturating_sub(minute.start)) / 60;

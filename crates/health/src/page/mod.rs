@@ -5,7 +5,7 @@ mod chart;
 use std::time::Duration;
 
 use caucus::with_commas;
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Html, html};
 
 use crate::health::{Badge, Health, NodePanel, Progress, Row};
 use crate::text::{
@@ -23,7 +23,7 @@ pub(crate) const STYLE: &str = concat!(
 pub(crate) const SCRIPT: &str = include_str!("health.js");
 
 /// The page for a poll of this age, or the page that says that there is no current one.
-pub(crate) fn health(current: Option<(&Health, Duration)>) -> Markup {
+pub(crate) fn health(current: Option<(&Health, Duration)>) -> Html {
     let remaining = current.map_or(Duration::ZERO, |(_, age)| MAX_AGE.saturating_sub(age));
     let headline = current.map_or(UNKNOWN_HEADLINE, |(health, _)| health.verdict.headline);
     html! {
@@ -51,7 +51,7 @@ pub(crate) fn health(current: Option<(&Health, Duration)>) -> Markup {
 }
 
 /// The script replaces each element with `data-part` by the one with the same id.
-fn frame(state: State, headline: &str, [heading, problems, details]: [Markup; 3]) -> Markup {
+fn frame(state: State, headline: &str, [heading, problems, details]: [Html; 3]) -> Html {
     html! {
         header #place data-part { b { "Tally health" } (heading) }
         main {
@@ -64,7 +64,7 @@ fn frame(state: State, headline: &str, [heading, problems, details]: [Markup; 3]
     }
 }
 
-fn unknown_view() -> Markup {
+fn unknown_view() -> Html {
     let problem = Problem {
         message: "This page has no current data. Its program has stopped or has just started, or this device has lost its \
                connection. The page keeps trying."
@@ -76,7 +76,7 @@ fn unknown_view() -> Markup {
     frame(State::NotChecked, UNKNOWN_HEADLINE, parts)
 }
 
-fn health_view(health: &Health) -> Markup {
+fn health_view(health: &Health) -> Html {
     let heading = html! {
         span { (health.title) @if health.is_rehearsal { " " mark { "Rehearsal" } } }
         span.time { "Checked at " (health.time) }
@@ -102,7 +102,7 @@ fn health_view(health: &Health) -> Markup {
     frame(verdict.state, verdict.headline, parts)
 }
 
-fn problems(problems: &[Problem]) -> Markup {
+fn problems(problems: &[Problem]) -> Html {
     html! {
         @if problems.is_empty() {
             p { "No check has found a problem." }
@@ -120,7 +120,7 @@ fn problems(problems: &[Problem]) -> Markup {
     }
 }
 
-fn node_panel(node: &NodePanel) -> Markup {
+fn node_panel(node: &NodePanel) -> Html {
     html! {
         li class=(class(node.badge.state)) {
             div.title { h2 { (node.name) } (badge(node.badge)) }
@@ -129,7 +129,7 @@ fn node_panel(node: &NodePanel) -> Markup {
     }
 }
 
-fn progress(progress: Option<Progress>) -> Markup {
+fn progress(progress: Option<Progress>) -> Html {
     html! {
         div.title {
             h2 #reported { (PROGRESS_TITLE) }
@@ -144,7 +144,7 @@ fn progress(progress: Option<Progress>) -> Markup {
     }
 }
 
-fn rows(title: &str, rows: &[Row]) -> Markup {
+fn rows(title: &str, rows: &[Row]) -> Html {
     html! {
         h2 { (title) }
         ul.rows {
@@ -153,7 +153,7 @@ fn rows(title: &str, rows: &[Row]) -> Markup {
     }
 }
 
-fn badge(Badge { state, label }: Badge) -> Markup {
+fn badge(Badge { state, label }: Badge) -> Html {
     html! {
         span class={ "badge " (class(state)) } {
             @if state != State::NotChecked { span aria-hidden="true" { (state.mark()) " " } }

@@ -51,7 +51,7 @@ impl Scenario {
 
     /// Its outcome.
     pub fn winners(&self) -> Winners {
-        self.ranking().map(|it| it.winners()).unwrap_or_default()
+        self.ranking().map_or_default(|it| it.winners())
     }
 
     /// Replaces a unit's whole sheet `old` by `new`, which is not in doubt. Returns whether that changes this contest.

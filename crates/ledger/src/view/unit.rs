@@ -219,7 +219,7 @@ impl<T: Tables> View<'_, T> {
 
     /// All findings of a unit, those of its sheet first. Empty if the roster never had it.
     pub fn findings(&self, id: &UnitId) -> Result<Vec<UnitFinding>, Fault> {
-        Ok(self.unit(id)?.map(|unit| unit.findings).unwrap_or_default())
+        Ok(self.unit(id)?.map_or_default(|unit| unit.findings))
     }
 
     fn unit_view(&self, unit: Unit, membership: Membership) -> Result<UnitView, Fault> {

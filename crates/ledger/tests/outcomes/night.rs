@@ -158,7 +158,7 @@ impl RandomNight {
             return self.play(Some(act));
         }
         self.send(&note, signed_in)?;
-        let unit = leaf.unit().map(|it| format!(" {it}")).unwrap_or_default();
+        let unit = leaf.unit().map_or_default(|it| format!(" {it}"));
         self.story.push(format!("{act:?}{unit}"));
         Some(note)
     }

@@ -76,7 +76,7 @@ pub(super) fn check(
             && roster.unit(&id).is_some()
             && !log.iter().any(|it| is_certification(&it.leaf));
         let outlasts = is_new_election && (is_confirmed || is_ignored);
-        let failed = failed.or(outlasts.then_some(Check::CallStaysACall));
+        let failed = failed.or_else(|| outlasts.then_some(Check::CallStaysACall));
         failures.extend(failed.map(|check| (check, format!("precinct {id}"))));
     }
     failures

@@ -30,10 +30,7 @@ impl Entry {
                 .iter()
                 .map(|it| (it.cell.clone(), it.claimed))
                 .collect(),
-            leaf => leaf
-                .worksheet()
-                .map(|it| it.cells().to_vec())
-                .unwrap_or_default(),
+            leaf => leaf.worksheet().map_or_default(|it| it.cells().to_vec()),
         }
     }
 

@@ -267,7 +267,7 @@ fn last_name(name: &str) -> String {
     while words.len() > 1 && words.last().is_some_and(is_suffix) {
         words.pop();
     }
-    words.pop().map(|it| short_id(&[it])).unwrap_or_default()
+    words.pop().map_or_default(|it| short_id(&[it]))
 }
 
 #[cfg(test)]

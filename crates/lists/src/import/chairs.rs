@@ -174,7 +174,7 @@ impl Clock {
 
     /// The first such time after the opening. If it may be morning or evening, it is the one before the election closes.
     fn resolve_time(&self, time: Time, is_ambiguous: bool) -> Option<Timestamp> {
-        let first_day = self.opens.to_zoned(self.zone.clone()).date();
+        let first_day = self.opens.to_zoned_datetime(self.zone.clone()).date();
         let after_opening = |time| {
             let days = first_day.series(1.day()).take(2);
             let mut moments = days.filter_map(|day| self.timestamp(day.to_datetime(time)));
@@ -190,12 +190,12 @@ impl Clock {
 
     /// A moment for people, with its zone.
     pub fn words(&self, moment: Timestamp) -> String {
-        let zoned = moment.to_zoned(self.zone.clone());
+        let zoned = moment.to_zoned_datetime(self.zone.clone());
         zoned.strftime("%Y-%m-%d %H:%M %Z").to_string()
     }
 
     fn timestamp(&self, time: DateTime) -> Option<Timestamp> {
-        let zoned = time.to_zoned(self.zone.clone()).ok()?;
+        let zoned = time.to_zoned_datetime(self.zone.clone()).ok()?;
         Some(zoned.timestamp())
     }
 }

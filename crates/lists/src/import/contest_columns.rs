@@ -189,7 +189,7 @@ impl ContestColumns {
         self.with_column_doubts(warnings, table, &rows, |row| {
             let name = row.display_name();
             let contest = contests.iter().find(|it| it.name == name);
-            let mut winning = contest.map(|it| it.winning).unwrap_or_default();
+            let mut winning = contest.map_or_default(|it| it.winning);
             if contest.is_some_and(Contest::is_question) {
                 winning.seats = Some(1);
             }

@@ -178,7 +178,7 @@ fn draw_label(canvas: &mut Canvas<'_>, area: Rect, [english, spanish]: &[impl As
 }
 
 pub(super) fn draw_number(canvas: &mut Canvas<'_>, cell: Rect, digits: u16, figure: Option<u64>) {
-    let figure = figure.map(|figure| figure.to_string()).unwrap_or_default();
+    let figure = figure.map_or_default(|figure| figure.to_string());
     let digits = digits.max(len_u16(figure.as_bytes()));
     let inner = cell.inset(PADDING, if cell.height < 24.0 { 1.5 } else { 3.0 });
     let width = (inner.width / f32::from(digits)).floor().min(MAX_BOX_WIDTH);

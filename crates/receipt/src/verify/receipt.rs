@@ -187,11 +187,10 @@ fn count_nodes(signers: &[Cosigner]) -> String {
 }
 
 fn lost_notice(lost: Option<&Recovered>) -> String {
-    lost.map(|recovered| {
+    lost.map_or_default(|recovered| {
         format!(
             " LOST SINCE THEN: the log that continued from `{}` begins with only {} of its leaves. This receipt proves it; send the note again.",
             recovered.origin, recovered.size
         )
     })
-    .unwrap_or_default()
 }

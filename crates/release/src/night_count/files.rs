@@ -31,7 +31,7 @@ fn day_of(name: &str) -> String {
 pub(super) fn turnout_of<'a>(votes: &str, turnouts: &'a [PathBuf]) -> Option<&'a PathBuf> {
     let name_words =
         |name: &str| -> BTreeSet<String> { name.split('-').skip(1).map(str::to_owned).collect() };
-    let votes_words = Some(name_words(votes)).filter(|_| votes.starts_with("votes-"))?;
+    let votes_words = votes.starts_with("votes-").then(|| name_words(votes))?;
     let is_exact = |file: &&PathBuf| name_words(&stem_of(file)) == votes_words;
     let mut near_matches = turnouts.iter().filter(|file| {
         let name = stem_of(file);

@@ -95,7 +95,7 @@ impl LinkMap {
     }
 
     fn watchdog(&self, node: u64) -> WatchdogStatus {
-        self.report(node).map(|it| it.watchdog).unwrap_or_default()
+        self.report(node).map_or_default(|it| it.watchdog)
     }
 
     /// How long the disk of `node` has lately taken for a flush; zero if that is unknown.

@@ -14,7 +14,7 @@ use crate::error::{Limit, WorkbookError};
 
 /// The separators that spreadsheets use: usually a comma, a semicolon in countries with decimal commas,
 /// and a tab in files saved as "Unicode text".
-const SEPARATORS: [u8; 3] = [b',', b';', b'\t'];
+const SEPARATORS: [u8; 3] = *b",;\t";
 
 /// The separator is chosen from so many bytes, because a text is measured only after that.
 const HEAD_BYTES: usize = 1 << 20;

@@ -49,5 +49,5 @@ pub(super) fn attribute<'a>(
 ) -> Result<Cow<'a, str>, WorkbookError> {
     let found = tag.try_get_attribute(name);
     let found = found.map_err(WorkbookError::damaged)?;
-    Ok(found.map(|it| it.value).unwrap_or_default())
+    Ok(found.map_or_default(|it| it.value))
 }

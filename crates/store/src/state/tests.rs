@@ -211,7 +211,7 @@ fn a_checkpoint_is_looked_into_without_a_change() {
         get(&store.inspect(&incoming).unwrap(), "P-1").as_deref(),
         Some("theirs")
     );
-    assert!(contents(&incoming) == before);
+    assert_eq!(contents(&incoming), before);
     assert_eq!(get(&store.current(), "P-1"), None);
 }
 

@@ -212,7 +212,7 @@ impl Node {
         let line = self.hand.log.sign(&checkpoint.text());
         let published = self.published.get(&size);
         let same = published.filter(|known| *known.checkpoint() == checkpoint);
-        let lines = same.map(SignedCheckpoint::lines).unwrap_or_default();
+        let lines = same.map_or_default(SignedCheckpoint::lines);
         let own = SignedCheckpoint::new(checkpoint, line);
         Some(lines.iter().cloned().fold(own, SignedCheckpoint::with_line))
     }

@@ -355,7 +355,7 @@ fn describe_leaf(leaf: &Leaf) -> String {
     }
     let scope = effect::as_publish_or_hold(leaf).map(|gate| gate.scope.to_string());
     let subject = scope.or_else(|| leaf.unit().map(ToString::to_string));
-    let subject = subject.map(|it| format!(" of {it}")).unwrap_or_default();
+    let subject = subject.map_or_default(|it| format!(" of {it}"));
     format!("{}{subject}", leaf.kind())
 }
 

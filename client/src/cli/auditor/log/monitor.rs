@@ -126,7 +126,7 @@ fn print_event(
     output: Output,
 ) -> Outcome<()> {
     let line = event_json(event);
-    let field = |name: &str| line.get(name).map(Value::to_string).unwrap_or_default();
+    let field = |name: &str| line.get(name).map_or_default(Value::to_string);
     if line.get("source").is_some() {
         let event_key = format!("{}{}{}", field("event"), field("size"), event.is_unproven());
         if last_events.insert(field("source"), event_key.clone()) == Some(event_key) {

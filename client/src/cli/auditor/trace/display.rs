@@ -248,9 +248,7 @@ fn entry_text(entry: &v1::TrailEntry, own_unit: &str, wording: &Wording) -> Stri
     let note = Leaf::parse_entry(&entry.note).ok().map(|(note, _)| note);
     let unit = note.as_ref().and_then(Leaf::unit);
     let other_unit = unit.filter(|unit| unit.as_str() != own_unit);
-    let unit_text = other_unit
-        .map(|unit| format!(" of precinct {unit}"))
-        .unwrap_or_default();
+    let unit_text = other_unit.map_or_default(|unit| format!(" of precinct {unit}"));
     // A certification's reason is a hash.
     let note = note.filter(|_| act != "certification");
     let reason = note.as_ref().and_then(Leaf::reason);

@@ -105,9 +105,7 @@ impl ImportOptions {
                     let why = format!("it is not known which precincts have `{}`", contest.name);
                     return Err(list_required(&why));
                 }
-                contest.split_on = old_contest
-                    .map(|it| it.split_on.clone())
-                    .unwrap_or_default();
+                contest.split_on = old_contest.map_or_default(|it| it.split_on.clone());
                 contest.has_blank = contest.has_blank.or_else(|| old_contest?.has_blank);
                 contest.winning.needs =
                     contest.winning.needs.or_else(|| old_contest?.winning.needs);

@@ -53,7 +53,7 @@ impl ImportOptions {
                 value: column.index,
                 option: format!(
                     "--column {kind}={}",
-                    column.label.as_deref().map(shell::word).unwrap_or_default()
+                    column.label.as_deref().map_or_default(shell::word)
                 ),
                 meaning: column.contents,
             });

@@ -39,7 +39,7 @@ impl WinningOptions {
         if let Some(warning) = title.and_then(other_method) {
             warn(&warning);
         }
-        let from_title = title.map(Winning::of_name).unwrap_or_default();
+        let from_title = title.map_or_default(Winning::of_name);
         let merged = self.flag_values().and(from_title);
         let merged = merged.and_then(|it| it.and(from_file));
         let what = "options, title and candidates disagree about the contest";

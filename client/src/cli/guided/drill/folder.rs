@@ -29,7 +29,7 @@ pub(in crate::cli::guided) fn open_drill(folder: &Path, election: Fingerprint) -
 
 impl From<FolderError> for Failure {
     fn from(error: FolderError) -> Failure {
-        let why = error.source().map(causes).unwrap_or_default();
+        let why = error.source().map_or_default(causes);
         let failure = |exit| Failure::new(exit, error.to_string()).why_each(why);
         match error {
             FolderError::Unreadable(..) => failure(Exit::Usage),

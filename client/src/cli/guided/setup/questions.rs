@@ -233,7 +233,7 @@ impl AnswerOptions {
             return Err(bad_answer("--closes is not after --opens".to_owned()));
         }
         let text = |time| {
-            let zoned = timestamp(time).to_zoned(zone.clone());
+            let zoned = timestamp(time).to_zoned_datetime(zone.clone());
             zoned.strftime("%FT%T%:z").to_string()
         };
         Ok([opens, closes].map(text))

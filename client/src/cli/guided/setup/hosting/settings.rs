@@ -180,11 +180,8 @@ impl Package {
 
     /// By Debian's order of versions. A file that is no package is older than all.
     fn is_older(file: &str, other: &str) -> bool {
-        let [one, other] = [file, other].map(|it| {
-            Self::read(it.as_ref())
-                .map(|it| it.version)
-                .unwrap_or_default()
-        });
+        let [one, other] =
+            [file, other].map(|it| Self::read(it.as_ref()).map_or_default(|it| it.version));
         let comparison = Command::new("dpkg")
             .args(["--compare-versions", "--", &one, "lt", &other])
             .status();
