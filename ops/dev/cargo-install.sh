@@ -40,7 +40,7 @@ target=$cache/cargo-install
 cargo clean --manifest-path "$name/Cargo.toml" --workspace --locked --quiet --target-dir "$target"
 cargo install --locked --git "file://$work/$name" node client --debug --root installed --target-dir "$target"
 remove_sources
-rm -rf "$target"/debug/build/pages-*
+rm -rf "$target"/debug/build/pages
 
 PATH=$work/installed/bin:$PATH tally rehearse --out rehearsal --base-port "$port" </dev/null >rehearse.log 2>&1 &
 rehearsal=$!

@@ -572,11 +572,11 @@ fn plan(spec: &Spec, now: UnixSeconds) -> anyhow::Result<Plan> {
 /// The folder of this program: `tally-node` and `tally` are built into the same one.
 pub fn beside_this_program(name: &str) -> anyhow::Result<PathBuf> {
     let here = std::env::current_exe().context("find this program")?;
-    // Tests run from `deps/`, a folder below the programs.
+    // Tests run from `build/PACKAGE/HASH/out` below the programs.
     let found = here
         .ancestors()
         .skip(1)
-        .take(2)
+        .take(5)
         .map(|folder| folder.join(name))
         .find(|path| is_file(path));
     found.with_context(|| {
