@@ -102,8 +102,15 @@ export class Course {
   }
 
   /** The findings of the current figures that reviewers have accepted. */
-  accepted(around: Surroundings): string[] {
+  private accepted(around: Surroundings): string[] {
     return [...this.settled].flatMap(([code, { signedBy }]) => (around.doubtedBy(signedBy) < 0 ? code : []));
+  }
+
+  /** As `accepted`, without the decisions about other records that a correction has taken over. */
+  acceptedOfSheet(around: Surroundings): string[] {
+    const correctedAt = this.head?.record.type === "correction" ? this.head.record.index : -1;
+    const isOwn = (code: string): boolean => (this.settled.get(code)?.index ?? -1) > correctedAt;
+    return this.accepted(around).filter((code) => isOwn(code) || !ABOUT_RECORDS.includes(code));
   }
 
   private report(record: LogRecord, around: Surroundings): void {

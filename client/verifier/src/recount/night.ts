@@ -107,13 +107,13 @@ export class Night {
     return removed.flatMap(([, history]) => history.filter(({ type }) => type === "submission"));
   }
 
-  /** Whether a precinct has reported after it was closed or merged, and reviewers have not counted it since. */
+  /** Whether a precinct has figures from after it was closed or merged, and reviewers have not refused them. */
   hasReportAfterRemoval(): boolean {
     return [...this.removals].some(([id, removedAt]) => {
       const later = (this.histories.get(id) ?? []).filter(
         ({ index, figures }) => index > removedAt && figures !== null,
       );
-      return !this.roster.units.has(id) && ["submission", "attest"].includes(later.at(-1)?.type ?? "");
+      return !this.roster.units.has(id) && later.slice(-1).some((last) => field(last, "adopt") !== "no");
     });
   }
 

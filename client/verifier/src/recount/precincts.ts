@@ -55,7 +55,7 @@ export class Precincts {
 
   /** The findings of a precinct's current figures that reviewers have accepted. */
   accepted(unit: Unit): string[] {
-    return this.courses.get(unit.id)?.accepted(this.around(unit)) ?? [];
+    return this.courses.get(unit.id)?.acceptedOfSheet(this.around(unit)) ?? [];
   }
 
   /** The figures that count, by the ids of their precincts. */

@@ -19,8 +19,8 @@ const FORGERIES = [
     return Object.assign(outcome, { elected, elected_names: names, is_final: elected.length > 0, can_change: false });
   },
   ({ national: { reported: [row] = [] } }) => row && Object.assign(row, { delegates: row.delegates + 1 }),
-  ({ units: [unit] }) => Object.assign(unit, { standing: unit.standing === "held" ? "received" : "held" }),
-  ({ units: [{ head }] }) => head && Object.assign(head, { seq: head.seq + 1 }),
+  ({ units: [unit] }) => unit && Object.assign(unit, { standing: unit.standing === "held" ? "received" : "held" }),
+  ({ units: [{ head } = {}] }) => head && Object.assign(head, { seq: head.seq + 1 }),
 ];
 
 const callFinal = ({ outcome }) => !outcome.is_final && Object.assign(outcome, { is_final: true, can_change: false });

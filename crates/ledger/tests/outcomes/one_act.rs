@@ -67,7 +67,10 @@ pub(super) fn check(
             .iter()
             .filter(|it| it.leaf.unit() == Some(&id))
             .collect();
-        let is_confirmed = rests_on_a_call(&own) && new.standing == Standing::Verified;
+        // A call after a certification does not count, so reviewers adopt it as they would without any report.
+        let mut earlier = log.iter().take_while(|it| it.leaf.unit() != Some(&id));
+        let is_late = earlier.any(|it| is_certification(&it.leaf));
+        let is_confirmed = rests_on_a_call(&own) && !is_late && new.standing == Standing::Verified;
         own.pop();
         let is_ignored = is_own
             && rests_on_a_call(&own)
