@@ -39,7 +39,7 @@ async function choosePhotograph(page) {
 
 /** What her receipt says after each event. */
 const RECEIPT = {
-  confirmed: states.verified[1],
+  confirmed: states.verified[0],
   "differing entry": states.review[0],
   review: states.review[0],
   void: states.none[0],
@@ -76,7 +76,11 @@ const STATES = {
   "a chosen photograph": {
     begin: choosePhotograph,
     keeps: (page) => page.locator("img.chosen").waitFor(),
-    says: showsReceipt,
+    says: async (page, event) => {
+      await showsReceipt(page, event);
+      await sees(page, own.photographNotSent);
+      assert.equal(await page.getByText("You are done").count(), 0);
+    },
   },
   "a photograph on its way": {
     begin: async (page, node) => {
@@ -96,6 +100,30 @@ const STATES = {
     says: showsReceipt,
   },
 };
+
+test("a waiting photograph and question are sent while the secretary's card is open", (t) =>
+  StandIn.during(t, async (node) => {
+    const page = await open(browser, node.chair, { clock: Date.now() });
+    await page.locator("a.begin").click();
+    await send(page, "30");
+    await STATES["a photograph on its way"].begin(page, node);
+    await sees(page, say.photographSending(0));
+    await page.route("**/v1/headquarters/acts", (route) => route.abort());
+    await STATES["a question to headquarters"].begin(page);
+    await press(page, own.askQuestion);
+    await sees(page, say.callNotAsked);
+    await page.goto("about:blank");
+    await page.goto(node.chair.replace("/a+", "/s+"));
+    await sees(page, own.leftovers);
+    await hold(page, "state-leftovers");
+
+    const question = page.waitForResponse((answer) => answer.request().postData()?.includes("Is Elm viable?"));
+    const photograph = page.waitForResponse("**/v1/images/**");
+    node.losesPhotographs = false;
+    await page.unrouteAll();
+    await hurry(page, Promise.all([question, photograph]));
+    await hurry(page, page.getByText(own.leftovers).waitFor({ state: "detached" }));
+  }));
 
 test("every event has its sentence", () => {
   assert.deepEqual(Object.keys(RECEIPT), [...Object.keys(StandIn.EVENTS), "no network"]);

@@ -71,7 +71,7 @@ function smallest(schema) {
 }
 
 /** A value of this schema, whose other fields are empty. */
-const some = (name, fields = {}) => ({ ...smallest(schemas[name]), ...fields });
+export const some = (name, fields = {}) => ({ ...smallest(schemas[name]), ...fields });
 
 const figures = (ash, elm) => `cell votes ash ${ash}\ncell votes elm ${elm}`;
 

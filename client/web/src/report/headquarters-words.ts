@@ -34,6 +34,7 @@ export const en = {
   discardTyped: "Discard them",
   reallyDiscard: "Discard what you have typed and not sent?",
   discardPhotograph: "Discard it",
+  photographNotSent: "Your photograph is not sent yet. Send it below, or discard it.",
   otherGames: "The coin toss or draw is not the recorded one.",
   callSteps:
     "To report by telephone, have your paper sheet and a telephone code ready. You get two calls: a second person calls with the same word and takes your figures again. Your report is recorded after that call.",
@@ -54,6 +55,8 @@ export const en = {
   seePrecinct: "See your precinct in the results",
   recordedAs: "That report was recorded with this code:",
   anotherCard: "Use another card",
+  leftovers:
+    "The chair's photograph or request from this phone has not arrived yet. Keep this page open. If this sentence stays, open her card again.",
   stillSending:
     "Numbers that were signed on this phone have no receipt yet. Keep this page open: it keeps sending them.",
   secretaryWaits: "The secretary's entry from this phone has no receipt yet. This page keeps sending it.",
@@ -198,6 +201,7 @@ export const es: typeof en = {
   lookAtTyped: "Seguir con ellos",
   discardTyped: "Descartarlos",
   reallyDiscard: "¿Descartar lo que escribió y no envió?",
+  photographNotSent: "Su foto aún no está enviada. Envíela más abajo o descártela.",
   discardPhotograph: "Descartarla",
   otherGames: "El sorteo no es el que está registrado.",
   callSteps:
@@ -220,6 +224,8 @@ export const es: typeof en = {
   seePrecinct: "Ver su precinto en los resultados",
   recordedAs: "Ese reporte se registró con este código:",
   anotherCard: "Usar otra tarjeta",
+  leftovers:
+    "La foto o la petición del presidente hecha en este teléfono aún no ha llegado. No cierre esta página. Si este aviso sigue, abra otra vez su tarjeta.",
   stillSending:
     "Hay números firmados en este teléfono que aún no tienen recibo. No cierre esta página: sigue enviándolos.",
   secretaryWaits:

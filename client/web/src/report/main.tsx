@@ -17,6 +17,7 @@ import { words } from "../shared/words/report/index.ts";
 import { type BadCard, type Card, SLOTS, type Typed, readScanned, readTyped, unitOf } from "../shared/report/card.ts";
 import { OtherWays } from "./other-ways.tsx";
 import { Archived } from "./archived.tsx";
+import { Leftovers } from "./leftovers.tsx";
 import { Night } from "./night.tsx";
 import { StillSending } from "./opened-card.tsx";
 import { Practice } from "./practice.tsx";
@@ -127,6 +128,7 @@ function App() {
       {held !== null && unit === null && problem !== null && <h1>{say.title}</h1>}
       {/* With a stored form she needs no answer until she sends. */}
       {problem !== null && (problem !== words.noAnswer || unit === null) && <Says what="wrong">{problem}</Says>}
+      {held === null && <Leftovers />}
       {held === null && left !== null && <StillSending election={left.election} />}
       {held !== null && unit === null && [null, words.noAnswer].includes(problem) && <OtherWays />}
       {held === null ? <TypeCard take={take} />

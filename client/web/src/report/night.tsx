@@ -17,6 +17,7 @@ import { WithCard } from "./embargo.tsx";
 import { Entered } from "./entered.tsx";
 import { say as own } from "./headquarters-words.ts";
 import { ExpectedCall, FromHeadquarters, Headquarters } from "./help.tsx";
+import { Leftovers, rememberChair } from "./leftovers.tsx";
 import { useLine } from "./line.ts";
 import { Trace, useNews, useOnNews } from "./news.ts";
 import { type OpenedCard, OtherElection, PlaceLine, useReadiness, WeakerKey } from "./opened-card.tsx";
@@ -40,7 +41,18 @@ const say = words.report;
 
 export function Night(card: OpenedCard) {
   useElectionZone();
-  return <WithCard card={card}>{isSecretary(card.held) ? <Secretary {...card} /> : <Chair {...card} />}</WithCard>;
+  return (
+    <WithCard card={card}>
+      {isSecretary(card.held) ? (
+        <>
+          <Leftovers />
+          <Secretary {...card} />
+        </>
+      ) : (
+        <Chair {...card} />
+      )}
+    </WithCard>
+  );
 }
 
 function Chair(card: OpenedCard) {
@@ -97,6 +109,7 @@ function Chair(card: OpenedCard) {
     location.hash = "";
   };
   const place = { election: unit.election, genesis: unit.genesis, unit: unit.unit };
+  useEffect(() => rememberChair(place), [unit.unit]);
   const line = useLine(held, place, [step === null, newest?.sent.state]);
   const hasReported = unit.head !== null || line.call?.entered != null || reports.some(receiptOf);
   const trace = useNews(hasReported ? unit.unit : null, true, [newest?.sent.state, line.call?.entered?.leaf_hash]);

@@ -1,6 +1,6 @@
 /** The page after sending: the state of the report, the next step, and the receipt to print, save or scan. */
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useContext, useState } from "preact/hooks";
 import { encode } from "uqr";
 import { Calling } from "../shared/calling.tsx";
 import { Says } from "../shared/frame.tsx";
@@ -13,7 +13,7 @@ import { SentFigures } from "./figures.tsx";
 import { say as own } from "./headquarters-words.ts";
 import { SendAgain } from "./lost.tsx";
 import { OtherWays } from "./other-ways.tsx";
-import { BegunPhotograph, PhotographSection } from "./photograph.tsx";
+import { BegunPhotograph, Camera, PhotographSection } from "./photograph.tsx";
 import { useReview } from "./review.tsx";
 import { receiptOf, type Situation } from "./situation.ts";
 import type { Room } from "./steps.tsx";
@@ -101,6 +101,7 @@ export function Outcome({ report, situation, isKept, instead, isRehearsal, room,
   const sheet = sheetIn(note, rules, size);
   const review = useReview(state === "review" ? unit : null, room, sheet);
   const isHers = review.isOwn || state === "refused";
+  const isChosen = useContext(Camera)?.chosen[0] !== undefined;
   const isOnRecord = receipt !== null && !["none", "lost"].includes(state);
   return (
     <>
@@ -112,9 +113,12 @@ export function Outcome({ report, situation, isKept, instead, isRehearsal, room,
         {receipt !== null && !["none", "replaced", "declined"].includes(state) && <WriteCode {...situation} />}
       </Panel>
       {review.why}
-      <p>
-        <Calling text={isRevoked(sent) ? own.signAgain : (instead ?? next)} telephone={rules.telephone} />
-      </p>
+      {!(isChosen && state === "verified") && (
+        <p>
+          <Calling text={isRevoked(sent) ? own.signAgain : (instead ?? next)} telephone={rules.telephone} />
+        </p>
+      )}
+      {isChosen && <Says what="again">{own.photographNotSent}</Says>}
       <AfterReceipt report={report} telephone={rules.telephone} />
       <Unrecorded sent={sent} isKept={isKept} telephone={rules.telephone} />
       {/* A correction would name a report that the log lacks. */}

@@ -7,7 +7,7 @@ import { useKept } from "../shared/kept.ts";
 import { kindOf, pagesOf, send, type Unreadable } from "../shared/report/photograph.ts";
 import { type Held, type Photograph, photographed, photographs } from "../shared/report/storage.ts";
 import { words } from "../shared/words/report/index.ts";
-import { type Place, request } from "./call.ts";
+import { type Place, request, requestNote } from "./call.ts";
 import { say as own } from "./headquarters-words.ts";
 import { checkPages, Preview } from "./preview.tsx";
 
@@ -55,7 +55,9 @@ export function usePhotograph(held: Held, place: Place, trace: Unit | null): Pho
     const images = pages.map(({ hash, bytes }) => ({ hash, media_type: "image/jpeg", bytes: bytes.length }));
     const announce = (): Promise<void> => request({ photo: { images } }, held, place);
     try {
-      await send(pages, announce, (percent, isKept) => setStep({ kind: "sending", percent, isKept }));
+      const announcement = await requestNote({ photo: { images } }, held, place);
+      const announced = pages.map((page) => ({ ...page, announcement }));
+      await send(announced, announce, (percent, isKept) => setStep({ kind: "sending", percent, isKept }));
     } catch (error) {
       choose(pages.map((page) => ({ check: { codes: [], flaws: [] }, ...page })));
       return setStep({ kind: "refused", why: reasonOf(error) });

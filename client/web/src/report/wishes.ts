@@ -32,8 +32,16 @@ export interface Wishes {
 
 const EMPTY: Stored = { typed: { phone: "", caller: "", question: "" }, waiting: [] };
 
-/** `sent` is called after headquarters has taken one. */
-export function useWishes(held: Held, place: Place, sent: () => Promise<void>): Wishes {
+interface Waiting extends Stored {
+  /** Why the last attempt has failed; null if it has not. */
+  failure: unknown;
+  latest: () => Stored;
+  store: (stored: Stored) => void;
+  sendNow: () => Promise<void>;
+}
+
+/** Sends the wishes that are signed already. `sent` is called after headquarters has taken one. */
+export function useWaitingWishes(place: Place, sent: () => Promise<void>): Waiting {
   const name = `tally.wishes.${place.genesis}.${place.unit}`;
   const [{ typed, waiting }, store] = useKept(name, EMPTY);
   const latest = (): Stored => kept<Stored>(name) ?? EMPTY;
@@ -58,13 +66,21 @@ export function useWishes(held: Held, place: Place, sent: () => Promise<void>): 
     return sendWaiting();
   };
   useRepeated(() => void sendWaiting(), AGAIN_MS, [name]);
+  const sendNow = (): Promise<void> => {
+    setFailure(null);
+    return sendWaiting();
+  };
+  return { typed, waiting, failure, latest, store, sendNow };
+}
+
+export function useWishes(held: Held, place: Place, sent: () => Promise<void>): Wishes {
+  const { typed, waiting, failure, latest, store, sendNow } = useWaitingWishes(place, sent);
   const send = async (wish: Wish): Promise<void> => {
     const note = await requestNote(wish, held, place);
     const now = latest();
     const isTwice = JSON.stringify(now.waiting.at(-1)?.wish) === JSON.stringify(wish);
     if (!isTwice) store({ ...now, waiting: [...now.waiting, { wish, note }] });
-    setFailure(null);
-    await sendWaiting();
+    await sendNow();
   };
   return {
     typed,

@@ -52,7 +52,8 @@ export function fateOf({ events, certification }: Story, own: StoryEvent, hasRep
   if (last === undefined || ["rival", "differs", "uncounted", "not_adopted"].includes(own.kind))
     return { kind: "others", title: say.others, reason: "", cells };
   const kind = last.by === "reviewers" ? "byReviewers" : "byReport";
-  return { kind, title: say[kind](cells.length), reason: last.reason, cells };
+  // Each change has its own reason, which the story gives.
+  return { kind, title: say[kind](cells.length), reason: later.length === 1 ? last.reason : "", cells };
 }
 
 /** The precinct's own newest report that has counted. */
