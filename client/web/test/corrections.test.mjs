@@ -83,7 +83,9 @@ test("a correction of the levy leaves the recount for governor as a task", async
 
   const entry = /recount \(entry (\d+)\)/.exec(preview)[1];
   const adoption = `--adopt --reason cards ${night.both("reviewer")} --dry-run`;
-  assert.doesNotMatch(tally(`recanvass --from ${entry} ${adoption}`), /undoes a correction/);
+  const fromEntry = tally(`recanvass --from ${entry} ${adoption}`);
+  assert.doesNotMatch(fromEntry, /undoes a correction/);
+  assert.match(fromEntry, /stays 21, as reviewers have corrected it since; that entry has 20/);
   assert.match(tally(`recount sheet.toml ${adoption}`), /undoes a correction/);
 
   await rita.getByText(say.openCount, { exact: true }).waitFor();

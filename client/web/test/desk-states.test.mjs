@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { hold, launch } from "./browser.mjs";
 import { button, enter, say, signIn } from "./desks.mjs";
 import { correctButton } from "./reviews.mjs";
-import { StandIn } from "./stand-in.mjs";
+import { StandIn, some } from "./stand-in.mjs";
 import { hurry } from "./wait.mjs";
 
 let browser;
@@ -53,6 +53,22 @@ async function reach(page, { choice, field }) {
     await step.first().click();
   }
 }
+
+test("an open reminder says that its chair has reported meanwhile", (t) =>
+  StandIn.during(t, async (node) => {
+    node.assign("calls");
+    node.item.chair = some("Chair");
+    const page = await signIn(browser, node.desk, "table", { clock: Date.now() });
+    await button(page, say.hasFigures).waitFor();
+    assert.equal(await button(page, say.closeCall).count(), 0);
+    node.report();
+    node.item.chair.reported = true;
+    await hurry(page, page.getByText(say.noCallNeeded).waitFor());
+    await hold(page, "task-needless-call");
+    const act = page.waitForRequest((request) => request.postData()?.includes("settled"));
+    await button(page, say.closeCall).click();
+    await act;
+  }));
 
 for (const [name, task] of Object.entries(TASKS)) {
   for (const event of [...Object.keys(StandIn.EVENTS), "no network", "lock"]) {

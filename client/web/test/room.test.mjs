@@ -59,6 +59,10 @@ test("nextStep names the most urgent state", () => {
   const forecast = { last_in_seconds: null, quiet_seconds: 540 };
   assert.equal(stepIn({ record: false, photos: LATE, items }).kind, "not recording");
   assert.equal(stepIn({ items, forecast }).kind, "handed over");
+  const differing = [{ id: 1, awaits: "second_person", holder: null, queue: "photos", read_by: [1, 2] }];
+  const readers = [operator(1), operator(2, { station: null })];
+  assert.equal(stepIn({ items: differing, stations: readers }).kind, "handed over");
+  assert.equal(stepIn({ items: differing, stations: [operator(1), operator(2)] }).kind, "good");
   assert.equal(stepIn({ stations: [operator(1, { locked_seconds: 60 })] }).kind, "locked");
   assert.equal(stepIn({ forecast, lateChairs: 2 }).kind, "quiet");
   assert.equal(stepIn({ lateChairs: 2 }).kind, "late chairs");

@@ -113,6 +113,9 @@ impl RuleLevel {
     /// Headquarters: a call ends once nobody needs it.
     pub const NEEDLESS_CALLS_END: Self = Self(5);
 
+    /// Headquarters: signing out ends all of a person's sessions at that desk.
+    pub const DESKS_END_WHOLE: Self = Self(5);
+
     /// Headquarters: a photograph that one person has read comes first.
     pub const SECOND_READERS_FIRST: Self = Self(5);
 

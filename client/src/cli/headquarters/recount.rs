@@ -10,7 +10,7 @@ use receipt::leaf::{Answered, CountAgain, Figures};
 use crate::cli::chair::sheet_file;
 use crate::cli::shared::leaf_name::{LeafName, parse_leaf_name};
 use crate::cli::shared::{
-    Act, Failure, Outcome, ReasonFlag, SigningSession, current_report, evidence, remarks,
+    Act, Failure, Outcome, ReasonFlag, SigningSession, current_report, evidence, remarks, warn,
 };
 
 /// Record the result of a recanvass of a unit's paper sheets; two reviewers sign.
@@ -130,9 +130,15 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
         Some(connections) => current_report::find(connections, &unit.id).await?,
         None => None,
     };
-    let corrected = current
-        .iter()
-        .flat_map(|it| it.corrected_since(&found.hash));
+    let corrected = current.map_or_default(|it| it.corrected_since(&found.hash));
+    for (cell, number) in &corrected {
+        if let Some(counted) = worksheet.get(cell).filter(|it| *it != number) {
+            let name = comparison::cell_name(session.rules().of_unit(&unit), cell);
+            warn(&format!(
+                "{name} stays {number}, as reviewers have corrected it since; that entry has {counted}"
+            ));
+        }
+    }
     Ok((unit, worksheet.with(corrected)))
 }
 

@@ -6,6 +6,7 @@ import { type CurrentItem, numbersOf } from "./current-item.ts";
 import { Dial } from "./dial.tsx";
 import { AskNumber, CallLater } from "./ends.tsx";
 import { type Cells, type Figure, figuresOn, numberIn, titleOf } from "./figures.ts";
+import { NothingLeft } from "./nothing-left.tsx";
 import { BeforeSigning } from "./sign-button.tsx";
 import { say } from "./words.ts";
 
@@ -37,11 +38,14 @@ export function Greeting({
   const secondReason = hasSent ? say.ownReport.ask : say.secondReason;
   const { chair, matter, asked = [] } = current.item;
   // Without a number of her own, it is headquarters that wants this call.
-  const isReminder = chair?.reported === false && matter.call?.phone === "" && asked.length === 0;
-  const firstReason = isReminder ? say.reminderReason : say.howHelp;
+  const isUnasked = matter.call?.phone === "" && asked.length === 0 && !current.item.for_supervisor;
+  const firstReason = isUnasked && chair?.reported === false ? say.reminderReason : say.howHelp;
   const withoutNumber = asked.length > 0 ? say.replyInWriting : say.noNumber;
   return (
     <>
+      {isFirst && isUnasked && chair?.reported === true && (
+        <NothingLeft current={current}>{say.noCallNeeded}</NothingLeft>
+      )}
       <Dial item={current.item} reason={isFirst ? firstReason : secondReason} withoutNumber={withoutNumber} />
       <div class="row">
         <button type="button" data-next="" onClick={answered}>

@@ -79,7 +79,9 @@ export const en = {
   whichPrecinct: "Several precincts have this name. Choose one, or type its county too.",
   reminderReason: "Your precinct has not reported yet. Do you have the figures?",
   takeBack: "Take back my signature",
-  takenBackReason: "The first signature was taken back.",
+  takenBackReason: "An earlier decision was taken back.",
+  closeCall: "Close this call",
+  noCallNeeded: "She has reported. No call is needed.",
   leaving: {
     question: {
       calls: "Sign out during this call?",
@@ -493,7 +495,7 @@ export const en = {
   reviewStates: {
     second: "needs a second signature",
     open: "",
-    left: "passed on by a colleague",
+    left: "opened before, and not decided",
     own: "waits for another reviewer",
     chair: "waits for the chair's answer",
     supervisor: "waits for a supervisor",

@@ -80,7 +80,9 @@ export const es: DeskWords = {
   whichPrecinct: "Varios precintos tienen este nombre. Elija uno, o escriba también su condado.",
   reminderReason: "Su precinto aún no ha reportado. ¿Tiene las cifras?",
   takeBack: "Retirar mi firma",
-  takenBackReason: "Se retiró la primera firma.",
+  takenBackReason: "Se retiró una decisión anterior.",
+  closeCall: "Cerrar esta llamada",
+  noCallNeeded: "Ya ha reportado. No hace falta llamar.",
   leaving: {
     question: {
       calls: "¿Salir durante esta llamada?",
@@ -491,7 +493,7 @@ export const es: DeskWords = {
   reviewStates: {
     second: "necesita una segunda firma",
     open: "",
-    left: "un colega la pasó",
+    left: "ya abierta, sin decidir",
     own: "espera a otro revisor",
     chair: "espera la respuesta del presidente",
     supervisor: "espera a un supervisor",

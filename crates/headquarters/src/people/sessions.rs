@@ -25,6 +25,12 @@ impl<T: Tables> Actor<'_, '_, T> {
             Role::Mailbox => self.rows.remove_sessions_of(self.person.number)?,
             Role::Operator | Role::Reviewer | Role::Supervisor | Role::Publisher => {
                 self.rows.remove(SESSIONS, session.as_str());
+                // A reload or a lock has left earlier sessions at this desk.
+                if self.rows.has_rule_level(RuleLevel::DESKS_END_WHOLE)? {
+                    let desk = (self.person.number, &self.session.station);
+                    self.rows
+                        .remove_sessions(|_, it| Ok((it.person, &it.station) == desk))?;
+                }
             }
         }
         Ok(Answer::DONE)

@@ -84,3 +84,17 @@ fn twelve_people_share_three_tablets_and_every_entry_has_the_right_name() {
     );
     assert_eq!(counted, done);
 }
+
+#[test]
+fn signing_out_also_ends_the_session_from_before_a_reload() {
+    let mut room = Room::guarded(&[(1, Role::Operator)]);
+    room.sign_in(1);
+    room.apply(&Command::SignIn {
+        card: SecretHash::of_card("1"),
+        pin: SecretHash::of_pin("1", "1234"),
+        session: session(2),
+        station: "desk".to_owned(),
+    });
+    assert_eq!(room.act(2, Act::SignOut), Answer::Done { item: None });
+    assert_eq!(room.view().staff().unwrap()[0].station, None);
+}

@@ -1,7 +1,7 @@
 /** The chair of an item's precinct: her number, her progress, and the questions from her page. */
 import { useState } from "preact/hooks";
-import { Says } from "../../shared/frame.tsx";
 import type { CurrentItem } from "../current-item.ts";
+import { NothingLeft } from "../nothing-left.tsx";
 import { Compose } from "./compose.tsx";
 import { say } from "./words.ts";
 
@@ -15,10 +15,11 @@ export const People = ({ people }: { people: readonly { name: string; phone: str
   );
 
 /** The chair's questions, with a field for an answer that appears on her page. */
-export function Questions({ current: { desk, item, own, does } }: { current: CurrentItem }) {
+export function Questions({ current }: { current: CurrentItem }) {
+  const { desk, item, own, does } = current;
   const [isAnswered, setAnswered] = useState(false);
   const asked = item.asked ?? [];
-  if (asked.length === 0) return isAnswered ? <Says what="done">{say.answered}</Says> : null;
+  if (asked.length === 0) return isAnswered ? <NothingLeft current={current}>{say.answered}</NothingLeft> : null;
   return (
     <section class="asked">
       <h2>{say.asks}</h2>

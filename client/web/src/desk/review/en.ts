@@ -64,6 +64,7 @@ export const en = {
   seeEffect: "See the effect",
   back: "← Back, without signing",
   corrected: "Corrected figures",
+  newFigures: "New figures",
   claimed: "The campaign claims",
   typePhotograph: "Type the figures from the photograph",
   spareCard: "spare card",

@@ -61,6 +61,7 @@ export const es: ReviewWords = {
   seeEffect: "Ver el efecto",
   back: "← Volver sin firmar",
   corrected: "Cifras corregidas",
+  newFigures: "Cifras nuevas",
   claimed: "La campaña afirma",
   typePhotograph: "Escribir las cifras de la foto",
   spareCard: "tarjeta de repuesto",

@@ -110,7 +110,7 @@ export function ReviewList({ desk, does, waiting, tell }: Props) {
       <ol class="places reviews">
         {reviews.map((one) => (
           <li key={one.unit}>
-            {isFree(one) ? (
+            {isFree(one) || one.state === "own" ? (
               <button class="plain" type="button" onClick={() => void does({ review: { unit: one.unit } })}>
                 {one.name}
               </button>

@@ -63,7 +63,7 @@ export function sheetsOf(reviewed: Reviewed, chosen?: Figures): ShownSheet[] {
     ...added.map((figures) => ({
       ...checked(figures, []),
       key: "new",
-      title: say.corrected,
+      title: unit.head === null ? say.newFigures : say.corrected,
       notes: [say.countsAfter],
     })),
     ...twins.map(({ place, record, isConfirmed }) => ({

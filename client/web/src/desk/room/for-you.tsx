@@ -13,7 +13,7 @@ interface Props extends RoomProps {
 }
 
 export function ForYou({ desk, items, countyOf, does, confirm, show }: Props) {
-  const [handed, locked] = [items.filter(isForSupervisor), lockedOut(desk)];
+  const [handed, locked] = [items.filter((item) => isForSupervisor(item, desk)), lockedOut(desk)];
   const now = desk.time ?? Date.now();
   const unlock = (person: number, name: string): void =>
     confirm({ what: say.unlocks(name), work: () => does({ unlock: { person } }) });

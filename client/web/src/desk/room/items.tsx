@@ -20,7 +20,7 @@ export function Items({ desk, items, countyOf, does, show }: Props) {
   const [given, give] = useState<number | null>(null);
   const held = useRead(heldUnits)?.held ?? [];
   const now = desk.time ?? Date.now();
-  const open = items.filter((item) => item.holder === null && !isForSupervisor(item));
+  const open = items.filter((item) => item.holder === null && !isForSupervisor(item, desk));
   const rows: Waiting[] = [
     ...open.map((item) => ({ item })),
     ...held.filter(({ unit }) => !items.some((item) => item.queue === "review" && item.unit === unit)).map(({ unit, name }) => ({ unit, name })),

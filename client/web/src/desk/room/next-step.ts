@@ -10,7 +10,12 @@ export type NextStep =
   | { kind: "handed over"; oldest: OpenItem; items: number }
   | { kind: "quiet"; seconds: number };
 
-export const isForSupervisor = ({ awaits, holder }: OpenItem): boolean => awaits === "supervisor" && holder === null;
+/** It was handed over, or two readers differ on a photograph and one of them has left. */
+export function isForSupervisor({ awaits, holder, queue, read_by: readers }: OpenItem, { stations }: Desk): boolean {
+  const hasLeft = ({ number, station }: Person): boolean => station === null && readers.includes(number);
+  const isStuck = queue === "photos" && readers.length > 1 && stations.some(hasLeft);
+  return holder === null && (awaits === "supervisor" || isStuck);
+}
 
 export const lockedOut = ({ stations }: Desk): Person[] =>
   stations.filter(({ locked_seconds: locked, dismissed }) => locked !== null && !dismissed);
@@ -25,7 +30,7 @@ export function nextStep(desk: Desk, { machines, items, forecast }: RoomState, l
     const people = spareFor(queue, queues);
     if (people.length > 0) return { kind: "move", queue, people };
   }
-  const handed = items.filter(isForSupervisor);
+  const handed = items.filter((item) => isForSupervisor(item, desk));
   if (handed[0] !== undefined) return { kind: "handed over", oldest: handed[0], items: handed.length };
   if (desk.doors.length > 0) return { kind: "doors" };
   if (lockedOut(desk).length > 0) return { kind: "locked" };
