@@ -110,8 +110,8 @@ pub use phrases::{
     counted, counted_as, listed, name_with_withdrawal, with_commas, with_full_stops,
 };
 pub use published_checks::{
-    PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, published_county,
-    published_empty, published_pool, published_precinct, published_site,
+    PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, published_empty,
+    published_pool, published_precinct, published_site,
 };
 pub use ranking::{Line, Ranking, Seat, VotesNeeded, Winners};
 pub use recomputed_award::{Recomputed, recomputed};

@@ -1,4 +1,4 @@
-//! Checks published figures: the rows of units, counties and pools, and the changes between two releases.
+//! Checks published figures: the rows of units and pools, and the changes between two releases.
 //!
 //! A release contains less than a sheet. Its state delegate equivalents are rounded to four decimals, so they are read
 //! and compared as whole ten-thousandths, without floating point. A difference that rounding can explain is not a
@@ -34,7 +34,7 @@ pub struct PublishedFigure {
     pub sde: RoundedSde,
 }
 
-/// A published row: of a unit, of a county or of a pool.
+/// A published row: of a unit or of a pool.
 pub type PublishedRow = BTreeMap<GroupId, PublishedFigure>;
 
 /// The explanation of a satellite's published row.
@@ -229,78 +229,32 @@ impl PublishedSite {
     }
 }
 
-/// Compares a county's row with the sum of its precincts' rows. People must be equal. The worth may differ by as much
-/// as the rounding of the cells can explain.
-pub fn published_county<'a>(
-    county: &PublishedRow,
-    precincts: impl IntoIterator<Item = &'a PublishedRow>,
-) -> Option<Finding> {
-    let mut sums: BTreeMap<&GroupId, RowSum> = BTreeMap::new();
-    for group in county.keys() {
-        sums.insert(group, RowSum::default());
-    }
-    for (group, figure) in precincts.into_iter().flatten() {
-        sums.entry(group).or_default().add(figure);
-    }
-    let rows = sums.into_iter().map(|(group, sum)| {
-        let row = county.get(group).copied().unwrap_or_default();
-        (group, row, sum.figure, !sum.matches_rounded(row.sde))
-    });
-    diff_finding(FindingCode::CountyRowDiffers, rows, |published, sum| {
-        alloc::format!("published {published}, precincts {sum}")
-    })
-}
-
 /// Compares the worth of all sites of a pool with the pool's. There is no finding if no voter came to any of them. Call
 /// this only if every site of the pool is published.
 pub fn published_pool<'a>(
     pool: &Pool,
     sites: impl IntoIterator<Item = &'a PublishedRow>,
 ) -> Option<Finding> {
-    let mut sum = RowSum::default();
+    let mut sum = RoundedSde::default();
+    let mut rounded_cells = 0_u64;
     for figure in sites.into_iter().flat_map(BTreeMap::values) {
-        sum.add(figure);
+        let sde = figure.sde.ten_thousandths;
+        sum.ten_thousandths = sum.ten_thousandths.saturating_add(sde);
+        rounded_cells = rounded_cells.saturating_add(u64::from(sde > 0));
     }
     let worth = RoundedSde::of_fraction(u128::from(pool.worth.get()), 1)?;
-    if sum.rounded_cells == 0 || sum.matches_rounded(worth) {
+    // Rounding explains half a ten-thousandth for every cell, and for the total.
+    let deviation = sum.ten_thousandths.abs_diff(worth.ten_thousandths);
+    if rounded_cells == 0 || deviation.saturating_mul(2) <= rounded_cells.saturating_add(1) {
         return None;
     }
     let detail = alloc::format!(
-        "the sites of {} add up to {}, the pool is worth {}",
+        "the sites of {} add up to {sum}, the pool is worth {}",
         pool.id,
-        sum.figure.sde,
         pool.worth
     );
     let cells = alloc::vec![Cell::total(ColumnId::SDE)];
     Some(Finding::new(FindingCode::PoolTotalDiffers, cells, detail))
-}
-
-/// Rows added up. Sums of published figures stay far below 64 bits. If one did not, it would become the largest number,
-/// which equals no row.
-#[derive(Default)]
-struct RowSum {
-    figure: PublishedFigure,
-    /// How many cells of worth were rounded before they were added.
-    rounded_cells: u64,
-}
-
-impl RowSum {
-    fn add(&mut self, figure: &PublishedFigure) {
-        let sum = &mut self.figure;
-        sum.first = People::sum([sum.first, figure.first].into_iter());
-        sum.last = People::sum([sum.last, figure.last].into_iter());
-        let sde = figure.sde.ten_thousandths;
-        sum.sde.ten_thousandths = sum.sde.ten_thousandths.saturating_add(sde);
-        self.rounded_cells = self.rounded_cells.saturating_add(u64::from(sde > 0));
-    }
-
-    /// Whether rounding can explain the difference: half a ten-thousandth for every cell, and for the
-    /// row itself.
-    fn matches_rounded(&self, published: RoundedSde) -> bool {
-        let sum = self.figure.sde.ten_thousandths;
-        let deviation = sum.abs_diff(published.ten_thousandths);
-        deviation.saturating_mul(2) <= self.rounded_cells.saturating_add(1)
-    }
 }
 
 /// Compares a unit's row in a later release with its row in an earlier one.
@@ -308,38 +262,24 @@ pub fn changed_after_publication(earlier: &PublishedRow, later: &PublishedRow) -
     let mut groups: Vec<&GroupId> = earlier.keys().chain(later.keys()).collect();
     groups.sort();
     groups.dedup();
-    let rows = groups.into_iter().map(|group| {
-        let [before, after] =
-            [earlier, later].map(|row| row.get(group).copied().unwrap_or_default());
-        (group, before, after, before.sde != after.sde)
-    });
-    let code = FindingCode::ChangedAfterPublication;
-    diff_finding(code, rows, |old, new| alloc::format!("{old}, now {new}"))
-}
-
-/// A finding that names every cell in which two rows differ. The last value of each row states whether the equivalents
-/// differ.
-fn diff_finding<'a>(
-    code: FindingCode,
-    rows: impl Iterator<Item = (&'a GroupId, PublishedFigure, PublishedFigure, bool)>,
-    describe: impl Fn(&dyn fmt::Display, &dyn fmt::Display) -> String,
-) -> Option<Finding> {
     let (mut cells, mut details) = (Vec::new(), Vec::new());
-    for (group, one, other, sde_differs) in rows {
-        let mut add = |column, description: String| {
+    for group in groups {
+        let [old, new] = [earlier, later].map(|row| row.get(group).copied().unwrap_or_default());
+        let mut add = |column, old: &dyn fmt::Display, new: &dyn fmt::Display| {
             let cell = Cell::of(column, group);
-            details.push(alloc::format!("{cell}: {description}"));
+            details.push(alloc::format!("{cell}: {old}, now {new}"));
             cells.push(cell);
         };
-        if one.first != other.first {
-            add(ColumnId::FIRST, describe(&one.first, &other.first));
+        if old.first != new.first {
+            add(ColumnId::FIRST, &old.first, &new.first);
         }
-        if one.last != other.last {
-            add(ColumnId::FINAL, describe(&one.last, &other.last));
+        if old.last != new.last {
+            add(ColumnId::FINAL, &old.last, &new.last);
         }
-        if sde_differs {
-            add(ColumnId::SDE, describe(&one.sde, &other.sde));
+        if old.sde != new.sde {
+            add(ColumnId::SDE, &old.sde, &new.sde);
         }
     }
+    let code = FindingCode::ChangedAfterPublication;
     (!cells.is_empty()).then(|| Finding::new(code, cells, details.join("; ")))
 }

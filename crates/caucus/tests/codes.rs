@@ -13,8 +13,8 @@ use std::fmt::Write as _;
 use caucus::{
     Alignments, Chance, County, Delegates, Finding, FindingCode, GroupId, People, Prints,
     PublishedFigure, PublishedRow, RoundedSde, Rules, Tie, TieKind, Unit, UnitId, Worksheet,
-    changed_after_publication, differences, findings, published_county, published_pool,
-    published_precinct, published_site, silent_while_neighbours_report,
+    changed_after_publication, differences, findings, published_pool, published_precinct,
+    published_site, silent_while_neighbours_report,
 };
 
 fn group(id: &str) -> GroupId {
@@ -381,13 +381,7 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
             let county = County::parse_line("county 19001 51 4 3 Adair").unwrap();
             one(published_precinct(&county, &row(&[("biden", 9, 9, sde)])).err())
         }),
-        FindingCode::CountyRowDiffers => [7, 6].map(|first| {
-            let precinct = row(&[("biden", 6, 6, "0.0784")]);
-            one(published_county(
-                &row(&[("biden", first, 6, "0.0784")]),
-                [&precinct],
-            ))
-        }),
+        FindingCode::CountyRowDiffers => [Vec::new(), Vec::new()],
         FindingCode::PoolTotalDiffers => ["4.0002", "4.0001"].map(|sde| {
             let rules = Rules::iowa_2020();
             let pool = rules.pools().last().unwrap();
@@ -405,6 +399,10 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
 fn every_code_is_raised_where_it_should_be_and_narrowly_not_elsewhere() {
     let mut said = String::new();
     for code in FindingCode::ALL {
+        // No release has rows of counties.
+        if code == FindingCode::CountyRowDiffers {
+            continue;
+        }
         let [positive, negative] = cases(code);
         let raised: Vec<Finding> = positive
             .into_iter()

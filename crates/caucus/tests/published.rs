@@ -7,8 +7,8 @@
 
 use caucus::{
     County, FindingCode, GroupId, People, PublishedFigure, PublishedRow, PublishedSite, RoundedSde,
-    Rules, changed_after_publication, published_county, published_empty, published_pool,
-    published_precinct, published_site,
+    Rules, changed_after_publication, published_empty, published_pool, published_precinct,
+    published_site,
 };
 
 fn people(count: u64) -> People {
@@ -108,31 +108,6 @@ fn a_site_s_worth_follows_from_its_head_count_and_its_pool_s() {
     assert_eq!(
         (none.given(), finding.code),
         (None, FindingCode::SdeNotMultiple)
-    );
-}
-
-#[test]
-fn a_county_s_row_is_the_sum_of_its_precincts() {
-    let precincts = [
-        row(&[("biden", 5, 6, "0.0784"), ("sanders", 7, 0, "0")]),
-        row(&[("biden", 1, 1, "0.1569")]),
-    ];
-    let county = |first, last, sde| {
-        let row = row(&[("biden", first, last, sde), ("sanders", 7, 0, "0")]);
-        published_county(&row, &precincts)
-    };
-    assert_eq!(county(6, 7, "0.2353"), None);
-    assert_eq!(county(6, 7, "0.2354"), None, "rounded three times");
-    assert_eq!(
-        county(7, 7, "0.2355").unwrap().for_headquarters(),
-        "E_county_row_differs [biden]: biden first: published 7, precincts 6; \
-         biden sde: published 0.2355, precincts 0.2353"
-    );
-    let missing = published_county(&row(&[("biden", 6, 7, "0.2353")]), &precincts).unwrap();
-    assert!(
-        missing
-            .figures
-            .contains("sanders first: published 0, precincts 7")
     );
 }
 
