@@ -1,7 +1,7 @@
 /**
  * The tree of RFC 6962 and its two kinds of proofs, verified as in RFC 9162 sections 2.1.3.2 and 2.1.4.2.
  */
-import { concat, equal, sha256 } from "./bytes.js";
+import { concat, sha256 } from "./bytes.js";
 
 /** More hashes than any tree needs are refused before any of them is computed. */
 export const MAX_PROOF_HASHES = 63;
@@ -42,39 +42,4 @@ export function rootFromPath(index: bigint, size: bigint, leaf: Uint8Array, path
     sn >>= 1n;
   }
   return sn === 0n ? root : null;
-}
-
-/** Whether the tree of size `to` starts with the tree of size `from`. An empty tree proves nothing. */
-export function consistent(
-  from: bigint, to: bigint, oldRoot: Uint8Array, newRoot: Uint8Array, proof: readonly Uint8Array[],
-): boolean {
-  if (from === 0n || from > to || proof.length > 2 * MAX_PROOF_HASHES) return false;
-  if (from === to) return proof.length === 0 && equal(oldRoot, newRoot);
-  const isPowerOfTwo = (from & (from - 1n)) === 0n;
-  const [start, ...rest] = isPowerOfTwo ? [oldRoot, ...proof] : proof;
-  if (start === undefined) return false;
-  let fn = from - 1n;
-  let sn = to - 1n;
-  while ((fn & 1n) === 1n) {
-    fn >>= 1n;
-    sn >>= 1n;
-  }
-  let fr = start;
-  let sr = start;
-  for (const hash of rest) {
-    if (sn === 0n) return false;
-    if ((fn & 1n) === 1n || fn === sn) {
-      fr = nodeHash(hash, fr);
-      sr = nodeHash(hash, sr);
-      while ((fn & 1n) === 0n && fn !== 0n) {
-        fn >>= 1n;
-        sn >>= 1n;
-      }
-    } else {
-      sr = nodeHash(sr, hash);
-    }
-    fn >>= 1n;
-    sn >>= 1n;
-  }
-  return sn === 0n && equal(fr, oldRoot) && equal(sr, newRoot);
 }
