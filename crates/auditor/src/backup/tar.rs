@@ -13,18 +13,24 @@ const MAX_NAME_BYTES: usize = 99;
 /// The largest size that fits into eleven octal digits.
 const MAX_SIZE: u64 = 0o777_7777_7777;
 
-/// The checksum field while the checksum is computed.
-const BLANK_CHECKSUM: &[u8] = b"        ";
-
 /// The block before a file; `None` if the name or the size does not fit into it.
 fn header(name: &str, size: u64) -> Option<Vec<u8>> {
     if name.len() > MAX_NAME_BYTES || size > MAX_SIZE {
         return None;
     }
-    let blank_header = build_header(name, size, BLANK_CHECKSUM);
-    let checksum: u32 = blank_header.iter().map(|byte| u32::from(*byte)).sum();
-    let checksum = format!("{checksum:06o}\0 ");
-    Some(build_header(name, size, checksum.as_bytes()))
+    let mut header = tar::Header::new_ustar();
+    header.set_path(name).ok()?;
+    header.set_entry_type(tar::EntryType::Regular);
+    header.set_mode(0o644);
+    header.set_uid(0);
+    header.set_gid(0);
+    header.set_size(size);
+    header.set_cksum();
+    // Stored backups have the checksum as GNU tar writes it: six digits, a zero byte and a blank.
+    let checksum = &mut header.as_old_mut().cksum;
+    checksum.rotate_left(1);
+    checksum[7] = b' ';
+    Some(header.as_bytes().to_vec())
 }
 
 /// A file with its header and its padding; `None` if the name or the size does not fit.
@@ -58,33 +64,6 @@ pub(super) fn parse_size(block: &[u8], name: &str) -> Option<u64> {
 
 /// Where the digits of the size are.
 const SIZE_FIELD: std::ops::Range<usize> = 124..135;
-
-fn build_header(name: &str, size: u64, checksum: &[u8]) -> Vec<u8> {
-    let mut block = Vec::with_capacity(BLOCK);
-    let mut end = 0_usize;
-    let size = format!("{size:011o}");
-    let fields: [(&[u8], usize); 13] = [
-        (name.as_bytes(), 100),
-        (b"0000644", 8), // mode
-        (b"0000000", 8), // owner
-        (b"0000000", 8), // group
-        (size.as_bytes(), 12),
-        (b"00000000000", 12), // time
-        (checksum, 8),
-        (b"0", 1),  // an ordinary file
-        (b"", 100), // a link's target
-        (b"ustar", 6),
-        (b"00", 2),
-        (b"", 64), // names of owner and group
-        (b"", BLOCK),
-    ];
-    for (text, width) in fields {
-        end = end.saturating_add(width).min(BLOCK);
-        block.extend_from_slice(text);
-        block.resize(end, 0);
-    }
-    block
-}
 
 #[cfg(test)]
 mod tests {
