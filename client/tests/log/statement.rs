@@ -263,7 +263,7 @@ fn statement_gives_current_status_and_lists_amendments() {
         "Nobody is elected Santorum (withdrawn) would be elected.",
         "For the publishers to fill in by hand",
         "Santorum (withdrawn) 5 62.5% Not settled Romney 2 25.0% Ron Paul 1 12.5%",
-        "`Paul` becomes `Ron Paul`: “the whole name”",
+        "“Paul” becomes “Ron Paul”: “the whole name”",
         "Santorum withdrew: “by letter” This changed the outcome.",
     ] {
         assert!(text.contains(expected), "{expected} in {text}");

@@ -158,6 +158,9 @@ export class Screens {
     const check = async () => {
       await page.getByRole("table").first().waitFor();
       await page.getByText(now).waitFor();
+      // Each table is ranked once it has its shares.
+      const unranked = page.getByRole("table").filter({ hasNotText: "Share" });
+      if (now.includes("newest")) await until("all tables are ranked", async () => (await unranked.count()) === 0);
       return page.getByRole("main").innerText();
     };
     await this.compareText("/check", outcome, check, [now.includes("newest") ? "ranked" : "inPaperOrder"]);
