@@ -30,14 +30,15 @@ pub mod process;
 pub mod start;
 mod submission;
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
 use ledger::{Fault, RuleLevel, View};
 use merkle::TreeSize;
 use note::UnixSeconds;
+use parking_lot::{Mutex, MutexGuard};
 use replica::Role;
 use replica::rocks::{RocksState, TablesSnapshot};
 use telemetry::Metrics;
@@ -61,12 +62,12 @@ use crate::operations::observations::Observations;
 use crate::operations::recent_answers::RecentAnswers;
 use crate::operations::self_test::SelfTester;
 use crate::orders::seen_orders::SeenOrders;
+use crate::process::blocking;
 use crate::process::clock::Clock;
 use crate::process::disk_permits::DiskPermits;
 use crate::process::fatal_error::FatalError;
 use crate::process::node_error::error_chain;
 use crate::process::throttle::Throttle;
-use crate::process::{blocking, lock};
 use crate::submission::{AwaitedReceipts, NextBatch};
 
 pub use process::node_error::NodeError;
@@ -428,7 +429,7 @@ impl Core {
 
     /// What the nodes have told each other. Do not keep the lock during slow work.
     pub(crate) fn gossip(&self) -> MutexGuard<'_, Gossip> {
-        lock(&self.gossip)
+        self.gossip.lock()
     }
 
     /// Records the highest rule level that a peer knows.
@@ -458,7 +459,7 @@ impl Core {
 
     /// What this node has observed lately. Do not keep the lock during slow work.
     pub(crate) fn observations(&self) -> MutexGuard<'_, Observations> {
-        lock(&self.observations)
+        self.observations.lock()
     }
 
     /// Time since the start of the process. Observations use it as their clock.

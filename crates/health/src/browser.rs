@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use admin::members::View;
@@ -10,6 +9,7 @@ use admin::members::phones::{CertificateReader, machines_behind};
 use client_core::cause;
 use client_core::clock::{Clock as _, SystemClock};
 use futures::future::join_all;
+use parking_lot::Mutex;
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use reqwest::{Certificate, Client, ClientBuilder, Response};
 use runbooks::limits;
@@ -95,7 +95,7 @@ impl Browser {
         let expiry = self.expiry_at(site, address);
         let (load_result, node, expiry) =
             futures::join!(page, with_retry(|| self.node_at(site, address)), expiry);
-        let mut nodes = self.nodes.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut nodes = self.nodes.lock();
         nodes.extend(node.map(|node| (address, node)));
         MachineProbe {
             address,
@@ -161,7 +161,7 @@ impl Browser {
 
     fn client(&self, site: &Site, machine: SocketAddr) -> Result<Client, String> {
         let host = site.0.host_str().unwrap_or_default();
-        let mut clients = self.clients.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut clients = self.clients.lock();
         let key = (host.to_owned(), machine);
         if let Some(client) = clients.get(&key) {
             return Ok(client.clone());

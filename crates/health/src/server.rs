@@ -1,6 +1,6 @@
 //! Serves the health page and the runbooks over HTTP. All requests are read-only.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Instant;
 
 use axum::Router;
@@ -8,6 +8,7 @@ use axum::extract::State;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
+use parking_lot::Mutex;
 
 use crate::health::Health;
 use crate::page::{self, MAX_AGE};
@@ -47,7 +48,7 @@ impl LatestHealth {
 
     pub(crate) fn replace(&self, health: Health, metrics: String) -> Arc<Health> {
         let health = Arc::new(health);
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(Observation {
+        *self.0.lock() = Some(Observation {
             at: Instant::now(),
             health: Arc::clone(&health),
             metrics,
@@ -56,7 +57,7 @@ impl LatestHealth {
     }
 
     fn current(&self) -> Option<Observation> {
-        let entry = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let entry = self.0.lock();
         entry.clone().filter(|it| it.at.elapsed() <= MAX_AGE)
     }
 }

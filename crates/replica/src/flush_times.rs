@@ -1,12 +1,10 @@
 //! Measures how long this node's log takes to reach its disk. Other nodes learn it from the probes.
 
 use std::collections::VecDeque;
-use std::sync::Mutex;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use tokio::time::Instant;
-
-use crate::mutex::lock;
 
 /// How long a finished flush says something about the disk.
 const MAX_AGE: Duration = Duration::from_secs(10);
@@ -26,12 +24,12 @@ struct Flushes {
 
 impl FlushTimes {
     pub(crate) fn begin(&self) {
-        lock(&self.0).pending.push_back(Instant::now());
+        self.0.lock().pending.push_back(Instant::now());
     }
 
     /// Ends the oldest flush.
     pub(crate) fn end(&self) {
-        let mut flushes = lock(&self.0);
+        let mut flushes = self.0.lock();
         let duration = flushes.pending.pop_front().map(|start| start.elapsed());
         let [_, last] = flushes.durations;
         flushes.durations = [last, duration.unwrap_or_default()];
@@ -41,13 +39,13 @@ impl FlushTimes {
     /// How long the oldest unfinished flush has waited, or the [typical](Self::typical) time if that is
     /// longer.
     pub(crate) fn delay(&self) -> Duration {
-        let waiting = lock(&self.0).pending.front().map(Instant::elapsed);
+        let waiting = self.0.lock().pending.front().map(Instant::elapsed);
         waiting.unwrap_or_default().max(self.typical())
     }
 
     /// How long the quicker of the last two flushes took, so that a single slow one does not count.
     pub(crate) fn typical(&self) -> Duration {
-        let flushes = lock(&self.0);
+        let flushes = self.0.lock();
         let [earlier, last] = flushes.durations;
         let last_end = flushes.last_end.filter(|at| at.elapsed() < MAX_AGE);
         last_end.map_or(Duration::ZERO, |_| earlier.min(last))

@@ -7,11 +7,12 @@
 mod snapshots;
 
 use std::fmt::Display;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{self, BoxStream, Stream, StreamExt};
 use openraft::async_runtime::WatchReceiver;
+use parking_lot::Mutex;
 
 use proto::raft;
 
@@ -22,7 +23,6 @@ use crate::error::RefusedMessage::{self, Invalid};
 use crate::interfaces::State;
 use crate::links::{self, Links};
 use crate::membership;
-use crate::mutex::lock;
 use crate::seeded_rng::SeededRng;
 use crate::state_machine::Raft;
 use crate::torn_log::TornLogRecovery;
@@ -181,13 +181,13 @@ impl<S: State> Inbound<S> {
                 let request = request.ok();
                 async move {
                     let checked = inbound.check(from, request?).await;
-                    let mut refusal = lock(&refusal);
+                    let mut refusal = refusal.lock();
                     checked.map_err(|why| *refusal = Some(why)).ok()
                 }
             })
             .take_while(|request| futures::future::ready(request.is_some()))
             .filter_map(futures::future::ready);
-        let final_error = stream::once(async move { lock(&refused).take().map(Err) });
+        let final_error = stream::once(async move { refused.lock().take().map(Err) });
         self.answers(checked)
             .chain(final_error.filter_map(futures::future::ready))
             .boxed()

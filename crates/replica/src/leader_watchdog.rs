@@ -9,19 +9,18 @@ mod complaint;
 mod tests;
 
 use std::pin::pin;
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
 use futures::future::{Either, join, pending, select};
 use ledger::{Command, UnixMillis};
+use parking_lot::Mutex;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use self::complaint::Complaint;
 use crate::Replica;
 use crate::interfaces::State;
 use crate::link_report::{STALL_LIMIT, WatchdogStatus};
-use crate::mutex::lock;
 
 /// How often a node checks its work in one period of the probes.
 const CHECKS_PER_PERIOD: u32 = 4;
@@ -59,7 +58,7 @@ pub(crate) struct WatchdogState {
 impl WatchdogState {
     /// The node that a majority has deposed last.
     pub(crate) fn last_deposed(&self) -> Option<u64> {
-        lock(&self.complaint).last_deposed
+        self.complaint.lock().last_deposed
     }
 }
 
@@ -101,7 +100,7 @@ impl<S: State> Replica<S> {
 
     /// For how long reports have waited without a new checkpoint; zero if none waits.
     pub fn checkpoint_wait(&self) -> Duration {
-        let since = lock(&self.inner.watchdog.complaint).waiting_since;
+        let since = self.inner.watchdog.complaint.lock().waiting_since;
         since.map_or(Duration::ZERO, |since| since.elapsed())
     }
 
@@ -135,7 +134,7 @@ impl<S: State> Replica<S> {
             let is_waiting = watchdog
                 .has_unanswered_report
                 .fetch_and(!has_progress, Relaxed);
-            let mut complaint = *lock(&watchdog.complaint);
+            let mut complaint = *watchdog.complaint.lock();
             if has_progress {
                 complaint.end();
             } else if has_waiting_leaves || is_waiting || link_map.has_waiting_submission() {
@@ -148,7 +147,7 @@ impl<S: State> Replica<S> {
             let max_wait = (period + links.disk_flushes.delay().min(STALL_LIMIT)) * WAIT_PERIODS;
             let leader = leader.filter(|leader| *leader != own_id);
             complaint.advance(interval, max_wait, (leader, term), link_map.deposed);
-            let before = std::mem::replace(&mut *lock(&watchdog.complaint), complaint);
+            let before = std::mem::replace(&mut *watchdog.complaint.lock(), complaint);
             if let Some(leader) = complaint.accused.filter(|it| before.accused != Some(*it)) {
                 let waited = self.checkpoint_wait();
                 self.inner.config.observer.on_accused(leader, term, waited);

@@ -36,7 +36,6 @@ mod links;
 mod log;
 mod membership;
 mod membership_change;
-mod mutex;
 mod network;
 mod peer_node;
 mod propose;
@@ -77,14 +76,15 @@ pub use verified_lines::VerifiedLines;
 pub use watermark::AppliedPosition;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use openraft::ReadPolicy;
 use openraft::async_runtime::WatchReceiver;
 use openraft::errors::{Fatal, ForwardToLeader, LinearizableReadError, RaftError};
 use openraft::storage::RaftLogStorage as _;
+use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -97,7 +97,6 @@ use crate::interfaces::{Log, State, Transport};
 use crate::leader_watchdog::WatchdogState;
 use crate::links::Links;
 use crate::log::LogStore;
-use crate::mutex::lock;
 use crate::network::Network;
 use crate::recent_digests::RecentDigests;
 use crate::seeded_rng::SeededRng;
@@ -419,7 +418,7 @@ impl<S: State> Replica<S> {
         if self.inner.raft.try_shutdown().await.is_err() {
             tracing::error!("consensus ended in a panic");
         }
-        let tasks = std::mem::take(&mut *lock(&self.inner.tasks));
+        let tasks = std::mem::take(&mut *self.inner.tasks.lock());
         for task in tasks {
             task.abort();
             // The aborted task ends at its next await.

@@ -12,9 +12,10 @@ mod probes;
 mod tests;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
@@ -23,7 +24,6 @@ pub(crate) use self::probes::{own_link_report, run};
 use crate::config::ReplicaConfig;
 use crate::flush_times::FlushTimes;
 use crate::link_report::{LinkReport, WatchdogStatus};
-use crate::mutex::lock;
 use crate::torn_log::TornLogRecovery;
 use crate::types::Membership;
 
@@ -89,11 +89,11 @@ impl Links {
 
     /// When a leader's last entries or heartbeat came.
     pub(crate) fn last_append(&self) -> Instant {
-        *lock(&self.last_append)
+        *self.last_append.lock()
     }
 
     pub(crate) fn record_append(&self) {
-        *lock(&self.last_append) = Instant::now();
+        *self.last_append.lock() = Instant::now();
     }
 
     pub(crate) fn record_probe(&self, node: u64, report: LinkReport) {
@@ -123,7 +123,7 @@ impl Links {
     }
 
     pub(crate) fn round_trip(&self, node: u64) -> Option<Duration> {
-        lock(&self.state).round_trips.get(&node).copied()
+        self.state.lock().round_trips.get(&node).copied()
     }
 
     fn record_answer(&self, node: u64, report: LinkReport, round_trip: Duration) {
@@ -158,7 +158,7 @@ impl Links {
 
     /// Changes the record and judges it again.
     fn update(&self, change: impl FnOnce(&mut LinkState)) {
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         change(&mut state);
         let max_age = self.period.saturating_mul(MAX_FAILURES);
         let peer_reports = &mut state.peer_reports;

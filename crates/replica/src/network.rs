@@ -41,7 +41,6 @@ use self::heartbeats::Heartbeats;
 use crate::config::{BlockingExecutor, ReplicaConfig};
 use crate::interfaces::{Lane, Peer, PeerFailure, State, Transport};
 use crate::links::Links;
-use crate::mutex::lock;
 use crate::peer_node::PeerNode;
 use crate::snapshot::{self, ErrorSlot};
 use crate::types::{AppendEntries, AppendResult, RpcError, Snapshot, TypeConfig, Vote};
@@ -274,7 +273,7 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
             Either::Left((answer, _)) => answer,
             Either::Right((closed, _)) => return Err(closed.into()),
         };
-        let read_error = lock(&failure).take();
+        let read_error = failure.lock().take();
         if let Some(error) = read_error {
             // This node's own image cannot be read. That is not the follower's fault, and it is
             // final.

@@ -2,11 +2,9 @@
 //! while they keep applying.
 
 use std::collections::VecDeque;
-use std::sync::Mutex;
 
 use merkle::Hash;
-
-use crate::mutex::lock;
+use parking_lot::Mutex;
 
 /// How many digests are kept: those of some seconds of a busy headquarters, in 160 KiB.
 const CAPACITY: usize = 4_096;
@@ -21,7 +19,7 @@ pub(crate) struct RecentDigests {
 impl RecentDigests {
     /// The digest of the state after this entry, if it is still kept.
     pub(crate) fn after(&self, index: u64) -> Option<Hash> {
-        let digests = lock(&self.digests);
+        let digests = self.digests.lock();
         let (first, _) = digests.front()?;
         let offset = usize::try_from(index.checked_sub(*first)?).ok()?;
         digests.get(offset).map(|(_, digest)| *digest)
@@ -29,7 +27,7 @@ impl RecentDigests {
 
     /// Adds the digests after these entries, which were applied in this order.
     pub(crate) fn extend(&self, entries: Vec<(u64, Hash)>) {
-        let mut digests = lock(&self.digests);
+        let mut digests = self.digests.lock();
         for (index, digest) in entries {
             let follows = |(last, _): &(u64, Hash)| last.checked_add(1) == Some(index);
             // After a snapshot or a start, the indexes begin elsewhere.

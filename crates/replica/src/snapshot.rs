@@ -10,10 +10,11 @@
 
 use std::collections::BTreeSet;
 use std::io;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::stream::{self, BoxStream, Stream, StreamExt};
+use parking_lot::Mutex;
 use sha2::{Digest, Sha256};
 
 use proto::raft::{
@@ -23,7 +24,6 @@ use proto::raft::{
 use crate::config::BlockingExecutor;
 use crate::error::RefusedMessage::{self, Invalid};
 use crate::interfaces::{Image, ImageFile, IncomingImage, State};
-use crate::mutex::lock;
 use crate::types::{LogId, SnapshotMeta, Vote};
 use crate::{membership, wire};
 
@@ -75,7 +75,7 @@ pub(crate) fn frames<I: Image>(
             Ok(Some(frame)) => Some((SnapshotFrame { frame: Some(frame) }, (sender, failure))),
             Ok(None) => None,
             Err(error) => {
-                *lock(&failure) = Some(error);
+                *failure.lock() = Some(error);
                 None
             }
         }

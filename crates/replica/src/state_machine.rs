@@ -303,7 +303,7 @@ impl<S: State> RaftSnapshotBuilder<TypeConfig> for SnapshotWriter<S> {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Mutex;
+    use parking_lot::Mutex;
 
     use futures::FutureExt;
 
@@ -319,7 +319,7 @@ mod tests {
         fn on_applied(&self, _entries: usize, _took: Duration) {}
 
         fn on_event(&self, event: &Event) {
-            self.0.lock().unwrap().push(*event);
+            self.0.lock().push(*event);
         }
     }
 
@@ -346,11 +346,11 @@ mod tests {
         let mut writer = machine.get_snapshot_builder().await;
         let mut building = writer.build_snapshot().boxed();
         assert!((&mut building).now_or_never().is_none());
-        assert!(recorder.0.lock().unwrap().is_empty());
+        assert!(recorder.0.lock().is_empty());
 
         watermark.record_applied(&step.sizes);
         building.await.unwrap();
-        let events = recorder.0.lock().unwrap();
+        let events = recorder.0.lock();
         assert!(matches!(events[..], [Event::Snapshot { index: 1 }]));
     }
 }

@@ -5,12 +5,13 @@
 use std::io;
 use std::ops::Range;
 use std::path::Path;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::FutureExt;
 use openraft::StorageError;
 use openraft::testing::log::{StoreBuilder, Suite};
+use parking_lot::Mutex;
 use tempfile::TempDir;
 
 use store::{BootId, DataDir, Identity, Incarnation, LogDb, LogOptions};
@@ -44,7 +45,7 @@ impl<L: Log> Log for AnyStartLog<L> {
     fn bounds(&self) -> io::Result<Bounds> {
         let mut bounds = self.0.bounds()?;
         if bounds.purged.as_deref() == Some(HIDDEN_PURGE) {
-            bounds.purged.clone_from(&self.1.lock().unwrap());
+            bounds.purged.clone_from(&self.1.lock());
         }
         Ok(bounds)
     }
@@ -69,7 +70,7 @@ impl<L: Log> Log for AnyStartLog<L> {
     }
 
     async fn purge_to(&self, to: Position, encoded_log_id: Bytes) -> io::Result<()> {
-        self.1.lock().unwrap().replace(encoded_log_id.clone());
+        self.1.lock().replace(encoded_log_id.clone());
         self.0.purge_to(to, encoded_log_id).await
     }
 

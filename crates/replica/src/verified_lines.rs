@@ -5,13 +5,11 @@
 //! Only exactly the same key, text and line match. Invalid lines are not remembered.
 
 use std::num::NonZeroUsize;
-use std::sync::Mutex;
 
 use lru::LruCache;
 use merkle::Hash;
 use note::{Checkpoint, SignatureLine, VerifierKey};
-
-use crate::mutex::lock;
+use parking_lot::Mutex;
 
 /// A note is applied within seconds of its arrival. So many lines are more than a burst of them, and take a megabyte.
 const CAPACITY: NonZeroUsize = NonZeroUsize::new(8_192).unwrap();
@@ -77,13 +75,13 @@ impl VerifiedLines {
     }
 
     fn is_cached(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
-        let cached = lock(&self.0).peek(&line.body).copied();
+        let cached = self.0.lock().peek(&line.body).copied();
         key.claims(line) && cached.is_some_and(|cached| cached == digest(key, text, line))
     }
 
     fn remember(&self, key: &VerifierKey, text: &str, line: &SignatureLine) {
         let digest = digest(key, text, line);
-        lock(&self.0).put(line.body.clone(), digest);
+        self.0.lock().put(line.body.clone(), digest);
     }
 }
 

@@ -9,8 +9,8 @@
 //! The answer to a leader that has sent a snapshot waits for the same position.
 
 use std::collections::VecDeque;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use parking_lot::Mutex;
 use tokio::sync::watch;
 
 /// How far the state machine has applied the log.
@@ -90,7 +90,7 @@ impl DurableWatermark {
         let Some(&(log_index, tree_size)) = sizes.last() else {
             return;
         };
-        let mut pending = self.lock();
+        let mut pending = self.pending.lock();
         let mut last_size = self.applied.borrow().tree_size;
         for &(index, size) in sizes {
             if size != last_size {
@@ -108,7 +108,7 @@ impl DurableWatermark {
 
     /// Records that the log is on disk up to `index`, without a gap.
     pub(crate) fn record_flushed(&self, index: u64) {
-        let mut pending = self.lock();
+        let mut pending = self.pending.lock();
         pending.flushed = pending.flushed.max(Some(index));
         self.notify_durable(&pending);
         self.advance_durable_size(&mut pending);
@@ -116,14 +116,14 @@ impl DurableWatermark {
 
     /// Records that the log now ends at `last`. Call this before anything new is appended after it.
     pub(crate) fn record_truncated(&self, last: Option<u64>) {
-        let mut pending = self.lock();
+        let mut pending = self.pending.lock();
         pending.flushed = pending.flushed.min(last);
         self.notify_durable(&pending);
     }
 
     /// Records that a snapshot has replaced the state, and that its files are synced.
     pub(crate) fn record_installed(&self, position: AppliedPosition) {
-        let mut pending = self.lock();
+        let mut pending = self.pending.lock();
         pending.sizes.clear();
         pending.flushed = pending.flushed.max(position.log_index);
         self.notify_durable(&pending);
@@ -157,12 +157,6 @@ impl DurableWatermark {
             *durable_size = (*durable_size).max(size);
             is_higher
         });
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Pending> {
-        // Every change under the lock is complete before the next statement, so a panic elsewhere
-        // leaves no change half done.
-        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

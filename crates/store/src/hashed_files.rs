@@ -9,8 +9,8 @@ use std::collections::BTreeSet;
 use std::fs::{self, OpenOptions};
 use std::io::Write as _;
 use std::path::PathBuf;
-use std::sync::{Mutex, PoisonError};
 
+use parking_lot::Mutex;
 use sha2::{Digest as _, Sha256};
 
 use crate::directory::{DataDir, make_directory};
@@ -62,7 +62,7 @@ impl HashedFiles {
             return Ok(false);
         }
         if !self.has(hash) {
-            let _guard = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+            let _guard = self.writing.lock();
             files::write_durably(&self.path(hash), bytes)?;
         }
         Ok(true)
@@ -79,7 +79,7 @@ impl HashedFiles {
         if self.has(hash) {
             return Ok(TransferState::Complete);
         }
-        let guard = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let guard = self.writing.lock();
         let part_file = self.path(hash).with_extension("part");
         let write_error = |error| Error::file("write", &part_file, error);
         let old_len = fs::metadata(&part_file).map_or(0, |metadata| metadata.len());
@@ -110,7 +110,7 @@ impl HashedFiles {
 
     /// Deletes every file whose hash is not in `to_keep`, partly received ones included. Returns how many were deleted.
     pub fn retain(&self, to_keep: &BTreeSet<[u8; 32]>) -> Result<usize, Error> {
-        let _guard = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _guard = self.writing.lock();
         let to_keep: BTreeSet<PathBuf> = to_keep.iter().map(|hash| self.path(hash)).collect();
         let mut deleted = 0_usize;
         for file in files::list(&self.folder)? {

@@ -5,7 +5,7 @@ use std::io::Write as _;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Parser;
@@ -15,6 +15,7 @@ use client_core::clock::SystemClock;
 use client_core::connection::{self, Connections, NodeAddress};
 use client_core::random::SystemRandom;
 use note::{Checkpoint, KeyName, Origin};
+use parking_lot::RwLock;
 use printable::journal::{self, Priority};
 use receipt::{BundleError, Election, Fingerprint};
 use tokio::net::TcpListener;
@@ -221,7 +222,7 @@ impl Pin for FollowedElection {
     }
 
     fn judge(&self, checkpoint: &Checkpoint) -> Option<Pinned> {
-        let current = self.current.read().unwrap_or_else(PoisonError::into_inner);
+        let current = self.current.read();
         let election = Arc::clone(&current);
         drop(current);
         if checkpoint.origin != self.origin {
@@ -236,11 +237,11 @@ impl Pin for FollowedElection {
 async fn reload(source: Source, current: Arc<RwLock<Arc<Election>>>) {
     loop {
         tokio::time::sleep(RELOAD_INTERVAL).await;
-        let known = Arc::clone(&current.read().unwrap_or_else(PoisonError::into_inner));
+        let known = Arc::clone(&current.read());
         match source.reopen(&known).await {
             Ok(None) => {}
             Ok(Some(election)) => {
-                let mut current = current.write().unwrap_or_else(PoisonError::into_inner);
+                let mut current = current.write();
                 if election.in_force_count() > current.in_force_count() {
                     *current = Arc::new(election);
                 }

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::future::Future;
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
@@ -24,6 +24,7 @@ use axum::routing::{get, post};
 use client_core::clock::Clock;
 use client_core::disk::Disk;
 use note::UnixSeconds;
+use parking_lot::Mutex;
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 use witness::{Decline, MAX_REQUEST_BYTES};
@@ -99,7 +100,10 @@ async fn add_checkpoint<D: Disk + Send + 'static>(
                     // Blocking thread: the disk is flushed before the answer.
                     let task = tokio::task::spawn_blocking(move || {
                         let now = (service.now)();
-                        lock(&service.keeper).add_checkpoint(&*service.followed_log, &body, now)
+                        service
+                            .keeper
+                            .lock()
+                            .add_checkpoint(&*service.followed_log, &body, now)
                     });
                     task.await.map_or_else(
                         |_| text_response(StatusCode::INTERNAL_SERVER_ERROR, "not checked"),
@@ -109,7 +113,7 @@ async fn add_checkpoint<D: Disk + Send + 'static>(
             }
         }
     };
-    let mut status_counts = lock(&service.status_counts);
+    let mut status_counts = service.status_counts.lock();
     let count = status_counts.entry(response.status().as_u16()).or_default();
     *count = count.saturating_add(1);
     drop(status_counts);
@@ -139,7 +143,7 @@ async fn checkpoint<D: Disk>(
     if origin_hash != merkle::sha256(service.followed_log.origin().as_str().as_bytes()).to_hex() {
         return text_response(StatusCode::NOT_FOUND, "unknown log");
     }
-    let newest = lock(&service.keeper).memory().newest().cloned();
+    let newest = service.keeper.lock().memory().newest().cloned();
     match newest {
         Some(newest) => media_response(StatusCode::OK, PLAIN_TYPE, newest.to_bytes()),
         None => text_response(StatusCode::NOT_FOUND, "nothing was cosigned yet"),
@@ -147,7 +151,7 @@ async fn checkpoint<D: Disk>(
 }
 
 async fn livez<D: Disk>(State(service): State<SharedService<D>>) -> Response {
-    match lock(&service.keeper).stopped() {
+    match service.keeper.lock().stopped() {
         None => text_response(StatusCode::OK, "ok"),
         Some(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
     }
@@ -155,7 +159,7 @@ async fn livez<D: Disk>(State(service): State<SharedService<D>>) -> Response {
 
 async fn metrics<D: Disk>(State(service): State<SharedService<D>>) -> Response {
     let (size, stopped, contradictions) = {
-        let keeper = lock(&service.keeper);
+        let keeper = service.keeper.lock();
         let memory = keeper.memory();
         let size = memory.last_seen().map_or(0, |last| last.size.get());
         let contradictions = memory.contradictions().map_or(0, |names| names.len());
@@ -174,7 +178,7 @@ async fn metrics<D: Disk>(State(service): State<SharedService<D>>) -> Response {
          # HELP tally_outside_witness_requests_total Checkpoints received, by HTTP status.\n\
          # TYPE tally_outside_witness_requests_total counter\n"
     );
-    for (status, count) in lock(&service.status_counts).iter() {
+    for (status, count) in service.status_counts.lock().iter() {
         // Writing to a string does not fail.
         let _: std::fmt::Result = writeln!(
             text,
@@ -201,11 +205,6 @@ fn text_response(status: StatusCode, text: &str) -> Response {
 fn media_response(status: StatusCode, media: &'static str, body: Vec<u8>) -> Response {
     let header: [(HeaderName, &str); 1] = [(CONTENT_TYPE, media)];
     (status, header, body).into_response()
-}
-
-/// A thread that panicked with the lock left nothing half done, because the memory changes last.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 #[cfg(test)]

@@ -2,19 +2,18 @@
 //! reverted is not used against a node.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use replica::ReplicaStatus;
 use replica::grpc::IncarnationLookup;
 use tokio::sync::watch;
-
-use crate::process::lock;
 
 /// Looks up a node's incarnation. A node that has left keeps its incarnation, because ordinals are never used again.
 pub(crate) fn incarnation_lookup(status: watch::Receiver<ReplicaStatus>) -> IncarnationLookup {
     let cache = Mutex::new(KnownIncarnations::default());
     Arc::new(move |ordinal| {
-        let mut cache = lock(&cache);
+        let mut cache = cache.lock();
         cache.update(&status.borrow());
         cache.incarnations.get(&ordinal).cloned()
     })

@@ -1,17 +1,17 @@
 //! The active manifest and the policies that follow from it: which nodes cosign, and how many are enough. Each version
 //! is parsed once, not for every call.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use ledger::{Fault, Tables, View};
 use merkle::TreeSize;
 use note::{SignatureLine, SignedCheckpoint, VerifierKey};
+use parking_lot::Mutex;
 use receipt::{ElectionKind, Manifest, NodeLine, Policy};
 use replica::VerifiedLines;
 use witness::gossip::NodeKeys;
 
 use crate::cosigning::checkpoints::CheckpointLevel;
-use crate::process::lock;
 
 /// One manifest version, parsed and with its policies.
 #[derive(Debug)]
@@ -42,7 +42,7 @@ impl ActiveManifests {
             return Ok(None);
         };
         let version = version.version;
-        let cached = lock(&self.newest).clone();
+        let cached = self.newest.lock().clone();
         if let Some((_, active)) = cached.filter(|(newest, _)| *newest == version) {
             return Ok(Some(active));
         }
@@ -51,7 +51,7 @@ impl ActiveManifests {
         };
         let verified_lines = Arc::clone(&self.verified_lines);
         let active = Arc::new(ActiveManifest::new(manifest, verified_lines));
-        *lock(&self.newest) = Some((version, Arc::clone(&active)));
+        *self.newest.lock() = Some((version, Arc::clone(&active)));
         Ok(Some(active))
     }
 

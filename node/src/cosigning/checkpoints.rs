@@ -18,14 +18,13 @@ use std::fs::File;
 use std::io::{self, BufReader, Read};
 use std::os::unix::fs::FileExt;
 use std::path::Path;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use merkle::{LeafIndex, TreeSize};
 use note::SignedCheckpoint;
+use parking_lot::Mutex;
 use receipt::ReceiptLevel;
 use tokio::sync::{Notify, watch};
-
-use crate::process::lock;
 
 mod times;
 
@@ -169,7 +168,7 @@ impl Checkpoints {
         level_of: impl FnOnce(&SignedCheckpoint) -> CheckpointLevel,
     ) -> Result<InsertResult, InsertError> {
         let size = signed.checkpoint().size;
-        let mut store = lock(&self.store);
+        let mut store = self.store.lock();
         let stored = store.read(size)?;
         let merged = match stored {
             None => signed,
@@ -206,13 +205,13 @@ impl Checkpoints {
 
     /// Writes the kept checkpoints to the file, so that they survive the end of the process.
     pub(crate) fn write(&self) -> io::Result<()> {
-        let _guard = lock(&self.write_lock);
+        let _guard = self.write_lock.lock();
         let (records, offset, end) = {
-            let store = lock(&self.store);
+            let store = self.store.lock();
             (store.unwritten.clone(), store.written_end, store.end)
         };
         self.writer.write_all_at(&records, offset)?;
-        let mut store = lock(&self.store);
+        let mut store = self.store.lock();
         store.unwritten.drain(..records.len());
         store.written_end = end;
         Ok(())
@@ -242,7 +241,7 @@ impl Checkpoints {
 
     /// The first published checkpoint whose tree contains this leaf.
     pub(crate) fn covering(&self, leaf: LeafIndex) -> io::Result<Option<SignedCheckpoint>> {
-        let store = lock(&self.store);
+        let store = self.store.lock();
         let first_size = store.size_covering(leaf);
         first_size.map_or(Ok(None), |size| store.read(size))
     }
@@ -254,7 +253,7 @@ impl Checkpoints {
         leaf: LeafIndex,
         level: ReceiptLevel,
     ) -> io::Result<Option<(TreeSize, Vec<u8>)>> {
-        let store = lock(&self.store);
+        let store = self.store.lock();
         let first_size = match level {
             ReceiptLevel::Receipt => store.size_covering(leaf),
             ReceiptLevel::Final => store.final_sizes.range(leaf.size_with()..).next().copied(),
@@ -268,20 +267,20 @@ impl Checkpoints {
     }
 
     pub(crate) fn newest_final(&self) -> io::Result<Option<SignedCheckpoint>> {
-        let store = lock(&self.store);
+        let store = self.store.lock();
         let newest = store.final_sizes.last();
         newest.map_or(Ok(None), |size| store.read(*size))
     }
 
     /// The size of the newest final checkpoint; zero before the first.
     pub(crate) fn newest_final_size(&self) -> TreeSize {
-        let store = lock(&self.store);
+        let store = self.store.lock();
         store.final_sizes.last().copied().unwrap_or_default()
     }
 
     /// The newest checkpoint of at least the level `Witnessable`, if it is larger than `size`.
     pub(crate) fn witnessable_above(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
-        let store = lock(&self.store);
+        let store = self.store.lock();
         if store.witnessable_size > size {
             store.read(store.witnessable_size)
         } else {
@@ -292,19 +291,19 @@ impl Checkpoints {
     /// The newest checkpoint whose tree has at most `size` leaves. A checkpoint may arrive from a peer before this node
     /// has applied its last leaves.
     pub(crate) fn newest_within(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
-        let store = lock(&self.store);
+        let store = self.store.lock();
         let newest = store.newest_within(size);
         newest.map_or(Ok(None), |size| store.read(size))
     }
 
     /// The size of that checkpoint; zero if there is none.
     pub(crate) fn newest_size_within(&self, size: TreeSize) -> TreeSize {
-        lock(&self.store).newest_within(size).unwrap_or_default()
+        self.store.lock().newest_within(size).unwrap_or_default()
     }
 
     /// The published checkpoint of exactly this size.
     pub(crate) fn at_size(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
-        lock(&self.store).read(size)
+        self.store.lock().read(size)
     }
 }
 

@@ -5,14 +5,12 @@
 //! checkpoint with its own line ([`gossip::complete_checkpoint`](crate::cosigning::gossip::complete_checkpoint)).
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use bytes::Bytes;
 use merkle::TreeSize;
 use note::SignatureLine;
-
-use crate::process::lock;
+use parking_lot::Mutex;
 
 /// A node has callers for this long after it forwarded a note. A caller waits no longer for its receipt.
 const CALLER_WINDOW: Duration = Duration::from_secs(10);
@@ -36,24 +34,24 @@ struct CompletionState {
 impl CompletionTracker {
     /// Records that the other nodes are asked about this tree, with this node's line.
     pub(crate) fn record_request(&self, size: TreeSize) {
-        self.state().requested_size = size;
+        self.0.lock().requested_size = size;
     }
 
     /// Records that a node has answered such a request with its line.
     pub(crate) fn record_completion(&self, node: &str, size: TreeSize) {
-        let mut state = self.state();
+        let mut state = self.0.lock();
         let signed = state.completed_sizes.entry(node.to_owned()).or_default();
         *signed = size.max(*signed);
     }
 
     /// Whether the other nodes were asked about this tree or a later one, with this node's line.
     pub(crate) fn was_requested(&self, size: TreeSize) -> bool {
-        self.state().requested_size >= size
+        self.0.lock().requested_size >= size
     }
 
     /// Whether a node has completed a checkpoint of at least this size.
     pub(crate) fn has_completed(&self, node: &str, size: TreeSize) -> bool {
-        let state = self.state();
+        let state = self.0.lock();
         state
             .completed_sizes
             .get(node)
@@ -62,26 +60,22 @@ impl CompletionTracker {
 
     /// Records that a node has forwarded a note.
     pub(crate) fn record_caller(&self, node: u64, now: Duration) {
-        self.state().forwarded_at.insert(node, now);
+        self.0.lock().forwarded_at.insert(node, now);
     }
 
     /// Whether a caller may be waiting for a receipt at a node.
     pub(crate) fn has_callers(&self, node: u64, now: Duration) -> bool {
-        let forwarded_at = self.state().forwarded_at.get(&node).copied();
+        let forwarded_at = self.0.lock().forwarded_at.get(&node).copied();
         forwarded_at.is_some_and(|at| now.saturating_sub(at) <= CALLER_WINDOW)
     }
 
     /// Keeps a signed request in place of the one before. The leader may die before it sends the checkpoint.
     pub(crate) fn defer(&self, checkpoint: Bytes, line: SignatureLine) {
-        self.state().deferred = Some((checkpoint, line));
+        self.0.lock().deferred = Some((checkpoint, line));
     }
 
     /// Removes and returns that request.
     pub(crate) fn take_deferred(&self) -> Option<(Bytes, SignatureLine)> {
-        self.state().deferred.take()
-    }
-
-    fn state(&self) -> MutexGuard<'_, CompletionState> {
-        lock(&self.0)
+        self.0.lock().deferred.take()
     }
 }

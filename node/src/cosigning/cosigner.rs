@@ -2,19 +2,18 @@
 //! the decision. This module makes the decision durable before the signature exists. It is public for simulations,
 //! which supply their own files.
 
-use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use ledger::Fault;
 use merkle::{Hash, TreeSize};
 use note::{Checkpoint, CosignerKey, Origin, SignatureLine, UnixSeconds, VerifierKey};
+use parking_lot::Mutex;
 use replica::trace::Event;
 use store::DurableFile;
 use witness::LastSigned;
 use witness::gate::{self, Asked, ClockMark, Clocks, Decision, OwnRoots};
 
 use crate::cosigning::stop::CosigningStop;
-use crate::process::lock;
 use crate::process::node_error::NodeError;
 
 #[cfg(test)]
@@ -172,11 +171,11 @@ impl<F: ChecksummedFile> Cosigner<F> {
         clocks: Clocks,
         on_sign: impl FnOnce(&Event),
     ) -> Result<SignOutcome, CosignError> {
-        let files = lock(&self.files);
+        let files = self.files.lock();
         if self.stopped().is_some() {
             return Ok(SignOutcome::Stopped);
         }
-        let last = lock(&self.memory).last;
+        let last = self.memory.lock().last;
         let own_root = |size: TreeSize| {
             if size <= durable_size {
                 root_at(size)
@@ -195,15 +194,15 @@ impl<F: ChecksummedFile> Cosigner<F> {
                 // Without this flush, a power failure could erase the record of this signature. If the log or the
                 // directory was then replaced, the node could sign another root for the same size.
                 if last != Some(state) {
-                    lock(&self.memory).flush_start = Some(Instant::now());
+                    self.memory.lock().flush_start = Some(Instant::now());
                     let flushed = files.state.overwrite_checksummed(&state.to_text());
-                    lock(&self.memory).flush_start = None;
+                    self.memory.lock().flush_start = None;
                     flushed?;
                 }
                 // From here on, the disk records the signature. If the process crashes before the signature leaves it,
                 // one round is lost, but there is never a second root for this size.
                 on_sign(&Event::cosigned(tree.size, &tree.root, durable_size));
-                let mut memory = lock(&self.memory);
+                let mut memory = self.memory.lock();
                 if memory.last.replace(state).map(|last| last.size) != Some(state.size) {
                     memory.signed_at = Some(Instant::now());
                 }
@@ -221,7 +220,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
     /// node. The first reason is kept, unless an order could lift it and cannot lift the new one. Returns whether the
     /// reason is new. Blocks for an fsync if it is.
     pub fn stop(&self, stop: CosigningStop) -> Result<bool, store::Error> {
-        let mut memory = lock(&self.memory);
+        let mut memory = self.memory.lock();
         let is_weaker =
             |current: &CosigningStop| current.kind.is_resumable() && !stop.kind.is_resumable();
         let is_new = memory.stopped.as_ref().is_none_or(is_weaker);
@@ -230,7 +229,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
         }
         memory.stopped = Some(stop);
         drop(memory);
-        let files = lock(&self.files);
+        let files = self.files.lock();
         // Another reason may have replaced this one meanwhile.
         if let Some(newest) = self.stopped() {
             files.stop.replace_checksummed(&newest.to_text())?;
@@ -240,14 +239,16 @@ impl<F: ChecksummedFile> Cosigner<F> {
 
     /// Signs again if it has stopped for exactly this reason. Returns whether it resumed.
     pub fn resume(&self, lifted_stop: &CosigningStop) -> Result<bool, store::Error> {
-        let files = lock(&self.files);
+        let files = self.files.lock();
         if self.stopped().as_ref() != Some(lifted_stop) {
             return Ok(false);
         }
         // This comes before the next signature. After a crash, the node is either still stopped or has resumed.
         files.stop.remove_checksummed()?;
         // A new reason that came during the removal stays. Its caller waits to write it.
-        let removed = lock(&self.memory)
+        let removed = self
+            .memory
+            .lock()
             .stopped
             .take_if(|current| current == lifted_stop);
         Ok(removed.is_some())
@@ -255,29 +256,29 @@ impl<F: ChecksummedFile> Cosigner<F> {
 
     /// Why this node has stopped cosigning, if it has.
     pub fn stopped(&self) -> Option<CosigningStop> {
-        lock(&self.memory).stopped.clone()
+        self.memory.lock().stopped.clone()
     }
 
     /// For how long a signature has been waiting for the disk; zero if none waits.
     pub fn flush_wait(&self) -> Duration {
-        let start = lock(&self.memory).flush_start;
+        let start = self.memory.lock().flush_start;
         start.map_or(Duration::ZERO, |start| start.elapsed())
     }
 
     /// How long ago this process last signed a new tree.
     pub(crate) fn signature_age(&self) -> Option<Duration> {
-        lock(&self.memory).signed_at.map(|at| at.elapsed())
+        self.memory.lock().signed_at.map(|at| at.elapsed())
     }
 
     /// The size of the tree that was signed last; zero before the first signature.
     pub fn last_size(&self) -> TreeSize {
-        let memory = lock(&self.memory);
+        let memory = self.memory.lock();
         memory.last.map_or(TreeSize::ZERO, |last| last.size)
     }
 
     /// The tree head that was signed last, with this node's line. Other nodes compare it with theirs.
     pub fn last_signed(&self) -> Option<(Checkpoint, SignatureLine)> {
-        let mut memory = lock(&self.memory);
+        let mut memory = self.memory.lock();
         let last = memory.last?;
         Some((self.checkpoint(&last), self.sign(&mut memory, &last)))
     }

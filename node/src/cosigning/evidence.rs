@@ -7,11 +7,11 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::Mutex;
 
+use parking_lot::Mutex;
 use telemetry::Counter;
 
-use crate::process::{blocking, lock};
+use crate::process::blocking;
 
 /// The kind of evidence for two histories. Its file is named by the tree size and the nodes that signed both:
 /// `40-n1-n3`.
@@ -73,7 +73,7 @@ impl Evidence {
 
     /// Counts a file towards each of these limits, if at least one of them is not reached.
     fn reserve(&self, limits: &[FileLimit]) -> bool {
-        let mut file_counts = lock(&self.file_counts);
+        let mut file_counts = self.file_counts.lock();
         let has_space = |limit: &FileLimit| {
             file_counts.get(&limit.name).copied().unwrap_or_default() < limit.max_files
         };
@@ -88,7 +88,7 @@ impl Evidence {
     }
 
     fn release(&self, limits: &[FileLimit]) {
-        let mut file_counts = lock(&self.file_counts);
+        let mut file_counts = self.file_counts.lock();
         for limit in limits {
             if let Some(count) = file_counts.get_mut(&limit.name) {
                 *count = count.saturating_sub(1);

@@ -5,15 +5,15 @@
 //! with every table. The root is compared with the newest published checkpoint. The part of the state that has no
 //! leaves is compared with the other nodes' state by `gossip`.
 
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Weak};
 
 use ledger::View;
 use note::SignedCheckpoint;
+use parking_lot::Mutex;
 use replica::rocks::RocksState;
 use store::StateDb;
 
 use crate::cosigning::tree_heads::own_root;
-use crate::process::lock;
 
 /// The database that was checked last.
 #[derive(Debug)]
@@ -33,7 +33,7 @@ impl SnapshotCheck {
         published: Option<&SignedCheckpoint>,
     ) -> Result<(), String> {
         let current = Arc::downgrade(&state.database());
-        let mut last_checked = lock(&self.0);
+        let mut last_checked = self.0.lock();
         if last_checked.ptr_eq(&current) {
             return Ok(());
         }

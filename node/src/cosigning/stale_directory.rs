@@ -3,10 +3,11 @@
 //! Each node remembers what the others have signed and stored, and tells them. A directory that has less has gone back.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use merkle::TreeSize;
 use note::{SignedCheckpoint, VerifierKey};
+use parking_lot::Mutex;
 use proto::raft::GossipResponse;
 use replica::ReplicaStatus;
 use replica::rocks::{RocksLog, RocksState};
@@ -15,7 +16,6 @@ use store::{LogDb, Recovery};
 use crate::NodeError;
 use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
-use crate::process::lock;
 
 /// How many published checkpoints are searched for the signature of a node that starts.
 const MAX_SEARCHED: usize = 10_000;
@@ -35,7 +35,7 @@ struct PeerRecord {
 impl PeerRecords {
     /// Records a tree head that `peer` has signed.
     pub(crate) fn record_signed(&self, peer: u64, signed: &SignedCheckpoint) {
-        let mut records = lock(&self.0);
+        let mut records = self.0.lock();
         let largest = &mut records.entry(peer).or_default().signed;
         if largest.as_ref().map(|it| it.checkpoint().size) < Some(signed.checkpoint().size) {
             *largest = Some(signed.clone());
@@ -66,7 +66,7 @@ impl PeerRecords {
 
     /// Records what the followers have acknowledged, if this node leads.
     pub(crate) fn record_acknowledged(&self, status: &ReplicaStatus) {
-        let mut records = lock(&self.0);
+        let mut records = self.0.lock();
         for (peer, matched) in &status.matched {
             let record = records.entry(*peer).or_default();
             let acknowledged = status.committed.min(*matched).unwrap_or(0);
@@ -75,7 +75,7 @@ impl PeerRecords {
     }
 
     pub(crate) fn fill_response(&self, peer: u64, answer: &mut GossipResponse) {
-        if let Some(record) = lock(&self.0).get(&peer) {
+        if let Some(record) = self.0.lock().get(&peer) {
             let signed = record.signed.as_ref().map(SignedCheckpoint::to_bytes);
             answer.caller_signed = signed.unwrap_or_default().into();
             answer.caller_stored = record.stored_index;

@@ -18,15 +18,16 @@
 //! A directory that proves to be an old copy has lost records, too. It is shut out permanently and does not start
 //! again.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use merkle::Hash;
 use note::b64;
+use parking_lot::Mutex;
 use replica::grpc::CertificateCheck;
 use store::DurableFile;
 
+use crate::process::blocking;
 use crate::process::node_error::NodeError;
-use crate::process::{blocking, lock};
 
 /// The text of the file for a directory that was admitted before the cluster started.
 const FOUNDER: &str = "admitted to its cluster before the first leaf\n";
@@ -91,7 +92,7 @@ impl DirectoryMembership {
 
     /// Shuts the directory out until this process ends.
     pub(crate) fn stop_taking_part(&self) {
-        *lock(&self.membership) = Membership::NotAdmitted;
+        *self.membership.lock() = Membership::NotAdmitted;
     }
 
     /// Shuts the directory out, now and at every start. This takes effect immediately, even if it cannot be saved to
@@ -99,9 +100,9 @@ impl DirectoryMembership {
     pub(crate) fn exclude(&self, reason: &str) -> NodeError {
         self.stop_taking_part();
         let saved = blocking::in_place(|| {
-            let file = lock(&self.file);
+            let file = self.file.lock();
             // A change that was in progress must not admit it again.
-            *lock(&self.membership) = Membership::NotAdmitted;
+            *self.membership.lock() = Membership::NotAdmitted;
             file.replace_checksummed(&format!("{EXCLUDED}{reason}\n"))
         });
         if let Err(error) = saved {
@@ -112,7 +113,7 @@ impl DirectoryMembership {
 
     /// Whether this node accepts calls from other nodes.
     pub(crate) fn is_admitted(&self) -> bool {
-        *lock(&self.membership) != Membership::NotAdmitted
+        *self.membership.lock() != Membership::NotAdmitted
     }
 
     /// Admits the directory to a new cluster with these members, given by their hash. The members can be changed until
@@ -163,12 +164,12 @@ impl DirectoryMembership {
         decide: impl FnOnce(Membership) -> Result<Membership, E>,
     ) -> Result<(), E> {
         blocking::in_place(|| {
-            let file = lock(&self.file);
-            let old = *lock(&self.membership);
+            let file = self.file.lock();
+            let old = *self.membership.lock();
             let new = decide(old)?;
             if new != old {
                 file.replace_checksummed(&new.text())?;
-                *lock(&self.membership) = new;
+                *self.membership.lock() = new;
             }
             Ok(())
         })

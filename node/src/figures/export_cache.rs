@@ -6,20 +6,21 @@
 //! Nothing else is affected.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use caucus::ContestId;
 use export::{Download, DownloadFault, Edition, Issuer, Moment, Publication};
 use ledger::{Fault, LeafChange, Tables, View};
 use merkle::LeafIndex;
+use parking_lot::Mutex;
 use proto::v1::FeedPage;
 
 use crate::figures::CompressedBytes;
 use crate::figures::contest::{self, ContestNames};
 use crate::figures::response_cache::ResponseCache;
 use crate::front::problem::Problem;
-use crate::process::{blocking, lock};
+use crate::process::blocking;
 use crate::{Core, ReadError};
 
 /// The largest number of leaves on one page of the feed. It is also the default.
@@ -115,7 +116,7 @@ impl ExportCache {
         format: Download,
     ) -> Result<CompressedBytes, Problem> {
         let _guard = self.write_lock.lock().await;
-        if let Some(file) = lock(&export_set.files).get(&format).cloned() {
+        if let Some(file) = export_set.files.lock().get(&format).cloned() {
             return Ok(file);
         }
         let source = Arc::clone(export_set);
@@ -126,7 +127,7 @@ impl ExportCache {
         let written = writing.await.map_err(|_panicked| ReadError::Interrupted)?;
         let file = written.map_err(|fault| self.report_failure(format, &fault))?;
         let file = file.map_err(|_| Problem::internal(WRITE_FAILED))?;
-        lock(&export_set.files).insert(format, file.clone());
+        export_set.files.lock().insert(format, file.clone());
         Ok(file)
     }
 

@@ -1,11 +1,8 @@
 //! The state of every unit's paper, shared by the results page and the desks.
 
-use std::sync::{Mutex, MutexGuard};
-
 use export::canvass::PaperStates;
 use ledger::{Fault, Tables, View};
-
-use crate::process::lock;
+use parking_lot::{Mutex, MutexGuard};
 
 /// The states as the last caller read them.
 #[derive(Debug, Default)]
@@ -17,7 +14,7 @@ impl PaperCache {
         &self,
         view: &View<'_, T>,
     ) -> Result<MutexGuard<'_, PaperStates>, Fault> {
-        let mut states = lock(&self.0);
+        let mut states = self.0.lock();
         states.read(view)?;
         Ok(states)
     }

@@ -9,8 +9,6 @@ use std::time::Duration;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep_until};
 
-use crate::process::lock;
-
 /// The shortest time between the starts of two computations. It allows ten a second.
 pub(crate) const MIN_GAP: Duration = Duration::from_millis(100);
 
@@ -25,7 +23,7 @@ const DEFAULT_CAPACITY: usize = 8 * caucus::MAX_CONTESTS;
 #[derive(Debug)]
 pub(crate) struct ResponseCache<K, T> {
     /// Each kind with the time of its last request.
-    slots: std::sync::Mutex<BTreeMap<K, (Instant, Slot<T>)>>,
+    slots: parking_lot::Mutex<BTreeMap<K, (Instant, Slot<T>)>>,
     capacity: usize,
 }
 
@@ -48,7 +46,7 @@ impl<K, T> ResponseCache<K, T> {
     /// Keeps at most this many kinds. The one that was not requested for the longest time is dropped first.
     pub(crate) const fn with_capacity(capacity: usize) -> Self {
         Self {
-            slots: std::sync::Mutex::new(BTreeMap::new()),
+            slots: parking_lot::Mutex::new(BTreeMap::new()),
             capacity,
         }
     }
@@ -91,7 +89,7 @@ impl<K: Ord, T> ResponseCache<K, T> {
     }
 
     fn slot(&self, key: K) -> Slot<T> {
-        let mut slots = lock(&self.slots);
+        let mut slots = self.slots.lock();
         if slots.len() >= self.capacity && !slots.contains_key(&key) {
             let oldest = slots.values().map(|(last_used, _)| *last_used).min();
             slots.retain(|_, (last_used, _)| Some(*last_used) != oldest);

@@ -4,15 +4,15 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use futures::task::AtomicWaker;
+use parking_lot::Mutex;
 
 use super::policy::Class;
 use super::source::Source;
-use crate::process::lock;
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ConnectionLimits {
@@ -115,7 +115,7 @@ impl Connections {
         now: Instant,
     ) -> Result<ConnectionEntry, AllBusy> {
         let source = Source::new(peer);
-        let mut table = lock(&self.table);
+        let mut table = self.table.lock();
         let per_source = table.per_source.get(&source).copied().unwrap_or_default();
         if per_source >= self.limits.max_per_source {
             table.make_room(Some(source))?;
@@ -150,12 +150,12 @@ impl Connections {
 
     /// The current number of connections.
     pub(crate) fn count(&self) -> usize {
-        lock(&self.table).connections.len()
+        self.table.lock().connections.len()
     }
 
     /// Closes connections that have been idle for too long or do not take their responses.
     pub(crate) fn sweep(&self, now: Instant) {
-        let mut table = lock(&self.table);
+        let mut table = self.table.lock();
         let connections = table.connections.values();
         let expired = connections.filter(|it| it.is_expired(&self.limits, now));
         let expired: Vec<u64> = expired.map(|it| it.id).collect();
@@ -197,7 +197,7 @@ impl ConnectionTable {
 impl Connection {
     /// Starts a call. The client must have taken its response by `deadline`.
     pub(crate) fn start_call(self: &Arc<Self>, deadline: Option<Instant>) -> CallGuard {
-        let mut activity = lock(&self.activity);
+        let mut activity = self.activity.lock();
         let id = activity.next_id;
         activity.next_id = activity.next_id.wrapping_add(1);
         activity.has_called = true;
@@ -235,19 +235,19 @@ impl Connection {
             | Class::Order
             | Class::Founding => User::Worker,
         };
-        let mut activity = lock(&self.activity);
+        let mut activity = self.activity.lock();
         activity.user = activity.user.max(user);
     }
 
     /// Its rank among those that may be closed: idle readers, busy readers, idle others, each the longest idle first.
     fn need(&self) -> Option<(bool, bool, Instant)> {
-        let activity = lock(&self.activity);
+        let activity = self.activity.lock();
         let (is_reader, is_busy) = (activity.user == User::Reader, !activity.calls.is_empty());
         (is_reader || !is_busy).then_some((!is_reader, is_busy, activity.idle_since))
     }
 
     fn is_expired(&self, limits: &ConnectionLimits, now: Instant) -> bool {
-        let activity = lock(&self.activity);
+        let activity = self.activity.lock();
         let idle = now.saturating_duration_since(activity.idle_since);
         if activity.calls.is_empty() {
             idle >= if activity.has_called {
@@ -271,7 +271,7 @@ impl ConnectionEntry {
 
 impl Drop for ConnectionEntry {
     fn drop(&mut self) {
-        lock(&self.connections.table).close(self.connection.id);
+        self.connections.table.lock().close(self.connection.id);
     }
 }
 
@@ -279,7 +279,7 @@ impl CallGuard {
     /// The client must take the next part of the response by `deadline`. Without a deadline, the client is waiting for
     /// the node.
     pub(crate) fn set_chunk_deadline(&self, deadline: Option<Instant>) {
-        if let Some(call) = lock(&self.connection.activity).calls.get_mut(&self.id) {
+        if let Some(call) = self.connection.activity.lock().calls.get_mut(&self.id) {
             call.next_chunk = deadline;
         }
     }
@@ -287,7 +287,7 @@ impl CallGuard {
 
 impl Drop for CallGuard {
     fn drop(&mut self) {
-        let mut activity = lock(&self.connection.activity);
+        let mut activity = self.connection.activity.lock();
         activity.calls.remove(&self.id);
         if activity.calls.is_empty() {
             activity.idle_since = Instant::now();
@@ -402,6 +402,6 @@ mod tests {
         let (connections, now) = (Connections::new(RULES), Instant::now());
         drop(connections.admit(from(1), now).unwrap());
         assert_eq!(connections.count(), 0);
-        assert!(lock(&connections.table).per_source.is_empty());
+        assert!(connections.table.lock().per_source.is_empty());
     }
 }

@@ -1,13 +1,13 @@
 //! Permits for calls of one kind. Each source can get only part of them, so that no source can take them all.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use telemetry::RejectReason;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::front::source::Source;
-use crate::process::lock;
 
 /// The permits of one kind.
 #[derive(Debug)]
@@ -84,7 +84,7 @@ impl Permits {
     }
 
     fn take_share(self: &Arc<Self>, source: Source, limit: usize) -> Option<Share> {
-        let mut in_use = lock(&self.in_use);
+        let mut in_use = self.in_use.lock();
         let count = in_use.entry(source).or_default();
         if *count >= limit {
             return None;
@@ -99,7 +99,7 @@ impl Permits {
 
 impl Drop for Share {
     fn drop(&mut self) {
-        let mut in_use = lock(&self.permits.in_use);
+        let mut in_use = self.permits.in_use.lock();
         if let Some(count) = in_use.get_mut(&self.source) {
             *count = count.saturating_sub(1);
             if *count == 0 {
@@ -123,7 +123,7 @@ mod tests {
         assert_eq!(permits.take(source(3)).unwrap_err(), RejectReason::InFlight);
         assert_eq!(permits.take_for_node().unwrap_err(), RejectReason::InFlight);
         drop(held);
-        assert!(lock(&permits.in_use).is_empty());
+        assert!(permits.in_use.lock().is_empty());
         permits.take_for_node().unwrap();
         assert_eq!(
             permits.take_within(source(1), 0).unwrap_err(),

@@ -2,14 +2,13 @@
 //! lose entries, because the limits for all callers together do not depend on it.
 
 use std::num::NonZeroUsize;
-use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use lru::LruCache;
 use note::KeyId;
+use parking_lot::Mutex;
 
 use crate::front::source::Source;
-use crate::process::lock;
 
 /// The number of entries of each kind. Each takes about a hundred bytes.
 const CAPACITY: NonZeroUsize = NonZeroUsize::MIN.saturating_add(4_095);
@@ -64,7 +63,7 @@ fn is_recent(moment: Option<&Instant>, span: Duration, now: Instant) -> bool {
 impl Reputation {
     /// Notes that a key reads under an embargo. Returns whether a line in the journal is due.
     pub(super) fn record_reader(&self, key: KeyId, now: Instant) -> bool {
-        let readers = &mut lock(&self.0).logged_readers;
+        let readers = &mut self.0.lock().logged_readers;
         let is_due = !is_recent(readers.peek(&key), READER_LOG_PERIOD, now);
         if is_due {
             readers.put(key, now);
@@ -74,7 +73,7 @@ impl Reputation {
 
     /// Whether notes from this source that named this key had invalid signatures lately.
     pub(super) fn is_suspect(&self, source: Source, key: KeyId, now: Instant) -> bool {
-        let tables = lock(&self.0);
+        let tables = self.0.lock();
         let failures = tables.failures.peek(&(source, key));
         failures.is_some_and(|failures| {
             failures.count >= MAX_FAILURES && is_recent(Some(&failures.last), SUSPECT_PERIOD, now)
@@ -84,7 +83,7 @@ impl Reputation {
     /// Whether an authentic note came from this source lately.
     pub(super) fn is_proven(&self, source: Source, now: Instant) -> bool {
         is_recent(
-            lock(&self.0).proven_sources.peek(&source),
+            self.0.lock().proven_sources.peek(&source),
             PROVEN_PERIOD,
             now,
         )
@@ -92,7 +91,7 @@ impl Reputation {
 
     /// Records that the key that a note named had not signed it.
     pub(super) fn record_failure(&self, source: Source, key: KeyId, now: Instant) {
-        let mut tables = lock(&self.0);
+        let mut tables = self.0.lock();
         let before = tables.failures.peek(&(source, key));
         let recent = before.filter(|before| is_recent(Some(&before.last), SUSPECT_PERIOD, now));
         let count = recent.map_or(0, |before| before.count).saturating_add(1);
@@ -103,7 +102,7 @@ impl Reputation {
 
     /// Records an authentic note, with the key that it named, if any.
     pub(super) fn record_authentic(&self, source: Source, key: Option<KeyId>, now: Instant) {
-        let mut tables = lock(&self.0);
+        let mut tables = self.0.lock();
         tables.proven_sources.put(source, now);
         if let Some(key) = key {
             tables.proven_keys.put((source, key), now);

@@ -7,14 +7,14 @@
 //! A node stores a challenge only after a key has answered it, so requests for many challenges cannot use up any limit.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use headquarters::{AddedKey, SecurityKey, Touch};
 use merkle::sha256;
 use note::b64;
+use parking_lot::Mutex;
 
-use crate::process::{lock, random};
+use crate::process::random;
 
 /// How long a person may take to answer with the key.
 const LIFETIME: Duration = Duration::from_mins(3);
@@ -61,7 +61,7 @@ impl Challenges {
         }
         let at = prefix.last_chunk().map_or(0, |at| u64::from_be_bytes(*at));
         let age = self.millis(now).saturating_sub(at);
-        let mut answered = lock(&self.answered);
+        let mut answered = self.answered.lock();
         answered.retain(|_, at| now.saturating_duration_since(*at) < LIFETIME);
         u128::from(age) < LIFETIME.as_millis() && answered.insert(challenge.to_vec(), now).is_none()
     }

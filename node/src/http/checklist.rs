@@ -1,6 +1,6 @@
 //! The checklist before the night. This file gathers the facts; `headquarters::readiness` judges them.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use axum::body::Bytes;
 use axum::extract::State;
@@ -9,6 +9,7 @@ use axum::response::Response;
 use headquarters::readiness::{ClusterFacts, Findings, Readiness, SharedFindings};
 use headquarters::{Role, parse_signed_text};
 use note::{SignedNote, b64};
+use parking_lot::Mutex;
 
 use crate::front::problem::Problem;
 use crate::front::response;
@@ -18,7 +19,6 @@ use crate::headquarters::http::overview::node_counts;
 use crate::operations::{canary_reports, readiness as health};
 use crate::orders::administrators;
 use crate::orders::members::cluster_status;
-use crate::process::lock;
 use crate::{Core, ReadPriority};
 
 /// `GET /v1/headquarters/readiness`. Findings name machines and their weaknesses, so only supervisors get them.
@@ -30,7 +30,7 @@ pub(crate) async fn list(
 ) -> Result<Response, Problem> {
     let mut list = node_checklist(&core, &cache).await?;
     if person.is_some_and(|person| person.role == Role::Supervisor) {
-        list = list.with(lock(&machine_checks).current(core.clock.seconds().get()));
+        list = list.with(machine_checks.lock().current(core.clock.seconds().get()));
     }
     Ok(response::json(&list))
 }
@@ -52,10 +52,10 @@ pub(crate) async fn submit_checks(
     }
     let genesis = b64::encode_hash(&core.whoami.genesis);
     let now = core.clock.seconds().get();
-    let result = lock(&machine_checks).keep(findings, &genesis, now);
+    let result = machine_checks.lock().keep(findings, &genesis, now);
     result.map_err(|error| Problem::invalid(error.to_string()))?;
     let list = node_checklist(&core, &cache).await?;
-    let list = list.with(lock(&machine_checks).current(now));
+    let list = list.with(machine_checks.lock().current(now));
     Ok(response::json(&list))
 }
 

@@ -21,13 +21,14 @@ mod submit;
 mod unit_search;
 mod units;
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::{FromRef, Request};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::{MethodRouter, get};
 use headquarters::readiness::SharedFindings;
+use parking_lot::Mutex;
 use tonic::Status;
 
 use self::events::EventCache;

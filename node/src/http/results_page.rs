@@ -1,7 +1,7 @@
 //! The documents of the results page (`export::page`). Their only query is `contest`, so a cache can ignore all others.
 //! Without it they are about the whole election.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::extract::{Path, State};
@@ -11,6 +11,7 @@ use caucus::ContestId;
 use export::Shown;
 use export::page::{Colours, Contests, Counties, Precinct, Precincts, Scan, Totals};
 use ledger::{Fault, Tables, View};
+use parking_lot::Mutex;
 
 use super::compressed_json::CompressedJson;
 use crate::cache_headers::ResultsCacheHeaders;
@@ -21,7 +22,6 @@ use crate::front::path::unit_id;
 use crate::front::problem::Problem;
 use crate::front::response;
 use crate::headquarters::http::scans;
-use crate::process::lock;
 use crate::{Core, ReadPriority};
 
 /// The largest age of a document that was made for another reader. A cache adds up to three seconds, and a hold must
@@ -57,7 +57,7 @@ impl PageCache {
         core: &Core,
         view: &View<'_, T>,
     ) -> Result<Option<Totals>, Fault> {
-        let mut colours = lock(&self.colours);
+        let mut colours = self.colours.lock();
         colours.read(view)?;
         let mut totals = Totals::read(view, &colours)?;
         if let Some(totals) = &mut totals {
@@ -68,7 +68,7 @@ impl PageCache {
     }
 
     fn contests<T: Tables>(&self, view: &View<'_, T>) -> Result<Option<Contests>, Fault> {
-        let mut colours = lock(&self.colours);
+        let mut colours = self.colours.lock();
         colours.read(view)?;
         Contests::read(view, &colours)
     }

@@ -3,20 +3,21 @@
 //! logged once.
 
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use merkle::{Hash, sha256};
+use parking_lot::Mutex;
 use replica::grpc::GrpcTransport;
 use telemetry::{CertificateUse, Metrics};
 
 use crate::NodeError;
 use crate::config::{Api, Peers};
 use crate::identity::tls::{self, PeerCredentials, PeerName, TlsIdentity};
+use crate::process::blocking;
 use crate::process::clock::Clock;
 use crate::process::secrets::SecretFilePolicy;
 use crate::process::tasks::every;
-use crate::process::{blocking, lock};
 
 /// The interval between two checks of the files.
 const PERIOD: Duration = Duration::from_secs(3);
@@ -104,7 +105,7 @@ impl Credentials {
     }
 
     fn reload_if_changed(&self, timing: ReloadTiming) {
-        let mut hashes = lock(&self.hashes);
+        let mut hashes = self.hashes.lock();
         let [api, peers] = &mut *hashes;
         if api.should_reload(hash_api_files(&self.api), timing) {
             self.log_reload(CertificateUse::Api, self.reload_api());

@@ -3,9 +3,10 @@
 
 use std::net::{Ipv4Addr, Ipv6Addr};
 use std::path::Path;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
 use caucus::ElectionId;
+use parking_lot::RwLock;
 use replica::grpc::PeerTls;
 use rustls::crypto::aws_lc_rs::default_provider;
 use rustls::server::WebPkiClientVerifier;
@@ -46,12 +47,12 @@ impl TlsIdentity {
 
     /// The newest certificate.
     pub(crate) fn current(&self) -> ActiveCertificate {
-        let current = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let current = self.0.read();
         current.clone()
     }
 
     pub(crate) fn replace(&self, certificate: ActiveCertificate) {
-        *self.0.write().unwrap_or_else(PoisonError::into_inner) = certificate;
+        *self.0.write() = certificate;
     }
 }
 

@@ -1,12 +1,10 @@
 //! Counts this node's answers to notes over the last minute. Metrics only have totals since the start.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::Mutex;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use proto::v1::node_activity::{self, Refusals};
-
-use crate::process::lock;
 
 const WINDOW_SECONDS: u64 = 60;
 
@@ -42,7 +40,7 @@ impl RecentAnswers {
     pub(crate) fn sum(&self, now: Duration) -> node_activity::LastMinute {
         let mut sum = node_activity::LastMinute::default();
         let mut refusals = BTreeMap::<_, u64>::new();
-        for bucket in lock(&self.0).iter().filter(|it| it.is_recent(now)) {
+        for bucket in self.0.lock().iter().filter(|it| it.is_recent(now)) {
             let waited = u64::try_from(bucket.longest_wait.as_millis()).unwrap_or(u64::MAX);
             sum.receipts += bucket.receipts;
             sum.longest_wait_ms = sum.longest_wait_ms.max(waited);
@@ -60,7 +58,7 @@ impl RecentAnswers {
     }
 
     fn add(&self, now: Duration, update: impl FnOnce(&mut SecondBucket)) {
-        let (mut buckets, second) = (lock(&self.0), now.as_secs());
+        let (mut buckets, second) = (self.0.lock(), now.as_secs());
         if buckets.back().is_none_or(|last| last.second < second) {
             buckets.retain(|bucket| bucket.is_recent(now));
             buckets.push_back(SecondBucket {

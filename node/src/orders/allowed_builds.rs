@@ -5,15 +5,15 @@
 //! other nodes at the start, and is not ready until one of them has answered. A node that was ready before it received
 //! the freeze keeps running and logs a warning, because a message from another node must not stop a working node.
 
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use note::SignedNote;
+use parking_lot::Mutex;
 use receipt::BuildFreeze;
 use store::DurableFile;
 
+use crate::process::blocking;
 use crate::process::node_error::NodeError;
-use crate::process::{blocking, lock};
 
 /// The newest freeze, if there is one.
 #[derive(Debug)]
@@ -81,7 +81,7 @@ impl AllowedBuilds {
 
     /// Returns an error if this build may not take part.
     pub(crate) fn check_build(&self, build: &str) -> Result<(), NodeError> {
-        match &*lock(&self.newest) {
+        match &*self.newest.lock() {
             Some(SignedBuildFreeze { freeze, .. }) if !freeze.builds.allow(build) => {
                 let names = freeze.builds.names().map(ToOwned::to_owned);
                 Err(NodeError::BuildNotAllowed {
@@ -95,31 +95,31 @@ impl AllowedBuilds {
 
     /// The newest freeze as it was signed; empty if there never was one.
     pub(crate) fn bytes(&self) -> Vec<u8> {
-        let newest = lock(&self.newest);
+        let newest = self.newest.lock();
         let note = newest.as_ref().map(|stored| stored.note.bytes().to_vec());
         note.unwrap_or_default()
     }
 
     /// The names of the builds that may take part; empty if every build may.
     pub(crate) fn names(&self) -> Vec<String> {
-        let newest = lock(&self.newest);
+        let newest = self.newest.lock();
         let builds = newest.iter().flat_map(|it| it.freeze.builds.names());
         builds.map(ToOwned::to_owned).collect()
     }
 
     /// Whether this freeze would replace the known one.
     pub(crate) fn is_new(&self, freeze: &BuildFreeze) -> bool {
-        let newest = lock(&self.newest);
+        let newest = self.newest.lock();
         newest.as_ref().is_none_or(|it| freeze.replaces(&it.freeze))
     }
 
     /// Saves a freeze if it replaces the known one.
     pub(crate) fn save(&self, signed: SignedBuildFreeze) -> Result<(), store::Error> {
         blocking::in_place(|| {
-            let file = lock(&self.file);
+            let file = self.file.lock();
             if self.is_new(&signed.freeze) {
                 file.replace_checksummed(&String::from_utf8_lossy(signed.note.bytes()))?;
-                *lock(&self.newest) = Some(signed);
+                *self.newest.lock() = Some(signed);
             }
             Ok(())
         })

@@ -1,11 +1,9 @@
 //! Makes sure that each administrator's order is carried out only once, and only one at a time.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 
 use note::UnixSeconds;
-
-use crate::process::lock;
+use parking_lot::Mutex;
 
 /// The orders that this process has seen. They are removed when they expire.
 #[derive(Debug, Default)]
@@ -18,7 +16,7 @@ pub(crate) struct SeenOrders {
 impl SeenOrders {
     /// Records an order by the hash of its text. Returns whether it is new.
     pub(crate) fn insert_new(&self, hash: [u8; 32], until: UnixSeconds, now: UnixSeconds) -> bool {
-        let mut orders = lock(&self.orders);
+        let mut orders = self.orders.lock();
         orders.retain(|_, until| *until >= now);
         orders.insert(hash, until).is_none()
     }
@@ -35,6 +33,6 @@ mod tests {
         assert!(seen.insert_new([1; 32], at(10), at(5)));
         assert!(!seen.insert_new([1; 32], at(10), at(10)));
         assert!(seen.insert_new([2; 32], at(20), at(11)));
-        assert_eq!(seen.orders.lock().unwrap().len(), 1);
+        assert_eq!(seen.orders.lock().len(), 1);
     }
 }

@@ -1,10 +1,8 @@
 //! The reason to end a running node. Any part can set it, and `main` ends the process with it.
 
-use std::sync::Mutex;
-
+use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
-use crate::process::lock;
 use crate::process::node_error::NodeError;
 
 /// The first fatal error of the node.
@@ -17,7 +15,7 @@ pub(crate) struct FatalError {
 impl FatalError {
     /// Ends the node with `reason`. Only the first reason is kept.
     pub(crate) fn set(&self, reason: NodeError) {
-        let mut slot = lock(&self.reason);
+        let mut slot = self.reason.lock();
         if slot.is_none() {
             tracing::error!(error = %reason, "the node must end");
             *slot = Some(reason);
@@ -32,6 +30,6 @@ impl FatalError {
 
     /// Takes the reason, if there is one.
     pub(crate) fn take(&self) -> Option<NodeError> {
-        lock(&self.reason).take()
+        self.reason.lock().take()
     }
 }

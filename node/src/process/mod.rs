@@ -14,14 +14,7 @@ pub(crate) mod tasks;
 pub(crate) mod throttle;
 pub(crate) mod trace_file;
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
-
 use node_error::NodeError;
-
-/// Locks a mutex, even if a thread has panicked while it had the lock.
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
 
 /// Bytes from the system's source of randomness.
 pub(crate) fn random<const BYTES: usize>() -> Result<[u8; BYTES], NodeError> {

@@ -2,15 +2,15 @@
 //! ends, because otherwise the failure would go unnoticed.
 
 use std::pin::Pin;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use tokio::task::JoinHandle;
 use tokio::time::{Interval, MissedTickBehavior, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::process::fatal_error::FatalError;
-use crate::process::lock;
 use crate::process::node_error::NodeError;
 
 /// How long a task may take to stop.
@@ -50,13 +50,13 @@ impl Tasks {
             let _guard = guard;
             stop.run_until_cancelled(work).await;
         });
-        lock(&self.running).push((name, handle));
+        self.running.lock().push((name, handle));
     }
 
     /// Stops every task and waits for it. A task that does not stop in time is aborted.
     pub(crate) async fn finish(&self) {
         self.stop.cancel();
-        let running = std::mem::take(&mut *lock(&self.running));
+        let running = std::mem::take(&mut *self.running.lock());
         for (task, mut handle) in running {
             if timeout(STOP_TIMEOUT, &mut handle).await.is_err() {
                 tracing::warn!(task, "a task did not stop in time");

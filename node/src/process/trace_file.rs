@@ -5,14 +5,14 @@
 use std::fs::File;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use replica::trace::Event;
 use telemetry::Metrics;
 
 use crate::process::clock::Clock;
-use crate::process::lock;
 
 #[derive(Debug)]
 pub(crate) struct TraceFile {
@@ -49,7 +49,7 @@ impl TraceFile {
     /// Opens the file of that name again, because a log rotation has moved the earlier file away.
     pub(crate) fn reopen(&self) {
         match append_to(&self.path) {
-            Ok(new) => *lock(&self.file) = new,
+            Ok(new) => *self.file.lock() = new,
             Err(error) => {
                 let file = self.path.display();
                 tracing::error!(%file, %error, "the trace cannot be reopened; the node continues in the previous file");
@@ -58,7 +58,7 @@ impl TraceFile {
     }
 
     fn write(&self, event: &Event) {
-        let mut file = lock(&self.file);
+        let mut file = self.file.lock();
         // The time is read under the lock, so that times within the file never decrease.
         let micros = self.clock.since_epoch().as_micros();
         let micros = u64::try_from(micros).unwrap_or(u64::MAX);

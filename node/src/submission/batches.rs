@@ -4,16 +4,16 @@
 //! have no receipt yet, new ones wait for those receipts and are then proposed together. The batches grow with the
 //! load. A leader that is not busy proposes each report at once.
 
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
 use ledger::{Command, Outcome, RuleLevel};
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
 use crate::Core;
-use crate::process::lock;
 
 /// A leader is busy from this many entries without a receipt, times [`Core::latency_factor`]: entries that only wait
 /// for the network are no load.
@@ -36,7 +36,7 @@ struct Proposal {
 
 impl NextBatch {
     fn proposals(&self) -> MutexGuard<'_, Vec<Proposal>> {
-        lock(&self.0)
+        self.0.lock()
     }
 }
 

@@ -2,18 +2,18 @@
 //! built in one read of the state.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use ledger::{Fault, Tables, View};
 use merkle::{LeafIndex, TreeSize};
+use parking_lot::Mutex;
 use receipt::ReceiptLevel;
 use tokio::sync::{Notify, oneshot};
 use tokio::time::timeout;
 
 use crate::cosigning::receipts::{ReceiptLookup, build};
-use crate::process::lock;
 use crate::{Core, ReadError};
 
 /// Up to this many receipts are built on the current thread.
@@ -43,21 +43,17 @@ impl AwaitedReceipts {
         Arc::strong_count(&self.callers) > 1
     }
 
-    fn waiting(&self) -> MutexGuard<'_, Waiters> {
-        lock(&self.waiting)
-    }
-
     /// Adds a caller that waits for the receipt of a leaf.
     fn add(&self, leaf: LeafIndex) -> oneshot::Receiver<Bytes> {
         let (sender, receiver) = oneshot::channel();
-        self.waiting().entry(leaf).or_default().push(sender);
+        self.waiting.lock().entry(leaf).or_default().push(sender);
         self.added.notify_one();
         receiver
     }
 
     /// Removes and returns the callers whose leaves are in a tree of this size.
     fn take_within(&self, size: TreeSize) -> Waiters {
-        let mut waiting = self.waiting();
+        let mut waiting = self.waiting.lock();
         let uncovered = waiting.split_off(&LeafIndex::new(size.get()));
         std::mem::replace(&mut *waiting, uncovered)
     }
@@ -66,7 +62,11 @@ impl AwaitedReceipts {
     fn put_back(&self, leaf: LeafIndex, mut senders: Vec<oneshot::Sender<Bytes>>) {
         senders.retain(|sender| !sender.is_closed());
         if !senders.is_empty() {
-            self.waiting().entry(leaf).or_default().append(&mut senders);
+            self.waiting
+                .lock()
+                .entry(leaf)
+                .or_default()
+                .append(&mut senders);
         }
     }
 }
@@ -141,7 +141,7 @@ mod tests {
         let _receivers = leaves.map(|leaf| awaited.add(leaf));
         let due = awaited.take_within(TreeSize::new(5));
         assert!(due.keys().eq(&leaves[..2]));
-        assert!(awaited.waiting().keys().eq(&leaves[2..]));
+        assert!(awaited.waiting.lock().keys().eq(&leaves[2..]));
     }
 
     #[test]
@@ -153,7 +153,7 @@ mod tests {
         for (leaf, senders) in awaited.take_within(TreeSize::new(4)) {
             awaited.put_back(leaf, senders);
         }
-        assert_eq!(awaited.waiting().get(&leaf).map(Vec::len), Some(1));
+        assert_eq!(awaited.waiting.lock().get(&leaf).map(Vec::len), Some(1));
         drop(receiver);
     }
 }

@@ -1,12 +1,12 @@
 //! Keeps new notes out of a recovered log until the lost ones are back. Those may revoke a key or withhold results.
 
 use std::collections::BTreeSet;
-use std::sync::Mutex;
 
 use merkle::{Hash, leaf_hash};
+use parking_lot::Mutex;
 use store::DurableFile;
 
-use crate::process::{blocking, lock};
+use crate::process::blocking;
 
 /// The leaf hashes of the only notes that this node takes; empty if it takes all. Its file has one on each line.
 #[derive(Debug)]
@@ -30,7 +30,7 @@ impl LostNotes {
         leaves: BTreeSet<Hash>,
         has_log_begun: bool,
     ) -> Result<(), store::Error> {
-        let mut lost_leaves = lock(&self.lost_leaves);
+        let mut lost_leaves = self.lost_leaves.lock();
         if *lost_leaves != leaves && (!has_log_begun || !lost_leaves.is_empty()) {
             let text = leaves
                 .iter()
@@ -45,11 +45,11 @@ impl LostNotes {
     }
 
     pub(crate) fn is_closed(&self) -> bool {
-        !lock(&self.lost_leaves).is_empty()
+        !self.lost_leaves.lock().is_empty()
     }
 
     pub(super) fn admits(&self, note: &[u8]) -> bool {
-        let lost_leaves = lock(&self.lost_leaves);
+        let lost_leaves = self.lost_leaves.lock();
         lost_leaves.is_empty() || lost_leaves.contains(leaf_hash(note).as_hash())
     }
 }

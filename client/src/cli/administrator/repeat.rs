@@ -1,7 +1,7 @@
 //! Runs a command repeatedly, and serves its metrics to Prometheus.
 
 use std::fmt::Display;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
@@ -9,6 +9,7 @@ use axum::http::header;
 use axum::routing::get;
 use client_core::clock::{Clock as _, SystemClock};
 use note::UnixSeconds;
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::cli::shared::{Exit, Outcome, Output};
 
@@ -46,7 +47,7 @@ pub(super) struct SharedStats(Arc<Mutex<RunStats>>);
 
 impl SharedStats {
     pub(super) fn lock(&self) -> MutexGuard<'_, RunStats> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     /// The route `GET /metrics`, whose text `encode_metrics` writes.

@@ -5,10 +5,11 @@
 //! continues to send the note.
 
 use std::convert::Infallible;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use note::SignedNote;
+use parking_lot::RwLock;
 use receipt::{Election, Receipt, UnverifiedReceipt};
 use tokio::sync::Notify;
 
@@ -87,7 +88,7 @@ impl Client {
     /// The election with the newest versions that this client knows.
     fn newest(&self) -> Arc<Election> {
         let newest = self.newest.read();
-        Arc::clone(&newest.unwrap_or_else(PoisonError::into_inner))
+        Arc::clone(&newest)
     }
 
     /// Fetches the bundle whenever a receipt has not verified. A bundle that is older, or of another
@@ -97,7 +98,7 @@ impl Client {
             bad_receipt.notified().await;
             let known = self.newest();
             if let Ok(Some((_, fetched))) = bundle::fetch_newer(&self.connections, &known).await {
-                let mut newest = self.newest.write().unwrap_or_else(PoisonError::into_inner);
+                let mut newest = self.newest.write();
                 if fetched.in_force_count() > newest.in_force_count() {
                     *newest = Arc::new(fetched);
                 }

@@ -1,10 +1,9 @@
 //! Signs requests to read under an embargo. A key signs only after a node has refused a call, and takes the time from
 //! that refusal. So other elections never see a request, and this machine's clock does not matter.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
-
 use caucus::{ElectionId, SubmissionId};
 use note::{SignerKey, b64};
+use parking_lot::{Mutex, MutexGuard};
 use proto::embargo::EmbargoNotice;
 use receipt::Header;
 use tonic::metadata::AsciiMetadataValue;
@@ -28,9 +27,7 @@ impl ReadKey {
 
     /// The value of the header `authorization`, once a node has asked for one.
     pub(super) fn authorization(&self) -> MutexGuard<'_, Option<AsciiMetadataValue>> {
-        self.authorization
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        self.authorization.lock()
     }
 
     /// Signs a new request. `None` if the call has failed for another reason than an embargo.

@@ -12,12 +12,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::future::{self, Either};
 use futures::stream::{FuturesUnordered, StreamExt};
 use merkle::sha256;
+use parking_lot::Mutex;
 
 use crate::answer::{Answer, Effect, Head, LeafRef, Outcome, Refused, Trouble};
 use crate::clock::Clock;
@@ -94,20 +94,16 @@ impl SlowNodes {
     const PENALTY: Duration = Duration::from_secs(10);
 
     fn mark_slow(&self, node: usize, now: Duration) {
-        self.slow().insert(node, now);
+        self.slow.lock().insert(node, now);
     }
 
     fn mark_responsive(&self, node: usize) {
-        self.slow().remove(&node);
+        self.slow.lock().remove(&node);
     }
 
     fn is_slow(&self, node: usize, now: Duration) -> bool {
-        let since = self.slow().get(&node).copied();
+        let since = self.slow.lock().get(&node).copied();
         since.is_some_and(|since| now < since.saturating_add(Self::PENALTY))
-    }
-
-    fn slow(&self) -> MutexGuard<'_, BTreeMap<usize, Duration>> {
-        self.slow.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

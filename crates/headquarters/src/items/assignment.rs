@@ -55,18 +55,16 @@ impl<T: Tables> Actor<'_, '_, T> {
         };
         let next_id = match queue {
             Queue::Calls => {
-                let is_listen_item =
-                    |item: &&Item| matches!(item.content, ItemContent::Listen { .. });
+                let is_listen_item = |it: &&Item| matches!(it.content, ItemContent::Listen { .. });
                 let prefers_signing = self.rows.has_rule_level(RuleLevel::SIGNATURES_FIRST)?;
                 let needs_signature =
                     |item: &&Item| prefers_signing && item.reading_of(actor.number).is_some();
                 let eligible = || items.iter().filter(is_eligible);
                 let listen_item = eligible().find(is_listen_item);
+                let is_free = |item: &Item| is_eligible(&item);
                 match listen_item.or_else(|| eligible().find(needs_signature)) {
                     Some(urgent) => Some(urgent.id),
-                    None => self
-                        .rows
-                        .next_call(&items, &present, |it| is_eligible(&it))?,
+                    None => self.rows.next_call(&items, &present, is_free)?,
                 }
             }
             Queue::Photos => self.rows.next_photo(items.iter().filter(is_eligible))?,

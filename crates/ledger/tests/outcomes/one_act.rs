@@ -68,8 +68,7 @@ pub(super) fn check(
             .filter(|it| it.leaf.unit() == Some(&id))
             .collect();
         // A call after a certification does not count, so reviewers adopt it as they would without any report.
-        let mut earlier = log.iter().take_while(|it| it.leaf.unit() != Some(&id));
-        let is_late = earlier.any(|it| is_certification(&it.leaf));
+        let is_late = has_certification(log.iter().take_while(|it| it.leaf.unit() != Some(&id)));
         let is_confirmed = rests_on_a_call(&own) && !is_late && new.standing == Standing::Verified;
         own.pop();
         let is_ignored = is_own
@@ -77,7 +76,7 @@ pub(super) fn check(
             && matches!(act, Leaf::Submission(it) if it.channel.is_none())
             && new.rivals.len() > old.rivals.len()
             && roster.unit(&id).is_some()
-            && !log.iter().any(|it| is_certification(&it.leaf));
+            && !has_certification(log.iter());
         let outlasts = is_new_election && (is_confirmed || is_ignored);
         let failed = failed.or_else(|| outlasts.then_some(Check::CallStaysACall));
         failures.extend(failed.map(|check| (check, format!("precinct {id}"))));
@@ -98,8 +97,10 @@ fn rests_on_a_call(own: &[&Entry]) -> bool {
     own.first().is_some_and(is_call) && own.iter().all(|it| is_call(it) || is_change(it))
 }
 
-fn is_certification(leaf: &Leaf) -> bool {
-    matches!(leaf, Leaf::Close(it) if it.reason.as_str().starts_with("certified"))
+fn has_certification<'a>(mut entries: impl Iterator<Item = &'a Entry>) -> bool {
+    entries.any(
+        |it| matches!(&it.leaf, Leaf::Close(it) if it.reason.as_str().starts_with("certified")),
+    )
 }
 
 fn open_rivals(unit: &UnitView) -> usize {

@@ -1,7 +1,9 @@
 //! What a fetched snapshot changes in the log, and what remains of one that cannot be used.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
+
+use parking_lot::Mutex;
 
 use super::{fetch_missing_state, missing_entry};
 use crate::config::{BlockingExecutor, Observer, ReplicaConfig};
@@ -53,7 +55,7 @@ impl Observer for EventRecorder {
     fn on_applied(&self, _entries: usize, _took: Duration) {}
 
     fn on_event(&self, event: &Event) {
-        self.0.lock().unwrap().push(*event);
+        self.0.lock().push(*event);
     }
 }
 
@@ -80,7 +82,7 @@ async fn fetched(others: &[(u64, LogId)]) -> FetchOutcome {
     let own = [(1, at(1, LAST))].into_iter();
     let others = OtherMembers::with_snapshots(own.chain(others.iter().copied()));
     let from = fetch_missing_state(&config, &log, &state, &others).await;
-    let events = recorder.0.lock().unwrap().clone();
+    let events = recorder.0.lock().clone();
     FetchOutcome {
         from,
         applied: state_machine::last_applied(&*state).unwrap().last_log_id,

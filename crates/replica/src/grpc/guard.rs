@@ -6,8 +6,9 @@
 //! directories of sender and receiver are not those that the members list (`incarnations.rs`).
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use tonic::metadata::MetadataMap;
 use tonic::service::Interceptor;
 use tonic::transport::server::{TcpConnectInfo, TlsConnectInfo};
@@ -17,7 +18,6 @@ use x509_parser::parse_x509_certificate;
 
 use super::incarnations::{self, Incarnations};
 use super::{FROM, FROM_INCARNATION, GENESIS, INCARNATION, TO, TO_INCARNATION};
-use crate::mutex::lock;
 
 /// Checks that the connection of a call was made with the certificate of node `from`. The error
 /// text says why not.
@@ -128,7 +128,7 @@ pub fn certificate_check(election: &str) -> CertificateCheck {
         let chain = connection.and_then(TlsConnectInfo::peer_certs);
         let certificate = chain.as_ref().and_then(|chain| chain.first());
         let certificate = certificate.ok_or("the caller has shown no certificate")?;
-        let mut accepted = lock(&accepted);
+        let mut accepted = accepted.lock();
         if accepted.get(&from) == Some(certificate) {
             Ok(())
         } else if has_uri(certificate, &format!("{prefix}{from}")) {

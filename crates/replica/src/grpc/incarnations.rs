@@ -6,13 +6,13 @@
 //! another incarnation is refused.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
 
+use parking_lot::Mutex;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 
 use super::INCARNATION;
-use crate::mutex::lock;
 
 /// Returns the incarnation of a node's data directory according to the members, or `None` if the
 /// node is not known to be a member.
@@ -101,7 +101,7 @@ pub(super) struct MismatchLog(Mutex<BTreeMap<u64, String>>);
 
 impl MismatchLog {
     pub(super) fn log_once(&self, node: u64, expected: &str, found: &str) {
-        let mut logged = lock(&self.0);
+        let mut logged = self.0.lock();
         if logged.get(&node).is_none_or(|last| last != found) {
             logged.insert(node, found.to_owned());
             tracing::error!(

@@ -7,11 +7,12 @@
 use std::collections::BTreeMap;
 use std::error::Error as _;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
 use futures::stream::{BoxStream, Stream, StreamExt, TryStreamExt};
+use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::service::Interceptor;
@@ -31,7 +32,6 @@ use super::{
 };
 use crate::error::Error;
 use crate::interfaces::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, Transport};
-use crate::mutex::lock;
 use crate::peer_node::PeerNode;
 
 /// A client for calls between nodes outside consensus.
@@ -169,8 +169,8 @@ impl GrpcTransport {
 
     /// Uses these credentials for new calls. Calls in progress continue with the old ones.
     pub fn renew(&self, tls: &PeerTls) {
-        *lock(&self.0.tls) = client_config(tls);
-        lock(&self.0.cache).clear();
+        *self.0.tls.lock() = client_config(tls);
+        self.0.cache.lock().clear();
     }
 
     /// A client for calls outside consensus, on the current runtime. The caller sets the deadlines.
@@ -215,7 +215,7 @@ impl Channels {
     /// The channel to a node over a lane. Fails if the node's address or the credentials are
     /// invalid.
     fn channel(&self, ordinal: u64, node: &PeerNode, lane: Lane) -> Result<Channel, String> {
-        let mut channels = lock(&self.cache);
+        let mut channels = self.cache.lock();
         if let Some(cached) = channels.get(&(ordinal, lane))
             && cached.address == node.peer_address
             && cached.name == node.name
@@ -242,7 +242,7 @@ impl Channels {
 
     fn endpoint(&self, node: &PeerNode, lane: Lane) -> Result<Endpoint, String> {
         let domain = format!("{}.{}", node.name, self.config.domain);
-        let tls = lock(&self.tls).clone().domain_name(domain);
+        let tls = self.tls.lock().clone().domain_name(domain);
         let tls = tls.timeout(self.config.handshake_timeout);
         // How much of an answer may arrive before it is read. For requests, the receiver sets this
         // limit. The only large answer is a snapshot that this node has requested.

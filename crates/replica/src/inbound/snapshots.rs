@@ -1,9 +1,10 @@
 //! Receives snapshots from a leader, and sends them to members that have lost their state.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use futures::stream::{self, BoxStream, Stream, StreamExt};
 use openraft::async_runtime::WatchReceiver;
+use parking_lot::Mutex;
 use tokio::sync::{Notify, OwnedMutexGuard};
 use tokio::time::timeout;
 
@@ -12,7 +13,6 @@ use proto::raft;
 use super::Inbound;
 use crate::error::RefusedMessage::{self, Invalid};
 use crate::interfaces::State;
-use crate::mutex::lock;
 use crate::snapshot::{self, ReceivedSnapshot};
 use crate::types::{LogId, Snapshot, Vote};
 use crate::wire;
@@ -102,7 +102,7 @@ impl<S: State> Inbound<S> {
         let (image, failure) = (snapshot.snapshot, snapshot::ErrorSlot::default());
         let frames = snapshot::frames(header, image, self.blocking, Arc::clone(&failure));
         let failed = stream::once(async move {
-            let failed = lock(&failure).take();
+            let failed = failure.lock().take();
             failed.map(|error| Err(RefusedMessage::Storage(error.to_string())))
         });
         Ok(frames
@@ -161,7 +161,7 @@ impl IncomingSnapshots {
     /// [`Notify`] fires when this snapshot is superseded. A node that begins again has given up its
     /// earlier transfer, which may hang on a broken connection until its deadline.
     fn begin(&self, from: u64) -> Option<Arc<Notify>> {
-        let mut sender = lock(&self.sender);
+        let mut sender = self.sender.lock();
         if let Some(previous) = &*sender {
             if previous.from == from {
                 previous.superseded.notify_one();

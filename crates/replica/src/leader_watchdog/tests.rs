@@ -31,14 +31,14 @@ impl LeaderHealthSource for Node {
     async fn test_leader(&self) -> bool {
         self.1.leader_test_count.fetch_add(1, Relaxed);
         let leader = self.0.status().leader;
-        leader.is_some_and(|leader| !self.1.stalled.lock().unwrap().contains(&leader))
+        leader.is_some_and(|leader| !self.1.stalled.lock().contains(&leader))
     }
 }
 
 /// Only the nodes in `judging` follow the rule. The others behave like an earlier release.
 async fn start(stalled: &[u64], judging: &[u64]) -> ([Replica<SimState>; 3], Arc<SharedState>) {
     let shared = Arc::new(SharedState::default());
-    shared.stalled.lock().unwrap().extend(stalled);
+    shared.stalled.lock().extend(stalled);
     let nodes = InProcessCluster::default().start_all().await;
     for (ordinal, replica) in (1..).zip(&nodes) {
         if judging.contains(&ordinal) {

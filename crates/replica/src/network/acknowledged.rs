@@ -1,12 +1,11 @@
 //! Tracks what the followers have acknowledged, and detects one that has lost it.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 
 use openraft::raft::AppendError;
+use parking_lot::Mutex;
 
 use super::unreachable;
-use crate::mutex::lock;
 use crate::types::{AppendResult, LeaderId, LogId, RpcError};
 
 /// How far each node has acknowledged that its log is on disk, under the current leader.
@@ -45,7 +44,7 @@ impl Acknowledgements {
     }
 
     pub(super) fn record_ack(&self, node: u64, leader: LeaderId, log_id: LogId) {
-        let mut nodes = lock(&self.0);
+        let mut nodes = self.0.lock();
         let first_ack = AckedLogId {
             leader,
             log_id,
@@ -59,7 +58,7 @@ impl Acknowledgements {
     }
 
     fn is_regression(&self, node: u64, leader: LeaderId, at: LogId) -> bool {
-        let mut nodes = lock(&self.0);
+        let mut nodes = self.0.lock();
         let Some(acked) = nodes.get_mut(&node) else {
             return false;
         };

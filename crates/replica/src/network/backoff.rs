@@ -6,12 +6,11 @@
 //! snapshot ten times without a pause and then five times a second.
 
 use std::iter;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use openraft::network::Backoff;
-
-use crate::mutex::lock;
+use parking_lot::Mutex;
 
 /// The pause between two attempts to reach a node.
 const RECONNECT_PAUSE: Duration = Duration::from_millis(100);
@@ -43,13 +42,13 @@ struct Pauses {
 impl SnapshotBackoff {
     /// The node could not be reached, so nothing was sent.
     pub(super) fn after_unreachable(&self) {
-        lock(&self.0).next = RECONNECT_PAUSE;
+        self.0.lock().next = RECONNECT_PAUSE;
     }
 
     /// A snapshot was sent, which took `spent`, and was not accepted. The pause is never shorter
     /// than `spent`, so that both sides have their network and disks free at least half of the time.
     pub(super) fn after_refusal(&self, spent: Duration) -> Duration {
-        let mut pauses = lock(&self.0);
+        let mut pauses = self.0.lock();
         let cap = spent.saturating_mul(PAUSE_FACTOR).clamp(MIN_CAP, MAX_CAP);
         pauses.backoff = pauses.backoff.saturating_mul(2).clamp(FIRST_PAUSE, cap);
         pauses.next = pauses.backoff.max(spent);
@@ -59,7 +58,7 @@ impl SnapshotBackoff {
     /// The pauses for openraft: one after each failure.
     pub(super) fn backoff(&self) -> Backoff {
         let pauses = self.clone();
-        Backoff::new(iter::from_fn(move || Some(lock(&pauses.0).next)))
+        Backoff::new(iter::from_fn(move || Some(pauses.0.lock().next)))
     }
 }
 

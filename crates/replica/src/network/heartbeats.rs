@@ -3,15 +3,13 @@
 //! openraft asks for a new stream for each heartbeat. Opening and closing it takes more messages
 //! than the heartbeat itself, and most of an idle node's processor time.
 
-use std::sync::Mutex;
-
 use futures::StreamExt;
 use futures::channel::mpsc::{self, UnboundedSender};
+use parking_lot::Mutex;
 
 use super::follower::{Answers, Follower};
 use super::rpc_error;
 use crate::interfaces::{Peer, PeerFailure};
-use crate::mutex::lock;
 use crate::types::{AppendEntries, AppendResult, RpcError};
 
 /// The stream between two heartbeats.
@@ -40,7 +38,7 @@ impl Heartbeats {
         };
         let enqueue =
             |requests: &UnboundedSender<AppendEntries>| requests.unbounded_send(heartbeat).ok();
-        let cached = lock(&self.0).take();
+        let cached = self.0.lock().take();
         let mut open = if let Some(open) = cached.filter(|open| !open.requests.is_closed()) {
             enqueue(&open.requests).ok_or_else(ended)?;
             open
@@ -53,7 +51,7 @@ impl Heartbeats {
         let answer = open.answers.next().await.ok_or_else(ended)??;
         // A follower ends the stream after a request that it does not accept.
         if answer.is_ok() {
-            *lock(&self.0) = Some(open);
+            *self.0.lock() = Some(open);
         }
         Ok(answer)
     }

@@ -1,15 +1,15 @@
 //! Closes an append stream whose pending requests make no progress.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{self, Stream, StreamExt};
+use parking_lot::Mutex;
 use tokio::time::{Instant, timeout_at};
 
 use super::{rpc_error, unreachable, unreadable};
 use crate::interfaces::{AppendResponses, PeerFailure};
-use crate::mutex::lock;
 use crate::types::{AppendResult, RpcError};
 use crate::wire;
 
@@ -85,7 +85,7 @@ impl AppendProgress {
     }
 
     pub(super) fn record_request(&self, bytes: usize) {
-        let mut in_flight = lock(&self.in_flight);
+        let mut in_flight = self.in_flight.lock();
         if in_flight.requests.is_empty() {
             in_flight.since = Instant::now();
         }
@@ -93,28 +93,28 @@ impl AppendProgress {
     }
 
     fn record_answer(&self) {
-        let mut in_flight = lock(&self.in_flight);
+        let mut in_flight = self.in_flight.lock();
         in_flight.requests.pop_front();
         in_flight.since = Instant::now();
     }
 
     pub(super) fn mark_ended(&self) {
-        lock(&self.in_flight).ended = true;
+        self.in_flight.lock().ended = true;
     }
 
     /// Whether the requests have ended and each has its answer.
     fn all_answered(&self) -> bool {
-        let in_flight = lock(&self.in_flight);
+        let in_flight = self.in_flight.lock();
         in_flight.ended && in_flight.requests.is_empty()
     }
 
     fn has_unanswered(&self) -> bool {
-        !lock(&self.in_flight).requests.is_empty()
+        !self.in_flight.lock().requests.is_empty()
     }
 
     /// When to check the stream next. Without pending requests, that is only a repeated check.
     fn deadline(&self) -> Instant {
-        let in_flight = lock(&self.in_flight);
+        let in_flight = self.in_flight.lock();
         let bytes: usize = in_flight.requests.iter().sum();
         let bytes = u64::try_from(bytes).unwrap_or(u64::MAX);
         let transfer_ms = bytes.saturating_mul(1000).checked_div(MIN_BYTES_PER_SECOND);

@@ -7,11 +7,12 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
 use foldhash::fast::RandomState;
 use ledger::{Changes, Table, Value, Visit};
+use parking_lot::RwLock;
 use store::StateDb;
 
 /// Most bytes of all cached tables together. The tables of 1,765 units take a tenth of it.
@@ -94,7 +95,7 @@ impl TableCache {
         table: Table,
         key: &[u8],
     ) -> Result<Option<Value>, NotCached> {
-        let tables = self.read_lock();
+        let tables = self.tables.read();
         let cached = unchanged_since(&tables, as_of, table)?;
         Ok(cached.by_key.as_ref().ok_or(NotCached)?.get(key).cloned())
     }
@@ -107,7 +108,7 @@ impl TableCache {
         prefix: &[u8],
         visit: Visit<'_>,
     ) -> Result<(), NotCached> {
-        let tables = self.read_lock();
+        let tables = self.tables.read();
         let cached = unchanged_since(&tables, as_of, table)?;
         let mut matches = Vec::new();
         let sorted = cached.sorted.as_ref().ok_or(NotCached)?;
@@ -133,7 +134,7 @@ impl TableCache {
         as_of: CommitCount,
         tables: [Table; N],
     ) -> Result<CommitCount, NotCached> {
-        let cached = self.read_lock();
+        let cached = self.tables.read();
         let changed = tables.map(|table| Ok(unchanged_since(&cached, as_of, table)?.last_commit));
         let changed: Result<Vec<u64>, NotCached> = changed.into_iter().collect();
         changed.map(|commits| CommitCount(commits.into_iter().max().unwrap_or_default()))
@@ -142,7 +143,7 @@ impl TableCache {
     /// Commits changes. `add` makes them visible to readers that do not use the cache.
     pub(super) fn commit<R>(&self, changes: Changes, add: impl FnOnce(Changes) -> R) -> R {
         let commit = self.next_commit();
-        apply_changes(&mut self.write_lock(), &changes, commit);
+        apply_changes(&mut self.tables.write(), &changes, commit);
         let added = add(changes);
         self.written.store(commit, Ordering::Release);
         added
@@ -150,7 +151,7 @@ impl TableCache {
 
     /// Empties the cache, so that every read uses the database.
     pub(super) fn clear(&self) {
-        self.write_lock().clear();
+        self.tables.write().clear();
     }
 
     /// Caches the tables of the first state, or of one that replaces it.
@@ -172,7 +173,7 @@ impl TableCache {
             tables.insert(*table, cached);
             evict_to(&mut tables, MAX_BYTES);
         }
-        *self.write_lock() = tables;
+        *self.tables.write() = tables;
         self.written.store(commit, Ordering::Release);
         Ok(())
     }
@@ -180,14 +181,6 @@ impl TableCache {
     /// The number of the next commit. Commits come from one place at a time.
     fn next_commit(&self) -> u64 {
         self.written.load(Ordering::Acquire).saturating_add(1)
-    }
-
-    fn read_lock(&self) -> RwLockReadGuard<'_, Tables> {
-        self.tables.read().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn write_lock(&self) -> RwLockWriteGuard<'_, Tables> {
-        self.tables.write().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

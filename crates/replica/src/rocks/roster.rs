@@ -1,12 +1,12 @@
 //! Keeps the roster in memory until a county or unit changes. The results are computed again for every report, and
 //! reading thousands of lines would take most of that time.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use caucus::Roster;
+use parking_lot::Mutex;
 
 use super::cache::CommitCount;
-use crate::mutex::lock;
 
 /// The roster that was read last, with the last commit that changed it.
 #[derive(Debug, Default)]
@@ -15,13 +15,13 @@ pub(super) struct RosterCache(Mutex<Option<(CommitCount, Arc<Roster>)>>);
 impl RosterCache {
     /// The kept roster, if this commit was the last that changed it.
     pub(super) fn get(&self, last_change: CommitCount) -> Option<Arc<Roster>> {
-        let cached = lock(&self.0);
+        let cached = self.0.lock();
         let (commits, roster) = cached.as_ref()?;
         (*commits == last_change).then(|| Arc::clone(roster))
     }
 
     pub(super) fn put(&self, last_change: CommitCount, roster: Arc<Roster>) {
-        *lock(&self.0) = Some((last_change, roster));
+        *self.0.lock() = Some((last_change, roster));
     }
 }
 

@@ -9,10 +9,11 @@ use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
+use parking_lot::Mutex;
 
 use caucus::Roster;
 use headquarters::Headquarters;
@@ -26,7 +27,6 @@ use super::cache::{CommitCount, NotCached, TableCache};
 use super::roster::RosterCache;
 use super::write_buffer::{PendingCommits, WriteBuffer};
 use crate::interfaces::{Image, ImageFile, IncomingImage, State};
-use crate::mutex::lock;
 use crate::state_machine::read_position;
 use crate::verified_lines::VerifiedLines;
 use crate::wire;
@@ -139,7 +139,7 @@ impl RocksState {
             let position = read_position(image.applied.clone());
             position.ok().and_then(|position| position.last_log_id)
         };
-        let mut current = lock(&self.latest_image);
+        let mut current = self.latest_image.lock();
         if current.as_ref().and_then(last_id) <= last_id(image) {
             *current = Some(image.clone());
         }
@@ -189,11 +189,11 @@ impl Tables for RocksState {
     }
 
     fn recall(&self, hash: &Hash) -> Option<Shared> {
-        lock(&self.decoded).get(hash).cloned()
+        self.decoded.lock().get(hash).cloned()
     }
 
     fn remember(&self, hash: &Hash, decoded: &Shared) {
-        lock(&self.decoded).put(*hash, Arc::clone(decoded));
+        self.decoded.lock().put(*hash, Arc::clone(decoded));
     }
 }
 
@@ -288,7 +288,10 @@ impl Tables for TablesSnapshot<'_> {
     fn keep_roster(&self, new_roster: &Arc<Roster>) {
         let RocksState { cache, roster, .. } = self.state;
         if let Some(capacity) = NonZeroUsize::new(new_roster.unit_count().saturating_mul(2)) {
-            lock(&self.state.decoded).resize(capacity.max(DECODED_CAPACITY));
+            self.state
+                .decoded
+                .lock()
+                .resize(capacity.max(DECODED_CAPACITY));
         }
         if let Ok(last_change) = cache.last_change(self.commits, ROSTER_TABLES) {
             roster.put(last_change, Arc::clone(new_roster));
@@ -337,7 +340,7 @@ impl State for RocksState {
     }
 
     fn image(&self) -> io::Result<Option<RocksImage>> {
-        Ok(lock(&self.latest_image).clone())
+        Ok(self.latest_image.lock().clone())
     }
 
     fn receive(&self) -> io::Result<RocksIncomingImage> {

@@ -4,12 +4,11 @@
 //! commits are collected in memory, where readers see them at once, and written together. If the process ends before
 //! that, the next start applies them again from the log, as it does after a power cut.
 
-use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use ledger::{Changes, Row, Table, Value};
-
-use crate::mutex::lock;
+use parking_lot::{Mutex, RwLock};
 
 /// The unwritten commits of one state.
 #[derive(Debug, Default)]
@@ -38,7 +37,7 @@ impl WriteBuffer {
     /// Adds a commit. Returns the number of rows that now wait.
     pub(super) fn add(&self, Changes { mut rows }: Changes, applied: Bytes) -> usize {
         rows.sort_by(|one, other| (one.table, &one.key).cmp(&(other.table, &other.key)));
-        let mut pending = self.write_lock();
+        let mut pending = self.commits.write();
         Arc::make_mut(&mut pending.0).push(Arc::new(Commit { rows, applied }));
         pending.0.iter().map(|commit| commit.rows.len()).sum()
     }
@@ -49,7 +48,7 @@ impl WriteBuffer {
         &self,
         snapshot: impl FnOnce() -> S,
     ) -> (PendingCommits, S) {
-        let pending = self.read_lock();
+        let pending = self.commits.read();
         (pending.clone(), snapshot())
     }
 
@@ -58,8 +57,8 @@ impl WriteBuffer {
         &self,
         write: impl FnOnce(Batch<'_>, &[u8]) -> Result<(), E>,
     ) -> Result<(), E> {
-        let _guard = lock(&self.writing);
-        let pending = self.read_lock().clone();
+        let _guard = self.writing.lock();
+        let pending = self.commits.read().clone();
         let Some(applied) = pending.applied() else {
             return Ok(());
         };
@@ -69,16 +68,8 @@ impl WriteBuffer {
         batch.sort_by_key(|row| (row.table, &row.key));
         batch.dedup_by_key(|row| (row.table, &row.key));
         write(batch, applied)?;
-        Arc::make_mut(&mut self.write_lock().0).drain(..pending.0.len());
+        Arc::make_mut(&mut self.commits.write().0).drain(..pending.0.len());
         Ok(())
-    }
-
-    fn read_lock(&self) -> RwLockReadGuard<'_, PendingCommits> {
-        self.commits.read().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn write_lock(&self) -> RwLockWriteGuard<'_, PendingCommits> {
-        self.commits.write().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

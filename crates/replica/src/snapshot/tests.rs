@@ -71,7 +71,7 @@ async fn sent(state: &SimState) -> Vec<SnapshotFrame> {
         Arc::clone(&failure),
     );
     let frames = frames.collect().await;
-    assert!(failure.lock().unwrap().is_none());
+    assert!(failure.lock().is_none());
     frames
 }
 

@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::{pending, ready};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{BoxStream, StreamExt};
+use parking_lot::{Mutex, MutexGuard};
 
 use proto::raft;
 
@@ -118,7 +119,7 @@ impl InProcessCluster {
     }
 
     fn lock(&self) -> MutexGuard<'_, Network> {
-        self.0.lock().unwrap()
+        self.0.lock()
     }
 }
 

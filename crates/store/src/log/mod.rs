@@ -29,12 +29,13 @@ mod wal;
 mod writer;
 
 use std::ops::Range;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
 use bytes::Bytes;
+use parking_lot::Mutex;
 
 use crate::directory::DataDir;
 use crate::error::Error;
@@ -366,8 +367,7 @@ impl LogDb {
     /// refused.
     pub fn close(&self) -> Result<(), Error> {
         self.shared.close();
-        let writer = self.writer.lock();
-        let thread = writer.unwrap_or_else(PoisonError::into_inner).take();
+        let thread = self.writer.lock().take();
         // A completion may drop the last reference to its log, and the writer's thread cannot wait
         // for itself.
         if let Some(thread) = thread

@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use parking_lot::{Condvar, Mutex, MutexGuard};
 
 use super::cache::{LogCache, ReadPlan, StoredBounds};
 use super::{Bounds, Callback, Entry, PurgePoint};
@@ -156,10 +156,9 @@ impl SharedQueue {
 
     /// Accepts an operation and queues it, or reports at once to its caller why it was refused.
     pub(super) fn submit(&self, operation: Operation) {
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         while state.queued_bytes > QUEUE_BYTES && matches!(state.phase, Phase::Open) {
-            let waited = self.has_space.wait(state);
-            state = waited.unwrap_or_else(PoisonError::into_inner);
+            self.has_space.wait(&mut state);
         }
         match state.accept(&operation) {
             Ok(removed) => {
@@ -185,11 +184,10 @@ impl SharedQueue {
 
     /// Waits for work, and returns the oldest operations: as many as one fsync should cover.
     pub(super) fn next(&self, until: Option<Instant>) -> NextWrite {
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         if state.queue.is_empty() && matches!(state.phase, Phase::Open) {
             state.delays_lazy_saves = true;
-            let waited = self.has_work.wait_timeout(state, LAZY_SAVE_DELAY);
-            state = waited.unwrap_or_else(PoisonError::into_inner).0;
+            self.has_work.wait_for(&mut state, LAZY_SAVE_DELAY);
             state.delays_lazy_saves = false;
         }
         loop {
@@ -202,23 +200,17 @@ impl SharedQueue {
             if matches!(state.phase, Phase::Closing) {
                 return NextWrite::Closed;
             }
-            state = match until.map(|until| until.saturating_duration_since(Instant::now())) {
-                None => self
-                    .has_work
-                    .wait(state)
-                    .unwrap_or_else(PoisonError::into_inner),
-                Some(remaining) if remaining.is_zero() => return NextWrite::Idle,
-                Some(remaining) => {
-                    let waited = self.has_work.wait_timeout(state, remaining);
-                    waited.unwrap_or_else(PoisonError::into_inner).0
-                }
-            };
+            match until {
+                None => self.has_work.wait(&mut state),
+                Some(until) if until <= Instant::now() => return NextWrite::Idle,
+                Some(until) => _ = self.has_work.wait_until(&mut state, until),
+            }
         }
     }
 
     /// Records that the writer has made a group durable. Returns the new flushed end.
     pub(super) fn record_written(&self, group: &[AcceptedOperation]) -> u64 {
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         for accepted in group {
             match &accepted.operation {
                 Operation::Append { entries, .. } => {
@@ -241,12 +233,12 @@ impl SharedQueue {
 
     /// One past the last entry that the writer has written, regardless of queued truncations.
     pub(super) fn written_end(&self) -> u64 {
-        self.lock().cache.written_end()
+        self.state.lock().cache.written_end()
     }
 
     /// Stops the log. Returns the queued operations, and refuses all later ones.
     pub(super) fn stop(&self, reason: &str) -> Vec<AcceptedOperation> {
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         state.phase = Phase::Stopped(reason.to_owned());
         state.queued_bytes = 0;
         let queued = state.queue.drain(..).collect();
@@ -256,7 +248,7 @@ impl SharedQueue {
     }
 
     pub(super) fn close(&self) {
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         if matches!(state.phase, Phase::Open) {
             state.phase = Phase::Closing;
         }
@@ -267,7 +259,7 @@ impl SharedQueue {
 
     /// Records that the writer has ended without an error.
     pub(super) fn record_closed(&self) {
-        self.lock().phase = Phase::Closed;
+        self.state.lock().phase = Phase::Closed;
     }
 
     pub(super) fn check_not_stopped(&self) -> Result<(), Error> {
@@ -283,7 +275,7 @@ impl SharedQueue {
     }
 
     pub(super) fn removal_count(&self) -> u64 {
-        self.lock().cache.removal_count()
+        self.state.lock().cache.removal_count()
     }
 
     pub(super) fn meta(&self, key: &str) -> Result<Option<Bytes>, Error> {
@@ -295,7 +287,7 @@ impl SharedQueue {
     }
 
     pub(super) fn stop_reason(&self) -> Option<String> {
-        match &self.lock().phase {
+        match &self.state.lock().phase {
             Phase::Stopped(reason) => Some(reason.clone()),
             Phase::Open | Phase::Closing | Phase::Closed => None,
         }
@@ -304,15 +296,11 @@ impl SharedQueue {
     /// The state, for reading. After an error every read fails, because the entries in memory may never have reached
     /// the disk.
     fn lock_for_read(&self) -> Result<MutexGuard<'_, State>, Error> {
-        let state = self.lock();
+        let state = self.state.lock();
         match &state.phase {
             Phase::Stopped(reason) => Err(Error::stopped(reason)),
             Phase::Open | Phase::Closing | Phase::Closed => Ok(state),
         }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

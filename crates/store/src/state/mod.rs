@@ -14,8 +14,10 @@ mod database;
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
+
+use parking_lot::{Mutex, RwLock};
 
 use crate::directory::{DataDir, make_directory};
 use crate::error::Error;
@@ -82,7 +84,7 @@ impl StateStore {
 
     /// The current state. A caller that keeps it reads the same state to the end, even while another is installed.
     pub fn current(&self) -> Arc<StateDb> {
-        Arc::clone(&self.current.read().unwrap_or_else(PoisonError::into_inner))
+        Arc::clone(&self.current.read())
     }
 
     /// Writes a copy of the current state into `path`, which must not exist, and lists its files.
@@ -114,7 +116,7 @@ impl StateStore {
     /// deleted when its last user drops it.
     pub fn install(&self, incoming: &Path) -> Result<Arc<StateDb>, Error> {
         let current_generation = self.generation.lock();
-        let mut current_generation = current_generation.unwrap_or_else(PoisonError::into_inner);
+        let mut current_generation = current_generation;
         let generation = current_generation.saturating_add(1);
         let path = generation_path(&self.folder, generation);
         files::sync_tree(incoming)?;
@@ -132,7 +134,7 @@ impl StateStore {
         // A crash before this write leaves the old state, a crash after it the new one.
         write_pointer(&self.pointer, generation)?;
         *current_generation = generation;
-        let mut current = self.current.write().unwrap_or_else(PoisonError::into_inner);
+        let mut current = self.current.write();
         let old = std::mem::replace(&mut *current, Arc::clone(&database));
         drop(current);
         old.delete_when_released();

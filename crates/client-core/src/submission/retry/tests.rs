@@ -1,8 +1,7 @@
 //! Sends notes over a simulated network: nodes that answer, refuse, lie, hang and recover.
 
-use std::sync::Mutex;
-
 use merkle::{LeafIndex, leaf_hash};
+use parking_lot::Mutex;
 use proptest::prelude::*;
 
 use super::*;
@@ -42,7 +41,7 @@ impl Network {
     }
 
     fn calls(&self) -> Vec<(usize, Vec<u8>)> {
-        self.calls.lock().unwrap().clone()
+        self.calls.lock().clone()
     }
 }
 
@@ -85,7 +84,7 @@ impl Courier for Network {
         _patience: Duration,
     ) -> Result<Answer, Trouble> {
         let turn = {
-            let mut calls = self.calls.lock().unwrap();
+            let mut calls = self.calls.lock();
             let before = calls.iter().filter(|(other, _)| *other == node).count();
             calls.push((node, note.to_vec()));
             let script = &self.scripts[node];

@@ -15,15 +15,15 @@ struct Listener {
 
 impl LogObserver for Listener {
     fn on_group_written(&self, group: &GroupCommit) {
-        self.groups.lock().unwrap().push(*group);
+        self.groups.lock().push(*group);
     }
 
     fn on_flushed(&self, end: u64) {
-        self.flushed.lock().unwrap().push(end);
+        self.flushed.lock().push(end);
     }
 
     fn on_stopped(&self, reason: &str) {
-        self.stopped.lock().unwrap().push(reason.to_owned());
+        self.stopped.lock().push(reason.to_owned());
     }
 }
 
@@ -80,12 +80,11 @@ fn writes_queued_during_an_fsync_share_the_next_in_order() {
     let sizes: Vec<_> = listener
         .groups
         .lock()
-        .unwrap()
         .iter()
         .map(|group| (group.operations, group.entries))
         .collect();
     assert_eq!(sizes, [(1, 1), (5, 6)]);
-    assert_eq!(*listener.flushed.lock().unwrap(), [1, 6]);
+    assert_eq!(*listener.flushed.lock(), [1, 6]);
 }
 
 #[test]
@@ -113,7 +112,6 @@ fn a_lazy_value_is_written_without_an_fsync_of_its_own() {
     let synced: Vec<_> = listener
         .groups
         .lock()
-        .unwrap()
         .iter()
         .map(|group| group.synced)
         .collect();
@@ -170,7 +168,7 @@ fn after_one_failed_write_everything_fails_and_nothing_is_written_again() {
         "memory may hold what the disk does not"
     );
     assert_eq!(log.flushed_end(), 3);
-    assert_eq!(listener.stopped.lock().unwrap().len(), 1);
+    assert_eq!(listener.stopped.lock().len(), 1);
     assert!(log.stop_reason().is_some());
     assert!(log.close().is_err());
     assert_eq!(attempts.load(Ordering::SeqCst), 2);
