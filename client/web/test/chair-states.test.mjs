@@ -123,6 +123,9 @@ test("a waiting photograph and question are sent while the secretary's card is o
     await page.unrouteAll();
     await hurry(page, Promise.all([question, photograph]));
     await hurry(page, page.getByText(own.leftovers).waitFor({ state: "detached" }));
+    await page.goto("about:blank");
+    await page.goto(node.chair);
+    await sees(page, say.photographDone);
   }));
 
 test("every event has its sentence", () => {

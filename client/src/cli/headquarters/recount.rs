@@ -135,7 +135,7 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
         if let Some(counted) = worksheet.get(cell).filter(|it| *it != number) {
             let name = comparison::cell_name(session.rules().of_unit(&unit), cell);
             warn(&format!(
-                "{name} stays {number}, as reviewers have corrected it since; that entry has {counted}"
+                "{name} stays {number}, as reviewers have corrected it since; that entry has {counted}; to change it too, give a sheet instead of --from"
             ));
         }
     }

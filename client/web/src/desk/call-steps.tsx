@@ -41,14 +41,16 @@ export function Greeting({
   const isUnasked = matter.call?.phone === "" && asked.length === 0 && !current.item.for_supervisor;
   const firstReason = isUnasked && chair?.reported === false ? say.reminderReason : say.howHelp;
   const withoutNumber = asked.length > 0 ? say.replyInWriting : say.noNumber;
+  const isNeedless = isFirst && isUnasked && chair?.reported === true;
   return (
     <>
-      {isFirst && isUnasked && chair?.reported === true && (
+      {isNeedless ? (
         <NothingLeft current={current}>{say.noCallNeeded}</NothingLeft>
+      ) : (
+        <Dial item={current.item} reason={isFirst ? firstReason : secondReason} withoutNumber={withoutNumber} />
       )}
-      <Dial item={current.item} reason={isFirst ? firstReason : secondReason} withoutNumber={withoutNumber} />
       <div class="row">
-        <button type="button" data-next="" onClick={answered}>
+        <button class={isNeedless ? "second" : ""} type="button" data-next="" onClick={answered}>
           {isFirst || hasSent ? say.hasFigures : say.hasAnswered}
         </button>
         <CallLater current={current} kind="second" />

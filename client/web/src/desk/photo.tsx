@@ -72,7 +72,7 @@ export function Photo({ current }: { current: CurrentItem }) {
           <div class="talk over">
             {mail !== null && <Letter mail={mail} isOpen={item.unit === null} />}
             <Remarks item={item} />
-            {unit !== null && item.for_supervisor && !item.read && item.read_by_others > 1 && (
+            {unit !== null && current.desk.me?.role === "supervisor" && !item.read && item.read_by_others > 1 && (
               <>
                 <p class="say">{say.referral.readersDiffer}</p>
                 <Referral current={current} place={unit} isNext />

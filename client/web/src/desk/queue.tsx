@@ -9,16 +9,17 @@ import type { Desk, Queue } from "./session.ts";
 import { say } from "./words.ts";
 
 export function Waiting({ desk, queue, does }: { desk: Desk; queue: Queue; does: Does }) {
-  /** How many items waited when there was none for this person. */
-  const [notMine, setNotMine] = useState<number | null>(null);
+  /** The state of the queue when it had no item for this person. */
+  const [notMine, setNotMine] = useState<string | null>(null);
   const {
     waiting = 0,
     later = 0,
+    ended = 0,
     oldest_seconds: oldest = null,
   } = desk.queues.find((one) => one.queue === queue) ?? {};
   const next = async (): Promise<void> => {
     const seen = await (queue === "review" && desk.item === null ? nextReview(desk, does) : does({ next: { queue } }));
-    setNotMine(seen?.item === null ? waiting : null);
+    setNotMine(seen?.item === null ? `${waiting} ${ended}` : null);
   };
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => button.current?.focus(), []);
@@ -30,7 +31,7 @@ export function Waiting({ desk, queue, does }: { desk: Desk; queue: Queue; does:
       <p role="status">
         {now <= 0
           ? say.nothing[queue]
-          : notMine === waiting
+          : notMine === `${waiting} ${ended}`
             ? say.forOthers(now)
             : say.waitingNow(now, ageOfOldest(queue, oldest))}{" "}
         {later > 0 && say.forLater(later)}

@@ -4,7 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import { Says } from "../shared/frame.tsx";
 import { keep, kept } from "../shared/kept.ts";
 import { send } from "../shared/report/photograph.ts";
-import { photographs } from "../shared/report/storage.ts";
+import { photographed, photographs } from "../shared/report/storage.ts";
 import { type Place, sendRequest } from "./call.ts";
 import { say } from "./headquarters-words.ts";
 import { useWaitingWishes } from "./wishes.ts";
@@ -23,15 +23,14 @@ function LeftoversOf({ place }: { place: Place }): JSX.Element | null {
   const { waiting } = useWaitingWishes(place, async () => undefined);
   const [hasPhotograph, setPhotograph] = useState(false);
   const sendPhotograph = async (): Promise<void> => {
-    const pages = (await photographs.all()).filter(({ unit, check }) => unit === place.unit && check === undefined);
+    const all = (await photographs.all()).filter(({ unit }) => unit === place.unit);
+    const pages = all.filter(({ check }) => check === undefined);
     const announcement = pages[0]?.announcement;
+    setPhotograph(all.length > 0);
     if (announcement === undefined) return;
-    setPhotograph(true);
-    await send(
-      pages,
-      () => sendRequest(announcement),
-      () => undefined,
-    );
+    const announce = (): Promise<void> => sendRequest(announcement.note);
+    await send(pages, announce, () => undefined);
+    keep(photographed(place), announcement.since);
     setPhotograph(false);
   };
   // After a refusal the sentence stays, and the chair's own page shows the cause.

@@ -55,7 +55,9 @@ export function usePhotograph(held: Held, place: Place, trace: Unit | null): Pho
     const images = pages.map(({ hash, bytes }) => ({ hash, media_type: "image/jpeg", bytes: bytes.length }));
     const announce = (): Promise<void> => request({ photo: { images } }, held, place);
     try {
-      const announcement = await requestNote({ photo: { images } }, held, place);
+      const isWhole = missing === undefined && pages.some(({ isOfOthers }) => isOfOthers !== true);
+      const note = await requestNote({ photo: { images } }, held, place);
+      const announcement = { note, since: isWhole ? since : sentSince };
       const announced = pages.map((page) => ({ ...page, announcement }));
       await send(announced, announce, (percent, isKept) => setStep({ kind: "sending", percent, isKept }));
     } catch (error) {

@@ -1,5 +1,6 @@
 /** The chair of an item's precinct: her number, her progress, and the questions from her page. */
 import { useState } from "preact/hooks";
+import { Says } from "../../shared/frame.tsx";
 import type { CurrentItem } from "../current-item.ts";
 import { NothingLeft } from "../nothing-left.tsx";
 import { Compose } from "./compose.tsx";
@@ -19,6 +20,7 @@ export function Questions({ current }: { current: CurrentItem }) {
   const { desk, item, own, does } = current;
   const [isAnswered, setAnswered] = useState(false);
   const asked = item.asked ?? [];
+  if (asked.length === 0 && isAnswered && item.matter.call?.phone) return <Says what="again">{say.answered} {say.alsoCall}</Says>;
   if (asked.length === 0) return isAnswered ? <NothingLeft current={current}>{say.answered}</NothingLeft> : null;
   return (
     <section class="asked">

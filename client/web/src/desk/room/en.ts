@@ -28,8 +28,7 @@ const next = {
     review: "No reviewer is free. Ask a reviewer to sign in.",
   },
   goTo: { calls: "Go to the calls", photos: "Go to the photographs", review: "See the reviews" },
-  handedOver: (items: number) =>
-    items === 1 ? "A volunteer has handed something to you" : `Volunteers have handed ${items} items to you`,
+  handedOver: (items: number) => (items === 1 ? "A task waits for you" : `${items} tasks wait for you`),
   beginWith: (place: string) => `Precinct that has waited longest: ${place}.`,
   openIt: "Deal with it",
   doors: (number: number) =>

@@ -30,8 +30,7 @@ const next: RoomWords["next"] = {
     review: "Ningún revisor está libre. Pida a un revisor que entre.",
   },
   goTo: { calls: "Ir a las llamadas", photos: "Ir a las fotografías", review: "Ver las revisiones" },
-  handedOver: (items) =>
-    items === 1 ? "Un voluntario le ha pasado un asunto" : `Los voluntarios le han pasado ${items} asuntos`,
+  handedOver: (items) => (items === 1 ? "Una tarea le espera" : `${items} tareas le esperan`),
   beginWith: (place) => `Precinto que más ha esperado: ${place}.`,
   openIt: "Atenderlo",
   doors: (number) =>

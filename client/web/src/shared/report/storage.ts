@@ -20,7 +20,7 @@ export interface Held {
 }
 
 /** A JPEG file. `hash` is its SHA-256 in base64. */
-export interface Photograph { hash: string; unit: string; bytes: Uint8Array<ArrayBuffer>; /** Whether it shows only a sheet of another precinct or election. */ isOfOthers?: boolean; /** Until she sends it: what the page has found on it. */ check?: PhotographCheck; /** The signed request that announces it, for a page with another card. */ announcement?: string }
+export interface Photograph { hash: string; unit: string; bytes: Uint8Array<ArrayBuffer>; /** Whether it shows only a sheet of another precinct or election. */ isOfOthers?: boolean; /** Until she sends it: what the page has found on it. */ check?: PhotographCheck; /** For a page with another card: the signed request that announces it, and the value of `photographed` once it has arrived. */ announcement?: { note: string; since: number } }
 
 export interface PhotographCheck { codes: SheetCode[]; flaws: (Flaw | Mismatch)[] }
 
