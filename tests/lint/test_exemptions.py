@@ -18,6 +18,7 @@ LINT_FILES = [
     "ops/dev/install.sh",
     "ops/dev/lint_files.py",
     "ops/dev/linters.sh",
+    "ops/dev/node.sh",
     "ops/lint",
 ]
 # In a git hook, git's variables would point the commands below at the real repository.
