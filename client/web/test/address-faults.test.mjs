@@ -259,7 +259,17 @@ test("a first visit that meets an empty node goes on, another election names the
   assert.match(night.tally("status", 5), /n1 does not respond: it serves another election/);
 });
 
-// A page that is opened with a card loads itself again, and so cancels the requests for its scripts.
+test("a first visit that meets an empty node goes on once another node is ready", {}, async (night) => {
+  const phone = await newDevice();
+  await FAULTS["has an empty disk"].cause(night);
+  const signal = (name) => night.nodes.slice(1).map(({ child }) => child.kill(name));
+  signal("SIGSTOP");
+  const answer = await visit(phone, cardOf(night, "P-1")).finally(() => signal("SIGCONT"));
+  assert.equal(answer.status(), 503);
+  await yes(phone).waitFor();
+});
+
+// A page that is loaded again cancels the requests for its scripts.
 test("a busy node keeps a connection on which a browser has cancelled 40 requests", {}, async (night) => {
   const session = connect(`https://${night.apis[0]}`, { rejectUnauthorized: false });
   night.undo.push(() => session.destroy());
