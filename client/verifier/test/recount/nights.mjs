@@ -88,5 +88,5 @@ for await (const line of createInterface({ input: process.stdin })) {
 console.log(`figures ${JSON.stringify(counts)}`);
 assert.ok(counts.refused > 0 && counts.rejected + counts.undecided + counts.deceived === 0);
 // These nights leave many precincts open. The generous limits must still confirm most final outcomes.
-assert.ok(counts.unproven <= 1 + counts.final / 4);
+assert.ok(counts.unproven * 4 <= counts.final);
 assert.ok(counts.closer <= 1 + counts.refused / 200);
