@@ -6,7 +6,7 @@ import { appendFileSync } from "node:fs";
 import { connect, constants } from "node:http2";
 import { after, before, test as nodeTest } from "node:test";
 import { CardElection, FAULTS, remount } from "./address-faults.mjs";
-import { closePages, DESK, hold, launch, open, textOfPages, WORKER } from "./browser.mjs";
+import { DESK, hold, launch, open, WORKER, withPages } from "./browser.mjs";
 import { button, say as desk, enter, gridIsReady, next, sign } from "./desks.mjs";
 import { Person } from "./person.mjs";
 import { en } from "./sheet.mjs";
@@ -30,16 +30,7 @@ after(() => browser?.close());
 function test(name, options, body) {
   nodeTest(name, options, async (context) => {
     const night = new CardElection();
-    try {
-      await night.start();
-      await body(night);
-    } catch (error) {
-      for (const text of await textOfPages()) context.diagnostic(text);
-      throw error;
-    } finally {
-      await closePages();
-      await night.remove();
-    }
+    await withPages(context, () => night.start().then(() => body(night))).finally(() => night.remove());
   });
 }
 

@@ -55,6 +55,18 @@ export async function textOfPages() {
 
 export const closePages = () => Promise.all([...contexts].map((context) => context.close()));
 
+/** Runs the body of a test, and closes its pages. After a failure, the test's output has the text of each page. */
+export async function withPages(test, body) {
+  try {
+    await body();
+  } catch (error) {
+    for (const text of await textOfPages()) test.diagnostic(text);
+    throw error;
+  } finally {
+    await closePages();
+  }
+}
+
 /** Prefers the headless shell. It has the same engine as the whole browser, and opens a page with a third of the work. */
 export const launch = (args = []) => chromium.launch({ ...options(), args: [...options().args, ...args], executablePath: process.env.CHROMIUM ?? installed("chromium-headless-shell", "chromium") });
 

@@ -7,7 +7,7 @@ import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import { closePages, textOfPages } from "./browser.mjs";
+import { withPages } from "./browser.mjs";
 import { load } from "./load.mjs";
 
 const { codeOf } = await load('export { codeOf } from "../../verifier/src/code.ts";');
@@ -101,15 +101,7 @@ export class StandIn {
     const key = Buffer.from([1, ...Buffer.alloc(32, 9)]).toString("base64");
     node.chair = `${origin}/report#PRIVATE+KEY+poll/${UNIT}/a+00000000+${key}`;
     node.desk = `${origin}/desk#card=${codeOf(Buffer.alloc(32, 5))}`;
-    try {
-      await body(node);
-    } catch (error) {
-      for (const shown of await textOfPages()) t.diagnostic(shown);
-      throw error;
-    } finally {
-      await closePages();
-      server.close().closeAllConnections();
-    }
+    await withPages(t, () => body(node)).finally(() => server.close().closeAllConnections());
   }
 
   append(type, lines, note = `precinct-tally/${type}/v1\nunit ${UNIT}\n${lines}\n\n— poll/${UNIT}/a AAAAAAAA\n`) {

@@ -75,7 +75,7 @@ export const en = {
   sameName: "If you were let in before, give the same name. You then come back as the same person.",
   requestLapsed: "No supervisor has let you in, and your request has lapsed. Ask again.",
   returns: (number: number) => `Was let in before, as card ${number}, and comes back as the same person.`,
-  emptySheet: "Nothing is typed. Did nobody vote? Only then type 0 in the first box.",
+  emptySheet: "The sheet is empty. Did the precinct have no voters? Only then type 0 in the first box.",
   whichPrecinct: "Several precincts have this name. Choose one, or type its county too.",
   reminderReason: "Your precinct has not reported yet. Do you have the figures?",
   takeBack: "Take back my signature",

@@ -76,7 +76,7 @@ export const es: DeskWords = {
   sameName: "Si ya le dejaron entrar antes, escriba el mismo nombre. Así vuelve como la misma persona.",
   requestLapsed: "Ningún supervisor le dejó entrar, y su petición caducó. Pídalo otra vez.",
   returns: (number) => `Ya entró antes, con la tarjeta ${number}, y vuelve como la misma persona.`,
-  emptySheet: "No hay nada escrito. ¿No votó nadie? Solo entonces escriba 0 en la primera casilla.",
+  emptySheet: "La hoja está vacía. ¿El precinto no tuvo votantes? Solo entonces escriba 0 en la primera casilla.",
   whichPrecinct: "Varios precintos tienen este nombre. Elija uno, o escriba también su condado.",
   reminderReason: "Su precinto aún no ha reportado. ¿Tiene las cifras?",
   takeBack: "Retirar mi firma",

@@ -57,9 +57,9 @@ export function onSheet(rules: Rules, cells: Cells): Cells {
 
 export const numberIn = (cells: Cells, name: string): number => countIn(cells[name] ?? "");
 
-const isBlank = (cells: Cells, name: string): boolean => (cells[name] ?? "").trim() === "";
+export const isBlank = (cells: Cells, name: string): boolean => (cells[name] ?? "").trim() === "";
 
-/** Whether nothing is typed. That is never taken for a precinct in which nobody has voted. */
+/** Whether all boxes are blank. A sheet without votes needs a typed 0. */
 export const isEmpty = (cells: Cells): boolean => Object.keys(cells).every((name) => isBlank(cells, name));
 
 /** The first figure that keeps a sheet from being finished: an invalid number, an empty one of the room, or an attendance of 0. */

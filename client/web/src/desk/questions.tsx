@@ -14,6 +14,7 @@ import { Problem } from "./problem.tsx";
 import { rowOf } from "./rows.ts";
 import type { Item } from "./session.ts";
 import { Station } from "./station.tsx";
+import { TextField } from "./text-field.tsx";
 import { useTyped } from "./typed.ts";
 import { say } from "./words.ts";
 
@@ -112,28 +113,16 @@ export function Question({
               </p>
             </div>
           ))}
-          <p>
-            <label for="said">{cells.length === 0 ? say.herAnswer : say.whatElse}</label>
-            <input
-              id="said"
-              autocomplete="off"
-              maxLength={500}
-              data-next={cells.length === 0 ? "" : undefined}
-              value={said}
-              onInput={({ currentTarget }) => setSaid(currentTarget.value)}
-            />
-          </p>
+          <TextField
+            id="said"
+            label={cells.length === 0 ? say.herAnswer : say.whatElse}
+            maxLength={500}
+            isNext={cells.length === 0}
+            value={said}
+            change={setSaid}
+          />
           {hasWritten && own !== null && (
-            <p>
-              <label for="reply">{say.replyToAnswer}</label>
-              <input
-                id="reply"
-                autocomplete="off"
-                maxLength={250}
-                value={reply}
-                onInput={({ currentTarget }) => setReply(currentTarget.value)}
-              />
-            </p>
+            <TextField id="reply" label={say.replyToAnswer} maxLength={250} value={reply} change={setReply} />
           )}
           <Problem text={problem} />
           <button type="submit">{say.saveAnswer}</button>

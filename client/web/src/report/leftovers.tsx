@@ -1,4 +1,4 @@
-/** Goes on sending a chair's photograph and wishes after her card was put away, for example for the secretary's. */
+/** Sends a chair's waiting photograph, questions and requests for a call while her card is not open. */
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { Says } from "../shared/frame.tsx";

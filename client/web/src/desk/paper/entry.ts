@@ -2,7 +2,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { entryText } from "../../shared/report/note.ts";
 import type { AtDesk } from "../current-item.ts";
-import { type Cells, figuresOn, isEmpty, sheetOf, UNREAD, unfinished } from "../figures.ts";
+import { type Cells, figuresOn, isBlank, isEmpty, sheetOf, UNREAD, unfinished } from "../figures.ts";
 import { focusFigure } from "../grid.tsx";
 import { signed } from "../keys.ts";
 import { useRecorder } from "../recorder.ts";
@@ -110,7 +110,7 @@ function gapIn({ rules }: Precinct, { cells, earlier }: Typed): { name: string; 
   const figures = figuresOn(rules);
   const unread = figures.find(({ name }) => cells[name] === UNREAD);
   if (unread !== undefined) return { name: unread.name, sentence: say.unreadFigure(unread.label) };
-  const empty = figures.filter(({ name }) => (cells[name] ?? "").trim() === "");
+  const empty = figures.filter(({ name }) => isBlank(cells, name));
   const open = empty.find(({ name }) => name in earlier) ?? unfinished(cells, rules);
   return open && { name: open.name, sentence: isEmpty(cells) ? atDesk.emptySheet : atDesk.typeFirst(open.label) };
 }
