@@ -110,7 +110,7 @@ impl RuleLevel {
     /// Headquarters: a count that was not adopted is a task.
     pub const COUNTS_ARE_TASKS: Self = Self(5);
 
-    /// Headquarters: a call ends once nobody needs it.
+    /// Headquarters: a chair's report ends her reminder, and a blank call ends when its operator leaves it.
     pub const NEEDLESS_CALLS_END: Self = Self(5);
 
     /// Headquarters: signing out ends all of a person's sessions at that desk.

@@ -58,7 +58,8 @@ impl RecentAnswers {
     }
 
     fn add(&self, now: Duration, update: impl FnOnce(&mut SecondBucket)) {
-        let (mut buckets, second) = (self.0.lock(), now.as_secs());
+        let mut buckets = self.0.lock();
+        let second = now.as_secs();
         if buckets.back().is_none_or(|last| last.second < second) {
             buckets.retain(|bucket| bucket.is_recent(now));
             buckets.push_back(SecondBucket {

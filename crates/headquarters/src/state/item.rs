@@ -400,7 +400,7 @@ impl Item {
         matches!(self.content, ItemContent::Call { lane, .. } if lane == Caller::Chair)
     }
 
-    /// Whether it is a call about which nothing is known, so that nobody could go on with it.
+    /// Whether it is a call without a number, a caller, a precinct, figures or remarks.
     pub(crate) fn is_blank_call(&self) -> bool {
         matches!(&self.content, ItemContent::Call { phone, caller, .. } if phone.is_empty() && caller.is_empty())
             && self.unit.is_none()

@@ -79,7 +79,8 @@ impl<T: Tables> View<'_, T> {
         head: &Head,
         end: LeafIndex,
     ) -> Result<Vec<FindingCode>, Fault> {
-        let (mut codes, mut report) = (Vec::new(), head.hash);
+        let mut codes = Vec::new();
+        let mut report = head.hash;
         // The codes that have outlasted each correction since `report`.
         let mut lasting: Vec<Vec<FindingCode>> = Vec::new();
         for index in rows::unit_trail(self.tables, &unit.id)?.into_iter().rev() {
