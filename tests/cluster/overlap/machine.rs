@@ -28,8 +28,8 @@ const FAILED: i32 = 70;
 const DISK_FAILED: i32 = 74;
 /// The exit code of a node with a torn log that reaches too few others.
 const LOG_TORN: i32 = 75;
-/// The exit code of a node on an old copy of its data.
-const OLD_COPY: i32 = 78;
+/// The exit code of a node whose data are inconsistent or an old copy. Its service does not start it again.
+const MUST_NOT_RUN: i32 = 78;
 
 /// The fields of `struct settings` in `faults/machine.c`, by their offsets.
 const CLOCK_AHEAD_SECONDS: u64 = 0;
@@ -125,8 +125,18 @@ impl Machine {
             && let Some(status) = running.has_ended()?
         {
             let expected = self.expected_exit.get();
+            // A flipped bit can end the node at any moment, and can reach the disk before that.
+            let has_noticed_bit =
+                self.has_flipped_bit.get() && matches!(status.code(), Some(FAILED | MUST_NOT_RUN));
             let is_expected = expected.is_some() && status.code() == expected;
-            ensure!(is_expected, "{}: {status}", self.folder.display());
+            ensure!(
+                is_expected || has_noticed_bit,
+                "{}: {status}",
+                self.folder.display()
+            );
+            if status.code() == Some(MUST_NOT_RUN) {
+                self.is_enabled.set(false);
+            }
             *process = None;
         }
         if process.is_none() && self.is_enabled.get() {
@@ -186,7 +196,7 @@ impl Machine {
     pub(super) async fn refuse_snapshot(&self) -> anyhow::Result<()> {
         self.kill().await?;
         snapshots::put_back(&self.node_folder)?;
-        self.expected_exit.set(Some(OLD_COPY));
+        self.expected_exit.set(Some(MUST_NOT_RUN));
         self.start();
         self.restart_if_ended()?;
         self.is_enabled.set(false);
@@ -235,7 +245,6 @@ impl Machine {
     /// ends if only one of them has changed.
     pub(super) fn flip_bit(&self, hash: &[u8; 32]) -> anyhow::Result<()> {
         self.has_flipped_bit.set(true);
-        self.expected_exit.set(Some(FAILED));
         let places = self.inside()?.flip_bit(hash)?;
         ensure!(places > 0, "the node's memory lacks the hash");
         Ok(())

@@ -191,6 +191,7 @@ async fn try_harm(lab: &Lab, harm: &Harm, place: usize) -> anyhow::Result<Durati
     }
     let gap = lab.traffic.longest_gap_since(begun).await?;
     if matches!(harm, Harm::WrongTree) {
+        restart_with_wrong_tree(lab, node).await?;
         let kind = Kind::Replace;
         lab.begin(Fault { place, kind }, &places).await?;
     } else if matches!(harm, Harm::Order(_)) {
@@ -261,6 +262,21 @@ async fn first_subtree(lab: &Lab, node: u64) -> anyhow::Result<merkle::Hash> {
         }
         sleep(Duration::from_millis(200)).await;
     }
+}
+
+/// If the wrong tree has reached the disk, the node refuses to start. Otherwise it starts with the right one.
+async fn restart_with_wrong_tree(lab: &Lab, node: u64) -> anyhow::Result<()> {
+    let (machine, cluster) = (&lab.machines[&node], &lab.stage.cluster);
+    machine.stop()?;
+    let has_ended = async || machine.inside().is_err().then_some(());
+    cluster.wait("its end", STUCK, has_ended).await?;
+    machine.start();
+    let has_decided = async || {
+        let is_refused = machine.output().ok()?.contains("is inconsistent");
+        let has_ended = is_refused && machine.inside().is_err();
+        (has_ended || lab.ask(node, "/livez").await.is_ok()).then_some(())
+    };
+    cluster.wait("its start", STUCK, has_decided).await
 }
 
 /// The nodes that `tally status` calls safe to restart.
