@@ -88,7 +88,7 @@ const STATES = {
       await choosePhotograph(page);
       await page.getByRole("button", { name: new RegExp(`${own.sendAnyway}|${own.sendPhotograph}`) }).click();
     },
-    keeps: (page) => sees(page, say.photographSending(0)),
+    keeps: (page) => sees(page, own.photographWaits),
     says: showsReceipt,
   },
   "a question to headquarters": {
@@ -107,7 +107,7 @@ test("a waiting photograph and question are sent while the secretary's card is o
     await page.locator("a.begin").click();
     await send(page, "30");
     await STATES["a photograph on its way"].begin(page, node);
-    await sees(page, say.photographSending(0));
+    await sees(page, own.photographWaits);
     await page.route("**/v1/headquarters/acts", (route) => route.abort());
     await STATES["a question to headquarters"].begin(page);
     await press(page, own.askQuestion);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open, picture } from "./browser.mjs";
+import { chair } from "./chair-words.mjs";
 import { button, figuresOf, leave, next, read, say, sign, signIn as sitDown, type, unitOf } from "./desks.mjs";
 import { cluster, kept, NIGHTLY, test } from "./fixture.mjs";
 import { Person, holdTo } from "./person.mjs";
@@ -208,7 +209,7 @@ test("a chair's photograph waits at headquarters, and a file that is none is nam
   const broken = page.waitForEvent("requestfailed", (request) => request.url().includes("/v1/images/"));
   await file.setInputFiles({ name: "other side.jpg", mimeType: "image/jpeg", buffer: heldSideways(await page.screenshot({ type: "jpeg" })) });
   await send.click();
-  await page.getByText(en.report.photographSending(0)).waitFor();
+  await page.getByText(chair.photographWaits).waitFor();
   await broken;
   const address = page.url();
   await page.goto("about:blank");

@@ -88,7 +88,7 @@ export const en = {
       photos: "Sign out during this photograph?",
       review: "Sign out during this review?",
     },
-    toQueue: "It goes back to its queue, and waits for the next person.",
+    toQueue: "It waits for the next person who may take it.",
     toSupervisor: "A supervisor gets the call, with what you have typed.",
     passOn: "Pass it on and sign out",
     anyway: "Sign out anyway",

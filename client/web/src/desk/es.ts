@@ -89,7 +89,7 @@ export const es: DeskWords = {
       photos: "¿Salir durante esta fotografía?",
       review: "¿Salir durante esta revisión?",
     },
-    toQueue: "Vuelve a su cola y espera a la siguiente persona.",
+    toQueue: "Espera a la siguiente persona que pueda encargarse.",
     toSupervisor: "Un supervisor recibe la llamada, con lo que usted ha escrito.",
     passOn: "Pasarla y salir",
     anyway: "Salir de todos modos",

@@ -35,6 +35,7 @@ export const en = {
   reallyDiscard: "Discard what you have typed and not sent?",
   discardPhotograph: "Discard it",
   photographNotSent: "Your photograph is not sent yet. Send it below, or discard it.",
+  photographWaits: "Your photograph has not arrived: headquarters cannot be reached. This page keeps trying.",
   otherGames: "The coin toss or draw is not the recorded one.",
   callSteps:
     "To report by telephone, have your paper sheet and a telephone code ready. You get two calls: a second person calls with the same word and takes your figures again. Your report is recorded after that call.",
@@ -202,6 +203,7 @@ export const es: typeof en = {
   discardTyped: "Descartarlos",
   reallyDiscard: "¿Descartar lo que escribió y no envió?",
   photographNotSent: "Su foto aún no está enviada. Envíela más abajo o descártela.",
+  photographWaits: "Su foto no ha llegado: no hay conexión con la sede. Esta página sigue intentándolo.",
   discardPhotograph: "Descartarla",
   otherGames: "El sorteo no es el que está registrado.",
   callSteps:

@@ -16,7 +16,7 @@ const say = words.report;
 /** What has happened last. */
 type Step =
   | { kind: "none" | "reading" | "of others" }
-  | { kind: "sending"; percent: number; isKept: boolean }
+  | { kind: "sending"; percent: number | null; isKept: boolean }
   | { kind: "lacks"; page: number }
   | { kind: "unreadable"; file: Unreadable }
   | { kind: "refused"; why: string };
@@ -118,7 +118,8 @@ export function PhotographForm(): JSX.Element | null {
       {chosen.length > 0 && step.kind !== "reading" && <Preview pages={chosen} send={sendChosen} discard={discard} />}
       {step.kind === "sending" ? (
         <p role="status">
-          {say.photographSending(step.percent)} {step.isKept ? say.photographGoesOn : say.noStorage}
+          {step.percent === null ? own.photographWaits : say.photographSending(step.percent)}{" "}
+          {step.isKept ? say.photographGoesOn : say.noStorage}
         </p>
       ) : (
         <div class="row">

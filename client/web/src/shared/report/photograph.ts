@@ -3,9 +3,9 @@
  * it. If the page is closed meanwhile, sending resumes where it stopped.
  */
 import { base64, sha256 } from "../../../../verifier/src/bytes.ts";
-import { Refused, ask, imageAt } from "../api.ts";
-import { isDrawable } from "../dimensions.ts";
 import type { components } from "../../schema.d.ts";
+import { ask, imageAt, Refused } from "../api.ts";
+import { isDrawable } from "../dimensions.ts";
 import { drawn } from "../sheet/image.ts";
 import { type Photograph, photographs as waiting } from "./storage.ts";
 
@@ -35,14 +35,17 @@ export function photographsIn(pdf: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuf
   // `latin1` gives one character for each byte.
   const text = new TextDecoder("latin1").decode(pdf);
   if (/\/(ImageMask\s*true|S?Mask\s*[\d[]|JBIG2Decode|CCITTFaxDecode)/.test(text)) return [];
-  return [...text.matchAll(/stream\r?\n(?=\xff\xd8\xff)/g)].map(({ index, 0: begin }) => pdf.slice(index + begin.length, text.indexOf("endstream", index + begin.length)));
+  return [...text.matchAll(/stream\r?\n(?=\xff\xd8\xff)/g)].map(({ index, 0: begin }) =>
+    pdf.slice(index + begin.length, text.indexOf("endstream", index + begin.length)),
+  );
 }
 
 /** The pages of a chosen file: a photograph, or those of a PDF. Rejects if one cannot be shown. */
 export async function pagesOf(file: Blob, unit: string): Promise<Photograph[]> {
   const chosen = new Uint8Array(await file.arrayBuffer());
   const pages = [];
-  for (const picture of kindOf(chosen) === "pdf" ? photographsIn(chosen) : [chosen]) pages.push(await upright(picture, unit));
+  for (const picture of kindOf(chosen) === "pdf" ? photographsIn(chosen) : [chosen])
+    pages.push(await upright(picture, unit));
   return pages;
 }
 
@@ -55,7 +58,9 @@ async function upright(picture: Uint8Array<ArrayBuffer>, unit: string): Promise<
 
 /** Converts a canvas to a JPEG file, which contains only pixels and no metadata. */
 export async function packed(canvas: HTMLCanvasElement): Promise<Pick<Photograph, "hash" | "bytes">> {
-  const file = await new Promise<Blob | null>((done) => { canvas.toBlob(done, "image/jpeg", QUALITY); });
+  const file = await new Promise<Blob | null>((done) => {
+    canvas.toBlob(done, "image/jpeg", QUALITY);
+  });
   if (file === null) throw new TypeError("the browser could not write a JPEG file");
   const bytes = new Uint8Array(await file.arrayBuffer());
   return { hash: base64(sha256(bytes)), bytes };
@@ -63,20 +68,30 @@ export async function packed(canvas: HTMLCanvasElement): Promise<Pick<Photograph
 
 /**
  * Announces the pages of a sheet and sends them in parts. Retries until the nodes have them or one refuses them. If
- * `isKept` is false, closing the page loses them.
+ * `isKept` is false, closing the page loses them. `percent` is null after a request has failed.
  */
-export async function send(pages: readonly Photograph[], announce: () => Promise<void>, tell: (percent: number, isKept: boolean) => void): Promise<void> {
+export async function send(
+  pages: readonly Photograph[],
+  announce: () => Promise<void>,
+  tell: (percent: number | null, isKept: boolean) => void,
+): Promise<void> {
   const isKept = (await Promise.all(pages.map(({ check: _, ...page }) => waiting.put(page)))).every(Boolean);
   tell(0, isKept);
-  await insist(announce);
-  for (const [done, page] of pages.entries()) await sendParts(page, (percent) => tell(Math.floor((100 * done + percent) / pages.length), isKept));
+  const failed = (): void => tell(null, isKept);
+  await insist(announce, failed);
+  for (const [done, page] of pages.entries())
+    await sendParts(page, (percent) => tell(Math.floor((100 * done + percent) / pages.length), isKept), failed);
   for (const { hash } of pages) await waiting.remove(hash);
 }
 
 /** Sends an announced picture in parts, until a majority of the nodes has it. */
-export async function sendParts({ hash, bytes }: Pick<Photograph, "hash" | "bytes">, tell: (percent: number) => void): Promise<void> {
+export async function sendParts(
+  { hash, bytes }: Pick<Photograph, "hash" | "bytes">,
+  tell: (percent: number) => void,
+  failed?: () => void,
+): Promise<void> {
   for (let at = 0; ;) {
-    const { bytes: received, stored } = await insist(() => part(hash, at, bytes));
+    const { bytes: received, stored } = await insist(() => part(hash, at, bytes), failed);
     if (stored) return;
     at = received;
     tell(Math.floor((100 * at) / bytes.length));
@@ -84,18 +99,25 @@ export async function sendParts({ hash, bytes }: Pick<Photograph, "hash" | "byte
 }
 
 async function part(hash: string, at: number, bytes: Uint8Array<ArrayBuffer>): Promise<Received> {
-  const answer = await ask(`${imageAt(hash)}/from/${at}`, { method: "POST", alone: true, body: bytes.slice(at, at + PART) });
+  const answer = await ask(`${imageAt(hash)}/from/${at}`, {
+    method: "POST",
+    alone: true,
+    body: bytes.slice(at, at + PART),
+  });
   return (await answer.json()) as Received;
 }
 
 /** Repeats a request until a node accepts or refuses it. */
-async function insist<T>(work: () => Promise<T>): Promise<T> {
+async function insist<T>(work: () => Promise<T>, failed?: () => void): Promise<T> {
   for (;;) {
     try {
       return await work();
     } catch (error) {
       if (error instanceof Refused && error.status < 500 && error.status !== 429) throw error;
-      await new Promise((again) => { setTimeout(again, PAUSE_MS); });
+      failed?.();
+      await new Promise((again) => {
+        setTimeout(again, PAUSE_MS);
+      });
     }
   }
 }
