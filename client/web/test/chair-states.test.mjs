@@ -128,6 +128,31 @@ test("a waiting photograph and question are sent while the secretary's card is o
     await sees(page, say.photographDone);
   }));
 
+test("figures that she has sent are not called unsent after a correction by telephone", (t) =>
+  StandIn.during(t, async (node) => {
+    const page = await open(browser, node.chair, { clock: Date.now() });
+    await page.locator("a.begin").click();
+    await send(page, "30");
+    await sees(page, states.counts[0]);
+    node.correctByTelephone();
+    await page.reload();
+    await sees(page, own.entered);
+    await sees(page, "31");
+    assert.equal(await page.getByText(own.typedNotSent).count(), 0);
+  }));
+
+test("a chair who has only written can ask for a call, and then sees its word beside her question", (t) =>
+  StandIn.during(t, async (node) => {
+    node.call = { waits: true, word: "mariachi", asked: ["When?"], only_written: true };
+    const page = await open(browser, node.chair, { clock: Date.now() });
+    await page.getByText(say.help).click();
+    await sees(page, say.callMe);
+    assert.equal(await page.getByText(say.noCall).count(), 0);
+    node.call.only_written = false;
+    await page.reload();
+    await sees(page, "mariachi");
+  }));
+
 test("every event has its sentence", () => {
   assert.deepEqual(Object.keys(RECEIPT), [...Object.keys(StandIn.EVENTS), "no network"]);
 });

@@ -84,6 +84,8 @@ export class StandIn {
   disputes = [];
   events = [];
   isClosed = false;
+  /** What the chair's page is told about her call. */
+  call = {};
   /** While it is true, no report arrives. */
   losesReports = false;
   /** While it is true, no part of a photograph arrives. */
@@ -122,6 +124,14 @@ export class StandIn {
     if (this.head !== null && this.head !== leaf) this.addBeside(this.head, "superseded");
     this.head = leaf;
     return leaf;
+  }
+
+  /** Two operators record other figures from a call. */
+  correctByTelephone() {
+    const { leaf_hash } = this.report(
+      `precinct-tally/submission/v1\nunit ${UNIT}\nseq 2\n${figures(31, 19)}\n\n— poll/person/1 AAAAAAAA\n`,
+    );
+    this.call = { entered: { leaf_hash, counts: true } };
   }
 
   dispute() {
@@ -187,7 +197,7 @@ export class StandIn {
       [`/v1/units/${UNIT}`]: some("Unit", { ...election, ...current, result, trail, disputes, story }),
       [`/v1/units/${UNIT}/sheet`]: some("Sheet", { ...election, ...sheet, head }),
       [`/v1/units/${UNIT}/head`]: head && some("Standing", { ...head, ...current, unit: UNIT, standing, size }),
-      [`/v1/units/${UNIT}/call`]: some("Call"),
+      [`/v1/units/${UNIT}/call`]: some("Call", this.call),
       "/v1/headquarters": some("Desk", { ...election, ...desk }),
       "/v1/headquarters/effect": some("ActEffect", { signers: 2 }),
       [`/v1/headquarters/sheets/${UNIT}`]: some("SheetNotes"),

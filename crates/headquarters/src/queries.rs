@@ -132,6 +132,9 @@ pub struct CallProgress {
     /// Her questions that have not been answered yet.
     #[serde(default)]
     pub asked: Vec<String>,
+    /// Whether she has only written, so that she waits for a reply and not for a call.
+    #[serde(default)]
+    pub only_written: bool,
     /// How many operators have signed her figures.
     #[serde(default)]
     pub signatures: usize,
@@ -415,6 +418,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 questions: questions.map(|remark| remark.text.clone()).collect(),
                 word: call.call_word().map(ToOwned::to_owned),
                 asked: call.chair_questions.clone(),
+                only_written: call.is_only_written() && call.readings.is_empty(),
                 signatures: signed_readings.count(),
             };
             Some((call.unit.clone()?, progress))

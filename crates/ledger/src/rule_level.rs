@@ -116,6 +116,12 @@ impl RuleLevel {
     /// Headquarters: signing out ends all of a person's sessions at that desk.
     pub const DESKS_END_WHOLE: Self = Self(5);
 
+    /// Headquarters: a chair's question stays until a volunteer has had it on her screen.
+    pub const QUESTIONS_STAY: Self = Self(5);
+
+    /// Headquarters: figures that an operator has taken over in a call do not return to the person who typed them.
+    pub const CALL_DRAFTS_PASS: Self = Self(5);
+
     /// Headquarters: a photograph that one person has read comes first.
     pub const SECOND_READERS_FIRST: Self = Self(5);
 

@@ -50,7 +50,7 @@ export function FromHeadquarters({ line: { held, place, call } }: { line: Line }
 
 /** The word of a call that she waits for. A question from headquarters has the word beside it. */
 export function ExpectedCall({ line: { call } }: { line: Line }) {
-  return call?.waits === true && call.questions.length === 0 && call.asked?.length === 0 ? (
+  return call?.waits === true && call.questions.length === 0 && call.only_written !== true ? (
     <CallWord word={call.word} />
   ) : null;
 }

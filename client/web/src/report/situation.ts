@@ -1,6 +1,9 @@
 /** The two things that a chair always sees: what counts now, and what she has not sent. */
+import { fromBase64, hex } from "../../../verifier/src/bytes.ts";
 import { changedCells } from "../shared/caucus/changes.ts";
 import { type Cell, nameOf, type Rules, type Sheet } from "../shared/caucus/rules.ts";
+import { valueIn } from "../shared/lines.ts";
+import { codeOfHex } from "../shared/receipt-code.ts";
 import { type Content, figureLines, sheetIn } from "../shared/report/note.ts";
 import { checkedLeaves, type Draft, type Received, type Report } from "../shared/report/storage.ts";
 import type { Standing } from "../shared/submission/standing.ts";
@@ -66,11 +69,21 @@ export function situationOf(phone: Phone, told: Told): Situation {
   const isReceivedLast = newest !== undefined && newest === received && !told.isEntered;
   const sent = signed[0]?.report ?? (isReceivedLast ? newest : undefined);
   const known = sent === undefined ? told.figures : sheetIn(sent.note, phone.rules, null);
+  // The draft outlasts its signature, and is nothing new if other figures count by now.
+  const isSigned = newest !== undefined && typedSince(sheetIn(newest.note, phone.rules, null), phone).length === 0;
+  const counting = countingOf(received, told);
   return {
-    counting: countingOf(received, told),
-    unsent: [...signed, ...(known === null && told.hasReport ? [] : typedSince(known, phone))],
-    oldCode: (isReceivedLast && earlier !== undefined && receiptOf(earlier)?.code) || null,
+    counting,
+    unsent: [...signed, ...(isSigned || (known === null && told.hasReport) ? [] : typedSince(known, phone))],
+    oldCode: isReceivedLast && counting.kind === "own" ? replacedCode(newest, earlier) : null,
   };
+}
+
+/** Operators may have recorded a report between the two from this phone. */
+function replacedCode({ note }: Report, earlier: Report | undefined): string | null {
+  const leaf = hex(fromBase64(valueIn(note, "supersedes") ?? "") ?? new Uint8Array());
+  if (leaf !== "" && leaf !== earlier?.leaf) return codeOfHex(leaf);
+  return (earlier !== undefined && receiptOf(earlier)?.code) || null;
 }
 
 function countingOf(report: Report | undefined, { hasReport, isEntered }: Told): Counting {

@@ -36,10 +36,13 @@ export function Telephone({ line }: { line: Line }): JSX.Element {
   }, [entered]);
   // Headquarters may have no number for its question.
   const isAnswer = call?.waits === true && call.questions.length > 0 && call.signatures === 0;
+  const isQueued = call?.waits === true && !isAnswer && call.only_written !== true;
   return (
     <>
       {isAnswer && <Question line={line} isAnswer />}
-      {call?.waits === true && !isAnswer ? <Queued call={call} line={line} /> : <CallForm line={line} />}
+      {!isAnswer && <Asked asked={call?.asked ?? []} />}
+      {call?.only_written === true && <CallWord word={call.word} />}
+      {isQueued ? <Queued call={call} line={line} /> : <CallForm line={line} />}
       {!isAnswer && <Question line={line} isAnswer={false} />}
       {wishes.state === "sending" && <p role="status">{own.sending}</p>}
       {wishes.state === "waiting" && <Says what="wait">{say.callNotAsked}</Says>}
@@ -51,13 +54,12 @@ export function Telephone({ line }: { line: Line }): JSX.Element {
 function Queued({ call, line }: { call: Call; line: Line }): JSX.Element {
   return (
     <>
-      <Asked asked={call.asked} />
       <p role="status">
         <strong>{stateOf(call)}</strong>
       </p>
       <CallWord word={call.word} />
       {call.signatures <= 1 && <p>{call.signatures === 1 ? own.secondCall : own.callSteps}</p>}
-      {call.signatures <= 1 && <p>{say.pageIsFaster}</p>}
+      {call.signatures <= 1 && navigator.onLine && <p>{say.pageIsFaster}</p>}
       {call.signatures === 0 && call.ahead !== null && (
         <button class="plain" type="button" onClick={() => line.wishes.send("no_call")}>
           {say.noCall}
@@ -75,7 +77,7 @@ function CallForm({ line: { wishes } }: { line: Line }): JSX.Element {
   };
   return (
     <form onSubmit={submit}>
-      <p>{say.pageIsFaster}</p>
+      {navigator.onLine && <p>{say.pageIsFaster}</p>}
       <p>
         <label for="phone">{say.phone}</label>
         <input

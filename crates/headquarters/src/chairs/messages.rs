@@ -19,7 +19,7 @@ use crate::failure::Failure;
 use crate::people::staff::Actor;
 use crate::queries::Headquarters;
 use crate::signed_requests::{Signable, parse_note};
-use crate::state::item::{Ending, Item, ItemContent};
+use crate::state::item::{Ending, Item};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::{RowKind, Rows};
 
@@ -222,15 +222,15 @@ impl<T: Tables> Actor<'_, '_, T> {
         Err(refusal.into())
     }
 
-    /// Ends the questions of a chair. Her call stays open if she wants to be called or headquarters has a question to
-    /// her.
+    /// Ends the questions that the actor has seen. The call stays open if the chair has asked more, wants to be called,
+    /// or must answer a question.
     fn close_questions(&mut self, mut item: Item) -> Result<Answer, Failure> {
-        let has_only_questions = !item.chair_questions.is_empty()
-            && matches!(&item.content, ItemContent::Call { phone, .. } if phone.is_empty())
-            && !item.remarks.iter().any(|remark| remark.is_question);
-        item.chair_questions.clear();
+        let is_only_written = item.is_only_written();
+        // An answer is to the first question at least.
+        item.seen_questions = item.seen_questions.map(|seen| seen.max(1));
+        item.chair_questions = item.take_unseen_questions();
         self.rows.put_item(&item);
-        if has_only_questions {
+        if is_only_written && item.chair_questions.is_empty() {
             self.end(item.id, &Ending::Settled)
         } else {
             Ok(Answer::with_item(item.id))
@@ -248,6 +248,10 @@ impl<T: Tables> Rows<'_, T> {
             let what =
                 "headquarters has not answered your other questions yet; ask to be called instead";
             return Err(Refusal::malformed(what).into());
+        }
+        if item.holder.is_some() && self.has_rule_level(RuleLevel::QUESTIONS_STAY)? {
+            item.seen_questions
+                .get_or_insert(item.chair_questions.len());
         }
         item.chair_questions.push(question);
         self.put_item(&item);

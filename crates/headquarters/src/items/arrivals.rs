@@ -113,11 +113,18 @@ impl<T: Tables> Rows<'_, T> {
                 let idle_call = self.open_call_of(&unit)?.filter(|item| {
                     item.holder.is_none() && (!keeps_readings || item.readings.is_empty())
                 });
-                let Some(item) = idle_call else {
+                let Some(mut item) = idle_call else {
                     return Ok(Answer::DONE);
                 };
                 let id = item.id;
-                self.mark_ended(item, None, Ending::Settled);
+                if !item.chair_questions.is_empty()
+                    && self.has_rule_level(RuleLevel::QUESTIONS_STAY)?
+                {
+                    item.content = ItemContent::call(String::new(), String::new(), Caller::Chair);
+                    self.put_item(&item);
+                } else {
+                    self.mark_ended(item, None, Ending::Settled);
+                }
                 id
             }
             Wish::Photo { images } => self.new_photo_item(None, images, Some(unit))?.id,

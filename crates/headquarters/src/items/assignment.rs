@@ -88,6 +88,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             since: self.rows.now,
         };
         item.reservation = None;
+        item.seen_questions = None;
         self.rows.set_holder(item, holder);
         // By taking an item, the person has acknowledged the move to another queue.
         if let Some(mut person) = self.rows.person(holder.person)?

@@ -75,6 +75,13 @@ impl<T: Tables> Actor<'_, '_, T> {
             }
         };
         let by = self.person.number;
+        // What another operator had begun is this reading now. She must not find it in the second call.
+        if sheet_item.id == id
+            && matches!(sheet_item.content, ItemContent::Call { .. })
+            && self.rows.has_rule_level(RuleLevel::CALL_DRAFTS_PASS)?
+        {
+            sheet_item.typed.take_if(|typed| typed.by != by);
+        }
         sheet_item.readings.retain(|reading| reading.by != by);
         sheet_item.readings.push(Reading {
             by,
@@ -144,12 +151,17 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         let me = self.person.number;
         let mut credited_people = BTreeSet::from([me]);
-        for ended_item in [Some(item), partner_item].into_iter().flatten() {
+        for mut ended_item in [Some(item), partner_item].into_iter().flatten() {
             // Every reader is credited, not only the one who submitted the report.
             if is_recorded && self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)? {
                 credited_people.extend(ended_item.readings.iter().map(|reading| reading.by));
             }
+            let unit = ended_item.unit.clone().unwrap_or_default();
+            let unseen_questions = ended_item.take_unseen_questions();
             self.rows.end_and_count(ended_item, me, ending.clone())?;
+            for question in unseen_questions {
+                self.rows.add_question(unit.clone(), question)?;
+            }
         }
         for number in credited_people {
             let Some(mut person) = self.rows.person(number)? else {

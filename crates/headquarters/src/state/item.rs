@@ -69,6 +69,9 @@ pub struct Item {
     /// Questions that the chair has sent from her page.
     #[serde(rename = "asked", default, skip_serializing_if = "Vec::is_empty")]
     pub chair_questions: Vec<String>,
+    /// How many of them its holder was given. `None` unless more have come since.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seen_questions: Option<usize>,
     /// The outcome.
     #[serde(default)]
     pub end: Option<EndRecord>,
@@ -351,6 +354,7 @@ impl Item {
             is_only_questions: false,
             questioned_report: None,
             chair_questions: Vec::new(),
+            seen_questions: None,
             end: None,
         }
     }
@@ -406,6 +410,20 @@ impl Item {
             && self.unit.is_none()
             && self.typed.is_none()
             && self.remarks.is_empty()
+    }
+
+    /// Whether the chair has only written: neither she nor headquarters has asked for a call.
+    pub(crate) fn is_only_written(&self) -> bool {
+        !self.chair_questions.is_empty()
+            && matches!(&self.content, ItemContent::Call { phone, .. } if phone.is_empty())
+            && !self.remarks.iter().any(|remark| remark.is_question)
+    }
+
+    /// Removes the questions that have come since its holder took it, and returns them.
+    pub(crate) fn take_unseen_questions(&mut self) -> Vec<String> {
+        let count = self.chair_questions.len();
+        let seen = self.seen_questions.take().unwrap_or(count);
+        self.chair_questions.split_off(seen.min(count))
     }
 
     /// The code word that the operator says first when calling a chair. Her page displays it too.

@@ -388,3 +388,46 @@ fn an_answer_does_not_end_a_call_that_she_wants_as_well() {
     let item = room.item(2).unwrap();
     assert!(item.asked.is_empty());
 }
+
+fn ask(room: &mut Room, question: &str) {
+    let question = question.to_owned();
+    room.chair(0, Wish::Answer { question });
+}
+
+/// The chair's unanswered questions, as her page shows them.
+fn waiting_questions(room: &Room) -> Vec<String> {
+    let call = room.view().calls().unwrap().remove(room.unit(0).as_str());
+    call.map_or_default(|call| call.asked)
+}
+
+#[test]
+fn question_that_comes_during_a_task_outlasts_its_answer_and_its_end() {
+    for is_answered in [true, false] {
+        let mut room = room();
+        let ana = enrol(&mut room, 2);
+        ask(&mut room, "When?");
+        let item = room.next(2, Queue::Calls).unwrap().id;
+        ask(&mut room, "We found 20 more ballots.");
+        let act = if is_answered {
+            let to = Addressees::Unit(room.unit(0).to_string());
+            message(&room, to, "At ten.", &ana)
+        } else {
+            let ending = Ending::Settled;
+            Act::End { item, ending }
+        };
+        assert!(matches!(room.act(2, act), Answer::Done { .. }));
+        assert_eq!(waiting_questions(&room), ["We found 20 more ballots."]);
+    }
+}
+
+#[test]
+fn question_outlasts_a_cancelled_call() {
+    let mut room = room();
+    room.wants_a_call(0);
+    ask(&mut room, "Is my sheet valid?");
+    let unit = room.unit(0).to_string();
+    assert!(!room.view().calls().unwrap()[&unit].only_written);
+    room.chair(0, Wish::NoCall);
+    assert_eq!(waiting_questions(&room), ["Is my sheet valid?"]);
+    assert!(room.view().calls().unwrap()[&unit].only_written);
+}

@@ -179,6 +179,26 @@ fn postponed_call_keeps_its_typed_cells() {
 }
 
 #[test]
+fn second_call_is_empty_for_the_operator_who_began_the_first() {
+    let mut room = operators(2);
+    let item = answers(&mut room, 1, 0).id;
+    let cells = figures(&[("attendees", 41)]);
+    let keep = Act::Keep {
+        item,
+        cells: cells.clone(),
+    };
+    room.act(1, keep);
+    room.act(1, put_back(item));
+    assert_eq!(
+        room.next(2, Queue::Calls).unwrap().typed.unwrap().cells,
+        cells
+    );
+    room.act(2, read(item, &cells));
+    room.act(2, put_back(item));
+    assert_eq!(room.next(1, Queue::Calls).unwrap().typed, None);
+}
+
+#[test]
 fn reopen_takes_back_an_item_however_it_was_left() {
     let mut room = operators(2);
     let call = answers(&mut room, 1, 0).id;

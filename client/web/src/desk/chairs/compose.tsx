@@ -15,7 +15,7 @@ export type Addressees = components["schemas"]["Addressees"];
 /** The longest text, in bytes. Crate `headquarters` has the same limit. */
 const LONGEST = 1_000;
 
-interface Props extends AtDesk { to: Addressees; label: string; sent: () => void }
+interface Props extends AtDesk { to: Addressees; label: string; sent: (after: Desk) => void }
 
 export const messageNote = ({ election, genesis, time }: Desk, to: Addressees, text: string, own: SigningKey): Promise<string> =>
   signed(textOf("precinct-tally/message/v1", { election, genesis, time: time ?? Date.now(), to, text: text.trim() }), own);
@@ -30,9 +30,10 @@ export function Compose({ desk, to, label, own, does, sent }: Props) {
   const send = async (): Promise<void> => {
     setProblem(null);
     const note = await messageNote(desk, to, text, own);
-    if ((await does({ tell_chairs: { note } }, setProblem)) === null) return;
+    const after = await does({ tell_chairs: { note } }, setProblem);
+    if (after === null) return;
     setText("");
-    sent();
+    sent(after);
   };
   return (
     <form onSubmit={(event) => { event.preventDefault(); setSending(true); void send().finally(() => setSending(false)); }}>

@@ -17,7 +17,7 @@ export const People = ({ people }: { people: readonly { name: string; phone: str
 
 /** The chair's questions, with a field for an answer that appears on her page. */
 export function Questions({ current }: { current: CurrentItem }) {
-  const { desk, item, own, does } = current;
+  const { desk, item, own, does, told } = current;
   const [isAnswered, setAnswered] = useState(false);
   const asked = item.asked ?? [];
   if (asked.length === 0 && isAnswered && item.matter.call?.phone) return <Says what="again">{say.answered} {say.alsoCall}</Says>;
@@ -26,7 +26,7 @@ export function Questions({ current }: { current: CurrentItem }) {
     <section class="asked">
       <h2>{say.asks}</h2>
       {asked.map((question) => <blockquote key={question} dir="auto">{question}</blockquote>)}
-      {item.unit !== null && <Compose desk={desk} to={{ unit: item.unit }} label={say.answer} own={own} does={does} sent={() => setAnswered(true)} />}
+      {item.unit !== null && <Compose desk={desk} to={{ unit: item.unit }} label={say.answer} own={own} does={does} sent={(after) => (after.item === null ? told(say.answered) : setAnswered(true))} />}
     </section>
   );
 }

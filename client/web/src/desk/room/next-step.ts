@@ -28,7 +28,9 @@ export function nextStep(desk: Desk, { machines, items, forecast }: RoomState, l
   behind.sort((one, other) => Number(other.state === "late") - Number(one.state === "late"));
   for (const queue of behind) {
     const people = spareFor(queue, queues);
-    if (people.length > 0) return { kind: "move", queue, people };
+    const waiting = items.filter((item) => item.queue === queue.queue && item.holder === null);
+    const isOnlyForHer = waiting.length > 0 && waiting.every((item) => isForSupervisor(item, desk));
+    if (people.length > 0 && !isOnlyForHer) return { kind: "move", queue, people };
   }
   const handed = items.filter((item) => isForSupervisor(item, desk));
   if (handed[0] !== undefined) return { kind: "handed over", oldest: handed[0], items: handed.length };

@@ -98,7 +98,7 @@ export const en = {
     paperToo: "Does your paper say this, too? Then send it. Headquarters may call you.",
     empty: "Empty fields are sent as 0.",
     overtaken: "Another report of your precinct was sent meanwhile, perhaps from another tab. Compare the numbers. If yours are right, send them again.",
-    correction: "Your precinct has reported already. What you send now replaces that report.",
+    correction: "Your precinct has reported already. What you send now replaces that report. If a second person confirms that report first, reviewers decide.",
     send: "Sign and send",
     sign: "Signing …",
     wrongNumber: {
@@ -119,7 +119,7 @@ export const en = {
       verified: ["Confirmed", "Your report counts. You are done. Thank you."],
       review: ["Received. Under review.", "Compare the numbers below with the paper sheet. If you find a mistake, correct the report. If not, headquarters decides and may call you."],
       same: ["Received. Your numbers count.", "Another report has the same numbers, or reviewers have accepted yours."],
-      rival: ["Received, but another report counts.", "Another report of your precinct came first. If its numbers differ, headquarters compares them and may call you. Have the paper sheet at hand."],
+      rival: ["Received, but another report counts.", "An earlier report of your precinct still counts. It may be your own. If its numbers differ, headquarters compares them and may call you. Have the paper sheet at hand."],
       declined: ["Received, but reviewers kept another report.", "If you disagree, call headquarters ☎."],
       replaced: ["Received, and corrected since.", "A later report or a correction by reviewers counts now. If you do not know of it, call headquarters ☎."],
       none: ["Received, but it does not count.", "Headquarters has taken this report out of the results. Call headquarters ☎."],

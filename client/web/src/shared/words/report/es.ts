@@ -97,7 +97,7 @@ export const es: Words = {
     paperToo: "¿Su hoja de papel dice lo mismo? Entonces envíe los números. Es posible que la sede le llame.",
     empty: "Los campos vacíos se envían como 0.",
     overtaken: "Mientras tanto se envió otro reporte de su precinto, quizás desde otra pestaña. Compare los números. Si los suyos son correctos, envíelos otra vez.",
-    correction: "Su precinto ya envió un reporte. Lo que envíe ahora lo reemplaza.",
+    correction: "Su precinto ya envió un reporte. Lo que envíe ahora lo reemplaza. Si una segunda persona lo confirma antes, deciden los revisores.",
     send: "Firmar y enviar",
     sign: "Firmando …",
     wrongNumber: {
@@ -117,7 +117,7 @@ export const es: Words = {
       verified: ["Confirmado", "Su reporte cuenta. Ya terminó. Gracias."],
       review: ["Recibido. En revisión.", "Compare los números de abajo con la hoja de papel. Si encuentra un error, corrija el reporte. Si no, decide la sede, y es posible que le llame."],
       same: ["Recibido. Sus números cuentan.", "Otro reporte tiene los mismos números, o los revisores aceptaron los suyos."],
-      rival: ["Recibido, pero cuenta otro reporte.", "Antes llegó otro reporte de su precinto. Si sus números son distintos, la sede los compara, y es posible que le llame. Tenga a mano la hoja de papel."],
+      rival: ["Recibido, pero cuenta otro reporte.", "Sigue contando un reporte anterior de su precinto. Puede ser el suyo. Si sus números son distintos, la sede los compara, y es posible que le llame. Tenga a mano la hoja de papel."],
       declined: ["Recibido, pero los revisores dejaron otro reporte.", "Si no está de acuerdo, llame a la sede ☎."],
       replaced: ["Recibido, y corregido después.", "Ahora cuenta un reporte más reciente o una corrección de los revisores. Si usted no sabe nada de eso, llame a la sede ☎."],
       none: ["Recibido, pero no cuenta.", "La sede quitó este reporte de los resultados. Llame a la sede ☎."],
