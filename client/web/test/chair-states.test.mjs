@@ -139,6 +139,19 @@ test("figures that she has sent are not called unsent after a correction by tele
     await sees(page, own.entered);
     await sees(page, "31");
     assert.equal(await page.getByText(own.typedNotSent).count(), 0);
+    await press(page, say.corrected);
+    await page.evaluate(() => location.assign("#column-votes"));
+    assert.equal(await ash(page).inputValue(), "31");
+  }));
+
+test("a correction of a report without a receipt does not say that the precinct has reported", (t) =>
+  StandIn.during(t, async (node) => {
+    const page = await open(browser, node.chair, { clock: Date.now() });
+    node.losesReports = true;
+    await page.locator("a.begin").click();
+    await send(page, "30");
+    await press(page, say.corrected);
+    await sees(page, own.replacesUnsent);
   }));
 
 test("a chair who has only written can ask for a call, and then sees its word beside her question", (t) =>

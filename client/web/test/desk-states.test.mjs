@@ -54,6 +54,26 @@ async function reach(page, { choice, field }) {
   }
 }
 
+test("a supervisor who agrees with neither reader of a photograph keeps it, and can pass it to the reviewers", (t) =>
+  StandIn.during(t, async (node) => {
+    node.report();
+    node.assign("calls");
+    node.me.role = "supervisor";
+    Object.assign(node.item, {
+      queue: "photos",
+      matter: { photo: some("Photographs") },
+      typed: { by: 1, cells: { "cell votes ash": "30", "cell votes elm": "20" } },
+      read: true,
+      read_by_others: 2,
+      differences: [{ name: "cell votes ash", own: "30", other: "31", by: "Jo" }],
+    });
+    const page = await signIn(browser, node.desk, "table", { clock: Date.now() });
+    await button(page, say.sheetSays("30")).click();
+    await page.getByText(say.noReaderAgrees).waitFor();
+    await button(page, say.referral.send).waitFor();
+    await hold(page, "task-no-reader-agrees");
+  }));
+
 test("an open reminder says that its chair has reported meanwhile", (t) =>
   StandIn.during(t, async (node) => {
     node.assign("calls");

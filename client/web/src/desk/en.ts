@@ -427,7 +427,9 @@ export const en = {
   dial: "Call",
   questionWithoutNumber:
     "There is no number to call. The chair's page shows the question. If she writes an answer or leaves a number there, you see it here. Otherwise choose “I can't finish this” and close the call. The review or photograph then no longer waits for her.",
-  replyInWriting: "There is no number to call. Reply to her below.",
+  noReaderAgrees: "No other reader has your figures. Pass the photograph to the reviewers.",
+  dropsQuestion: "Her question gets no written answer, and disappears from her page.",
+  replyInWriting: "There is no number to call. Reply to her in writing.",
   replyToAnswer: "Your reply, which appears on her page",
   thanksForAnswer: "Thank you. We have your answer.",
   sheWrote: "She wrote on her page:",

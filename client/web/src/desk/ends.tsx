@@ -49,7 +49,7 @@ export function Ends({ current }: { current: CurrentItem }) {
           <SureButton
             key={label}
             kind="plain"
-            question={`${label}? ${isSigned ? say.discardsSigned : say.recordsNothing}`}
+            question={`${label}? ${isSigned ? say.discardsSigned : say.recordsNothing} ${item.asked?.length ? say.dropsQuestion : ""}`.trim()}
             work={() => does({ end: { item: item.id, ending } })}
           >
             {label}

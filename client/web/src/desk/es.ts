@@ -427,7 +427,9 @@ export const es: DeskWords = {
   dial: "Llame al",
   questionWithoutNumber:
     "No hay ningún número al que llamar. La página del presidente muestra la pregunta. Si allí escribe una respuesta o deja un número, usted lo ve aquí. Si no, elija «No puedo terminar esto» y cierre la llamada. La revisión o la foto deja entonces de esperar su respuesta.",
-  replyInWriting: "No hay ningún número al que llamar. Respóndale abajo.",
+  noReaderAgrees: "Ninguna otra persona leyó sus cifras. Pase la fotografía a los revisores.",
+  dropsQuestion: "Su pregunta no recibe respuesta por escrito y desaparece de su página.",
+  replyInWriting: "No hay ningún número al que llamar. Respóndale por escrito.",
   replyToAnswer: "Lo que usted le responde, que aparece en su página",
   thanksForAnswer: "Gracias. Tenemos su respuesta.",
   sheWrote: "Escribió en su página:",

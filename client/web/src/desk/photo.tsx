@@ -56,6 +56,7 @@ export function Photo({ current }: { current: CurrentItem }) {
     (mail === null ? say.fromChair : say.fromMail)(time(new Date(item.came))),
     item.sheets.length > 1 && say.sheetOf(at + 1, item.sheets.length),
   ];
+  const isUnsettled = item.read ? item.differences.length > 0 : item.read_by_others > 1;
   const screen: Screen = (row, entry, talk) => (
     <Station
       place={unit ?? say.unplaced}
@@ -72,10 +73,10 @@ export function Photo({ current }: { current: CurrentItem }) {
           <div class="talk over">
             {mail !== null && <Letter mail={mail} isOpen={item.unit === null} />}
             <Remarks item={item} />
-            {unit !== null && current.desk.me?.role === "supervisor" && !item.read && item.read_by_others > 1 && (
+            {unit !== null && current.desk.me?.role === "supervisor" && isUnsettled && (
               <>
-                <p class="say">{say.referral.readersDiffer}</p>
-                <Referral current={current} place={unit} isNext />
+                {!item.read && <p class="say">{say.referral.readersDiffer}</p>}
+                <Referral current={current} place={unit} isNext={!item.read} />
               </>
             )}
             {talk}
@@ -131,6 +132,8 @@ function Read({
   const [hasBounced] = useState(item.differences.length > 0);
   const [step, setStep] = useState<Step>(item.to_sign !== null ? "report" : hasBounced ? "against reader" : "typing");
   const [fromReport, setFromReport] = useState<Item["differences"]>([]);
+  /** Whether a supervisor insists on figures that no other reader has. */
+  const [isAlone, setAlone] = useState(false);
   const [at, see] = useState<string | null>(null);
   const figures = figuresOn(rules);
   const images = evidence(album.images);
@@ -141,7 +144,8 @@ function Read({
   const read = async (note: string | null, unread: Cells = {}): Promise<Item | null> =>
     (await does({ read: { item: item.id, figures: { ...figuresOf(text()), ...unread }, note } }, tell))?.item ?? null;
   const leave = async (differs: boolean): Promise<void> => {
-    const isStuck = differs && hasBounced;
+    const isStuck = differs && (hasBounced || item.read_by_others > 1);
+    if (isStuck && current.desk.me?.role === "supervisor") return setAlone(true);
     const left = await does(
       isStuck ? { hand_over: { item: item.id, why: say.stillDiffers } } : { later: { item: item.id, minutes: 0 } },
       tell,
@@ -269,6 +273,7 @@ function Read({
               warning !== null && <Says what="again">{warning.sentence}</Says>
             )}
             {unit.certified && <Says what="again">{say.afterCertification}</Says>}
+            {isAlone && <Says what="again">{say.noReaderAgrees}</Says>}
             {entry.trouble}
           </div>
         </>

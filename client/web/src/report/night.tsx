@@ -181,7 +181,7 @@ function Chair(card: OpenedCard) {
           isOvertaken={isOvertaken}
           warning={
             <>
-              {isReplacing && !isSettled && !isSuspended && <p>{say.correction}</p>}
+              {isReplacing && !isSettled && !isSuspended && <p>{hasReported ? say.correction : own.replacesUnsent}</p>}
               {isSpare(held) && !isSuspended && <p>{own.sendsWithSpare}</p>}
               {warning}
             </>
@@ -202,7 +202,11 @@ function Chair(card: OpenedCard) {
   const told = { hasReport: (trace ?? form).head !== null || isEntered, figures, isEntered };
   const situation = situationOf({ rules, reports, draft, typed: sheetOf(room) }, told);
   const common = { card, room, line, isSettled, whySettled: whySettled(trace, form.certified) };
-  const withoutOwn = head !== null || line.call?.entered != null ? <Elsewhere {...common} /> : <Start {...common} />;
+  const changeAfresh: Room["change"] = (edit) => change(() => edit({ cells: {}, ties: [] }));
+  const elsewhere = (
+    <Elsewhere {...common} room={situation.isDraftOutdated ? { ...room, change: changeAfresh } : room} />
+  );
+  const withoutOwn = head !== null || line.call?.entered != null ? elsewhere : <Start {...common} />;
   return (
     <Trace.Provider value={trace}>
       <Camera.Provider value={camera}>

@@ -28,6 +28,8 @@ export interface Situation {
   unsent: Unsent[];
   /** The code that she may have written on the paper before she got the newest one. */
   oldCode: string | null;
+  /** Whether the draft is only what she signed before operators recorded other figures. */
+  isDraftOutdated: boolean;
 }
 
 export interface Phone {
@@ -75,6 +77,7 @@ export function situationOf(phone: Phone, told: Told): Situation {
   return {
     counting,
     unsent: [...signed, ...(isSigned || (known === null && told.hasReport) ? [] : typedSince(known, phone))],
+    isDraftOutdated: isSigned && told.isEntered,
     oldCode: isReceivedLast && counting.kind === "own" ? replacedCode(newest, earlier) : null,
   };
 }

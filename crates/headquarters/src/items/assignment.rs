@@ -13,7 +13,7 @@ use crate::people::staff::Actor;
 use crate::queue::Queue;
 use crate::state::call_order;
 use crate::state::item::{EndRecord, Ending, Holder, Item, ItemContent};
-use crate::state::person::{PersonNumber, Role};
+use crate::state::person::{Person, PersonNumber, Role};
 use crate::state::rows::{ENDED_ITEMS, Rows, SESSIONS, item_key};
 
 impl<T: Tables> Actor<'_, '_, T> {
@@ -33,8 +33,12 @@ impl<T: Tables> Actor<'_, '_, T> {
         let has_settled_readings = self.rows.has_rule_level(RuleLevel::SETTLED_READINGS)?;
         let may_take_from = |owner| owner == actor.number || !present.contains(&owner);
         let can_take = |item: &Item| item.can_be_taken_by(actor.number, &present);
+        let left_to_others = self
+            .rows
+            .calls_left_to_others(actor.number, &items, &present)?;
         let is_eligible = |item: &&Item| {
             item.queue() == queue
+                && !left_to_others.contains(&item.id)
                 && !item.is_being_worked_on(&present)
                 && item.not_before <= now
                 && item.has_all_images()
@@ -178,6 +182,31 @@ impl<T: Tables> Rows<'_, T> {
         let sessions = self.all(SESSIONS)?.into_iter();
         let live_sessions = sessions.filter(|session| session.is_present(self.now));
         Ok(live_sessions.map(|session| session.person).collect())
+    }
+
+    /// The calls whose first entry this person has begun. She gets the second only if no other operator can take it.
+    fn calls_left_to_others(
+        &self,
+        person: PersonNumber,
+        items: &[Item],
+        present: &BTreeSet<PersonNumber>,
+    ) -> Result<BTreeSet<ItemId>, Fault> {
+        let mut calls = BTreeSet::new();
+        let is_begun =
+            |item: &&Item| item.begun_by == Some(person) && item.reading_of(person).is_none();
+        for call in items.iter().filter(is_begun) {
+            for other in present.iter().filter(|other| **other != person) {
+                let takes_calls = |other: Person| {
+                    other.role == Role::Operator && other.assigned_queue() == Queue::Calls
+                };
+                if call.reading_of(*other).is_none()
+                    && self.person(*other)?.is_some_and(takes_calls)
+                {
+                    calls.insert(call.id);
+                }
+            }
+        }
+        Ok(calls)
     }
 
     /// The oldest photographs from a known sender or, if there are none, the oldest of all. Known senders come first,

@@ -79,8 +79,9 @@ impl<T: Tables> Actor<'_, '_, T> {
         if sheet_item.id == id
             && matches!(sheet_item.content, ItemContent::Call { .. })
             && self.rows.has_rule_level(RuleLevel::CALL_DRAFTS_PASS)?
+            && let Some(typed) = sheet_item.typed.take_if(|typed| typed.by != by)
         {
-            sheet_item.typed.take_if(|typed| typed.by != by);
+            sheet_item.begun_by = Some(typed.by);
         }
         sheet_item.readings.retain(|reading| reading.by != by);
         sheet_item.readings.push(Reading {

@@ -39,6 +39,9 @@ pub struct Item {
     /// What the last person who worked on it has typed.
     #[serde(default)]
     pub typed: Option<TypedCells>,
+    /// The operator who had typed the figures of a call that another person has finished.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub begun_by: Option<PersonNumber>,
     /// The latest reading of each person who has read the sheet.
     #[serde(default)]
     pub readings: Vec<Reading>,
@@ -344,6 +347,7 @@ impl Item {
             reservation: None,
             for_supervisor: false,
             typed: None,
+            begun_by: None,
             readings: Vec::new(),
             remarks: Vec::new(),
             voucher: None,

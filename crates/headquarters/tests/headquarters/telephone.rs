@@ -179,8 +179,8 @@ fn postponed_call_keeps_its_typed_cells() {
 }
 
 #[test]
-fn second_call_is_empty_for_the_operator_who_began_the_first() {
-    let mut room = operators(2);
+fn second_call_goes_to_the_operator_who_began_the_first_only_as_the_last_and_empty() {
+    let mut room = operators(3);
     let item = answers(&mut room, 1, 0).id;
     let cells = figures(&[("attendees", 41)]);
     let keep = Act::Keep {
@@ -195,6 +195,8 @@ fn second_call_is_empty_for_the_operator_who_began_the_first() {
     );
     room.act(2, read(item, &cells));
     room.act(2, put_back(item));
+    assert_eq!(room.next(1, Queue::Calls), None);
+    room.act(3, Act::SignOut);
     assert_eq!(room.next(1, Queue::Calls).unwrap().typed, None);
 }
 

@@ -24,6 +24,7 @@ export function Questions({ current }: { current: CurrentItem }) {
   if (asked.length === 0) return isAnswered ? <NothingLeft current={current}>{say.answered}</NothingLeft> : null;
   return (
     <section class="asked">
+      {isAnswered && <p role="status">{say.answered}</p>}
       <h2>{say.asks}</h2>
       {asked.map((question) => <blockquote key={question} dir="auto">{question}</blockquote>)}
       {item.unit !== null && <Compose desk={desk} to={{ unit: item.unit }} label={say.answer} own={own} does={does} sent={(after) => (after.item === null ? told(say.answered) : setAnswered(true))} />}
