@@ -122,6 +122,9 @@ impl RuleLevel {
     /// Headquarters: figures that an operator has taken over in a call do not return to the person who typed them.
     pub const CALL_DRAFTS_PASS: Self = Self(5);
 
+    /// Headquarters: a review has the photograph from which a supervisor has begun it.
+    pub const REVIEWS_KEEP_PHOTOGRAPHS: Self = Self(5);
+
     /// Headquarters: a photograph that one person has read comes first.
     pub const SECOND_READERS_FIRST: Self = Self(5);
 

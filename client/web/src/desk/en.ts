@@ -156,7 +156,7 @@ export const en = {
     ends: (request: string) => `This decision closes a request. Sign only if it deals with it: “${request}”`,
     drops: (request: string) => `Close this request without changing a figure? “${request}”`,
     send: "Pass it to the reviewers",
-    waits: (place: string) => `${place} is in the reviewers' list, with your comment. Its figures have not changed.`,
+    waits: (place: string) => `${place} went to the reviewers, with your comment. That changed no figure.`,
   },
   alsoOpen: (items: string) => `Also open for this precinct: ${items}.`,
   codeLater: "Ask for the code later",

@@ -144,7 +144,7 @@ const WriteCode = ({ oldCode }: Situation) =>
     <p>{say.writeCode}</p>
   ) : (
     <p>
-      <b>{own.newCode}</b> {own.crossOut} <s translate={false}>{oldCode}</s>. {say.writeCode}
+      <b>{own.newCode}</b> {say.writeCode} {own.crossOut} <s translate={false}>{oldCode}</s>.
     </p>
   );
 

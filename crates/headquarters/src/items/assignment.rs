@@ -122,7 +122,23 @@ impl<T: Tables> Actor<'_, '_, T> {
             return Err(self.rows.taken_refusal(other)?.into());
         }
         if let ItemContent::Review { images, .. } = &mut item.content {
-            *images = self.rows.evidence_of(&id)?;
+            let mut passed_on = std::mem::replace(images, self.rows.evidence_of(&id)?);
+            if self
+                .rows
+                .has_rule_level(RuleLevel::REVIEWS_KEEP_PHOTOGRAPHS)?
+            {
+                let own_item = self.rows.current_item(me)?;
+                if let Some(mut own_item) =
+                    own_item.filter(|own| own.unit_id().as_ref() == Some(&id))
+                {
+                    passed_on.extend_from_slice(own_item.content.images_mut());
+                }
+                for image in passed_on {
+                    if images.iter().all(|known| known.hash != image.hash) {
+                        images.push(image);
+                    }
+                }
+            }
         }
         self.rows.release_item(me)?;
         self.take(&mut item)

@@ -46,6 +46,32 @@ fn a_photograph_waits_until_a_majority_has_it() {
     assert_eq!(item.unit, Some(room.unit(0).to_string()));
 }
 
+#[test]
+fn review_has_the_photograph_that_a_supervisor_has_passed_on() {
+    let mut room = Room::guarded(&[(1, Role::Supervisor), (2, Role::Reviewer)]);
+    room.sign_in(1);
+    room.sign_in(2);
+    photographed(&mut room, 0, "sheet");
+    room.next(1, Queue::Photos).unwrap();
+    let unit = room.unit(0).to_string();
+    for person in [1, 2] {
+        room.act(person, Act::Review { unit: unit.clone() });
+        let review = room.item(person).unwrap();
+        let ItemContent::Review { images, .. } = review.matter else {
+            panic!("person {person} has no review");
+        };
+        let hashes: Vec<_> = images.into_iter().map(|image| image.hash).collect();
+        assert_eq!(hashes, [image("sheet").hash]);
+        room.act(
+            person,
+            Act::Later {
+                item: review.id,
+                minutes: 0,
+            },
+        );
+    }
+}
+
 /// A phone that was closed while it sent makes a new request when it continues.
 #[test]
 fn a_photograph_that_is_sent_again_is_the_same_item() {
