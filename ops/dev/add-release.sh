@@ -38,6 +38,8 @@ TALLY_RECORD_FOLDER=$scratch/data cargo test --locked --quiet --workspace --test
 
 # Nothing is added before every step has passed.
 if [ -n "$trial" ]; then mkdir -p "$trial" && cp -r tests/released/. "$trial"; fi
+# The new release has every name of the older ones.
+rm -f "$folder"/data/*/{surface,openapi}.json
 mv "$scratch/data" "$folder/data/$commit"
 printf '%s\n' "$commit" >>"$folder/releases.txt"
 printf 'added %s to %s\n' "$commit" "$folder"

@@ -7,8 +7,6 @@
 #   canaries.yml          the addresses of `tally canary --metrics`
 #   backups.yml           the addresses of `tally backup keep --metrics`
 #   watchers.yml          where the two machines that send alerts serve Prometheus' `/federate`
-#
-# Files of earlier releases next to this one (`targets`, `canaries`, `backups`, `alertmanagers`) are read as well.
 global:
   scrape_interval: 5s
   # The alert for a lost majority must be sent within 20 seconds, and it can just miss two evaluations.
@@ -21,13 +19,11 @@ alerting:
   alertmanagers:
     - static_configs:
         - targets: ["127.0.0.1:9093"]
-      file_sd_configs:
-        - files: [alertmanagers/*.json]
 
 scrape_configs:
   - job_name: tally
     file_sd_configs:
-      - files: [/etc/prometheus/tally/nodes.yml, targets/*.json]
+      - files: [/etc/prometheus/tally/nodes.yml]
         refresh_interval: 10s
     relabel_configs: &by_host
       # Alerts identify a node by its host, unless the file gives it a label `instance`.
@@ -51,12 +47,12 @@ scrape_configs:
 
   - job_name: tally-canary
     file_sd_configs:
-      - files: [/etc/prometheus/tally/canaries.yml, canaries/*.json]
+      - files: [/etc/prometheus/tally/canaries.yml]
         refresh_interval: 10s
 
   - job_name: tally-backup
     file_sd_configs:
-      - files: [/etc/prometheus/tally/backups.yml, backups/*.json]
+      - files: [/etc/prometheus/tally/backups.yml]
         refresh_interval: 10s
 
   - job_name: tally-alertmanager

@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! data/COMMIT/surface.json       commands, flags, exit codes, variables, settings, wire fields, metrics
-//! data/COMMIT/openapi.json       the HTTP routes, if the release described them
+//! data/COMMIT/openapi.json       the HTTP routes; only the newest release keeps these two files
 //! data/COMMIT/setup.tar.xz       a folder of `tally election setup` with its passphrases, since 7db3854a
 //! data/COMMIT/NIGHT/             a short night of that release's demo, or of a rehearsal with contests:
 //!     night.tar.xz               the election's folder with three stopped nodes, and the chairs' outbox

@@ -153,6 +153,9 @@ async fn check_routes(release: &Release, cluster: &StoredCluster) -> anyhow::Res
 }
 
 async fn check_metrics(release: &Release, cluster: &StoredCluster) -> anyhow::Result<()> {
+    if !release.folder.join("surface.json").exists() {
+        return Ok(());
+    }
     let page = String::from_utf8(cluster.get("operations", "/metrics").await?)?;
     let released = Surface::of(release)?.metrics;
     check_kept(release, &released, &metric_names(&page))

@@ -1,10 +1,10 @@
 //! The names that other programs use: commands, flags, exit codes, variables, settings, wire fields, metrics and HTTP
-//! routes. A build may add names, and must keep those of every release.
+//! routes. A build may add names, and must keep those of the newest release, which has all older ones.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
-use anyhow::ensure;
+use anyhow::{Context, ensure};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -16,24 +16,19 @@ const PROGRAMS: [&str; 3] = ["tally", "tally-node", "tally-witness"];
 
 #[test]
 fn surface_keeps_commands_settings_and_wire_fields_of_every_release() -> anyhow::Result<()> {
-    let current = Surface::current()?;
-    Release::all()
-        .iter()
-        .try_for_each(|release| current.check_keeps(release))
+    let newest = Release::all().pop().context("no release")?;
+    Surface::current()?.check_keeps(&newest)
 }
 
-/// The contents of `surface.json`. The first two releases did not record exit codes, variables and settings.
+/// The contents of `surface.json`.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Surface {
     cli: BTreeMap<String, BTreeSet<String>>,
-    #[serde(default)]
     exit_codes: BTreeMap<String, BTreeSet<String>>,
     /// Names with their types. Only a running node lists them.
     pub(super) metrics: BTreeSet<String>,
-    #[serde(default)]
     settings: BTreeSet<String>,
-    #[serde(default)]
     variables: BTreeSet<String>,
     wire: BTreeMap<String, BTreeSet<String>>,
 }

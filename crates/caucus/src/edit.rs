@@ -60,10 +60,8 @@ impl Edit {
         } else {
             parse_name(text)?
         };
-        subject
-            .moved_unit()
-            .is_none()
-            .then_some(Self { subject, text })
+        let is_move = matches!(subject, EditSubject::District(_));
+        (!is_move).then_some(Self { subject, text })
     }
 
     /// Moves a precinct to another district. It needs the rule line `level 4`.
@@ -183,18 +181,10 @@ impl EditSubject {
     /// The edits of a leaf ascend strictly by this. A move sorts as its precinct's name, so no leaf changes both.
     #[must_use]
     pub fn sort_key(&self) -> Self {
-        self.moved_unit()
-            .cloned()
-            .map_or_else(|| self.clone(), Self::Unit)
-    }
-
-    /// The precinct that moves to another district.
-    pub const fn moved_unit(&self) -> Option<&UnitId> {
         if let Self::District(id) = self {
-            Some(id)
-        } else {
-            None
+            return Self::Unit(id.clone());
         }
+        self.clone()
     }
 
     /// The id of the group, county or unit.

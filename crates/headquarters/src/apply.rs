@@ -5,6 +5,7 @@ use ledger::{Changes, Fault, Tables, View};
 use crate::answer::{Answer, Refusal};
 use crate::command::Command;
 use crate::failure::Failure;
+use crate::old_rules;
 use crate::people::verify_proofs;
 use crate::signed_requests::ChairRequest;
 use crate::state::person::AdmissionRequest;
@@ -18,7 +19,9 @@ pub fn apply<T: Tables>(tables: &T, bytes: &[u8]) -> Result<(Answer, Changes), F
 }
 
 fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(Answer, Changes), Fault> {
-    let Ok(command) = serde_json::from_slice::<Command>(bytes) else {
+    let level = View::new(tables).rule_level()?;
+    let command = serde_json::from_slice::<Command>(bytes).ok();
+    let Some(command) = command.filter(|command| old_rules::is_known(command, level)) else {
         let refusal = Refusal::malformed("headquarters knows no such command");
         return Ok((Answer::Refused(refusal), Changes::default()));
     };

@@ -39,11 +39,6 @@ impl Signable for Forget {
 impl<T: Tables> Rows<'_, T> {
     /// Deletes all personal data, unless the election or a dispute is open.
     pub(crate) fn delete_personal_data(&mut self, note: &str) -> Result<Answer, Failure> {
-        if !self.has_rule_level(RuleLevel::FORGETTING)? {
-            let why =
-                "a node of an earlier release cannot delete it: upgrade all nodes first".to_owned();
-            return Err(Refusal::StillOpen { why }.into());
-        }
         let Forget { time: number, .. } = self.verify_registrars(note, MIN_REGISTRARS)?;
         let deletions = self.get(DELETIONS, "")?.unwrap_or_default();
         if number == deletions.times {

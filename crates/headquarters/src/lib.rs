@@ -39,6 +39,7 @@ mod deletion;
 mod failure;
 mod item_id;
 mod items;
+mod old_rules;
 #[cfg(test)]
 mod openapi;
 mod people;

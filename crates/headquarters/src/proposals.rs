@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
+use crate::old_rules;
 use crate::people::staff::Actor;
 use crate::queries::Headquarters;
 use crate::signed_requests::has_signed;
@@ -21,9 +22,6 @@ pub(crate) const PROPOSALS: RowKind<Proposal> = RowKind::new("work/proposal/");
 
 /// Most notes that may wait at the same time. Withholding everything takes one for each scope that was published by name.
 const MAX_PROPOSALS: usize = 2_000;
-
-/// The limit before [`RuleLevel::MANY_PROPOSALS`].
-const OLD_MAX_PROPOSALS: usize = 50;
 
 /// A note that one publisher has signed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,7 +51,6 @@ pub struct ProposalView {
 impl<T: Tables> Actor<'_, '_, T> {
     /// Stores a note for a second publisher.
     pub(crate) fn propose(&mut self, note: String) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleLevel::PUBLISHERS)?;
         self.require_role(Role::Publisher)?;
         let parsed_note = SignedNote::parse(note.as_bytes());
         let parsed_note = parsed_note.map_err(|error| Refusal::malformed(error.to_string()))?;
@@ -77,7 +74,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let max = if self.rows.has_rule_level(RuleLevel::MANY_PROPOSALS)? {
             MAX_PROPOSALS
         } else {
-            OLD_MAX_PROPOSALS
+            old_rules::MAX_PROPOSALS
         };
         if waiting_count >= max {
             return Err(Refusal::malformed("too many acts wait; sign or drop some first").into());
@@ -94,7 +91,6 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Drops a waiting note. Any publisher may do this, because no publisher must sign it.
     pub(crate) fn drop_proposal(&mut self, id: &str) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleLevel::PUBLISHERS)?;
         self.require_role(Role::Publisher)?;
         if self.rows.get(PROPOSALS, id)?.is_none() {
             return Err(Refusal::NoItem.into());

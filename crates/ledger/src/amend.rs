@@ -49,8 +49,10 @@ pub(crate) fn record<T: Tables>(
         edits.push(applied_edit);
     }
     let mut new_gates = Vec::new();
-    let subjects = amend.edits.iter().map(Edit::subject);
-    for id in subjects.filter_map(EditSubject::moved_unit) {
+    for edit in &amend.edits {
+        let EditSubject::District(id) = edit.subject() else {
+            continue;
+        };
         new_gates.extend(gate_after_move(txn, id, &roster)?);
         if rows::FIRST_CLOSE.get(txn)?.is_some() {
             return Err(bad_amendment(

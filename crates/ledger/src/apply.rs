@@ -10,9 +10,9 @@ use crate::changes::Changes;
 use crate::command::{Act, Command, UnixMillis};
 use crate::examined::Examined;
 use crate::intake::{self, Admission, AuthenticAct};
+use crate::old_rules::known_refusal;
 use crate::outcome::Outcome;
 use crate::rows::{self, CountKind, Release};
-use crate::rule_level::known_refusal;
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{

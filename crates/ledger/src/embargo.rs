@@ -54,20 +54,3 @@ pub(crate) fn forbids_publish<T: Tables>(tables: &T, scope: &Scope) -> Result<bo
 fn is_in_rules<T: Tables>(tables: &T) -> Result<bool, Fault> {
     Ok(rows::rules(tables)?.is_some_and(|rules| rules.has_embargo()))
 }
-
-/// The refusal of a leaf that names a reader in an election without an embargo. Earlier versions cannot parse the role,
-/// so no node may record anything about such a note.
-pub(crate) fn reader_role_refusal<T: Tables>(
-    tables: &T,
-    leaf: &Leaf,
-) -> Result<Option<Refusal>, Fault> {
-    let manifest = leaf.manifest();
-    let listed_key = manifest.and_then(|it| it.keys_of(Role::Reader).next());
-    let enrols_reader =
-        matches!(leaf, Leaf::Enrol(enrol) if enrol.place == Place::Role(Role::Reader));
-    let is_misplaced = (listed_key.is_some() || enrols_reader)
-        && rows::rules(tables)?.is_some_and(|it| !it.has_embargo());
-    Ok(is_misplaced.then(|| Refusal::NotInElection {
-        what: "only an election with an embargo has readers".into(),
-    }))
-}

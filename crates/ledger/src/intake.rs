@@ -26,11 +26,11 @@ use receipt::leaf::{Amendment, KeyReference, Leaf, Place, Scope};
 
 use crate::apply_error::ApplyError;
 use crate::contact_details;
-use crate::embargo::reader_role_refusal;
 use crate::examined::{Examined, KnownKeys, ParsedNote};
+use crate::old_rules::{known_refusal, premature, reader_role_refusal, unsupported_syntax};
 use crate::outcome::{Effect, Outcome};
 use crate::rows::{self, Signer};
-use crate::rule_level::{RuleLevel, known_refusal, premature};
+use crate::rule_level::RuleLevel;
 use crate::signers;
 use crate::tables::{Fault, Tables};
 
@@ -69,7 +69,6 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
         Err(unreadable) => return refuse(unreadable.refusal, None),
     };
     if let Some(what) = unsupported_syntax(tables, &parsed.leaf)? {
-        // Nodes of earlier releases cannot read this note, so no node may record anything about it.
         let what = what.into();
         return refuse(Refusal::NotInElection { what }, None);
     }
@@ -95,24 +94,6 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
         Err(ApplyError::Refused(refusal)) => refuse(refusal, head()?),
         Err(ApplyError::Fault(fault)) => Err(fault),
     }
-}
-
-/// Why a note does not belong in this election, if it uses lines that only another kind of election has.
-fn unsupported_syntax<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<&'static str>, Fault> {
-    if !leaf.is_of_iowa_2020()
-        && let Some(rules) = rows::rules(tables)?
-        && rules.form().column(ColumnId::ATTENDEES).is_some()
-    {
-        return Ok(Some("this election uses the sheets of Iowa 2020"));
-    }
-    if let Leaf::Roster(change) = leaf
-        && let Amendment::Add(unit) = &change.amendment
-        && unit.sheet().is_some()
-        && !rows::rules(tables)?.is_some_and(|rules| rules.has_contests())
-    {
-        return Ok(Some("all precincts of this election have the same sheet"));
-    }
-    Ok(None)
 }
 
 /// The unit that a note is about. It must exist.

@@ -65,6 +65,7 @@ mod invariant;
 mod keys;
 mod manifest;
 mod memory;
+mod old_rules;
 mod outcome;
 mod outcome_codec;
 mod overlay;
@@ -104,6 +105,7 @@ pub use examined::{Examined, KnownKeys};
 pub use invariant::state_at;
 pub use invariant::{Broken, check, check_results};
 pub use memory::Memory;
+pub use old_rules::premature;
 pub use outcome::{Effect, Head, LeafRef, Outcome};
 pub use overlay::Overlay;
 pub use person_keys::card_number;
@@ -113,7 +115,7 @@ pub use rows::history::{UnitEvent, UnitState};
 pub use rows::{
     CountKind, Counts, HeadOrigin, MAX_RIVALS, Release, RivalStanding, Signer, UnitChange,
 };
-pub use rule_level::{RuleLevel, premature};
+pub use rule_level::RuleLevel;
 pub use side_state::{KEPT_A_KEY, raise_rule_level};
 pub use tables::{Fault, Origin, Table, Tables, Visit, read_rules};
 pub use totals::HeldUnits;

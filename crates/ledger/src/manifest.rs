@@ -17,9 +17,9 @@ use receipt::{Effect, Manifest, NodeLine, PersonKey, Policy};
 
 use crate::apply_error::ApplyError;
 use crate::codec::RawBytes;
-use crate::embargo::reader_role_refusal;
 use crate::examined::KnownKeys;
 use crate::intake::AuthenticAct;
+use crate::old_rules::reader_role_refusal;
 use crate::outcome::Outcome;
 use crate::rows::{self, Area, ManifestRow, VoucherRow};
 use crate::tables::{Fault, Table, Tables, corrupt};

@@ -7,11 +7,6 @@
 //! The level is not in the tree, and auditors replay the leaves at level 0. So a change may refuse notes that were
 //! accepted before, but must not give a leaf another meaning, unless the election's rule file names the level.
 
-use alloc::string::ToString as _;
-
-use caucus::Refusal;
-use receipt::leaf::{Amend, Correction, Vouchers};
-
 use crate::rows;
 use crate::tables::{Fault, Tables};
 
@@ -141,6 +136,12 @@ impl RuleLevel {
     /// If the rule file names it: a chair's repeat of her own figures is no rival.
     pub(crate) const REPEATS: Self = Self(5);
 
+    /// Headquarters: a saved list of staff can come back without its lost cards.
+    pub const LOST_CARDS: Self = Self(5);
+
+    /// The level of 1.3.0, the oldest release that may run in one cluster with this build.
+    pub const OLDEST_PEER: Self = Self(4);
+
     /// The highest level that this build supports. New clusters start with it.
     pub const NEWEST: Self = Self(5);
 
@@ -168,52 +169,10 @@ impl RuleLevel {
     }
 }
 
-/// The refusal of a note whose kind starts at a higher level.
-///
-/// At [`RuleLevel::FIRST`], [`apply()`](crate::apply()) accepts every kind, because auditors and recoveries replay
-/// leaves at that level. So a node must ask this before it proposes a new note.
-pub fn premature<T: Tables>(tables: &T, note: &[u8]) -> Result<Option<Refusal>, Fault> {
-    let level = if Amend::begins(note) {
-        RuleLevel::AMENDMENTS
-    } else if Vouchers::begins(note) {
-        RuleLevel::ADDED_VOUCHERS
-    } else if Correction::begins(note) {
-        RuleLevel::CORRECTIONS
-    } else {
-        return Ok(None);
-    };
-    Ok((!level.holds(tables)?).then_some(Refusal::NeedsUpgrade { level: level.0 }))
-}
-
-/// A refusal as all nodes at the current level know it. Its code is a part of the state that they compare.
-pub(crate) fn known_refusal<T: Tables>(tables: &T, refusal: Refusal) -> Result<Refusal, Fault> {
-    Ok(match refusal.code() {
-        _ if RuleLevel::OWN_REFUSALS.holds(tables)? => refusal,
-        "too_many_signers" | "key_files_only" => Refusal::WrongRole,
-        "not_in_election" | "needs_upgrade" | "key_in_use" | "second_key" | "sum_too_large" => {
-            Refusal::Malformed {
-                line: 1,
-                what: refusal.to_string(),
-            }
-        }
-        _ => refusal,
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::{Memory, View, raise_rule_level};
-
-    #[test]
-    fn premature_refuses_vouchers_below_their_level() {
-        let mut state = Memory::new();
-        for (level, is_early) in [(1, true), (2, false)] {
-            state.absorb(raise_rule_level(&state, RuleLevel::new(level)).unwrap());
-            let refusal = premature(&state, b"precinct-tally/vouchers/v1\n").unwrap();
-            assert_eq!(refusal.is_some(), is_early);
-        }
-    }
 
     #[test]
     fn level_holds_once_it_is_reached() {

@@ -100,6 +100,7 @@ impl InitialMembers {
         core: &Arc<Core>,
         required: RuleLevel,
     ) -> Result<RuleLevel, Status> {
+        let required = required.max(RuleLevel::OLDEST_PEER);
         let hash = self.hash();
         let is_founded = core.is_initialized();
         if !is_founded {

@@ -56,13 +56,13 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
         signed: own_gossip.signed,
         published: own_gossip.published,
         completed: own_gossip.completed,
-        digests: Some(state_digests::leaf_digest_only(&newest)),
         clock_unix_seconds: own_gossip.clock_unix_seconds,
         freeze: own_gossip.freeze,
         work: own_gossip.work,
         excluded: own_gossip.excluded,
         rule_level: own_gossip.rule_level,
         compare_at: vec![state_digests::position(&newest)],
+        digests: Some(newest),
     };
     let mut calls = JoinSet::new();
     for (peer, _) in core.other_members() {
@@ -123,7 +123,7 @@ fn own_gossip(core: &Core, tables: &TablesSnapshot<'_>) -> Result<GossipResponse
         // This checkpoint may have gained its last line after larger ones were published.
         completed: newest_final.as_ref().map_or_default(encode),
         freeze: core.disk.allowed_builds.bytes().into(),
-        // This build supports headquarters.
+        // A leader of 1.3.0 takes no command for headquarters without it.
         work: true,
         excluded: is_build_excluded(core),
         rule_level: RuleLevel::NEWEST.get(),

@@ -47,16 +47,6 @@ pub(crate) fn position(digests: &Digests) -> StatePosition {
     }
 }
 
-/// Keeps only the digest of the data that follow from the leaves. An earlier release would compare the other digest
-/// with one of its own, possibly from another position, and would stop cosigning.
-pub(crate) fn leaf_digest_only(digests: &Digests) -> Digests {
-    Digests {
-        tree_size: digests.tree_size,
-        leaf_digest: digests.leaf_digest.clone(),
-        ..Digests::default()
-    }
-}
-
 /// The positions at which the state differed from `peer`'s and must be compared again.
 pub(crate) fn disputed_positions(core: &Core, peer: u64) -> impl Iterator<Item = StatePosition> {
     let open = core.gossip().open_places(peer).into_iter();

@@ -4,7 +4,8 @@
 //! a majority of the nodes holds another state than this one     the reason, a sentence
 //! kind other-state                                              absent in files of earlier releases
 //! ```
-//! The sentence comes first, because earlier releases show the whole text as the reason.
+
+use crate::directory::migrations;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CosigningStop {
@@ -56,7 +57,7 @@ impl CosigningStop {
                 let kind = StopKind::parse(name).unwrap_or(StopKind::Unknown);
                 Self::new(kind, reason.trim_end())
             }
-            None => Self::new(StopKind::from_reason(text), text),
+            None => Self::new(migrations::stop_kind(text), text),
         }
     }
 
@@ -114,48 +115,7 @@ impl StopKind {
             }
         }
     }
-
-    fn from_reason(reason: &str) -> Self {
-        let mut entries = LEGACY_REASONS.iter();
-        let entry = entries.find(|(prefix, _)| reason.starts_with(prefix));
-        entry.map_or(Self::Unknown, |(_, kind)| *kind)
-    }
 }
-
-/// The beginnings of the reasons in earlier releases.
-const LEGACY_REASONS: [(&str, StopKind); 10] = [
-    (
-        "a majority of the nodes holds another state",
-        StopKind::OtherState,
-    ),
-    (
-        "a majority of the nodes holds another tree",
-        StopKind::OtherTree,
-    ),
-    (
-        "a majority of the nodes computes another root",
-        StopKind::OtherTree,
-    ),
-    ("a majority has cosigned another root", StopKind::OtherTree),
-    (
-        "two checkpoints of one size with different roots",
-        StopKind::TwoCheckpoints,
-    ),
-    (
-        "its own tree no longer begins with the tree it signed",
-        StopKind::TreeRewritten,
-    ),
-    (
-        "this node's own key has signed two histories",
-        StopKind::KeyMisused,
-    ),
-    ("it has signed a tree of ", StopKind::MemoryLost),
-    (
-        "the snapshot this node was sent is wrong",
-        StopKind::SnapshotWrong,
-    ),
-    ("the log `", StopKind::LogReplaced),
-];
 
 #[cfg(test)]
 mod tests {
@@ -170,57 +130,5 @@ mod tests {
         let later = CosigningStop::parse("a reason of a later release\nkind new-kind\n");
         assert_eq!(later.kind, StopKind::Unknown);
         assert_eq!(later.reason, "a reason of a later release");
-    }
-
-    /// The files of release 0dfe35f, and one that a person wrote.
-    #[test]
-    fn the_sentences_of_earlier_releases_tell_the_kind() {
-        for (text, kind) in [
-            (
-                "a majority of the nodes holds another state than this one\n",
-                StopKind::OtherState,
-            ),
-            (
-                "a majority of the nodes holds another tree than this one\n",
-                StopKind::OtherTree,
-            ),
-            (
-                "a majority of the nodes computes another root\n",
-                StopKind::OtherTree,
-            ),
-            (
-                "a majority has cosigned another root than this node computes\n",
-                StopKind::OtherTree,
-            ),
-            (
-                "two checkpoints of one size with different roots are published\n",
-                StopKind::TwoCheckpoints,
-            ),
-            (
-                "its own tree no longer begins with the tree it signed\n",
-                StopKind::TreeRewritten,
-            ),
-            (
-                "this node's own key has signed two histories: it is in other hands\n",
-                StopKind::KeyMisused,
-            ),
-            (
-                "it has signed a tree of 40 leaves and remembers one of 38\n",
-                StopKind::MemoryLost,
-            ),
-            (
-                "the snapshot this node was sent is wrong: its root at size 9 is not the published one\n",
-                StopKind::SnapshotWrong,
-            ),
-            (
-                "the log `tally.example/night` was recovered from its first 40 leaves under another origin\n",
-                StopKind::LogReplaced,
-            ),
-            ("for this test\n", StopKind::Unknown),
-        ] {
-            let stop = CosigningStop::parse(text);
-            assert_eq!(stop.kind, kind, "{text}");
-            assert_eq!(stop.reason, text.trim_end());
-        }
     }
 }

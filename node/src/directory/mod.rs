@@ -4,4 +4,5 @@ pub(crate) mod deleted_files;
 pub(crate) mod disk;
 pub(crate) mod log_replaced;
 pub(crate) mod membership;
+pub(crate) mod migrations;
 pub(crate) mod open;

@@ -26,6 +26,7 @@ use crate::cosigning::stale_directory::{self, Evidence};
 use crate::directory::disk::Disk;
 use crate::directory::log_replaced::LogReplacedMark;
 use crate::directory::membership::DirectoryMembership;
+use crate::directory::migrations;
 use crate::identity::keys::NodeKeys;
 use crate::identity::whoami::{self, NodeIdentity, PublicKeys};
 use crate::orders::administrators;
@@ -117,15 +118,7 @@ fn open_databases(
 ) -> Result<(RocksState, LogDb), NodeError> {
     let open_state = || -> Result<RocksState, NodeError> {
         let state = RocksState::open(directory)?;
-        if state
-            .has_skipped_headquarters_commands()
-            .map_err(NodeError::Unreadable)?
-        {
-            return Err(NodeError::Unreadable(Fault::Corrupt {
-                table: Table::Side,
-                what: "an earlier release ran here and has skipped headquarters' work",
-            }));
-        }
+        migrations::check_headquarters(&state).map_err(NodeError::Unreadable)?;
         check_state(config, whoami, public_keys, &state)?;
         Ok(state)
     };
@@ -207,6 +200,10 @@ pub(crate) async fn check_with_members(
     let calls = peers
         .map(async |(peer, node)| Some((peer, fetch_gossip(peer, node, transport, now).await?)));
     let answers: Vec<_> = join_all(calls).await.into_iter().flatten().collect();
+    let mut levels = answers
+        .iter()
+        .map(|(peer, answer)| (*peer, answer.rule_level));
+    levels.try_for_each(|(peer, level)| check_release(peer, RuleLevel::new(level)))?;
     let mut hearsay = None;
     for (peer, answer) in &answers {
         match stale_directory::detect(&disk.cosigner, &disk.log, &disk.state, (*peer, answer)) {
@@ -227,6 +224,17 @@ pub(crate) async fn check_with_members(
         disk.allowed_builds.mark_up_to_date();
     }
     disk.allowed_builds.check_build(crate::build_name())
+}
+
+/// Refuses to join a member that is too old. The cluster goes on with the old nodes.
+fn check_release(peer: u64, level: RuleLevel) -> Result<(), NodeError> {
+    if level >= RuleLevel::OLDEST_PEER {
+        return Ok(());
+    }
+    Err(NodeError::Identity {
+        what: format!("node {peer} runs a release before 1.3.0"),
+        advice: "upgrade every node to 1.3.0 first, or stop all nodes and then upgrade them",
+    })
 }
 
 /// `None` if the member does not answer.

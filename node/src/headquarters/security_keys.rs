@@ -1,4 +1,4 @@
-//! Challenges for USB security keys (WebAuthn), for pages of the previous release. Crate [`headquarters`] reads what a
+//! Challenges for USB security keys (WebAuthn), for cards without keys. Crate [`headquarters`] reads what a
 //! key has signed. Later pages use their own challenge for a sign-in, which every node checks.
 //!
 //! ```text

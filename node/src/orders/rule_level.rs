@@ -2,8 +2,8 @@
 //!
 //! The leader raises the level when every member has supported a higher one for `[upgrade] way_back_seconds`, and no
 //! freeze names more than one build. Until then, operators can return to the previous release. A new cluster starts
-//! with the highest level that all its members support. A cluster that an earlier release left below the level of its rule
-//! file is raised to it at once: no release without that level can read the election.
+//! with the highest level that all its members support. A stored cluster below the level of its rule file, or below
+//! [`RuleLevel::OLDEST_PEER`], is raised to it at once: there is no way back to a release without that level.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -52,9 +52,10 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
     }
     let rules = core.read_on_this_thread(|_, tables| View::new(tables).shared_rules())?;
     let named = RuleLevel::new(rules.map_or(0, |rules| rules.level()));
+    let lowest = named.max(RuleLevel::OLDEST_PEER);
     let peers = core.other_members().into_iter().map(|(peer, _)| peer);
     let level = match next_level(core, current) {
-        _ if current < named => named,
+        _ if current < lowest => lowest,
         NextLevel::After(level, Duration::ZERO)
             if core.observations().has_fresh_levels(peers, core.uptime()) =>
         {

@@ -12,8 +12,8 @@ use crate::process::node_error::NodeError;
 pub(crate) enum SecretFilePolicy {
     /// The node does not start. A node that has never run serves nobody yet, so refusing is safe.
     Refuse,
-    /// The node starts, and logs a warning each time. A node of an earlier release ran with these files and must not
-    /// fail to start on the night of the caucuses. The next release will refuse them here, too.
+    /// The node starts, and logs a warning each time. A node that has run must not fail to start on the night of the
+    /// caucuses.
     Warn,
 }
 

@@ -115,7 +115,7 @@ pub(crate) fn record_test_entry(core: &Arc<Core>) -> BoxFuture<'_, Result<Outcom
 
 /// Handles a command that another node has forwarded. It is proposed here or not at all, and never forwarded again. A
 /// command that the other node found authentic goes straight into the log, where every node judges it. A command is
-/// checked here if the other node has doubts, or did not check it, as in earlier releases.
+/// checked here if the other node has doubts.
 pub(crate) fn record_forwarded(
     core: &Arc<Core>,
     entry: DecodedEntry,
@@ -124,7 +124,7 @@ pub(crate) fn record_forwarded(
     Box::pin(async move {
         let level = founding_level(core, entry.rule_level)?;
         let mut command = entry.command;
-        // A node of an earlier release sends the time of its own clock. A test leaves the log's time as it is.
+        // Only the leader's clock counts. A test leaves the log's time as it is.
         if !command.note_bytes().is_empty() {
             command.at = core.command_time();
         }

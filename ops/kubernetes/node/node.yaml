@@ -10,9 +10,6 @@ spec:
   # other.
   updateStrategy:
     type: OnDelete
-    # This field must be reset: clusters of earlier releases have a value here, which the API server refuses together
-    # with OnDelete.
-    rollingUpdate: null
   selector:
     matchLabels:
       app.kubernetes.io/name: tally

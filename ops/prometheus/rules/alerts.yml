@@ -23,9 +23,9 @@ groups:
           runbook_url: '{{ range query "site:tally_runbooks:best" }}{{ .Labels.site }}{{ else }}{{ $externalURL }}/user{{ end }}/runbooks/TallyNoLeader.md'
 
       # A leader may have a majority for its heartbeats, and still no node can record. The nodes find that out without
-      # any report. Nodes of earlier releases lack the metric, and count as ready.
+      # any report.
       - alert: TallyNoNodeReady
-        expr: max by (job) (tally_ready{job="tally"}) == 0 unless on (job) (tally_raft_has_leader{job="tally"} unless on (instance) tally_ready{job="tally"}) unless on () node:tally_leader_slow:recent
+        expr: max by (job) (tally_ready{job="tally"}) == 0 unless on () node:tally_leader_slow:recent
         for: 20s
         labels:
           severity: page

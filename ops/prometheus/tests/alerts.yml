@@ -27,7 +27,7 @@ tests:
               runbook: ops/runbooks/TallyNoLeader.md
               runbook_url: "/user/runbooks/TallyNoLeader.md"
 
-  - name: a leader has its majority and no node is ready, then a node of an earlier release joins
+  - name: a leader has its majority and no node is ready, then a ready node joins
     interval: 5s
     input_series:
       - series: tally_raft_has_leader{job="tally", instance="n1"}
@@ -36,7 +36,7 @@ tests:
         values: 1 1 0x18
       - series: tally_ready{job="tally", instance="n2"}
         values: 1 1 1 1 0x16
-      - series: tally_raft_has_leader{job="tally", instance="n3"}
+      - series: tally_ready{job="tally", instance="n3"}
         values: _x12 1x8
     alert_rule_test:
       - eval_time: 35s

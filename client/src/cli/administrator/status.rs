@@ -164,7 +164,7 @@ pub(crate) fn restartable_line(nodes: &[String]) -> String {
 pub(super) fn not_checked_line(nodes: &[impl Borrow<str>]) -> Option<String> {
     let names = nodes.join(", ");
     (!nodes.is_empty()).then(|| {
-        format!("not checked: {names} did not test the path of a report; earlier releases and retired nodes cannot")
+        format!("not checked: {names} did not test the path of a report; retired nodes cannot")
     })
 }
 

@@ -46,7 +46,7 @@ export const lineUnder = (outcome: Outcome | undefined, at: number): string =>
 export const rowsOfSeats = (outcome: Outcome | undefined): number =>
   outcome === undefined ? 0 : Math.max(outcome.seats + 1, outcome.lines.lastIndexOf("tied") + 1);
 
-/** The share that the nodes print. Other data sets, counties and nodes of earlier releases have none. */
+/** The share that the nodes print. Other data sets and counties have none. */
 export const shareOf = (printed: string | null | undefined, value: number, sum: number): string =>
   printed == null ? share(value, sum) : printed && `${printed}%`;
 

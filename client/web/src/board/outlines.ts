@@ -3,7 +3,7 @@ import maps, { type CountyMap } from "counties:all";
 import { useEffect, useState } from "preact/hooks";
 import type { Area } from "../shared/results/documents.ts";
 
-/** The Census Bureau's code of a county. A node of an earlier release sends none, but the id may be that code. */
+/** The Census Bureau's code of a county. If the nodes name none, the id may be that code. */
 export const outlineOf = ({ outline, id }: Area): string => outline ?? id;
 
 /** Null if these counties have no map, or if it cannot be loaded. */

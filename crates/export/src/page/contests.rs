@@ -58,7 +58,7 @@ struct Candidate {
     name: String,
     /// The sum of the columns that rank the candidates, in the published precincts.
     votes: u64,
-    /// Its share in percent, as it is printed; empty if it has none. Absent from nodes of earlier releases.
+    /// Its share in percent, as it is printed; empty if it has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     share: Option<String>,
     withdrawn: bool,

@@ -45,6 +45,13 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
             }
             let renames_contest = renames_contest.unwrap_or_default();
             let heading = contest.and_then(|id| rules.part(id)?.contest());
+            let unit_name = if let EditSubject::District(id) = edit.subject() {
+                roster
+                    .as_ref()
+                    .and_then(|roster| Some(roster.unit(id)?.name.clone()))
+            } else {
+                None
+            };
             listed.push(ListedEdit {
                 leaf: amend.leaf.index.get(),
                 time: amend.claimed.get(),
@@ -57,10 +64,7 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
                 contest_name: heading
                     .filter(|_| !renames_contest)
                     .map(|it| it.name.clone()),
-                unit_name: edit
-                    .subject()
-                    .moved_unit()
-                    .and_then(|id| Some(roster.as_ref()?.unit(id)?.name.clone())),
+                unit_name,
                 before,
                 after: edit.text().to_owned(),
                 reason: amend.reason.to_string(),

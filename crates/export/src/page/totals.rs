@@ -141,7 +141,7 @@ struct Group {
     can_lead: bool,
     /// Its national delegates, by these results.
     national: u64,
-    /// Its share in percent, as it is printed; empty if it has none. Absent from nodes of earlier releases.
+    /// Its share in percent, as it is printed; empty if it has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     share: Option<String>,
 }

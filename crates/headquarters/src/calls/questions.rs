@@ -68,7 +68,6 @@ impl<T: Tables> Actor<'_, '_, T> {
         figures: BTreeMap<String, String>,
         answer_text: &str,
     ) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleLevel::SETTLED_READINGS)?;
         let mut call = self.own_item(id)?;
         check_cells(&figures)?;
         let is_about_item = |it: &Remark| {

@@ -15,7 +15,6 @@ use crate::state::item::{Caller, Ending, Item, ItemContent};
 impl<T: Tables> Actor<'_, '_, T> {
     /// Creates a call for the person who is on the actor's telephone now.
     pub(crate) fn start_call(&mut self) -> Result<Answer, Failure> {
-        self.require_upgraded_nodes()?;
         self.rows.release_item(self.person.number)?;
         let content = ItemContent::call(String::new(), String::new(), Caller::Other);
         let mut item = self.rows.new_item(content, None)?;
@@ -30,7 +29,6 @@ impl<T: Tables> Actor<'_, '_, T> {
         unit: &str,
         code: &str,
     ) -> Result<Answer, Failure> {
-        self.require_upgraded_nodes()?;
         let mut item = self.own_item(id)?;
         let unit = self.rows.known_unit(unit)?;
         let code = VoucherCode::parse(code)
@@ -63,7 +61,6 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Records the caller's name and number.
     pub(crate) fn set_contact(&mut self, id: ItemId, contact: Contact) -> Result<Answer, Failure> {
-        self.require_upgraded_nodes()?;
         let mut item = self.own_item(id)?;
         let ItemContent::Call { phone, caller, .. } = &mut item.content else {
             return Err(Refusal::malformed("this is not a call").into());
@@ -78,7 +75,6 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Adds a note for the next person who works on the item.
     pub(crate) fn leave_remark(&mut self, id: ItemId, text: &str) -> Result<Answer, Failure> {
-        self.require_upgraded_nodes()?;
         let mut item = self.own_item(id)?;
         add_remark(&mut item, Some(self.person.number), text)?;
         if let Some(new_remark) = item.remarks.last_mut() {
@@ -86,15 +82,6 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         self.rows.put_item(&item);
         Ok(Answer::with_item(id))
-    }
-
-    /// Refuses the act until all nodes support it.
-    fn require_upgraded_nodes(&self) -> Result<(), Failure> {
-        if self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)? {
-            return Ok(());
-        }
-        let what = "this works once every node has been upgraded; put the call into the queue";
-        Err(Refusal::malformed(what).into())
     }
 
     /// Another open call of this precinct's chair, unless a person who is present works on it.

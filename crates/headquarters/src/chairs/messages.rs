@@ -169,7 +169,6 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Sends a message that the actor has signed. If it answers the question that the actor works on, that question
     /// ends.
     pub(crate) fn send_message(&mut self, note: String) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleLevel::CHAIRS)?;
         let (message, key) = self.signed_message(&note)?;
         check_message(&message.text)?;
         let own_item = self.rows.current_item(self.person.number)?;
@@ -241,7 +240,6 @@ impl<T: Tables> Actor<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// Adds a chair's question to the call that she waits for, or to a new one.
     pub(crate) fn add_question(&mut self, unit: String, question: String) -> Result<Item, Failure> {
-        self.require_rule_level(RuleLevel::CHAIRS)?;
         check_message(&question)?;
         let mut item = self.call_to_chair(unit)?;
         if item.chair_questions.len() >= MAX_QUESTIONS {

@@ -133,7 +133,6 @@ pub struct CallOfChair {
 impl<T: Tables> Actor<'_, '_, T> {
     /// Adds calls to these chairs to the queue. A chair who already waits for a call keeps that one.
     pub(crate) fn call_chairs(&mut self, units: &[String]) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleLevel::CHAIRS)?;
         if !self.person.role.may_call_chairs() {
             return Err(Refusal::NotYours.into());
         }
@@ -169,7 +168,6 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Applies a registrar's list.
     pub(crate) fn apply_chair_list(&mut self, note: &str) -> Result<Answer, Failure> {
-        self.require_rule_level(RuleLevel::CHAIRS)?;
         let list: ChairList = self.verify_registrars(note, 1)?;
         self.check_list_time(list.time)?;
         for entry in list.chairs {
@@ -200,7 +198,6 @@ impl<T: Tables> Rows<'_, T> {
         practised: bool,
         last_read_message: u64,
     ) -> Result<Answer, Failure> {
-        self.require_rule_level(RuleLevel::CHAIRS)?;
         let old_chair = self.chair(unit)?;
         let mut chair = old_chair.clone();
         let now = self.now;

@@ -43,7 +43,6 @@ pub struct CommentView {
 
 impl<T: Tables> Actor<'_, '_, T> {
     pub(crate) fn comment(&mut self, unit: &str, text: String) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleLevel::SUPERVISION)?;
         if self.person.role == Role::Mailbox {
             return Err(Refusal::NotYours.into());
         }

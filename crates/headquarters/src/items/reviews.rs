@@ -53,7 +53,6 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Rejects another reviewer's decision and puts the item back into the queue. Any reviewer can then decide it,
     /// including these two.
     pub(crate) fn disagree(&mut self, id: ItemId, why: &str) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleLevel::SETTLED_READINGS)?;
         let mut item = self.own_item(id)?;
         let decision = match &mut item.content {
             ItemContent::Review { note, .. } => note.take(),

@@ -91,7 +91,6 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// An item that a supervisor may take or assign. An item that another person works on is refused while that person
     /// is present.
     fn waiting_item(&self, id: ItemId) -> Result<Item, Failure> {
-        self.rows.require_rule_level(RuleLevel::SUPERVISION)?;
         self.require_role(Role::Supervisor)?;
         let item = self.rows.find_open_item(id)?.ok_or(Refusal::NoItem)?;
         let holder = item.present_holder(&self.rows.present_people()?);

@@ -26,9 +26,6 @@ impl<T: Tables> Actor<'_, '_, T> {
         key: Option<&str>,
     ) -> Result<Answer, Failure> {
         self.require_role(Role::Supervisor)?;
-        if role == Role::Publisher {
-            self.rows.require_rule_level(RuleLevel::PUBLISHERS)?;
-        }
         let mut request = self.rows.get(ADMISSION_REQUESTS, code)?;
         let is_guarded = self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)?;
         if is_guarded {
@@ -60,7 +57,6 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Gives a card to a person who was admitted without one. Only the person's browser has its code.
     pub(crate) fn issue_card(&mut self, key: String, pin: SecretHash) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleLevel::GUARDED_DESKS)?;
         let mut person = self.person.clone();
         parse_key(&key)?;
         if person.has_card() || self.rows.get(CARD_KEYS, &key)?.is_some() {
@@ -75,7 +71,6 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Unlocks a card that was locked after wrong PINs.
     pub(crate) fn unlock(&mut self, number: PersonNumber) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleLevel::GUARDED_DESKS)?;
         self.require_role(Role::Supervisor)?;
         self.require_fresh_sign_in()?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;

@@ -49,7 +49,6 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Removes one security key. The others still work.
     pub(crate) fn remove_security_key(&mut self, id: &str) -> Result<Answer, Failure> {
-        self.rows.require_rule_level(RuleLevel::GUARDED_DESKS)?;
         self.require_fresh_sign_in()?;
         let mut person = self.person.clone();
         let key_count = person.security_keys.len();

@@ -6,14 +6,12 @@ use ledger::{Fault, RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;
+use crate::old_rules;
 use crate::people::pin;
 use crate::people::staff::{Actor, check_short_text};
 use crate::state::person::{Person, PersonNumber, Role, Session};
 use crate::state::rows::{CARDS, Rows, SESSIONS};
 use crate::state::secret::SecretHash;
-
-/// Wrong PINs in a row that locked a card permanently, before [`RuleLevel::GUARDED_DESKS`].
-const MAX_WRONG_PINS: u8 = 5;
 
 impl<T: Tables> Actor<'_, '_, T> {
     /// Ends a session, and puts the actor's item back. For the mailbox's program, this ends all its sessions,
@@ -80,7 +78,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         } else if self.has_rule_level(RuleLevel::GUARDED_DESKS)? {
             pin::try_pin(person, pin, self.now)
         } else {
-            try_pin_legacy(person, pin)
+            old_rules::try_pin(person, pin)
         })
     }
 
@@ -135,15 +133,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         Ok(Answer::DONE)
     }
 
-    /// Refuses a command that needs a rule change, in the same way as earlier releases, until the change is in force.
-    pub(crate) fn require_rule_level(&self, level: RuleLevel) -> Result<(), Failure> {
-        if self.has_rule_level(level)? {
-            Ok(())
-        } else {
-            Err(Refusal::malformed("headquarters knows no such command").into())
-        }
-    }
-
     pub(crate) fn actor(&mut self, session_hash: &SecretHash) -> Result<Actor<'_, 'a, T>, Failure> {
         let mut session = self.session(session_hash)?.ok_or(Refusal::SignedOut)?;
         let person = self.person(session.person)?.ok_or(Refusal::SignedOut)?;
@@ -160,19 +149,6 @@ impl<'a, T: Tables> Rows<'a, T> {
             session,
         })
     }
-}
-
-fn try_pin_legacy(person: &mut Person, pin: &SecretHash) -> Result<(), Refusal> {
-    if person.wrong_pins >= MAX_WRONG_PINS {
-        return Err(Refusal::WrongPin { left: 0 });
-    }
-    if person.pin.get_or_insert_with(|| pin.clone()) != pin {
-        person.wrong_pins = person.wrong_pins.saturating_add(1);
-        let left = MAX_WRONG_PINS.saturating_sub(person.wrong_pins);
-        return Err(Refusal::WrongPin { left });
-    }
-    person.wrong_pins = 0;
-    Ok(())
 }
 
 /// Whether a session has ended because the browser sent nothing for too long. A program's session does not end: it has

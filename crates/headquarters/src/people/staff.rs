@@ -17,9 +17,6 @@ use crate::state::secret::SecretHash;
 /// The longest name of a person, a desk or anything else that is displayed on one line, in bytes.
 const MAX_NAME_BYTES: usize = 200;
 
-/// The level from which a saved list can come back without its lost cards.
-const RESTORES_LOST_CARDS: RuleLevel = RuleLevel::new(5);
-
 /// The person who acts, with the session.
 #[derive(Debug)]
 pub(crate) struct Actor<'r, 'a, T> {
@@ -63,9 +60,6 @@ impl<T: Tables> Rows<'_, T> {
             if entry.number.0 >= FIRST_CARDLESS {
                 let what = format!("the number of a card is below {FIRST_CARDLESS}");
                 return Err(Refusal::malformed(what).into());
-            }
-            if entry.role == Role::Publisher {
-                self.require_rule_level(RuleLevel::PUBLISHERS)?;
             }
             let old_person = self.person(entry.number)?;
             let (card, card_key) = card_identity(entry.card, has_proofs)?;
@@ -118,7 +112,6 @@ impl<T: Tables> Rows<'_, T> {
         staff: Staff,
         lost: &[PersonNumber],
     ) -> Result<Answer, Failure> {
-        self.require_rule_level(RESTORES_LOST_CARDS)?;
         let mut old_people = Vec::new();
         for entry in &staff.people {
             old_people.push((entry.number, self.person(entry.number)?));

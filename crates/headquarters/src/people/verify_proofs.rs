@@ -16,7 +16,6 @@ use crate::state::security_key::Touch;
 impl<T: Tables> Rows<'_, T> {
     /// Signs in a person who has signed with the key of a card.
     pub(crate) fn sign_in_by_card(&mut self, note: &str) -> Result<Answer, Failure> {
-        self.require_rule_level(RuleLevel::PROVEN_ACTS)?;
         let mut card_owner = None;
         let login = Failure::split_refusal(self.verify_signers(note, 1, |login: &NewSession| {
             let SignInWith::Card { key, .. } = &login.with else {
@@ -51,7 +50,6 @@ impl<T: Tables> Rows<'_, T> {
         text: &str,
         assertion: &Touch,
     ) -> Result<Answer, Failure> {
-        self.require_rule_level(RuleLevel::PROVEN_ACTS)?;
         let genesis = self.genesis()?;
         let login = parse_signed_text::<NewSession>(text)
             .filter(|login| genesis.as_ref() == Some(&login.genesis))
@@ -122,7 +120,6 @@ pub(crate) fn apply_proven_act<T: Tables>(
     note: &str,
 ) -> Result<(Answer, Changes), Failure> {
     let mut rows = Rows::new(tables, now);
-    rows.require_rule_level(RuleLevel::PROVEN_ACTS)?;
     let mut session = None;
     let signed_act = Failure::split_refusal(rows.verify_signers(note, 1, |act: &SessionAct| {
         session = rows.session(&act.session)?;

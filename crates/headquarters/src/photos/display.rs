@@ -40,7 +40,6 @@ impl<T: Tables> Actor<'_, '_, T> {
         if !matches!(item.content, ItemContent::Photo { .. }) {
             return Err(Refusal::malformed("this is not a photograph").into());
         }
-        self.rows.require_rule_level(RuleLevel::SETTLED_READINGS)?;
         let mut sheet_items = item.sheets;
         if sheet_items.is_empty() {
             sheet_items.push(id);

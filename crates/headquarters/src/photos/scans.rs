@@ -168,7 +168,6 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Applies a note about a copy. With one signature the copy waits, with two it is released.
     pub(crate) fn release_scan(&mut self, note: &str) -> Result<Answer, Failure> {
-        self.require_rule_level(RuleLevel::RELEASED_SCANS)?;
         let mut keys = self.ledger().keys_of(KeyRole::Publisher)?;
         keys.extend(self.ledger().keys_of(KeyRole::Reviewer)?);
         let (release, signer_count) = self.verify_signers::<ScanRelease>(note, 1, |_| Ok(keys))?;

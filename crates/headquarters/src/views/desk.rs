@@ -52,7 +52,7 @@ pub struct Desk {
     pub doors: Vec<AdmissionRequestView>,
     /// Signing keys that two registrars must enrol. Only for callers who have proved to be a registrar.
     pub offered: Vec<Offer>,
-    /// For registrars: the card numbers in use. Nodes of earlier releases do not send them.
+    /// For registrars: the card numbers in use.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cards: Option<CardHolders>,
     /// The item that the request has created or taken.

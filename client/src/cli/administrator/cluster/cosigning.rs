@@ -125,12 +125,6 @@ mod tests {
             cosigning_advice: "replace it".to_owned(),
             ..v1::NodeStatus::default()
         };
-        // A node of the previous release sends the text of its file unchanged.
-        let earlier = v1::NodeStatus {
-            node: "n3".to_owned(),
-            cosigning_stopped: "another state\n".to_owned(),
-            ..v1::NodeStatus::default()
-        };
         let fast = v1::NodeStatus {
             node: "n4".to_owned(),
             checks: vec![v1::node_status::Check {
@@ -142,7 +136,7 @@ mod tests {
             ..v1::NodeStatus::default()
         };
         let address = NodeAddress::parse("127.0.0.1:1").unwrap();
-        let answers = [signs, stopped, earlier, fast].map(Ok).into_iter();
+        let answers = [signs, stopped, fast].map(Ok).into_iter();
         let answers = answers.chain([Err(Trouble::TimedOut)]);
         let nodes = answers.map(|answer| (address.clone(), answer)).collect();
         let text = CosigningSummary::new(&View { nodes }).text();
@@ -150,7 +144,6 @@ mod tests {
 n1 signs
 n2 has stopped signing: its tree was rewritten
   what to do: replace it
-n3 has stopped signing: another state
 n4 does not sign: signs nothing while its clock leads the others'
   what to do: set its clock (`chronyc tracking`); it then signs again by itself
 127.0.0.1:1 does not respond: ";

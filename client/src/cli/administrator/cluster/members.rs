@@ -122,8 +122,7 @@ impl AddMember {
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Each must be a node of the current manifest. The leader gives them votes when they have caught up,
-and this command waits for it. If the leader runs an earlier release, the command sends it the
-order.
+and this command waits for it.
 
 Example:
   tally cluster promote n4 n5 --key admin-1.key")]

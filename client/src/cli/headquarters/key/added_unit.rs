@@ -27,7 +27,7 @@ pub(crate) struct AddedUnitCards {
     /// Also make the unit's cards, and print them to this PDF; it must not exist.
     #[arg(long, value_name = "FILE")]
     pub(crate) print_cards: Option<PathBuf>,
-    /// The number of telephone codes. With 0, earlier releases can still verify the log.
+    /// The number of telephone codes.
     #[arg(
         long,
         value_name = "NUMBER",

@@ -15,12 +15,15 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
         let edit = edit.clone();
         lines.push(format!("  {}", AppliedEdit { edit, before }.words(&rules)));
     }
-    let subjects = amend.edits.iter().map(Edit::subject);
-    for unit in subjects.filter_map(|it| roster.unit(it.moved_unit()?)) {
-        let name = &unit.name;
-        lines.push(format!(
-            "  {name} keeps its county, and its cards stay valid."
-        ));
+    for edit in &amend.edits {
+        if let EditSubject::District(id) = edit.subject()
+            && let Some(unit) = roster.unit(id)
+        {
+            lines.push(format!(
+                "  {} keeps its county, and its cards stay valid.",
+                unit.name
+            ));
+        }
     }
     let contests = latest.rules().parts().zip(rules.parts());
     for (before, after) in contests.filter(|(before, after)| kind_of(before) != kind_of(after)) {

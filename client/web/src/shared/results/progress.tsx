@@ -24,8 +24,7 @@ export function ProgressBar({ progress, hasLinks = true, isEmbargoed = false, ha
     ["received", progress.reported_once],
     ["held", progress.under_review],
     ["unpublished", progress.unpublished],
-    // A node of an earlier release does not count these.
-    ["silent", progress.not_reported ?? progress.units - publishedIn(progress) - progress.unpublished],
+    ["silent", progress.not_reported ?? 0],
   ] as const;
   const parts = all.filter(([, units]) => units > 0);
   return (

@@ -38,7 +38,7 @@ export interface Ranking {
   margin: number;
 }
 
-/** Without figures, and with a node of an earlier release, the rows are in the order of the paper, with no leader. */
+/** Without figures the rows are in the order of the paper, with no leader. */
 export function rankingOf(groups: readonly Group[], area: Area, set: number): Ranking {
   const all = groups.map((group, at) => ({ ...group, name: label(group.name), value: area.values[at]?.[set] ?? 0 }));
   const { order, leaders, margin } = area.rankings?.[set] ?? { order: [...all.keys()], leaders: 0, margin: 0 };

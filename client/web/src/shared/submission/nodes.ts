@@ -45,7 +45,7 @@ function isStranger(address: string): boolean {
   return genesis !== undefined && genesis !== (current?.status.genesis ?? kept<string>(GENESIS) ?? genesis);
 }
 
-/** Whether an answer is about another election, also after the nodes were asked. Earlier releases do not say. */
+/** Whether an answer is about another election, also after the nodes were asked. A proxy may drop the header. */
 export async function isForeign(address: string, { headers }: Response): Promise<boolean> {
   const genesis = headers.get("tally-genesis");
   if (genesis !== null) served.set(address, genesis);

@@ -59,7 +59,7 @@ function inSpanish(sentence: Sentence, groups: readonly Named[], outcome: Headed
 
 /** What is said about an area. The sentences have no last full stops. */
 export interface Told {
-  /** The first is the title. A node of an earlier release sends none. */
+  /** The first is the title. */
   sentences: string[];
   /** What a correction would change of a certified outcome. */
   correction: string[];
