@@ -38,11 +38,11 @@ impl Weight {
 }
 
 macro_rules! codes {
-    ($($(#[$doc:meta])* $code:ident = $name:literal, $weight:ident;)+) => {
+    ($(#[doc = $doc:literal] $code:ident = $name:literal, $weight:ident;)+) => {
         /// What a warning is about. Later nodes may send other codes; a client then shows their text.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
         pub enum Code {
-            $($(#[$doc])* $code,)+
+            $(#[doc = $doc] $code,)+
         }
 
         impl Code {
@@ -57,6 +57,11 @@ macro_rules! codes {
             /// The weight with which this release sends it.
             pub const fn weight(self) -> Weight {
                 match self { $(Self::$code => Weight::$weight,)+ }
+            }
+
+            /// Its row in the manual.
+            pub const fn meaning(self) -> &'static str {
+                match self { $(Self::$code => $doc.trim_ascii(),)+ }
             }
 
             /// The code with this name.

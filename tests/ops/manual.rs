@@ -94,6 +94,16 @@ fn exit_codes_and_variables_are_listed() {
     compare_part("docs/commands.md", "variables", &variables).unwrap();
 }
 
+#[test]
+fn warnings_are_listed() {
+    let rows = proto::warning::Code::ALL.iter().map(|code| {
+        let name = format!("`{}` ({})", code.as_str(), code.weight().as_str());
+        (name, code.meaning().to_owned())
+    });
+    let rows = table(["code and weight", "meaning"], rows);
+    compare_part("docs/formats.md", "warnings", &rows).unwrap();
+}
+
 /// Routes that only the election's own pages use. `/v1/openapi.json` describes them.
 const OF_PAGES: [&str; 3] = ["/v1/cards", "/v1/headquarters", "/v1/images"];
 

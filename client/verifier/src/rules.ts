@@ -1,5 +1,5 @@
 /**
- * The rule file. Every line is checked against the grammar at the top of `crates/caucus/src/rules.rs`. A verifier uses
+ * The rule file. Every line is checked against the grammar in `docs/formats.md`. A verifier uses
  * the names, the columns, the contests and the satellites' pools. It does not compute the award.
  */
 import { MAX_CELLS } from "./figures.js";

@@ -1,6 +1,6 @@
 //! The form of a sheet: its numbers, the sum that ranks the groups, and the sums that must agree.
 //!
-//! A rule file without a form has the form of Iowa 2020. See `rules.rs` for the grammar.
+//! A rule file without a form has the form of Iowa 2020. See `docs/formats.md` for the grammar.
 
 use alloc::string::String;
 use alloc::vec::Vec;

@@ -1,14 +1,5 @@
-//! The roll file: whose key may report for which unit, and the hashes of paper vouchers.
-//!
-//! ```abnf
-//! roll    = *entry
-//! entry   = token SP (key / voucher) LF
-//! key     = ("a" / "b" / "s") SP 1*256(%x21-7E)     ; a verifier key in its text form
-//! voucher = %s"v" SP 44(%x21-7E)                    ; base64 of a SHA-256 hash
-//! ```
-//!
-//! Lines ascend strictly by their bytes. A unit has at most one key for each slot and any number of vouchers. Keys stay
-//! text here, because this crate does not verify signatures.
+//! The roll file: whose key may report for which unit, and the hashes of paper vouchers. `docs/formats.md` has the
+//! grammar. Keys stay text here, because this crate does not verify signatures.
 
 use alloc::collections::btree_map::Entry;
 use alloc::collections::{BTreeMap, BTreeSet};

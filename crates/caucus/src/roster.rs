@@ -1,22 +1,4 @@
-//! The roster file: the night's fixed facts about counties and units.
-//!
-//! ```abnf
-//! roster    = %s"precinct-tally/roster/v1" LF *county 1*unit
-//! county    = %s"county " token SP worth SP (token / "-") SP name LF     ; id, worth, district
-//! worth     = number SP number       ; in an award: convention delegates, state delegates
-//!           / "- -" / "- 0"          ; in a count: its votes count, or they do not
-//! unit      = %s"unit " token SP (precinct / satellite) SP name LF
-//! precinct  = %s"precinct " token ["/" token] SP (number / "-")
-//!                                   ; county; its sheet if the rules have `sheet` lines;
-//!                                   ; in an award the delegates to its convention,
-//!                                   ; in a count how many people may vote there, `-` if that is not known
-//! satellite = %s"satellite " token               ; pool; its delegates follow from attendance (R9)
-//! name      = 1*120(visible)                     ; composed (NFC), no space at either end
-//! ```
-//!
-//! County lines come first, then unit lines; both ascend strictly by id. Every precinct's county is listed. In an award
-//! a county has at least one convention delegate. [`Roster::check`] checks that a roster fits the rules and that the
-//! pools of its satellites exist.
+//! The roster file: the night's fixed facts about counties and units. `docs/formats.md` has the grammar.
 
 mod sections;
 

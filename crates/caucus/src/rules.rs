@@ -1,75 +1,7 @@
-//! The rule file: what an election counts, and everything about its arithmetic that it may choose.
+//! The rule file: what an election counts, and everything about its arithmetic that it may choose. `docs/formats.md` has
+//! the grammar.
 //!
-//! ```abnf
-//! rules     = %s"precinct-tally/rules/v1" LF %s"title " name LF [telephone] [expected]
-//!             [%s"embargo" LF]                                      ; the public reads only published figures
-//!             [%s"safeguards" LF                                    ; the ledger keeps the guarantees of `guarantees.md`
-//!              [%s"level " ("4" / "5") LF]]                         ; leaves mean what they mean at this rule level
-//!             (iowa / form) (method 1*group [national] / contests)  ; national with an award; seats and contests without
-//! telephone = %s"telephone " 3*32(DIGIT / SP / "+" / "(" / ")" / "-" / "." / "/") LF  ; headquarters; see `telephone.rs`
-//! expected  = %s"first-results " 4DIGIT "-" 2DIGIT "-" 2DIGIT "T" 2DIGIT ":" 2DIGIT ("+" / "-") 2DIGIT ":" 2DIGIT LF
-//! iowa      = 1*viability %s"rounding " rounding LF %s"half " half LF 1*satellite *pool
-//! form      = *16(%s"room " column LF)                              ; one number for the whole room
-//!             *16(%s"each " column LF)                              ; one for each contest; with the room 16 at most
-//!             1*8(%s"column " column LF)                            ; one number for each group
-//!             %s"result " sum LF                                    ; what ranks the groups: columns only
-//!             *16((%s"must " / %s"should ") sum SP (%s"=" / %s"<=") SP sum LF) [award]
-//! award     = %s"award " %s"nevada-2020" LF
-//!             3(%s"uses " (%s"attendees" / %s"first" / %s"final") SP sum LF)  ; in this order
-//!             1*viability %s"rounding " rounding LF %s"half " half LF
-//! column    = column-id SP name                                     ; see `column.rs`
-//! sum       = column-id *(%s" + " column-id)
-//! viability = %s"viability " number SP (%s"whole-room" / share) LF      ; from this many delegates on
-//! satellite = %s"satellite " number SP number LF                       ; from this many people on: delegates
-//! pool      = %s"pool " token SP number SP (token / "-") SP name LF     ; id, state delegates, district
-//! group     = %s"group " token SP name LF
-//! method    = [%s"seats " number LF] [%s"marks " number LF]             ; 2 to 64; marks only if fewer than seats
-//!             [%s"needs " bound %s" of " base LF]
-//!             [%s"partial" LF]                                          ; this count does not decide the contest
-//!             [*(%s"delegates district " token SP number LF)            ; only without those four lines; see below
-//!              %s"delegates at-large " number LF [%s"delegates leaders " number LF]
-//!              [%s"delegates qualify " bound LF] [%s"delegates all " bound LF]
-//!              %s"delegates rounding " division LF]
-//!             *(%s"line " token SP (%s"several" / %s"never") LF)        ; ascending; a group that is no candidate
-//! division  = %s"largest-fraction" / %s"up-from-top" / %s"most-votes" / %s"most-votes-by-part"
-//! bound     = (%s"more-than" / %s"at-least") SP share
-//! base      = %s"votes" / column-id [%s" - " column-id]                 ; `room` or `each` numbers
-//! contests  = 2*128(%s"contest " column LF                              ; in the order of the paper
-//!                   [%s"without " column-id LF] method 1*group)         ; an `each` number that it does not have
-//!             *(%s"sheet " token 1*(SP (column-id / split)) LF)         ; ascending by id; its contests in their order
-//! split     = "(" column-id *(SP column-id) ")"
-//! national  = 1*(%s"national district " token SP number LF)
-//!             %s"national at-large " number LF %s"national leaders " number LF
-//!             %s"national share " share LF
-//! share     = number "/" number                                         ; above 0, at most 1
-//! rounding  = %s"up" / %s"down"                                         ; of the threshold (R2)
-//! half      = %s"up" / %s"down"                                         ; of x.5 delegates (R5)
-//! name      = 1*120(visible)                      ; composed (NFC), no space at either end; see `parse_name`
-//! ```
-//!
-//! `viability` and `satellite` lines ascend strictly by their first number and begin with 1; the last one also applies
-//! to everything above. `whole-room` is for one delegate only. A larger site elects no fewer delegates than a smaller
-//! one. No two groups have the same name. If there are `national` lines, the district of every pool is among them.
-//! There are at most 64 lines of a kind. `pool` and `group` lines ascend by id, `national district` lines by district.
-//! One set of rules has one text. The two rounds (first and final alignment), the minimum of one delegate for a viable
-//! group and the order of R4 to R7 are code, not data.
-//!
-//! Rules without an `award` are a *count*: the group with the largest result leads. A check that names only columns of
-//! the groups applies to each group; in any other check a column means its total. If a `must` check fails, the unit
-//! comes under review; a failed `should` is only noted. The ids of a form are unique, and none is a name that other
-//! files of this project use. Files without a form have the form of Iowa 2020.
-//!
-//! All contests share the form, and a check applies to each of them. Groups ascend and are unique within their contest.
-//! Without `sheet` lines every precinct has every contest; with them every contest is on a sheet. See `contests.rs`.
-//!
-//! A contest in brackets is *split*: only some voters of that sheet have it, and none has two contests of one pair of
-//! brackets. Its threshold must be a share of the votes, and a threshold with several marks must not be. Releases up to
-//! 2055c55a cannot read a method or brackets, and those up to 53a3c86d cannot read `partial`, `without` or
-//! `delegates`. Those up to cc25e8dc cannot read `line` or `most-votes`.
-//!
-//! In a contest `without` a number, a check that adds it on the left has `<=`. A count with `delegates` divides 1 to 10000
-//! of them, and is no question. Its districts are those of the roster, or only `state`. The share that takes `all` must
-//! be out of reach of two candidates. See `national_delegates.rs`.
+//! The two rounds, the minimum of one delegate for a viable group and the order of R4 to R7 are code, not data.
 
 mod award;
 mod contests;

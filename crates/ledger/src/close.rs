@@ -88,21 +88,7 @@ fn totals_row(row: &ResultRow) -> TotalsRow {
     }
 }
 
-/// The results file whose hash a totals leaf carries: every published row in one fixed format.
-///
-/// ```text
-/// precinct-tally/results/v1
-/// election <election>
-/// genesis <hash>
-/// of <leaf index>
-/// state <row>                    *
-/// district <district> <row>      *
-/// county <county> <row>          *
-/// pool <pool> <row>              *
-/// ```
-/// Starred lines can repeat, and ascend by their ids. For the format of a row see [`TotalsRow`]. With contests the
-/// starred lines stand once for each, in the order of the paper and below a line `contest <contest>`. Their groups have
-/// the ids that they have in the rule file. For an embargo with safeguards see [`salted_results_file`].
+/// The results file whose hash a totals leaf carries. `docs/formats.md` has its format.
 pub fn results_file(
     election: &ElectionId,
     genesis: &Hash,
@@ -115,9 +101,6 @@ pub fn results_file(
 }
 
 /// The [`results_file`] of an election with an embargo and safeguards. `act` is the leaf `act_index`.
-///
-/// The hash of the totals is public, and few sums can be guessed from it. So the line `salt <hash>` follows `of`, with
-/// the plain SHA-256 of `act`, which the public cannot read under the embargo.
 pub fn salted_results_file(
     election: &ElectionId,
     genesis: &Hash,

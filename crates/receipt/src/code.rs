@@ -3,15 +3,7 @@
 //! A code of 80 bits identifies a leaf, a manifest or a voucher over the telephone or on paper. It helps to
 //! find the item and to notice misreading; it proves nothing. An election's fingerprint does prove something:
 //! it has 160 bits in the same form. The two codes of one hash begin with the same 16 symbols.
-//!
-//! ```text
-//! code  = 4CROCK "-" 4CROCK "-" 4CROCK "-" 4CROCK "-" 2CROCK
-//! print = 8(4CROCK "-") 2CROCK
-//! CROCK = DIGIT / %x41-48 / "J" / "K" / "M" / "N" / %x50-54 / %x56-5A   ; no I, L, O, U
-//! ```
-//!
-//! The check symbols after the ten or twenty bytes are the first ten bits of
-//! `SHA-256("precinct-tally/code" NUL || the bytes)`. A misread symbol passes this check once in 1,024 times.
+//! `docs/formats.md` has both.
 
 use alloc::string::String;
 use alloc::vec::Vec;

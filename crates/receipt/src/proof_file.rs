@@ -1,17 +1,7 @@
-//! Reads and writes the receipt file, `.tlog-proof`. Nothing is verified here.
+//! Reads and writes the receipt file, `.tlog-proof`, as in `docs/formats.md`. Nothing is verified here.
 //!
-//! ```text
-//! c2sp.org/tlog-proof@v1
-//! extra <base64 of the entry>
-//! index <number>
-//! <base64 of a hash>              0..63, the leaf's sibling first
-//!
-//! <signed checkpoint>
-//! ```
-//!
-//! The specification calls `extra` opaque and not authenticated. Here it contains the entry, the exact bytes
-//! of the leaf. The proof authenticates it, because the leaf hash is computed from it. `extra` is required,
-//! because without it a person cannot read what the receipt is for.
+//! The specification calls `extra` opaque and not authenticated. Here it is the leaf, which the proof authenticates. It
+//! is required, because without it a person cannot read what the receipt is for.
 
 use alloc::format;
 use alloc::string::String;

@@ -2471,7 +2471,7 @@ pub struct ActEffect {
     #[prost(uint32, tag = "19")]
     pub signers: u32,
 }
-/// One thing that a signer must know. The library `proto::warning` lists the codes with the meaning of their values.
+/// One thing that a signer must know. The manual's page of formats lists the codes with the meaning of their values.
 #[derive(serde::Serialize)]
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Warning {

@@ -1,4 +1,4 @@
-//! How a plain vote divides national delegates. See `rules.rs` for the grammar, and `national_delegates.rs` for the
+//! How a plain vote divides national delegates. See `docs/formats.md` for the grammar, and `national_delegates.rs` for the
 //! arithmetic.
 
 mod from_text;

@@ -1,4 +1,4 @@
-//! How a count is won: its seats, the marks on a ballot, and its threshold. See `rules.rs` for the grammar.
+//! How a count is won: its seats, the marks on a ballot, and its threshold. See `docs/formats.md` for the grammar.
 
 mod from_text;
 

@@ -1,16 +1,7 @@
-//! Policies: which signatures on a checkpoint are enough. Reads, writes and evaluates C2SP `tlog-policy`
-//! files.
+//! Policies: which signatures on a checkpoint are enough. Reads, writes and evaluates the files of `docs/formats.md`.
 //!
-//! ```text
-//! log <vkey> [<url>]
-//! witness <name> <vkey> [<url>]
-//! group <name> all|any|<k> <name>...      names defined above, each in one group at most
-//! quorum <name>|none                      exactly one
-//! ```
-//!
-//! Items are separated by spaces and tabs; empty lines and lines that begin with `#` are ignored.
-//! An election's policies follow from its manifest: [`Policy::receipt_for`] and [`Policy::final_for`]. The
-//! files exist so that other programs can check the same rules.
+//! An election's policies follow from its manifest: [`Policy::receipt_for`] and [`Policy::final_for`]. The files exist so
+//! that other programs can check the same rules.
 
 mod from_manifest;
 mod parse;
