@@ -8,9 +8,11 @@ use std::io;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
-use merkle::Hash;
+use crate::telemetry;
+use crate::telemetry::logging::LogFormat;
+use files::text;
 use serde::{Deserialize, Serialize};
-use telemetry::logging::LogFormat;
+use tlog::Hash;
 
 pub use self::address::{CollectorUrl, HostPort, Loopback, WitnessUrl};
 pub use self::networks::{Networks, Proxies};
@@ -208,13 +210,13 @@ impl TryFrom<String> for ZoneName {
 /// A day in the form `2020-02-03`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "String")]
-pub struct CalendarDay(pub export::Day);
+pub struct CalendarDay(pub results::Day);
 
 impl TryFrom<String> for CalendarDay {
     type Error = &'static str;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        export::Day::parse(&text)
+        results::Day::parse(&text)
             .map(Self)
             .ok_or("a day is written as `2020-02-03`")
     }
@@ -354,7 +356,7 @@ impl Config {
 
     fn contradiction(&self) -> Option<&'static str> {
         let (raft, limits) = (&self.raft, &self.limits);
-        if note::KeyName::parse(&self.id).is_err() || self.id.contains('/') {
+        if tlog::KeyName::parse(&self.id).is_err() || self.id.contains('/') {
             return Some("`id` is the node's id in the manifest, such as `n1`");
         }
         if raft.heartbeat_ms == 0 || raft.election_min_ms < raft.heartbeat_ms.saturating_mul(2) {
@@ -414,7 +416,7 @@ impl TryFrom<String> for Fingerprint {
     type Error = &'static str;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        note::b64::decode_hash(&text)
+        tlog::b64::decode_hash(&text)
             .map(Self)
             .ok_or("a fingerprint is 32 bytes in base64, 44 characters")
     }

@@ -29,22 +29,22 @@ mod orders;
 pub mod process;
 pub mod start;
 mod submission;
+pub mod telemetry;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
+use crate::telemetry::Metrics;
 use futures::future::BoxFuture;
 use ledger::{Fault, RuleLevel, View};
-use merkle::TreeSize;
-use note::UnixSeconds;
 use parking_lot::{Mutex, MutexGuard};
 use replica::Role;
 use replica::rocks::{RocksState, TablesSnapshot};
-use telemetry::Metrics;
+use tlog::witness::gossip::{Gossip, Stand};
+use tlog::{TreeSize, UnixSeconds};
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
-use witness::gossip::{Gossip, Stand};
 
 use crate::config::{Config, Desks, Publisher};
 use crate::consensus::peer_calls::PeerCalls;
@@ -73,24 +73,18 @@ use crate::submission::{AwaitedReceipts, NextBatch};
 pub use process::node_error::NodeError;
 pub use start::{RunningNode, check};
 
-/// This build: the version, and in a package also the day and the commit. Every output shows the same text.
-pub const VERSION: &str = match option_env!("TALLY_BUILD") {
-    Some(build) => build,
-    None => env!("CARGO_PKG_VERSION"),
-};
-
 /// Whether a test started this process with the named bug. Release builds have no such bugs. Faults in consensus
 /// and disks are injected by the simulation instead.
 fn has_test_mutant(name: &str) -> bool {
     cfg!(debug_assertions) && std::env::var("TALLY_MUTANT").is_ok_and(|value| value == name)
 }
 
-/// The build that may or may not take part: [`VERSION`], or another name if a test asks for a node of another build.
+/// The build that may or may not take part: [`files::VERSION`], or another name if a test asks for a node of another build.
 fn build_name() -> &'static str {
     if has_test_mutant("other-build") {
         "other-build"
     } else {
-        VERSION
+        files::VERSION
     }
 }
 

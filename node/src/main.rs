@@ -7,14 +7,15 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
 use clap::Parser;
+use files::keyfile;
+use files::printable::journal::{self, Priority};
 use node::config::Config;
 use node::process::installation::SavedBuilds;
 use node::start::service_manager;
+use node::telemetry::logging::{self, FilterHandle};
+use node::telemetry::output::QueuedOutput;
+use node::telemetry::traces::Traces;
 use node::{NodeError, RunningNode};
-use printable::journal::{self, Priority};
-use telemetry::logging::{self, FilterHandle};
-use telemetry::output::QueuedOutput;
-use telemetry::traces::Traces;
 use tokio::signal::unix::{SignalKind, signal};
 
 /// Each report allocates and frees thousands of small objects on several threads. The system's allocator takes a
@@ -30,7 +31,7 @@ static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 /// and flushes its disk. SIGHUP reloads the certificates, reopens `log.trace` and applies `log.level` from the
 /// configuration. Changed certificate files are also reloaded automatically after some seconds.
 #[derive(Debug, Parser)]
-#[command(version = node::VERSION, name = "tally-node", after_help = EXIT_CODES)]
+#[command(version = files::VERSION, name = "tally-node", after_help = EXIT_CODES)]
 struct Options {
     /// The node's configuration, a TOML file. `configuration.md` in `/usr/share/doc/tally` describes every setting.
     #[arg(long, value_name = "FILE")]
@@ -210,7 +211,7 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), NodeErr
 /// Starts sending traces to the configured collector, if there is one.
 fn start_traces(config: &Config) -> Result<Option<Traces>, NodeError> {
     let collector = config.log.collector.as_ref();
-    let traces = collector.map(|url| Traces::start(url.as_str(), &config.id, node::VERSION));
+    let traces = collector.map(|url| Traces::start(url.as_str(), &config.id, files::VERSION));
     let traces = traces.transpose();
     traces.map_err(|error| NodeError::system("set up tracing", error))
 }

@@ -52,7 +52,7 @@ MDBOOK_PARTS = [
 ]
 # The bundler of each folder writes the licences of the packages that it has used into this file.
 BUNDLES = {"client/web": "dist/assets/licenses-*.txt", "client/verifier": "page/verifier.licenses.txt"}
-FONTS = Path("crates/pdf/fonts")
+FONTS = Path("crates/print/fonts")
 
 
 def main() -> None:

@@ -3,8 +3,7 @@
 use std::fmt;
 
 use caucus::LocalTime;
-use merkle::{Hash, LeafIndex};
-use note::{UnixSeconds, b64, parse_decimal};
+use tlog::{Hash, LeafIndex, UnixSeconds, b64, parse_decimal};
 use tonic::codegen::http::{HeaderMap, HeaderName, HeaderValue};
 use tonic::metadata::MetadataMap;
 use tonic::{Code, Status};

@@ -1,13 +1,13 @@
 //! JSON forms of wire messages and receipts, for programs that don't use protobuf.
 
-use note::b64;
 use prost::bytes::Bytes;
 use receipt::{ReceiptLevel, UnverifiedReceipt};
 use serde::{Deserialize, Serialize, Serializer};
+use tlog::b64;
 
 /// Serializes a hash as hexadecimal digits, or as an empty string if the field is empty.
 pub(crate) fn hex<S: Serializer>(bytes: &Bytes, serializer: S) -> Result<S::Ok, S::Error> {
-    let hash = merkle::Hash::from_slice(bytes);
+    let hash = tlog::Hash::from_slice(bytes);
     serializer.serialize_str(&hash.map_or_else(String::new, |hash| hash.to_hex()))
 }
 

@@ -17,16 +17,15 @@ use std::path::Path;
 use std::process::{Command as Process, ExitCode};
 use std::sync::Arc;
 
-use auditor::log::hashes::Hashes;
 use caucus::{ColumnId, Roster, Rules, Worksheet, award, findings};
+use cluster_client::auditor::log::hashes::Hashes;
 use ledger::{
     Command, Effect, Fault, Memory, Outcome, Shared, Table, Tables, UnixMillis, Value, View, Visit,
     apply,
 };
-use merkle::{Hash, LeafIndex, leaf_hash, prove_inclusion};
-use note::{SignatureLine, VerifierKey};
 use receipt::{Election, Leaf, UnverifiedReceipt};
 use testkit::{Fixture, Night, Report};
+use tlog::{Hash, LeafIndex, SignatureLine, VerifierKey, leaf_hash, prove_inclusion};
 
 /// The recorded counts, one step on each line.
 const RECORD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/load/instructions.csv");

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use client_core::answer::Trouble;
+use cluster_client::answer::Trouble;
 use prost::Message;
 use proto::v1;
 use proto::v1::election_client::ElectionClient;

@@ -7,6 +7,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use files::keyfile;
 use testkit::Program;
 use tests::cluster::beside_this_program;
 use tests::manual::{self, Step};

@@ -4,12 +4,12 @@
 use std::path::Path;
 use std::time::Duration;
 
+use admin::certificate::{Authority, NodeName, Pair};
 use caucus::ElectionId;
-use certificate::{Authority, NodeName, Pair};
-use client_core::clock::{Clock, SystemClock};
-use note::UnixSeconds;
+use cluster_client::clock::{Clock, SystemClock};
 use tests::metrics::metric;
 use tests::stage::Stage;
+use tlog::UnixSeconds;
 
 /// Enough time for several checks of the files, on a busy machine.
 const PATIENCE: Duration = Duration::from_mins(1);

@@ -7,8 +7,9 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use client_core::connection::{Connections, NodeAddress};
-use client_core::outbox::EntryName;
+use cluster_client::auditor;
+use cluster_client::connection::{Connections, NodeAddress};
+use cluster_client::outbox::EntryName;
 use receipt::Leaf;
 use serde_json::json;
 use testkit::{Answer, Program};

@@ -14,7 +14,8 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use client_core::answer::Trouble;
+use cluster_client::answer::Trouble;
+use cluster_client::auditor;
 use tests::audit::{Log, verify_receipts};
 use tests::cluster::Cluster;
 use tests::figures::Figures;

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use client_core::answer::Effect;
+use cluster_client::answer::Effect;
+use cluster_client::auditor;
 use tests::audit::{Log, verify_receipts};
 use tests::stage::Stage;
 

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use admin::members::Controls;
-use client_core::clock::SystemClock;
+use cluster_client::clock::SystemClock;
 use receipt::BuildName;
 use rustix::process::Signal;
 use tests::cluster::beside_this_program;

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use client_core::chair::Report;
-use merkle::LeafHash;
+use cluster_client::chair::Report;
 use rustix::process::{Resource, getrlimit, setrlimit};
 use tests::figures;
 use tests::metrics::metric;
 use tests::stage::Stage;
+use tlog::LeafHash;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::Instant;

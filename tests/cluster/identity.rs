@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use keyfile::SecretKey;
-use note::SignerKey;
+use files::keyfile::SecretKey;
 use tests::stage::Stage;
+use tlog::SignerKey;
 
 /// Starts node 1, expects it to exit with `code`, and returns its error message.
 async fn refuses_to_start(stage: &Stage, code: i32) -> String {

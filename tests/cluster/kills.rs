@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use anyhow::Context;
-use client_core::clock::Clock;
+use cluster_client::clock::Clock;
 use proto::v1;
 use proto::v1::results_client::ResultsClient;
 use rustix::process::Signal;

@@ -6,11 +6,11 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use ceremony::WitnessPlan;
-use note::{CosignerKey, KeyName};
 use proto::v1;
 use receipt::{NodeId, ReceiptLevel, UnverifiedReceipt, WitnessLine};
+use setup::WitnessPlan;
 use tests::stage::Stage;
+use tlog::{CosignerKey, KeyName};
 
 use crate::http_client::HttpClient;
 

@@ -4,7 +4,7 @@
 use std::fs;
 use std::time::Duration;
 
-use client_core::clock::{Clock as _, SystemClock};
+use cluster_client::clock::{Clock as _, SystemClock};
 use headquarters::{Act, Role};
 use ledger::View;
 use replica::rocks::RocksState;

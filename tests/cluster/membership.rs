@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use admin::members::{Controls, Error, View, view};
-use client_core::connection::Connections;
+use cluster_client::connection::Connections;
 use receipt::leaf::Role;
 use tests::audit::verify_receipts;
 use tests::load::{Load, LoadReceipts, Tally};
@@ -54,10 +54,10 @@ async fn every_receipt_verifies(stage: &Stage, connections: &Connections) {
     let outbox = stage.desk.outbox.disk().path();
     let mut failed = Vec::new();
     let all = async || {
-        let fetched = client_core::bundle::fetch(connections, fingerprint).await;
+        let fetched = cluster_client::bundle::fetch(connections, fingerprint).await;
         let (bundle, _) = fetched.ok()?;
-        client_core::bundle::write_folder(&bundle, &folder).unwrap();
-        let kept = client_core::bundle::read_folder(&folder).unwrap();
+        cluster_client::bundle::write_folder(&bundle, &folder).unwrap();
+        let kept = cluster_client::bundle::read_folder(&folder).unwrap();
         let election = receipt::Election::open(&kept, fingerprint).unwrap();
         let placed = election.versions().iter().all(|one| one.leaf().is_some());
         if !placed {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use client_core::clock::Clock;
+use cluster_client::clock::Clock;
 use futures::future::join_all;
 use tests::cluster::beside_this_program;
 use tests::figures::{self, Figures};
@@ -341,7 +341,7 @@ async fn jitter_between_distant_nodes_changes_no_leader() {
     };
     let network = Arc::new(Network::open(3, 2020).unwrap());
     let stage = Stage::prepare_in(Arc::clone(&network), 16, 3).unwrap();
-    stage.configure(&ceremony::raft_timeouts(40)).unwrap();
+    stage.configure(&setup::raft_timeouts(40)).unwrap();
     let stage = stage.run().await.unwrap();
     let lab = Lab { stage, network };
     let gap = lab

@@ -6,13 +6,13 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use caucus::{UnitId, Worksheet};
-use client_core::chair;
-use client_core::clock::Clock as _;
-use client_core::random::SystemRandom;
-use client_core::retry::Courier as _;
-use merkle::{Hash, LeafHash};
+use cluster_client::chair;
+use cluster_client::clock::Clock as _;
+use cluster_client::random::SystemRandom;
+use cluster_client::retry::Courier as _;
 use tests::figures::Figures;
 use tests::stage::{PATIENT_RAFT, Stage};
+use tlog::{Hash, LeafHash};
 
 use super::overlap::tries_all_faults;
 use super::ports::get;

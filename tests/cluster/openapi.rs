@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use caucus::ColumnId;
-use merkle::Hash;
 use receipt::leaf::Role;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 use tests::stage::Stage;
+use tlog::Hash;
 use tokio::time::{sleep, timeout};
 
 use crate::http_client::HttpClient;

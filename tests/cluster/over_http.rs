@@ -3,12 +3,11 @@
 
 use std::time::Duration;
 
-use merkle::leaf_hash;
-use note::SignedCheckpoint;
 use receipt::{ShortCode, UnverifiedReceipt};
 use reqwest::StatusCode;
 use serde_json::Value;
 use tests::stage::Stage;
+use tlog::{SignedCheckpoint, leaf_hash};
 
 use crate::http_client::{HttpClient, TEXT};
 
@@ -43,7 +42,7 @@ async fn a_receipt_is_found_by_hash_and_by_spoken_code() {
         let said = door.get_json(&format!("/v1/receipts/{handle}")).await;
         assert_eq!(said.json()["level"], "receipt");
         let json = said.kept("application/json", "no-cache");
-        verified(&client_core::form::from_json(&json).unwrap().to_bytes());
+        verified(&cluster_client::form::from_json(&json).unwrap().to_bytes());
     }
 
     let changed = if code.ends_with('0') { '1' } else { '0' };
@@ -100,7 +99,7 @@ async fn a_note_is_handed_in_over_http() {
         let accept = door
             .post(&[("accept", "application/json")], note.bytes())
             .await;
-        let receipt = client_core::form::from_json(&accept.body).unwrap();
+        let receipt = cluster_client::form::from_json(&accept.body).unwrap();
         assert_eq!(receipt.entry(), note.bytes());
     }
     let (first, again) = effects.split_first().unwrap();

@@ -5,8 +5,8 @@ use std::process::Command;
 use std::time::Duration;
 
 use anyhow::Context;
-use client_core::answer::{Answer, Trouble};
-use client_core::retry::Courier;
+use cluster_client::answer::{Answer, Trouble};
+use cluster_client::retry::Courier;
 use rustix::process::Signal;
 use tests::process::NodeProcess;
 use tests::stage::Stage;

@@ -1,13 +1,13 @@
 //! Reads the public log over HTTP as an outside client would, and verifies everything with hashes.
 
 use futures::{StreamExt as _, TryStreamExt as _, stream};
-use merkle::{
-    EntryBundle, Frontier, Hash, LeafHash, TILE_WIDTH, Tile, TreeSize, leaf_hash, node_hash,
-};
-use note::{SignedCheckpoint, SignedNote};
 use reqwest::{Method, StatusCode};
 use tests::stage::Stage;
-use witness::AddCheckpoint;
+use tlog::witness::AddCheckpoint;
+use tlog::{
+    EntryBundle, Frontier, Hash, LeafHash, SignedCheckpoint, SignedNote, TILE_WIDTH, Tile,
+    TreeSize, leaf_hash, node_hash,
+};
 
 use crate::http_client::{HttpClient, IMMUTABLE, TEXT};
 
@@ -212,7 +212,7 @@ async fn sizes_are_consistent(door: &HttpClient, size: TreeSize, roots: &[Hash])
             body.proof
                 .verify(TreeSize::new(from), size, &old, &new)
                 .unwrap();
-            let wrong = merkle::sha256(b"another root");
+            let wrong = tlog::sha256(b"another root");
             body.proof
                 .verify(TreeSize::new(from), size, &wrong, &new)
                 .unwrap_err();
@@ -272,7 +272,7 @@ async fn a_stranger_fetches_what_to_verify_with() {
     let note = door.get("/v1/manifests/1").await.kept(TEXT, "no-cache");
     assert_eq!(note, made.manifest.bytes());
     assert_eq!(
-        SignedNote::parse_within(&note, note::Limits::MANIFEST)
+        SignedNote::parse_within(&note, tlog::Limits::MANIFEST)
             .unwrap()
             .text_hash(),
         made.genesis
@@ -287,7 +287,7 @@ async fn a_stranger_fetches_what_to_verify_with() {
         let said = door.get(&format!("/v1/files/{}", hash.to_hex())).await;
         assert_eq!(&said.kept(TEXT, IMMUTABLE), bytes);
     }
-    let nobody = merkle::sha256(b"no file").to_hex();
+    let nobody = tlog::sha256(b"no file").to_hex();
     let said = door.get(&format!("/v1/files/{nobody}")).await;
     said.refused(StatusCode::NOT_FOUND, "no manifest binds");
     let said = door.get("/v1/files/roster.txt").await;

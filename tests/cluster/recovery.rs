@@ -6,16 +6,16 @@ use std::time::Duration;
 
 use admin::cluster;
 use admin::members::View;
-use client_core::Client;
-use client_core::connection::Connections;
+use cluster_client::connection::Connections;
+use cluster_client::{Client, auditor};
 use ledger::RuleLevel;
-use merkle::{Frontier, LeafIndex, leaf_hash};
 use receipt::{Election, Receipt};
 use testkit::Program;
 use tests::cluster::beside_this_program;
 use tests::process::NodeProcess;
 use tests::stage::Stage;
 use tests::succession::Succession;
+use tlog::{Frontier, LeafIndex, leaf_hash};
 
 /// Number of reports before and after the copy was made.
 const COPIED: usize = 6;
@@ -82,7 +82,7 @@ async fn start_anew(
         election: &election,
         key: stage.cluster.administrator().unwrap(),
     };
-    let clock = client_core::clock::SystemClock::start();
+    let clock = cluster_client::clock::SystemClock::start();
     start.recover(&succession.manifest, copy, &clock).await
 }
 
@@ -97,10 +97,10 @@ async fn recover(
 }
 
 /// Long enough for an election, but short if no answer comes.
-fn impatient() -> client_core::retry::Schedule {
-    client_core::retry::Schedule {
+fn impatient() -> cluster_client::retry::Schedule {
+    cluster_client::retry::Schedule {
         budget: Duration::from_secs(2),
-        ..client_core::retry::Schedule::default()
+        ..cluster_client::retry::Schedule::default()
     }
 }
 
@@ -118,7 +118,7 @@ fn second_verifier_agrees(stage: &Stage, succession: &Succession, receipts: &[Re
     let folder = stage.folder().join("second");
     let bundle = folder.join("bundle");
     std::fs::create_dir_all(&bundle).unwrap();
-    client_core::bundle::write_folder(&succession.bundle, &bundle).unwrap();
+    cluster_client::bundle::write_folder(&succession.bundle, &bundle).unwrap();
     for (n, receipt) in receipts.iter().enumerate() {
         let file = folder.join(format!("{n}.receipt"));
         std::fs::write(&file, receipt.to_bytes()).unwrap();
@@ -171,8 +171,8 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
     let election = Arc::new(election);
     let client = Client::new(connections.clone(), Arc::clone(&election));
     for receipt in &receipts {
-        let note = note::SignedNote::parse(receipt.entry()).unwrap();
-        let client_core::retry::Delivery::Receipted(again) = client.submit_signed(&note).await
+        let note = tlog::SignedNote::parse(receipt.entry()).unwrap();
+        let cluster_client::retry::Delivery::Receipted(again) = client.submit_signed(&note).await
         else {
             panic!("leaf {} does not go in again", receipt.index());
         };
@@ -208,11 +208,11 @@ async fn nothing_comes_between_the_recovered_leaves() {
 
     let election =
         Arc::new(Election::open(&succession.bundle, stage.cluster.made.fingerprint).unwrap());
-    let note = note::SignedNote::parse(receipts[COPIED].entry()).unwrap();
+    let note = tlog::SignedNote::parse(receipts[COPIED].entry()).unwrap();
     let client = Client::new(connections.clone(), election).with_schedule(impatient());
     let delivery = client.submit_signed(&note).await;
     assert!(
-        matches!(&delivery, client_core::retry::Delivery::NotYet(known) if known.recorded.is_none()),
+        matches!(&delivery, cluster_client::retry::Delivery::NotYet(known) if known.recorded.is_none()),
         "{delivery:?}"
     );
     for (node, _) in connections.addresses().enumerate() {
@@ -224,7 +224,8 @@ async fn nothing_comes_between_the_recovered_leaves() {
     }
 
     recover(&stage, &succession, &connections, &copy).await;
-    let client_core::retry::Delivery::Receipted(again) = client.submit_signed(&note).await else {
+    let cluster_client::retry::Delivery::Receipted(again) = client.submit_signed(&note).await
+    else {
         panic!("the log does not go on");
     };
     assert_eq!(again.receipt.index(), LeafIndex::new(succession.size() + 1));
@@ -253,7 +254,7 @@ async fn an_old_node_that_comes_back_is_retired() {
     for round in ["at once", "after a restart"] {
         let sent = client.submit_signed(&note).await;
         assert!(
-            matches!(&sent, client_core::retry::Delivery::NotYet(known) if known.recorded.is_none()),
+            matches!(&sent, cluster_client::retry::Delivery::NotYet(known) if known.recorded.is_none()),
             "{round}: {sent:?}"
         );
         let status = stage.cluster.statuses().await.into_iter().flatten().next();

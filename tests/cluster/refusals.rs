@@ -2,11 +2,9 @@
 //! change.
 
 use caucus::{ElectionId, UnitId};
-use client_core::answer::{Effect, Outcome, Trouble};
-use client_core::chair;
-use client_core::random::SeededRandom;
-use merkle::{Hash, LeafHash};
-use note::{KeyName, SignedNote, SignerKey, UnixSeconds};
+use cluster_client::answer::{Effect, Outcome, Trouble};
+use cluster_client::chair;
+use cluster_client::random::SeededRandom;
 use receipt::leaf::{
     Channel, Earlier, Evidence, Figures, KeyReference, MediaType, Revoke, Role, StatedReason,
     Submission,
@@ -14,6 +12,7 @@ use receipt::leaf::{
 use receipt::{Header, Leaf};
 use serde_json::json;
 use tests::stage::{Stage, with_more};
+use tlog::{Hash, KeyName, LeafHash, SignedNote, SignerKey, UnixSeconds};
 
 use super::http_client::HttpClient;
 use super::ports::carry;

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use anyhow::Context;
-use client_core::clock::Clock;
+use cluster_client::clock::Clock;
 use tests::figures::{self, Figures};
 use tests::load::{Load, NEVER};
 use tests::stage::Stage;

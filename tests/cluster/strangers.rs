@@ -5,14 +5,15 @@ use std::time::Duration;
 
 use admin::cluster::{Error, Start};
 use admin::members::Controls;
-use client_core::clock::{Clock, SystemClock};
-use note::{KeyName, SignedNote, SignerKey};
+use cluster_client::auditor;
+use cluster_client::clock::{Clock, SystemClock};
 use proto::v1;
 use receipt::leaf::{Earlier, KeyReference, Revoke, Role, StatedReason};
 use receipt::{Election, Leaf, PersonKey};
 use tests::process::NodeProcess;
 use tests::stage::Stage;
 use tests::succession::Succession;
+use tlog::{KeyName, SignedNote, SignerKey};
 use tokio::time::Instant;
 
 use super::callers::election;
@@ -57,7 +58,7 @@ fn heavy(stage: &Stage) -> v1::Bundle {
         }
     });
     let unsigned: Vec<_> = unsigned.collect();
-    let mut bundle = client_core::bundle::to_wire(&stage.cluster.made.bundle);
+    let mut bundle = cluster_client::bundle::to_wire(&stage.cluster.made.bundle);
     bundle.manifests.extend(unsigned);
     bundle
 }

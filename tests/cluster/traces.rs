@@ -58,7 +58,7 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
                     let mut others = stage.cluster.ordinals().into_iter();
                     let other = others.find(|one| *one != leader).context("one node")?;
                     let victim = if of_leader { leader } else { other };
-                    let from = client_core::clock::Clock::monotonic(&stage.desk.clock);
+                    let from = cluster_client::clock::Clock::monotonic(&stage.desk.clock);
                     stage.cluster.kill(victim).await?;
                     tally.gap_after(&stage.desk.clock, from).await?;
                     stage.cluster.start_node(victim)?;

@@ -6,12 +6,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use client_core::Client;
-use client_core::retry::{Delivery, Schedule};
-use note::SignedNote;
+use cluster_client::Client;
+use cluster_client::retry::{Delivery, Schedule};
 use proto::v1;
 use tests::metrics::metric;
 use tests::stage::Stage;
+use tlog::SignedNote;
 
 use super::callers::election;
 use super::ports::get;
@@ -22,7 +22,7 @@ const WHILE: Duration = Duration::from_secs(3);
 /// The members as public data describes them: their addresses, and the incarnation that each node reports.
 fn members(stage: &Stage, lives: &BTreeMap<u64, String>) -> Vec<v1::Member> {
     let plans = &stage.cluster.made.plan.nodes;
-    let member = |plan: &ceremony::NodePlan| v1::Member {
+    let member = |plan: &setup::NodePlan| v1::Member {
         ordinal: plan.ordinal,
         name: plan.id.to_string(),
         peer_address: plan.peers.to_string(),
@@ -63,7 +63,7 @@ async fn wipe(stage: &Stage, ordinal: u64) -> String {
 
 fn request(stage: &Stage, lives: &BTreeMap<u64, String>) -> v1::InitRequest {
     let founding = stage.cluster.founding().unwrap();
-    let clock = client_core::clock::SystemClock::start();
+    let clock = cluster_client::clock::SystemClock::start();
     founding.request(members(stage, lives), &clock).unwrap()
 }
 

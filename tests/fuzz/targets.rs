@@ -8,14 +8,15 @@ use std::path::Path;
 use bytes::Bytes;
 use caucus::{Roll, Roster, Rules};
 use ledger::Outcome;
-use merkle::{EntryBundle, Hash, TILE_WIDTH, Tile};
-use note::{Checkpoint, SignedCheckpoint, SignedNote, VerifierKey, b64};
 use prost::Message;
 use proto::{log, raft, v1};
 use receipt::{
     Bundle, CompactReceipt, Election, Fingerprint, Leaf, Policy, ShortCode, UnverifiedReceipt,
 };
-use witness::{AddCheckpoint, LastSigned};
+use tlog::witness::{AddCheckpoint, LastSigned};
+use tlog::{
+    Checkpoint, EntryBundle, Hash, SignedCheckpoint, SignedNote, TILE_WIDTH, Tile, VerifierKey, b64,
+};
 
 /// A parser under test. It panics if its property is violated.
 pub(crate) type Target = fn(&[u8]);
@@ -229,9 +230,9 @@ fn clients(bytes: &[u8]) {
             reads_back::<v1::Bundle>(bytes);
             if let Some(bundle) = v1::Bundle::decode(bytes)
                 .ok()
-                .and_then(client_core::bundle::from_wire)
+                .and_then(cluster_client::bundle::from_wire)
             {
-                let hashed = |(hash, file): (&Hash, &Vec<u8>)| *hash == merkle::sha256(file);
+                let hashed = |(hash, file): (&Hash, &Vec<u8>)| *hash == tlog::sha256(file);
                 assert!(bundle.files.iter().all(hashed));
             }
         }

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use client_core::chair;
-use client_core::clock::Clock as _;
-use client_core::random::SystemRandom;
-use desk_client::Session;
+use cluster_client::chair;
+use cluster_client::clock::Clock as _;
+use cluster_client::desks::Session;
+use cluster_client::random::SystemRandom;
 use headquarters::{Act, PersonNumber, Queue, Role};
 use receipt::Leaf;
 use receipt::leaf::{Earlier, Revoke, Role as Place, StatedReason};

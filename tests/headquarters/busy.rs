@@ -6,11 +6,10 @@ use std::time::{Duration, Instant};
 use futures::future::try_join_all;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use headquarters::{Act, Desk, ItemId, Mail, Queue, Role};
-use merkle::sha256;
-use note::b64;
 use tests::desks::{Headquarters, Person};
 use tests::figures::times;
 use tests::stage::Stage;
+use tlog::{b64, sha256};
 
 /// The number of desks on the night of 2020.
 const DESKS: usize = 24;

@@ -1,10 +1,11 @@
 //! Only the chair can see that her call is waiting. A shared word lets her recognize the operator who calls.
 
+use cluster_client::desks;
 use headquarters::{CallProgress, Queue, Role, Wish};
-use note::SignerKey;
 use serde_json::Value;
 use tests::desks::Headquarters;
 use tests::stage::Stage;
+use tlog::SignerKey;
 
 /// Asks a node about the call of the first unit, with a question signed by this key or without a signature.
 async fn ask_about_call(stage: &Stage, key: Option<&SignerKey>) -> (u16, Option<Value>) {
@@ -20,11 +21,11 @@ async fn ask_about_call(stage: &Stage, key: Option<&SignerKey>) -> (u16, Option<
         let election = &stage.cluster.election;
         let question = headquarters::CallQuestion {
             election: election.id().to_string(),
-            genesis: note::b64::encode_hash(election.genesis()),
+            genesis: tlog::b64::encode_hash(election.genesis()),
             unit: unit.to_string(),
         };
-        let note = desk_client::sign_note(&question, key).unwrap();
-        let signed = format!("Note {}", note::b64::encode(note));
+        let note = desks::sign_note(&question, key).unwrap();
+        let signed = format!("Note {}", tlog::b64::encode(note));
         request = request.header("authorization", signed);
     }
     let answer = request.send().await.unwrap();

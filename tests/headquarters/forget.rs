@@ -6,12 +6,11 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use headquarters::{Act, ChairContact, ImageInfo, Mail, Role, Wish};
-use merkle::sha256;
-use note::b64;
 use testkit::Answer;
 use tests::desks::Headquarters;
 use tests::figures::Figures;
 use tests::stage::Stage;
+use tlog::{b64, sha256};
 
 /// Texts that occur nowhere else in a node's folder.
 const PERSON: &str = "Wqzx-Operator-Jkvp";

@@ -1,13 +1,13 @@
 //! A malicious node sends the other nodes commands in the names of people at headquarters, with its own valid
 //! credentials.
 
-use desk_client::Session;
+use cluster_client::desks::Session;
 use headquarters::{Act, Answer, Command, PersonNumber, Refusal, Role, SecretHash};
-use note::b64;
 use proto::raft::peer_client::PeerClient;
 use proto::raft::{WorkRequest, work_response};
 use tests::desks::Headquarters;
 use tests::stage::Stage;
+use tlog::b64;
 use tonic::Request;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity};
 

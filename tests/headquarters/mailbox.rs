@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use headquarters::{Queue, Role};
 use image::{ImageFormat, Rgb, RgbImage};
-use note::b64;
 use rustix::process::Signal;
 use tests::desks::Headquarters;
 use tests::figures::Figures;
 use tests::nightly::is_nightly;
 use tests::process::NodeProcess;
 use tests::stage::Stage;
+use tlog::b64;
 
 use super::dovecot::Dovecot;
 

@@ -11,7 +11,7 @@ use tests::stage::Stage;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nodes_of_another_election_are_refused_by_every_connection() {
     let stage = Stage::open(4).await.unwrap();
-    let other = Fingerprint::of(merkle::sha256(b"another election"));
+    let other = Fingerprint::of(tlog::sha256(b"another election"));
     let desks = Headquarters::open(&stage.cluster, &[]).await.unwrap().desks;
     let ask = async |channel| {
         StatusClient::new(channel)

@@ -3,14 +3,13 @@
 
 use std::fs;
 
-use desk_client::NotDone;
+use cluster_client::desks::NotDone;
 use headquarters::{ImageInfo, Wish};
-use merkle::sha256;
-use note::b64;
 use proto::raft::StoreImageRequest;
 use proto::raft::peer_client::PeerClient;
 use tests::desks::Headquarters;
 use tests::stage::Stage;
+use tlog::{b64, sha256};
 use tonic::Code;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity};
 

@@ -3,18 +3,18 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use client_core::answer::Effect;
-use client_core::random::SystemRandom;
-use client_core::retry::Delivery;
-use client_core::{Client, chair};
+use cluster_client::answer::Effect;
+use cluster_client::random::SystemRandom;
+use cluster_client::retry::Delivery;
+use cluster_client::{Client, chair};
 use headquarters::{
     Act, DeskRequest, Forget, PersonNumber, Role, ScanRelease, Signable, text_to_sign,
 };
-use note::{SignedNote, SignerKey, UnixSeconds, b64};
 use receipt::leaf::{Close, Gate, Role as Place, Scope, StatedReason};
 use receipt::{Leaf, Receipt};
 use tests::desks::Headquarters;
 use tests::stage::Stage;
+use tlog::{SignedNote, SignerKey, UnixSeconds, b64};
 
 /// Publishes or withholds all results.
 async fn send(stage: &Stage, leaf: fn(Gate) -> Leaf, keys: &[SignerKey]) -> Delivery<Receipt> {

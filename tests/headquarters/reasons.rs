@@ -126,7 +126,7 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
     );
 
     // A stranger gets the same preview as for any other name, also with a request that no key has signed.
-    let note = note::SignedNote::parse(&note).unwrap();
+    let note = tlog::SignedNote::parse(&note).unwrap();
     let request = GetEffectRequest {
         text: note.text().to_owned(),
         read_request: String::from_utf8_lossy(note.bytes()).into_owned(),

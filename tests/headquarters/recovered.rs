@@ -4,8 +4,9 @@
 use std::path::{Path, PathBuf};
 
 use admin::cluster::Start;
-use client_core::connection::Connections;
-use desk_client::{Desks, Session};
+use cluster_client::connection::Connections;
+use cluster_client::desks::{Desks, Session};
+use cluster_client::{auditor, desks};
 use headquarters::{Queue, Role};
 use receipt::Election;
 use testkit::{MailProvider, MailServer};
@@ -46,7 +47,7 @@ async fn lose_and_recover(stage: &Stage) -> Recovered {
         election: &election,
         key: stage.cluster.administrator().unwrap(),
     };
-    let clock = client_core::clock::SystemClock::start();
+    let clock = cluster_client::clock::SystemClock::start();
     let recovering = recovery.recover(&succession.manifest, &copy, &clock);
     recovering.await.unwrap();
     Recovered {
@@ -136,7 +137,7 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
         .await;
     }
     let ben = Session::begin(&desks, &recovered.election, ben, "1234", "desk 2").await;
-    assert!(matches!(ben, Err(desk_client::NotDone::Refused { .. })));
+    assert!(matches!(ben, Err(desks::NotDone::Refused { .. })));
     until(async || is_mailbox_unread(&desks).await).await;
     headquarters(&stage, nodes, &bring).await;
     until(async || !is_mailbox_unread(&desks).await).await;

@@ -2,12 +2,12 @@
 
 use caucus::{Roster, Rules};
 use image::{Rgb, RgbImage};
-use note::UnixSeconds;
 use receipt::ElectionKind;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use testkit::{Answer, Program};
 use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
+use tlog::UnixSeconds;
 
 const ROSTER: &str = "\
 precinct-tally/roster/v1

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use client_core::clock::{Clock as _, SystemClock};
-use desk_client::{NotDone, Session, request};
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::desks::{NotDone, Session, request};
 use futures::future::join_all;
 use headquarters::{Act, DeskRequest, Role, Wish};
 use receipt::VoucherCode;

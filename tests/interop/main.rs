@@ -12,7 +12,7 @@ use std::process::Command;
 
 use admin::members::replace::{Replacement, Successor};
 use admin::members::{Controls, View};
-use client_core::connection::Connections;
+use cluster_client::connection::Connections;
 use receipt::leaf::{Role, StatedReason};
 use tests::chairs::ReceiptedNote;
 use tests::spares::{Spares, named, prepared, until_up};

@@ -1,12 +1,12 @@
 //! Gives a cluster with reports, results and work at headquarters to `openapi.py`, which checks it against
 //! `/v1/openapi.json`.
 
-use drill_client::photograph;
 use headquarters::{Role, Wish};
-use merkle::{Hash, sha256};
+use rehearsal::photograph;
 use serde_json::json;
 use tests::desks::Headquarters;
 use tests::stage::Stage;
+use tlog::{Hash, sha256};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Python 3.12"]

@@ -16,7 +16,8 @@ const PAGE: &str = include_str!("../../docs/drill.md");
 fn rehearse(party: &Party) {
     let desk = &party.desk;
     let night = Night::generate(1, &Scale::iowa_2020()).with_invented_names();
-    let roster = lists::import::with_canary(&night.roster, lists::import::Night::Iowa2020).unwrap();
+    let roster =
+        import::election::with_canary(&night.roster, import::election::Night::Iowa2020).unwrap();
     // These machines leave out the packages that `tally` recommends.
     desk.run("apt-get install --yes -qq poppler-utils; mkdir rehearsal");
     desk.write("rehearsal/roster.txt", &roster.to_string());

@@ -18,7 +18,7 @@ pub(crate) fn add_pages(machine: &Machine) {
     let packed = Command::new("tar")
         .arg("-cPf")
         .arg(archive.path())
-        .args(["client/web/dist", "crates/pages"].map(|folder| root.join(folder)))
+        .args(["client/web/dist", "crates/assets"].map(|folder| root.join(folder)))
         .status();
     assert!(packed.unwrap().success(), "run ops/pages");
     machine.copy(archive.path(), "pages.tar");

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use client_core::clock::{Clock as _, SystemClock};
+use cluster_client::clock::{Clock as _, SystemClock};
+use files::keyfile;
 use headquarters::{ChairRequest, Wish, text_to_sign};
-use note::SignedNote;
 use serde_json::{Value, json};
+use tlog::SignedNote;
 
 use crate::guide::{RESUME, follow, run};
 use crate::internet::Internet;

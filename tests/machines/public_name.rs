@@ -159,7 +159,7 @@ fn freeze(party: &Party, node: &str) -> Duration {
     frozen.elapsed()
 }
 
-/// Prints the figures of `docs/architecture.md`.
+/// Prints the figures of `docs/dev/browsers.md`.
 #[test]
 #[ignore = "runs with ./ops/test --only ops; runs with ./ops/test --nightly; needs root to run containers"]
 fn three_browsers_meet_a_dead_a_stopped_a_frozen_and_an_empty_node() {

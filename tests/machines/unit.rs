@@ -5,8 +5,7 @@ use std::time::{Duration, Instant};
 use tests::figures::Figures;
 
 use crate::machine::{Host, Machine, wait_until};
-use crate::package;
-use crate::services;
+use crate::{package, services};
 
 /// A roster with only the canary's unit, whose reports can be repeated.
 const ROSTER: &str = "precinct-tally/roster/v1

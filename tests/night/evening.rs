@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use client_core::sheet::Sheet;
+use cluster_client::sheet::Sheet;
 use tests::stage::{Stage, with_more};
 
 use crate::laptop::{Laptop, sheet};

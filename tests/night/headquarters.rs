@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use caucus::{Cell, ColumnId};
-use client_core::sheet::Sheet;
+use cluster_client::sheet::Sheet;
 use serde_json::Value;
 use tests::stage::Stage;
 

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use admin::cluster::Start;
 use admin::members::View;
-use client_core::clock::SystemClock;
-use client_core::connection::{self, Connections, NodeAddress};
+use cluster_client::auditor;
+use cluster_client::clock::SystemClock;
+use cluster_client::connection::{self, Connections, NodeAddress};
 use ledger::RuleLevel;
 use proto::v1;
 use receipt::Election;
@@ -100,7 +101,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
         .collect();
     let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
     let connections = &Connections::open(&addresses, &authority).unwrap();
-    let bundle = &client_core::bundle::read_folder(folders.bundle.as_ref()).unwrap();
+    let bundle = &cluster_client::bundle::read_folder(folders.bundle.as_ref()).unwrap();
     let election = &Election::open(bundle, stage.cluster.made.fingerprint).unwrap();
     let key = stage.cluster.administrator().unwrap();
     let start = Start {
@@ -112,7 +113,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     let manifest = election.versions().last().unwrap().manifest();
     let clock = SystemClock::start();
     wait_for(&stage, connections, |_| true).await;
-    let lost = [merkle::leaf_hash(b"a lost note")];
+    let lost = [tlog::leaf_hash(b"a lost note")];
     start.accept_only(manifest, &lost, &clock).await.unwrap();
 
     // The stream of leaves ends after each of them. The first run only founds the cluster.

@@ -3,12 +3,13 @@
 
 use std::path::{Path, PathBuf};
 
-use client_core::sheet::Sheet;
-use note::SignerKey;
+use cluster_client::sheet::Sheet;
+use files::keyfile;
 use receipt::leaf::{Activate, StatedReason};
 use receipt::{Header, Leaf};
 use serde_json::Value;
 use tests::stage::{Stage, with_more};
+use tlog::SignerKey;
 
 use crate::laptop::{Laptop, keys, row, sheet};
 
@@ -231,9 +232,9 @@ fn activation(stage: &Stage, id: u8) -> Leaf {
             election: stage.cluster.election.id().clone(),
             genesis: Some(*stage.cluster.election.genesis()),
             id: tests::chairs::id(id),
-            time: note::UnixSeconds::new(1),
+            time: tlog::UnixSeconds::new(1),
         },
-        manifest: merkle::sha256(b"a successor"),
+        manifest: tlog::sha256(b"a successor"),
         reason: StatedReason::parse("site A is lost").unwrap(),
     })
 }

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use client_core::sheet::Sheet;
+use cluster_client::sheet::Sheet;
 use serde_json::Value;
 use testkit::{Answer, Program};
 use tests::stage::Stage;

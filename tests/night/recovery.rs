@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use caucus::{Cell, ColumnId, GroupId};
-use client_core::sheet::Sheet;
+use cluster_client::sheet::Sheet;
 use serde_json::Value;
 use testkit::{Night, Scale};
 use tests::cluster::beside_this_program;

@@ -5,7 +5,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::process::{Command, Stdio};
 
 use caucus::{Cell, ColumnId};
-use client_core::sheet::Sheet;
+use cluster_client::sheet::Sheet;
 use serde_json::Value;
 use testkit::{Night, Program, Scale};
 use tests::stage::Stage;

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use client_core::disk::files_ending;
+use cluster_client::disk::files_ending;
 use serde_json::json;
 use testkit::{Night, NightKind, Scale};
 use tests::ports;

@@ -6,7 +6,7 @@ use std::ffi::OsString;
 use std::fs;
 use std::time::Duration;
 
-use ::runbooks::limits;
+use assets::runbooks::limits;
 use testkit::Program;
 use tests::figures::Figures;
 use tests::stage::Stage;
@@ -23,7 +23,7 @@ fn promtool_and_amtool_accept_rules_routes_and_dashboards() {
 #[test]
 fn every_metric_asked_for_exists() {
     let root = xtask::root();
-    let listed = fs::read_to_string(root.join("crates/telemetry/metrics.txt")).unwrap();
+    let listed = fs::read_to_string(root.join("node/metrics.txt")).unwrap();
     let exist: BTreeSet<&str> = listed
         .lines()
         .filter_map(|line| line.split(' ').next())
@@ -31,7 +31,7 @@ fn every_metric_asked_for_exists() {
     let commands = [
         "client/src/cli/administrator/canary.rs",
         "client/src/cli/administrator/backup/keep.rs",
-        "crates/health/src/metrics.rs",
+        "crates/admin/src/health/metrics.rs",
     ]
     .map(|file| fs::read_to_string(root.join(file)).unwrap());
     // The name is either in the text that is written, or a separate string argument of the function that writes it.

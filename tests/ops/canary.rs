@@ -6,16 +6,16 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use caucus::ElectionId;
-use client_core::chair;
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::random::SystemRandom;
-use note::UnixSeconds;
+use cluster_client::chair;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::random::SystemRandom;
 use receipt::leaf::Header;
 use testkit::Scale;
 use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
 use tests::ports;
 use tests::process::NodeProcess;
 use tests::stage::with_canary;
+use tlog::UnixSeconds;
 
 const SEED: u64 = 11;
 

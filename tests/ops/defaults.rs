@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use caucus::Rules;
-use lists::import::Night;
+use import::election::Night;
 use tests::cluster::beside_this_program;
 use tests::ports;
 

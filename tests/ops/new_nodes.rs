@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use admin::members::Controls;
 use admin::members::replace::Replacement;
-use client_core::clock::SystemClock;
-use client_core::connection::NodeAddress;
+use cluster_client::clock::SystemClock;
+use cluster_client::connection::NodeAddress;
 use receipt::leaf::{Role, StatedReason};
 use serde_json::Value;
 use tests::cluster::beside_this_program;

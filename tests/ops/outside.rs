@@ -5,16 +5,17 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::time::Duration;
 
+use admin::certificate;
+use admin::certificate::{Authority, NodeName, Pair};
 use axum::Router;
 use axum::http::Uri;
-use certificate::{Authority, NodeName, Pair};
-use client_core::clock::{Clock as _, SystemClock};
-use note::UnixSeconds;
+use cluster_client::clock::{Clock as _, SystemClock};
 use rustix::process::Signal;
 use tests::figures::Figures;
 use tests::ports;
 use tests::process::NodeProcess;
 use tests::watching::{Notification, Watching};
+use tlog::UnixSeconds;
 use tokio::net::TcpListener;
 use tokio::process::Command;
 

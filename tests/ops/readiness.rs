@@ -3,16 +3,17 @@
 use std::fs;
 use std::time::Duration;
 
-use client_core::connection::NodeAddress;
-use desk_client::Desks;
+use cluster_client::connection::NodeAddress;
+use cluster_client::desks;
+use cluster_client::desks::Desks;
 use headquarters::Wish;
 use headquarters::readiness::State::{Missing, NotChecked, Proven};
 use headquarters::readiness::{Readiness, State, Topic};
-use note::UnixSeconds;
 use testkit::Answer;
 use tests::cluster::Cluster;
 use tests::nightly::is_nightly;
 use tests::watching::Watching;
+use tlog::UnixSeconds;
 
 const ADMIN: &str = "--key keys/admin/admin-1.key";
 const REGISTRAR: &str = "--key keys/registrar/registrar-1.key";
@@ -72,8 +73,7 @@ async fn prepare(cluster: &Cluster) {
             practised: true,
             read: 0,
         };
-        let request =
-            desk_client::request(&cluster.election, unit, wish, UnixSeconds::new(1), &keys.a);
+        let request = desks::request(&cluster.election, unit, wish, UnixSeconds::new(1), &keys.a);
         desks.ask(None, &request.unwrap()).await.unwrap();
     }
     let people = "name,role\nAl,operator\nBo,operator\nCy,reviewer\nDi,reviewer\nEd,supervisor\n";

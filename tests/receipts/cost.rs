@@ -3,7 +3,7 @@
 use std::hint::black_box;
 use std::time::{Duration, Instant};
 
-use note::SignedNote;
+use tlog::SignedNote;
 
 use crate::log::Log;
 

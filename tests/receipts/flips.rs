@@ -2,10 +2,9 @@
 //! bits in the receipts of a night. For a manifest, which takes longest to open, the normal test run flips only one bit
 //! of each byte.
 
-use merkle::{EntryBundle, Frontier, Tile, leaf_hash};
-use note::SignedNote;
 use receipt::{Bundle, BundledManifest, CompactReceipt, Election, UnverifiedReceipt};
 use tests::figures::times;
+use tlog::{EntryBundle, Frontier, SignedNote, Tile, leaf_hash};
 
 use crate::log::Log;
 
@@ -121,10 +120,10 @@ fn every_bit_of_one_tile_and_one_entry_bundle() {
         .map(|leaf| *leaf_hash(leaf).as_hash())
         .collect();
     let bytes = Tile::encode(&hashes);
-    let root_of = |hashes: &[merkle::Hash]| {
+    let root_of = |hashes: &[tlog::Hash]| {
         let mut frontier = Frontier::new();
         for hash in hashes {
-            frontier.push(merkle::LeafHash::from_hash(*hash));
+            frontier.push(tlog::LeafHash::from_hash(*hash));
         }
         frontier.root()
     };

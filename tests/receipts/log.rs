@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use auditor::log::hashes::Hashes;
-use merkle::{Hash, LeafIndex, TreeSize, leaf_hash, prove_inclusion};
-use note::SignedCheckpoint;
+use cluster_client::auditor::log::hashes::Hashes;
 use receipt::{Election, UnverifiedReceipt};
 use testkit::{Fixture, Night};
+use tlog::{Hash, LeafIndex, SignedCheckpoint, TreeSize, leaf_hash, prove_inclusion};
 
 /// An election with `nodes` nodes, and the log of its night.
 pub(crate) struct Log {

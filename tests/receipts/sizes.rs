@@ -1,7 +1,7 @@
 //! A receipt is small. Besides its entry it has at most 1.8 KiB for logs with up to a million leaves, and its QR code
 //! has at most version 25.
 
-use client_core::form::Handed;
+use cluster_client::form::Handed;
 use qrcode::{EcLevel, QrCode, Version};
 use receipt::CompactReceipt;
 
@@ -23,7 +23,7 @@ fn receipts_stay_small_up_to_a_million_leaves() {
             log.grow_to(size);
             let receipt = log.receipt(3, signers);
             assert!(receipt.verify(&log.election).receipt().is_some());
-            let entry = note::b64::encode(receipt.entry()).len();
+            let entry = tlog::b64::encode(receipt.entry()).len();
             let beside = receipt.to_bytes().len() - entry;
             let text = CompactReceipt::of(&receipt, &log.election)
                 .unwrap()

@@ -3,13 +3,12 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, ensure};
-use desk_client::{Card, Desks, NotDone, Session};
+use cluster_client::desks::{Card, Desks, NotDone, Session};
 use headquarters::{Act, Desk, ItemContent, Queue, Role};
-use merkle::sha256;
-use note::b64;
 use receipt::{Election, VoucherCode};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use tlog::{b64, sha256};
 
 use super::cluster::{StoredCluster, body_of};
 

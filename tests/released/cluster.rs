@@ -11,11 +11,11 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 
+use admin::certificate::{Authority, NodeName, Pair, describe};
 use anyhow::{Context, ensure};
-use certificate::{Authority, NodeName, Pair, describe};
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::connection::NodeAddress;
-use desk_client::Desks;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::connection::NodeAddress;
+use cluster_client::desks::Desks;
 use reqwest::{RequestBuilder, StatusCode};
 use tests::cluster::beside_this_program;
 use tests::ports;

@@ -78,7 +78,7 @@ impl StoredNight {
 
 /// The election below `folder`.
 pub(super) fn election_in(folder: &Path) -> anyhow::Result<Election> {
-    let bundle = client_core::bundle::read_folder(&folder.join("election/bundle"))?;
+    let bundle = cluster_client::bundle::read_folder(&folder.join("election/bundle"))?;
     let fingerprint = Fingerprint::parse(&variable(folder, "TALLY_FINGERPRINT")?)?;
     Ok(Election::open(&bundle, fingerprint)?)
 }

@@ -10,12 +10,11 @@ use anyhow::{Context, bail, ensure};
 use serde_json::Value;
 
 use super::cards::Cards;
-use super::certification;
 use super::cluster::StoredCluster;
-use super::embargo;
 use super::night::{StoredNight, json_of, output_of};
 use super::release::{Release, read_json};
 use super::surface::{Surface, check_kept, metric_names, route_names};
+use super::{certification, embargo};
 
 /// Fields of an answer that describe the answering node, not the election.
 const FIELDS_OF_NODE: [&str; 3] = ["node", "leader_heard_ms_ago", "confirmed_by_majority"];

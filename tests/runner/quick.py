@@ -173,8 +173,9 @@ def selectors_of(path: str) -> list[str] | None:
 
 def crates() -> dict[str, str]:
     """The workspace's crates by their folders. Each has the name of its folder."""
-    members = read("Cargo.toml").split("members = [", 1)[1].split("\n]", 1)[0]
-    return {folder: Path(folder).name for folder in re.findall(r'^ *"([^"]+)"', members, re.MULTILINE)}
+    listed = read("Cargo.toml").split("members = [", 1)[1].split("\n]", 1)[0]
+    patterns = re.findall(r'^ *"([^"]+)"', listed, re.MULTILINE)
+    return {str(folder.relative_to(ROOT)): folder.name for pattern in patterns for folder in ROOT.glob(pattern)}
 
 
 def read(path: str) -> str:

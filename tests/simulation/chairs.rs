@@ -7,17 +7,17 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use caucus::SubmissionId;
-use client_core::answer::{Answer, Trouble};
-use client_core::check_receipt;
-use client_core::clock::Clock;
-use client_core::disk::Disk;
-use client_core::outbox::{EntryName, Outbox, Recorded};
-use client_core::retry::{Courier, Delivery, Schedule, SlowNodes, deliver};
+use cluster_client::answer::{Answer, Trouble};
+use cluster_client::check_receipt;
+use cluster_client::clock::Clock;
+use cluster_client::disk::Disk;
+use cluster_client::outbox::{EntryName, Outbox, Recorded};
+use cluster_client::retry::{Courier, Delivery, Schedule, SlowNodes, deliver};
 use ledger::Outcome;
-use note::UnixSeconds;
 use receipt::Receipt;
 use testkit::Random;
 use tests::history::{Op, OperationKind, WriteOutcome};
+use tlog::UnixSeconds;
 use tokio::time::{sleep, timeout};
 
 use crate::place::{HostState, now_micros};

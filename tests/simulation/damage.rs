@@ -5,7 +5,8 @@ use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 use futures::stream::{BoxStream, StreamExt};
-use proto::raft::{self, snapshot_frame::Frame};
+use proto::raft::snapshot_frame::Frame;
+use proto::raft::{self};
 use replica::interfaces::{AppendResponses, Peer, PeerFailure, SnapshotFrames};
 
 use crate::large_loss::LargeLoss;
@@ -115,7 +116,7 @@ impl Peer for Damaging {
             match &mut frame.frame {
                 Some(Frame::Chunk(chunk)) => sent.extend_from_slice(chunk),
                 Some(Frame::FileEnd(end)) if mutant("snapshot-without-hash") => {
-                    end.sha256 = Bytes::copy_from_slice(merkle::sha256(&sent).as_bytes());
+                    end.sha256 = Bytes::copy_from_slice(tlog::sha256(&sent).as_bytes());
                 }
                 _ => {}
             }

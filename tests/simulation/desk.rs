@@ -10,15 +10,14 @@ use std::time::Duration;
 
 use futures::StreamExt as _;
 use ledger::{Command, Outcome, UnixMillis, View};
-use merkle::{Hash, LeafIndex, TreeSize};
 use node::cosigning::cosigner::{self, Cosigner, SignOutcome};
-use note::{Checkpoint, SignatureLine, SignedCheckpoint, UnixSeconds};
 use receipt::UnverifiedReceipt;
 use replica::trace::Event;
 use replica::{Error, LeaderHealthSource, Observer, Replica, Role, codec};
+use tlog::witness::gate::Asked;
+use tlog::{Checkpoint, Hash, LeafIndex, SignatureLine, SignedCheckpoint, TreeSize, UnixSeconds};
 use tokio::time::{sleep, timeout};
 use turmoil::net::{TcpListener, TcpStream};
-use witness::gate::Asked;
 
 use crate::place::{HostState, SimFile, Tracer};
 use crate::sim::disk::SimState;

@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use ledger::View;
-use merkle::{LeafIndex, TreeSize};
 use replica::interfaces::State as _;
 use replica::{Replica, Role};
+use tlog::{LeafIndex, TreeSize};
 
 use crate::promises::{Promise, Remains};
 use crate::sim::disk::{SimDisk, SimState};

@@ -5,8 +5,8 @@
 //! power cut would leave it, without unflushed data. For one receipt of each run the disks are
 //! kept, and a cluster is started from them afterwards (`disaster.rs`).
 
-use merkle::Hash;
 use receipt::{CosignerPlace, Receipt};
+use tlog::Hash;
 
 use crate::place::{HostState, now_micros};
 use crate::sim::disk::SimDisk;

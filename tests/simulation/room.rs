@@ -9,9 +9,8 @@ use headquarters::{
     Act, Answer, ChairRequest, Command, ItemId, ListedCard, ListedPerson, PersonNumber, Queue,
     Role, SecretHash, Signable, Staff, Wish, text_to_sign,
 };
-use note::{SignedNote, SignerKey, b64};
-use testkit::Person;
-use testkit::Random;
+use testkit::{Person, Random};
+use tlog::{SignedNote, SignerKey, b64};
 use tokio::time::sleep;
 
 use crate::chairs::Crowd;

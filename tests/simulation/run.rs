@@ -3,24 +3,22 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use merkle::sha256;
 use serde::{Deserialize, Serialize};
 use testkit::Random;
+use tlog::sha256;
 use tokio::task::spawn_local;
 
 use crate::chairs::{self, Crowd, Observations};
 use crate::cluster::Cluster;
 use crate::course::FaultSchedule;
-use crate::disaster;
-use crate::harm;
 use crate::invariants::{self, Invariant, Rest};
 use crate::nemesis::Counts;
 use crate::panics::Panics;
 use crate::place::Lines;
 use crate::promises::Promises;
-use crate::room;
 use crate::stage::SimulationStage;
 use crate::swarm::{Plan, SNAPSHOT_DEADLINE_MS, plan};
+use crate::{disaster, harm, room};
 
 /// After the last fault is removed, the cluster must recover within this time, in virtual
 /// milliseconds.

@@ -4,11 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, OnceLock};
 
 use ledger::{Command, UnixMillis, View};
-use merkle::{LeafIndex, TreeSize, leaf_hash, sha256};
-use note::{CosignerKey, Origin, SignedNote, UnixSeconds};
 use receipt::leaf::Role;
 use receipt::{BundledManifest, Election, Manifest, NodeId, NodeLine, Policy};
 use testkit::{Fixture, Night, Person, Random};
+use tlog::{CosignerKey, LeafIndex, Origin, SignedNote, TreeSize, UnixSeconds, leaf_hash, sha256};
 
 use crate::place::HostState;
 use crate::sim::disk::SimState;

@@ -7,10 +7,10 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use ledger::View;
-use merkle::Hash;
 use replica::{Replica, applied_index};
+use tlog::Hash;
+use tlog::witness::gossip::{Place as Position, StateComparison, States};
 use tokio::time::sleep;
-use witness::gossip::{Place as Position, StateComparison, States};
 
 use crate::place::{HostState, now_micros};
 use crate::sim::disk::SimState;

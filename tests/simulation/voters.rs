@@ -6,11 +6,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use merkle::TreeSize;
 use proto::members::next_voters;
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 use replica::{Error, FormerVoter, Replica, ReplicaStatus, Role};
+use tlog::TreeSize;
 use tokio::time::sleep;
 
 use crate::host;

@@ -6,9 +6,10 @@ use std::path::Path;
 
 use anyhow::{Context, ensure};
 use caucus::{AwardRules, Basis, ColumnId, ResultRow, Results, Rules};
-use merkle::{Frontier, Hash, LeafHash, leaf_hash};
+use cluster_client::auditor;
 use proto::v1;
 use receipt::{Bundle, Election, Fingerprint, Leaf, UnverifiedReceipt};
+use tlog::{Frontier, Hash, LeafHash, leaf_hash};
 
 /// The receipts in a folder, each verified with the bundle alone.
 #[derive(Debug, Default)]
@@ -28,7 +29,7 @@ pub fn verify_receipts(
     bundle: &Path,
     fingerprint: Fingerprint,
 ) -> anyhow::Result<Receipts> {
-    let election = Election::open(&client_core::bundle::read_folder(bundle)?, fingerprint)?;
+    let election = Election::open(&cluster_client::bundle::read_folder(bundle)?, fingerprint)?;
     let mut receipts = Receipts::default();
     for file in std::fs::read_dir(folder)? {
         let path = file?.path();
@@ -102,7 +103,7 @@ impl Log {
         for entry in &self.entries {
             let parsed = Leaf::parse_entry(entry);
             let (leaf, _) = parsed.map_err(|error| anyhow::anyhow!("a leaf: {error}"))?;
-            let text = merkle::sha256(leaf.text().as_bytes());
+            let text = tlog::sha256(leaf.text().as_bytes());
             let mut twice = false;
             if let Leaf::Submission(one) = leaf {
                 twice = !numbers.insert((one.unit, one.seq));

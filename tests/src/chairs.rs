@@ -6,19 +6,17 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use caucus::{SubmissionId, UnitId};
-use client_core::Client;
-use client_core::answer::{Effect, Head, Refused};
-use client_core::chair;
-use client_core::clock::{Clock, SystemClock};
-use client_core::disk::Directory;
-use client_core::outbox::{EntryName, Outbox};
-use client_core::random::Random;
-use client_core::retry::{Delivery, Schedule};
-use drill_client::deliver;
-use merkle::sha256;
-use note::{SignedNote, SignerKey, UnixSeconds};
+use cluster_client::answer::{Effect, Head, Refused};
+use cluster_client::clock::{Clock, SystemClock};
+use cluster_client::disk::Directory;
+use cluster_client::outbox::{EntryName, Outbox};
+use cluster_client::random::Random;
+use cluster_client::retry::{Delivery, Schedule};
+use cluster_client::{Client, chair};
 use receipt::leaf::{Gate, Scope, StatedReason};
 use receipt::{Leaf, Receipt};
+use rehearsal::deliver;
+use tlog::{SignedNote, SignerKey, UnixSeconds, sha256};
 
 /// A schedule with retries that outlast a change of leader.
 pub const PATIENT: Schedule = Schedule {

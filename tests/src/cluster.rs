@@ -10,15 +10,15 @@ use admin::cluster::Start;
 use admin::members::View;
 use anyhow::{Context, bail, ensure};
 use caucus::{ContestId, ElectionId, Roster, Rules};
-use ceremony::{Keys, Made, NodePlan, Plan, WitnessPlan, Written};
-use client_core::clock::{Clock, SystemClock};
-use client_core::connection::{Connections, NodeAddress};
-use client_core::random::SeededRandom;
-use note::{Origin, SignerKey, UnixSeconds};
+use cluster_client::clock::{Clock, SystemClock};
+use cluster_client::connection::{Connections, NodeAddress};
+use cluster_client::random::SeededRandom;
 use proto::v1;
 use proto::v1::results_client::ResultsClient;
 use receipt::leaf::Role;
 use receipt::{Election, ElectionKind, NodeId};
+use setup::{Keys, Made, NodePlan, Plan, WitnessPlan, Written};
+use tlog::{Origin, SignerKey, UnixSeconds};
 use tokio::time::Instant;
 
 use crate::net::Network;
@@ -103,15 +103,15 @@ fn with_own_log_keys(
     } = made;
     let nodes = plan.nodes.iter();
     let nodes = nodes.map(|node| {
-        let own_log_key = ceremony::make_log_key(&plan.origin, random);
-        ceremony::make_node_of(&own_log_key, node, random)
+        let own_log_key = setup::make_log_key(&plan.origin, random);
+        setup::make_node_of(&own_log_key, node, random)
     });
     let keys = Keys {
         people,
         units,
         nodes: nodes.collect::<Result<_, _>>()?,
     };
-    Ok(ceremony::assemble(plan, keys, random, now)?)
+    Ok(setup::assemble(plan, keys, random, now)?)
 }
 
 impl Cluster {
@@ -167,12 +167,12 @@ impl Cluster {
         let mut random = SeededRandom::new(spec.seed);
         let mut plan = plan(&spec, now)?;
         change(&mut plan);
-        let made = ceremony::make(plan, &mut random, now)?;
+        let made = setup::make(plan, &mut random, now)?;
         let made = Arc::new(match spec.log_keys {
             LogKeys::Shared => made,
             LogKeys::OfEachNode => with_own_log_keys(made, &mut random, now)?,
         });
-        let written = ceremony::write(&made, &spec.folder, now)?;
+        let written = setup::write(&made, &spec.folder, now)?;
         let election = Arc::new(Election::open(&made.bundle, made.fingerprint)?);
         let addresses: Vec<NodeAddress> = made
             .plan

@@ -5,19 +5,18 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use caucus::UnitId;
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::connection::Connections;
-use client_core::random::SystemRandom;
-use client_core::retry::Delivery;
-use client_core::{Client, chair};
-use desk_client::{
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::connection::Connections;
+use cluster_client::desks::{
     Card, Desks, Session, chair_lists, enrolment_leaf, notes_of, notes_with_keys, request,
 };
+use cluster_client::random::SystemRandom;
+use cluster_client::retry::Delivery;
+use cluster_client::{Client, chair};
 use headquarters::{Act, ChairContact, Desk, ImageInfo, ListedChair, Queue, QueueView, Role, Wish};
-use merkle::sha256;
-use note::SignerKey;
 use receipt::Election;
 use receipt::leaf::Role as Place;
+use tlog::{SignerKey, sha256};
 
 use crate::cluster::Cluster;
 

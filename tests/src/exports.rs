@@ -3,10 +3,10 @@
 
 use anyhow::{Context, ensure};
 use caucus::ContestId;
-use export::{Day, Download, Edition, Format, Issuer, Moment, Publication};
 use ledger::{Tables, View};
 use proto::v1;
 use proto::v1::exports_client::ExportsClient;
+use results::{Day, Download, Edition, Format, Issuer, Moment, Publication};
 use serde_json::Value;
 
 use crate::cluster::Cluster;
@@ -38,7 +38,7 @@ async fn fetch_contest(
     }
     let head = head.context("the node sent no file")?;
     ensure!(
-        merkle::sha256(&file).as_bytes().as_slice() == head.sha256.as_ref(),
+        tlog::sha256(&file).as_bytes().as_slice() == head.sha256.as_ref(),
         "the file does not match its hash"
     );
     Ok(file)
@@ -67,7 +67,7 @@ pub async fn check<T: Tables>(cluster: &Cluster, tables: &T) -> anyhow::Result<V
             };
             let publication = Publication::of(&view, edition)?;
             let publication = publication.context("the log has no manifest")?;
-            export::reimport(format, &publication, &file)?;
+            results::reimport(format, &publication, &file)?;
         }
         checked.push(format.as_str());
     }

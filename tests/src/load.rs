@@ -5,11 +5,11 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use client_core::answer::Effect;
-use client_core::chair::Report;
-use client_core::clock::Clock;
+use cluster_client::answer::Effect;
+use cluster_client::chair::Report;
+use cluster_client::clock::Clock;
 use futures::stream::{FuturesUnordered, StreamExt};
-use merkle::LeafHash;
+use tlog::LeafHash;
 
 use crate::nightly::is_nightly;
 use crate::stage::Stage;

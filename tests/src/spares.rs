@@ -4,17 +4,17 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use admin::certificate::{Authority, Pair};
 use admin::members::View;
 use admin::members::replace::{Successor, succeed};
 use anyhow::{Context, ensure};
-use ceremony::{Desk, NodeKeys, NodePlan, make_log_key, make_node_of, successors, write_node};
-use certificate::{Authority, Pair};
-use client_core::clock::{Clock, SystemClock};
-use client_core::connection::{Connections, NodeAddress};
-use client_core::random::{Random, SeededRandom, SystemRandom};
-use note::SignedNote;
+use cluster_client::clock::{Clock, SystemClock};
+use cluster_client::connection::{Connections, NodeAddress};
+use cluster_client::random::{Random, SeededRandom, SystemRandom};
 use receipt::leaf::Role;
 use receipt::{Effect, Manifest, NodeId, NodeLine, Policy};
+use setup::{Desk, NodeKeys, NodePlan, make_log_key, make_node_of, successors, write_node};
+use tlog::SignedNote;
 
 use crate::cluster::{Cluster, beside_this_program};
 use crate::process::NodeProcess;
@@ -166,7 +166,7 @@ pub fn next_version(
     content.header.genesis = Some(cluster.made.genesis);
     content.header.id = caucus::SubmissionId::from_bytes(SystemRandom.id());
     content.version = before.version + 1;
-    content.previous = Some(merkle::sha256(before.text().as_bytes()));
+    content.previous = Some(tlog::sha256(before.text().as_bytes()));
     content.effect = Effect::WithItsLeaf;
     content.nodes = sorted(nodes);
     content.spares = sorted(spares);
@@ -174,8 +174,8 @@ pub fn next_version(
         Policy::receipt_for(&content).to_string(),
         Policy::final_file(&content),
     ];
-    content.receipt_policy = merkle::sha256(policies[0].as_bytes());
-    content.final_policy = merkle::sha256(policies[1].as_bytes());
+    content.receipt_policy = tlog::sha256(policies[0].as_bytes());
+    content.final_policy = tlog::sha256(policies[1].as_bytes());
     signed(cluster, content, policies)
 }
 

@@ -5,15 +5,13 @@ use std::sync::Arc;
 
 use anyhow::{Context, ensure};
 use caucus::{Cell, ColumnId, County, LocalTime, Roster, Unit, UnitId, Worksheet};
-use ceremony::WitnessPlan;
-use client_core::Client;
-use client_core::answer::Effect;
-use client_core::chair;
-use merkle::LeafHash;
-use note::{SignedNote, SignerKey};
+use cluster_client::answer::Effect;
+use cluster_client::{Client, chair};
 use receipt::Leaf;
 use receipt::leaf::Role;
+use setup::WitnessPlan;
 use testkit::{Night, Scale};
+use tlog::{LeafHash, SignedNote, SignerKey};
 
 use crate::chairs::{Desk, ReceiptedNote, SendResult};
 use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};

@@ -2,15 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
+use admin::certificate::{Authority, Pair};
 use anyhow::Context;
-use ceremony::{Desk, NodePlan, make_log_key, make_node_of, recovering, write_node};
-use certificate::{Authority, Pair};
-use client_core::clock::{Clock, SystemClock};
-use client_core::connection::{Connections, NodeAddress};
-use client_core::random::SeededRandom;
-use note::{Origin, SignedNote};
+use cluster_client::clock::{Clock, SystemClock};
+use cluster_client::connection::{Connections, NodeAddress};
+use cluster_client::random::SeededRandom;
 use receipt::leaf::Role;
 use receipt::{Bundle, BundledManifest, Manifest, NodeId};
+use setup::{Desk, NodePlan, make_log_key, make_node_of, recovering, write_node};
+use tlog::{Origin, SignedNote};
 
 use crate::cluster::Cluster;
 use crate::ports;
@@ -66,7 +66,7 @@ impl Succession {
             receipt: None,
         });
         for file in &made.policies {
-            let hash = merkle::sha256(file.as_bytes());
+            let hash = tlog::sha256(file.as_bytes());
             bundle.files.insert(hash, file.clone().into_bytes());
         }
         let pem = |name: &str| std::fs::read_to_string(cluster.written.folder.join(name));

@@ -13,7 +13,7 @@ use anyhow::{Context, ensure};
 use axum::Json;
 use axum::extract::{Path as UrlPath, State};
 use axum::routing::post;
-use client_core::clock::{Clock, SystemClock};
+use cluster_client::clock::{Clock, SystemClock};
 use reqwest::{Client, Url};
 use serde::Deserialize;
 use serde_json::{Value, json};

@@ -28,7 +28,7 @@ use shared::{ActCommand, Exit, Failure, OrFail, Outcome, Output};
 #[derive(Debug, Parser)]
 #[command(
     name = "tally",
-    version = client_core::VERSION,
+    version = files::VERSION,
     about,
     max_term_width = HELP_WIDTH,
     propagate_version = true

@@ -2,9 +2,9 @@
 //! one, a site closes.
 
 use caucus::{ColumnId, Delegates, Kind, Unit, UnitId};
-use note::{KeyName, SignerKey};
 use receipt::Leaf;
 use receipt::leaf::{Amendment, Role, RosterChange};
+use tlog::{KeyName, SignerKey};
 
 use super::Error;
 use super::generator::{Generator, reason};

@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 
 use caucus::{Basis, Results, Standing, UnitId, Worksheet};
-use client_core::chair;
-use client_core::random::{Random as _, SeededRandom};
+use cluster_client::chair;
+use cluster_client::random::{Random as _, SeededRandom};
 use ledger::{Act, Command, Memory, Outcome, UnixMillis, View, apply};
-use merkle::{LeafHash, LeafIndex};
-use note::{SignedNote, SignerKey, UnixSeconds};
 use receipt::{Bundle, Header, Leaf};
+use tlog::{LeafHash, LeafIndex, SignedNote, SignerKey, UnixSeconds};
 
 use super::{Error, Keys};
 

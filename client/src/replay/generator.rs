@@ -4,13 +4,12 @@
 use std::vec::IntoIter;
 
 use caucus::{Cell, ColumnId, CountyId, FindingCode, Kind, Roster, Slot, UnitId};
-use merkle::{LeafHash, sha256};
-use note::SignerKey;
 use receipt::Leaf;
 use receipt::leaf::{
     Answered, Attest, Channel, ClaimedCell, CountAgain, Decision, Dispute, Enrol, FindingName,
     Gate, Place, Review, Role, Scope, StatedReason, Submission, Void,
 };
+use tlog::{LeafHash, SignerKey, sha256};
 
 use super::sheets::{figures, first_report, photo, with_extra_voter};
 use super::{Desk, Error};

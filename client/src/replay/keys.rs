@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use caucus::{ElectionId, Roster, UnitId};
-use ceremony::{Made, UnitKeys};
-use client_core::disk::files_ending;
-use merkle::Hash;
-use note::SignerKey;
+use cluster_client::disk::files_ending;
 use receipt::leaf::Role;
 use receipt::{Election, VoucherCode};
+use setup::{Made, UnitKeys};
+use tlog::{Hash, SignerKey};
 
 use super::Error;
 

@@ -26,8 +26,8 @@ pub(crate) use keys::unit_keys;
 pub use releases::{Mismatch, release};
 
 use caucus::{Refusal, UnitId};
-use note::NoteError;
 use receipt::leaf::Role;
+use tlog::NoteError;
 
 /// Why a replay ends early.
 #[derive(Debug, thiserror::Error)]

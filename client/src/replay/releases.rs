@@ -2,7 +2,7 @@
 
 use caucus::{AwardRules, ColumnId, GroupId, Roster, Rules, unit_sdes};
 use receipt::Leaf;
-use release::{Sheets, Snapshot, Step, arrivals};
+use spreadsheet::past_results::{Sheets, Snapshot, Step, arrivals};
 
 use super::Error;
 use super::desk::Desk;

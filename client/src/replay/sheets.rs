@@ -1,9 +1,9 @@
 //! Figures for generated acts.
 
 use caucus::{Cell, ColumnId, UnitId, Worksheet};
-use merkle::sha256;
 use receipt::Header;
 use receipt::leaf::{Evidence, Figures, MediaType, Submission};
+use tlog::sha256;
 
 /// A sheet without photographs.
 pub(super) fn figures(worksheet: Worksheet) -> Figures {

@@ -5,14 +5,17 @@ use std::collections::{BTreeSet, VecDeque};
 use std::fs;
 
 use caucus::{Standing, UnitId};
+use files::keyfile;
 use ledger::{
     Command, Fault, Memory, Release, RuleLevel, Shared, Table, Tables, UnixMillis, Value, View,
     Visit,
 };
-use merkle::{Hash, LeafHash, sha256};
-use note::{CosignerKey, KeyName, Origin, SignatureLine, SignedNote, SignerKey, VerifierKey, b64};
 use receipt::leaf::{Place, Role};
 use receipt::{Leaf, Policy, Recovered};
+use tlog::{
+    CosignerKey, Hash, KeyName, LeafHash, Origin, SignatureLine, SignedNote, SignerKey,
+    VerifierKey, b64, sha256,
+};
 
 use super::steps::CeremonyStage;
 
@@ -218,7 +221,7 @@ impl Night {
             .chain(precinct.attests.iter().map(|it| it.leaf))
             .filter(|_| head.is_some())
         {
-            let hash = written(merkle::leaf_hash(&view.leaf(index).unwrap().unwrap()));
+            let hash = written(tlog::leaf_hash(&view.leaf(index).unwrap().unwrap()));
             acts.push((
                 "take",
                 "review",

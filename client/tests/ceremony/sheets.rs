@@ -3,7 +3,8 @@
 use std::process::Command;
 
 use caucus::{Cell, Rules, Worksheet};
-use lists::import::{Ballot, Night, Winning};
+use import::election::{Ballot, Night, Winning};
+use print::pdf;
 use receipt::{Election, Fingerprint};
 
 use super::steps::CeremonyStage;
@@ -46,7 +47,7 @@ fn election(rules: &Rules, roster: &str) -> (CeremonyStage, Election) {
     );
     stage.tally("election new --development e --nodes 1 --rules rules.txt --roster roster.txt");
     let pin = Fingerprint::parse(stage.text("e/fingerprint.txt").lines().next().unwrap()).unwrap();
-    let bundle = client_core::bundle::read_folder(&stage.path("e/bundle")).unwrap();
+    let bundle = cluster_client::bundle::read_folder(&stage.path("e/bundle")).unwrap();
     (stage, Election::open(&bundle, pin).unwrap())
 }
 
@@ -119,7 +120,7 @@ fn cells(rules: &Rules, mut digits: &str) -> Vec<(Cell, Edges)> {
     assert_eq!(usize::from(groups), ids.len());
     assert_eq!(
         check,
-        u16::from(merkle::sha256(ids.join(" ").as_bytes()).as_bytes()[0])
+        u16::from(tlog::sha256(ids.join(" ").as_bytes()).as_bytes()[0])
     );
     let edges =
         |x: u16, y: u16, width: u16, height: u16| [x, y, x + width, y + height].map(f32::from);

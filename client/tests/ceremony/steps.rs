@@ -4,6 +4,7 @@
 
 use std::path::{Path, PathBuf};
 
+use files::keyfile;
 use receipt::{Effect, Election, Fingerprint};
 use serde_json::Value;
 use testkit::Answer;
@@ -65,7 +66,7 @@ impl CeremonyStage {
     fn prepare(&self) {
         self.write(
             "roster.txt",
-            &ceremony::small_roster(2, &caucus::Rules::iowa_2020())
+            &setup::small_roster(2, &caucus::Rules::iowa_2020())
                 .unwrap()
                 .to_string(),
         );
@@ -140,7 +141,7 @@ impl CeremonyStage {
     }
 
     fn open(&self, fingerprint: Fingerprint) -> Election {
-        let bundle = client_core::bundle::read_folder(&self.path("bundle")).unwrap();
+        let bundle = cluster_client::bundle::read_folder(&self.path("bundle")).unwrap();
         Election::open(&bundle, fingerprint).unwrap()
     }
 }
@@ -254,12 +255,12 @@ fn too_few_signatures_make_no_bundle() {
 fn a_manifest_with_a_flipped_bit_is_refused() {
     let stage = CeremonyStage::new();
     let fingerprint = stage.found();
-    let sound = client_core::bundle::read_folder(&stage.path("bundle")).unwrap();
+    let sound = cluster_client::bundle::read_folder(&stage.path("bundle")).unwrap();
     let bytes = sound.manifests[0].note.bytes().to_vec();
     for place in 0..bytes.len() {
         let mut flipped = bytes.clone();
         flipped[place] ^= 1 << (place % 8);
-        let Ok(note) = note::SignedNote::parse_within(&flipped, note::Limits::MANIFEST) else {
+        let Ok(note) = tlog::SignedNote::parse_within(&flipped, tlog::Limits::MANIFEST) else {
             continue;
         };
         let mut bundle = sound.clone();
@@ -394,15 +395,15 @@ fn a_rehearsal_becomes_the_night_with_nothing_secret_of_it() {
     ));
     assert_eq!(made[0]["kind"], "live");
     let open = |folder: &str| {
-        let bundle = client_core::bundle::read_folder(&stage.path(folder)).unwrap();
+        let bundle = cluster_client::bundle::read_folder(&stage.path(folder)).unwrap();
         let genesis = bundle.manifests[0].note.text_hash();
         Election::open(&bundle, Fingerprint::of(genesis)).unwrap()
     };
     let (old, new) = (open("rehearsal/bundle"), open("live/bundle"));
     assert_eq!(old.latest().roster(), new.latest().roster());
     assert_eq!(
-        ceremony::names_of(old.latest().manifest()),
-        ceremony::names_of(new.latest().manifest())
+        setup::names_of(old.latest().manifest()),
+        setup::names_of(new.latest().manifest())
     );
     let addresses = |folder: &str| {
         let text = stage.text(&format!("{folder}/nodes/n2/node.toml"));
@@ -506,10 +507,10 @@ fn a_card_gives_its_key_back_typed_and_scanned() {
     let text = String::from_utf8_lossy(&pdf);
     assert_eq!(text.matches("(REHEARSAL / ENSAYO) Tj").count(), 8);
     let secret = stage.text("desk/chairs/P-0001.s.key");
-    let key = note::SignerKey::from_secret_text(secret.trim_end()).unwrap();
+    let key = tlog::SignerKey::from_secret_text(secret.trim_end()).unwrap();
     let genesis = stage.text("desk/fingerprint.txt");
-    let genesis = note::b64::decode_hash(genesis.lines().nth(1).unwrap()).unwrap();
-    let card = |key: &note::SignerKey| keyfile::card_chunks(&key.seed(), genesis.as_bytes());
+    let genesis = tlog::b64::decode_hash(genesis.lines().nth(1).unwrap()).unwrap();
+    let card = |key: &tlog::SignerKey| keyfile::card_chunks(&key.seed(), genesis.as_bytes());
     let groups = card(&key);
     assert!(
         groups
@@ -537,7 +538,7 @@ fn a_card_gives_its_key_back_typed_and_scanned() {
     assert!(!stage.path("wrong.key").exists());
     // The groups of another card with this card's name are refused, because the key id differs.
     let other = stage.text("desk/chairs/P-0001.b.key");
-    let other = note::SignerKey::from_secret_text(other.trim_end()).unwrap();
+    let other = tlog::SignerKey::from_secret_text(other.trim_end()).unwrap();
     let why = from_card(&card(&other).join(" "), "other.key");
     assert!(why.stdout.contains("is not the card's key"));
 }

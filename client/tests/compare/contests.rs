@@ -1,7 +1,7 @@
 //! Files of an election with contests.
 
 use caucus::{ContestId, Roster, Rules};
-use comparison::{Counts, template, template_of};
+use import::comparison::{Counts, template, template_of};
 
 use super::read;
 

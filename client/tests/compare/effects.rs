@@ -1,7 +1,7 @@
 //! The effect of differences, and their order.
 
 use caucus::{Roster, Rules, Worksheet};
-use comparison::{Comparison, PublishedSheets, Shift};
+use import::comparison::{Comparison, PublishedSheets, Shift};
 use proto::v1::UnitResult;
 
 use super::{counts, read, result, roster, vote};

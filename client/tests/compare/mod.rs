@@ -10,7 +10,7 @@ mod spellings;
 mod tables;
 
 use caucus::{Roster, Rules, UnitId, Worksheet};
-use comparison::{Choices, Counts, Headings, Layout, PublishedSheets};
+use import::comparison::{Choices, Counts, Headings, Layout, PublishedSheets};
 use proto::v1::{GroupResult, UnitResult};
 
 /// Reads a text as a campaign's file: its figures, and the columns that were not read.

@@ -1,6 +1,6 @@
 //! Rows that split one count, and rows that only look so.
 
-use comparison::{Choices, Counts, Headings, Layout};
+use import::comparison::{Choices, Counts, Headings, Layout};
 
 use super::tables::lines;
 use super::{roster, vote};

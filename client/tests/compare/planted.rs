@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use caucus::{Cell, UnitId};
-use comparison::{Comparison, PublishedSheets, cell_name};
-use export::page::area_name;
+use import::comparison::{Comparison, PublishedSheets, cell_name};
+use results::page::area_name;
 use testkit::{Night, NightKind, Random, Scale};
 
 use super::{counts, result};

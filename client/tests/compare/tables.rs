@@ -1,7 +1,7 @@
 //! Tables as campaigns keep them.
 
 use caucus::{Roster, Rules};
-use comparison::template;
+use import::comparison::template;
 
 use super::{read, roster, vote};
 

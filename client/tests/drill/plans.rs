@@ -3,10 +3,10 @@
 use std::net::TcpListener;
 
 use caucus::{Roster, Rules, Worksheet};
-use comparison::{Choices, Counts, Headings, Layout};
 use drill::sheets::{complete, first_error, generate};
 use drill::{Channel, Mistake, Plan};
-use lists::import::{Ballot, Night as Template, Winning};
+use import::comparison::{Choices, Counts, Headings, Layout};
+use import::election::{Ballot, Night as Template, Winning};
 use testkit::{Night, NightKind, Scale, shared_data};
 
 use super::{generated, plan_of};

@@ -3,11 +3,11 @@
 use caucus::{ContestId, Slot, Standing};
 use drill::score::{MissState, ReceiptsCheck, Records, Score, Task, TotalsCheck, Verdict};
 use drill::{Action, Event, Journal, JournalEntry, Mistake, Plan, StepResult};
-use drill_client::{leaf_of, read_records};
-use export::{Edition, Format, Issuer, Moment, Publication};
 use ledger::{Memory, View};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Role, Scope, StatedReason};
+use rehearsal::{leaf_of, read_records};
+use results::{Edition, Format, Issuer, Moment, Publication};
 use testkit::{Fixture, Night, NightKind, Person, Scale};
 
 use super::{generated, plan_of};
@@ -62,7 +62,7 @@ impl Played {
             notes.extend(note);
         }
         let mut state = ledger::replay(
-            notes.iter().map(note::SignedNote::bytes),
+            notes.iter().map(tlog::SignedNote::bytes),
             &fixture.bundle().files,
         )
         .unwrap();
@@ -114,7 +114,7 @@ impl Played {
         let publication = Publication::of(&View::new(&self.state).of_contest(contest), edition)
             .unwrap()
             .unwrap();
-        String::from_utf8(export::checked(Format::CsvTidy, &publication).unwrap()).unwrap()
+        String::from_utf8(results::checked(Format::CsvTidy, &publication).unwrap()).unwrap()
     }
 }
 

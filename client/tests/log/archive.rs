@@ -3,12 +3,12 @@
 
 use std::path::Path;
 
-use auditor::log::archive::{Archive, ArchiveError, Followed};
-use auditor::log::folder::{CHECKPOINT, Folder};
-use auditor::log::{packed, verify};
-use merkle::{EntryBundle, Tile, TreeSize};
+use cluster_client::auditor::log::archive::{Archive, ArchiveError, Followed};
+use cluster_client::auditor::log::folder::{CHECKPOINT, Folder};
+use cluster_client::auditor::log::{packed, verify};
 use receipt::Election;
 use testkit::Fixture;
+use tlog::{EntryBundle, Tile, TreeSize};
 
 use crate::log::made::{Writer, election, fixture, leaves, publish};
 use crate::log::serve::{Served, serve};

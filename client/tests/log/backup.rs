@@ -2,13 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
-use auditor::backup::{Damage, Facts, Inventory, Keep, ReadError, WriteError, read, write};
-use auditor::log::folder::Folder;
-use auditor::log::packed;
-use auditor::log::verify::{judge, verify};
-use merkle::TreeSize;
-use note::UnixSeconds;
+use cluster_client::auditor::backup::{
+    Damage, Facts, Inventory, Keep, ReadError, WriteError, read, write,
+};
+use cluster_client::auditor::log::folder::Folder;
+use cluster_client::auditor::log::packed;
+use cluster_client::auditor::log::verify::{judge, verify};
 use testkit::Fixture;
+use tlog::{TreeSize, UnixSeconds};
 
 use crate::log::made::{election, fixture, publish};
 

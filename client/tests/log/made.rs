@@ -4,14 +4,13 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use auditor::log::archive::Archive;
-use auditor::log::folder::{CHECKPOINT, Folder};
-use auditor::log::hashes::Hashes;
 use caucus::{ColumnId, UnitId, Worksheet};
-use merkle::{EntryBundle, LeafHash, Tile, TreeSize, leaf_hash};
-use note::SignedCheckpoint;
+use cluster_client::auditor::log::archive::Archive;
+use cluster_client::auditor::log::folder::{CHECKPOINT, Folder};
+use cluster_client::auditor::log::hashes::Hashes;
 use receipt::{Bundle, Election};
 use testkit::{Fixture, Night, Scale};
+use tlog::{EntryBundle, LeafHash, SignedCheckpoint, Tile, TreeSize, leaf_hash};
 
 /// The nodes that cosign: exactly a majority of three.
 pub(crate) const COSIGNERS: [u64; 2] = [1, 2];

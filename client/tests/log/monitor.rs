@@ -2,13 +2,12 @@
 
 use std::path::Path;
 
-use auditor::log::archive::Archive;
-use auditor::log::folder::Folder;
-use auditor::log::monitor::{Event, Interest, Monitor, Watched};
-use merkle::{TreeSize, sha256};
-use note::{SignedCheckpoint, UnixSeconds};
+use cluster_client::auditor::log::archive::Archive;
+use cluster_client::auditor::log::folder::Folder;
+use cluster_client::auditor::log::monitor::{Event, Interest, Monitor, Watched};
 use receipt::LeafKind;
 use testkit::Fixture;
+use tlog::{SignedCheckpoint, TreeSize, UnixSeconds, sha256};
 
 use crate::log::made::{Writer, election, fixture, leaves, publish};
 use crate::log::serve::{EMBARGO, Served, serve};
@@ -264,8 +263,8 @@ async fn monitor_finds_a_log_that_was_rewritten_under_an_embargo() {
         poll(&mut monitor).await[..],
         [Event::Trouble { .. }]
     ));
-    let send_proof = |hashes: &[merkle::Hash]| {
-        let lines: Vec<_> = hashes.iter().map(note::b64::encode_hash).collect();
+    let send_proof = |hashes: &[tlog::Hash]| {
+        let lines: Vec<_> = hashes.iter().map(tlog::b64::encode_hash).collect();
         let proof = format!("old 30\n{}\n\n", lines.join("\n"));
         let proof = [proof.into_bytes(), other.to_bytes()].concat();
         Folder::at(rewritten.path())
@@ -273,8 +272,7 @@ async fn monitor_finds_a_log_that_was_rewritten_under_an_embargo() {
             .unwrap();
     };
     let log = Archive::open(Folder::at(rewritten.path())).unwrap();
-    let proof =
-        merkle::prove_consistency(log.tree(), TreeSize::new(30), TreeSize::new(40)).unwrap();
+    let proof = tlog::prove_consistency(log.tree(), TreeSize::new(30), TreeSize::new(40)).unwrap();
     send_proof(&vec![sha256(b""); proof.hashes.len()]);
     assert!(matches!(
         poll(&mut monitor).await[..],
@@ -309,10 +307,9 @@ async fn monitor_finds_a_fork_after_a_power_of_two_under_an_embargo() {
 
         let log = Archive::open(Folder::at(rewritten.path())).unwrap();
         for old in [size - 1, size] {
-            let proof =
-                merkle::prove_consistency(log.tree(), TreeSize::new(old), TreeSize::new(40));
+            let proof = tlog::prove_consistency(log.tree(), TreeSize::new(old), TreeSize::new(40));
             let hashes = proof.unwrap().hashes;
-            let lines: Vec<_> = hashes.iter().map(note::b64::encode_hash).collect();
+            let lines: Vec<_> = hashes.iter().map(tlog::b64::encode_hash).collect();
             let proof = format!("old {old}\n{}\n\n", lines.join("\n"));
             let proof = [proof.into_bytes(), other.to_bytes()].concat();
             let file = format!("v1/consistency?from={old}&to=40");

@@ -3,17 +3,16 @@
 
 use std::path::Path;
 
-use auditor::backup::{Facts, write};
-use auditor::log::folder::Folder;
-use auditor::log::packed;
-use auditor::log::verify::{VerifyError, judge, verify};
-use client_core::bundle::write_folder;
-use merkle::{LeafIndex, sha256};
-use note::{SignedNote, UnixSeconds};
+use cluster_client::auditor::backup::{Facts, write};
+use cluster_client::auditor::log::folder::Folder;
+use cluster_client::auditor::log::packed;
+use cluster_client::auditor::log::verify::{VerifyError, judge, verify};
+use cluster_client::bundle::write_folder;
 use receipt::leaf::{Activate, Role, StatedReason};
 use receipt::{Bundle, BundledManifest, Effect, Election, Leaf, Manifest, Policy};
 use serde_json::Value;
 use testkit::{Fixture, Night, Person, Scale};
+use tlog::{LeafIndex, SignedNote, UnixSeconds, sha256};
 
 use crate::log::made::Writer;
 use crate::tally;

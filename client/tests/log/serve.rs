@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
-use auditor::log::source::{Source, Web};
 use axum::Router;
 use axum::http::{HeaderMap, StatusCode, Uri};
+use cluster_client::auditor::log::source::{Source, Web};
 use proto::embargo::EmbargoNotice;
 
 /// While the folder has a file of this name, its tiles are refused as under an embargo.
@@ -50,8 +50,8 @@ fn notice() -> EmbargoNotice {
     EmbargoNotice {
         expected: caucus::LocalTime::parse("2028-01-31T21:00-06:00"),
         election: "caucus".to_owned(),
-        genesis: merkle::sha256(b""),
-        time: note::UnixSeconds::new(0),
+        genesis: tlog::sha256(b""),
+        time: tlog::UnixSeconds::new(0),
         leaf: None,
     }
 }

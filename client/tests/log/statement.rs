@@ -4,16 +4,14 @@ use std::fmt::Write as _;
 
 use caucus::{Edit, EditSubject, GroupId, Roster, Rules, UnitId, Worksheet};
 use ledger::{Memory, Replay, View};
-use merkle::{EntryBundle, LeafHash, LeafIndex, TreeSize};
-use note::SignedNote;
 use receipt::leaf::{
     Amend, Amendment, Attest, Channel, ClaimedCell, Close, Decision, Dispute, Figures, Gate,
     Review, Role, RosterChange, Scope, StatedReason, Void,
 };
 use receipt::{Bundle, Header, Leaf, ShortCode};
 use tempfile::TempDir;
-use testkit::Program;
-use testkit::{Fixture, Night, Person};
+use testkit::{Fixture, Night, Person, Program};
+use tlog::{EntryBundle, LeafHash, LeafIndex, SignedNote, TreeSize};
 
 use super::made::{self, Writer};
 use crate::tally;
@@ -55,7 +53,7 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
         log.report(unit, [paul, romney + u64::from(unit < 139), santorum]);
     }
     log.close(reason("the night is over"));
-    let night = export::canvass::Canvass::read(&log.view(), export::Shown::Everything);
+    let night = results::canvass::Canvass::read(&log.view(), results::Shown::Everything);
     assert!(
         night
             .unwrap()

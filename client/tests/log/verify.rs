@@ -2,15 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use auditor::log::folder::{CHECKPOINT, Folder};
-use auditor::log::hashes::Hashes;
-use auditor::log::packed;
-use auditor::log::verify::{Verified, VerifyError, verify};
+use cluster_client::auditor::log::folder::{CHECKPOINT, Folder};
+use cluster_client::auditor::log::hashes::Hashes;
+use cluster_client::auditor::log::packed;
+use cluster_client::auditor::log::verify::{Verified, VerifyError, verify};
 use ledger::{Command, Memory, UnixMillis, View, apply};
-use merkle::{InclusionProof, LeafIndex, TreeSize};
 use receipt::leaf::{Close, Role, StatedReason};
 use receipt::{Leaf, UnverifiedReceipt};
 use testkit::{Fixture, Person};
+use tlog::{InclusionProof, LeafIndex, TreeSize};
 
 use crate::log::made::{Writer, fixture, leaves, publish};
 use crate::tally;
@@ -110,7 +110,7 @@ fn totals_that_do_not_follow_are_refused() {
 #[test]
 fn verify_asks_for_an_update_at_a_leaf_of_an_invented_kind() {
     let fixture = fixture(20);
-    let genesis = note::b64::encode_hash(&fixture.genesis());
+    let genesis = tlog::b64::encode_hash(&fixture.genesis());
     let election = &fixture.election;
     let text = format!(
         "precinct-tally/coin-toss/v1\nelection {election}\ngenesis {genesis}\nside heads\n"
@@ -121,7 +121,7 @@ fn verify_asks_for_an_update_at_a_leaf_of_an_invented_kind() {
     write(&fixture, &all, folder.path());
     let mut tree = Hashes::new();
     for entry in &all {
-        tree.push(merkle::leaf_hash(entry));
+        tree.push(tlog::leaf_hash(entry));
     }
     let signed = Folder::at(folder.path()).checkpoint().unwrap().unwrap();
     let hashes = vec![tree.root_at(TreeSize::new(8)).unwrap()];

@@ -4,9 +4,10 @@
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
-use note::SignedNote;
+use files::keyfile;
 use receipt::Leaf;
 use receipt::leaf::{Channel, Decision, Role, Scope};
+use tlog::SignedNote;
 
 use crate::night::fixture::{LedgerNight, night};
 use crate::night::node::{Manner, Node, authority, start};
@@ -136,7 +137,7 @@ async fn the_figures_to_take_are_named_by_number_or_hash() {
         outcome.leaf().unwrap()
     };
     let index = rival.index.to_string();
-    let hash = note::b64::encode_hash(rival.hash.as_hash());
+    let hash = tlog::b64::encode_hash(rival.hash.as_hash());
     for name in [&index, &hash] {
         let (exit, planned) = desk.tally(
             "box",
@@ -266,7 +267,8 @@ async fn two_operators_report_for_a_chair_on_the_telephone() {
         let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
             panic!("a report")
         };
-        let sheet = client_core::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
+        let sheet =
+            cluster_client::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
         let json = serde_json::to_vec(&sheet).unwrap();
         std::fs::write(desk.path().join("sheet.json"), json).unwrap();
         night.made.units[&submission.unit].vouchers[0].to_string()
@@ -301,7 +303,7 @@ async fn a_second_record_with_an_unreadable_cell_is_taken() {
     let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
         panic!("a report")
     };
-    let sheet = client_core::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
+    let sheet = cluster_client::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
     let mut json = serde_json::to_value(&sheet).unwrap();
     json["groups"]["biden"]["final"] = "-".into();
     std::fs::write(desk.path().join("second.json"), json.to_string()).unwrap();
@@ -327,7 +329,7 @@ async fn a_second_record_with_an_unreadable_cell_is_taken() {
     assert!(!attest.figures.is_complete());
     assert_eq!(
         attest.figures.evidence[0].hash,
-        merkle::sha256(b"a photograph")
+        tlog::sha256(b"a photograph")
     );
 }
 
@@ -340,7 +342,7 @@ async fn every_act_reaches_the_log() {
     let Leaf::Submission(report) = Leaf::parse(&desk.report(2, 30)).unwrap() else {
         panic!("a report")
     };
-    let mut sheet = client_core::sheet::Sheet::of(&report.unit, &report.figures.worksheet);
+    let mut sheet = cluster_client::sheet::Sheet::of(&report.unit, &report.figures.worksheet);
     sheet.room.insert("attendees".to_owned(), 61);
     let json = serde_json::to_vec(&sheet).unwrap();
     std::fs::write(desk.path().join("sheet.json"), json).unwrap();

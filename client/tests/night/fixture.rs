@@ -1,13 +1,14 @@
 //! A night in memory: an election generated from a seed, and the ledger that a cluster would have.
 
 use caucus::{ElectionId, RawRow, RawWorksheet, Roster, Rules, Unit};
-use ceremony::{Made, NodePlan, Plan, make, small_roster};
-use client_core::chair::{self, Report};
-use client_core::random::SeededRandom;
+use cluster_client::chair::{self, Report};
+use cluster_client::random::SeededRandom;
 use ledger::{Act, Command, Effect, Memory, Outcome, UnixMillis, View, apply};
-use merkle::{Hash, LeafIndex, TreeSize};
-use note::{Checkpoint, Origin, SignedCheckpoint, SignedNote, UnixSeconds};
 use receipt::{Election, ElectionKind, UnverifiedReceipt};
+use setup::{Made, NodePlan, Plan, make, small_roster};
+use tlog::{
+    Checkpoint, Hash, LeafIndex, Origin, SignedCheckpoint, SignedNote, TreeSize, UnixSeconds,
+};
 
 pub(crate) const OPENS: u64 = 1_706_576_400;
 

@@ -11,9 +11,10 @@
 
 use std::path::{Path, PathBuf};
 
+use cluster_client::auditor;
 use ledger::View;
-use merkle::LeafIndex;
 use receipt::{Election, Fingerprint, UnverifiedReceipt, Verdict};
+use tlog::LeafIndex;
 
 use crate::night::fixture::night;
 
@@ -74,9 +75,9 @@ fn receipts_of_a_seeded_night_are_what_they_were() {
         "moved.receipt",
         &tampered(&good.to_bytes(), "index 2", "index 1"),
     );
-    let entry = note::b64::encode(good.entry());
+    let entry = tlog::b64::encode(good.entry());
     let figures = tampered(good.entry(), "votes 2 biden 25", "votes 2 biden 52");
-    let figures = note::b64::encode(figures);
+    let figures = tlog::b64::encode(figures);
     check(
         "figures.receipt",
         &tampered(&good.to_bytes(), &entry, &figures),
@@ -104,7 +105,7 @@ fn a_kept_bundle_and_a_kept_receipt_are_still_read() {
         ("second-release", released(SECOND_RELEASE), true),
         ("cmd/receipt.in", released(FIRST_RELEASE), false),
     ] {
-        let bundle = client_core::bundle::read_folder(&folder(name).join("bundle")).unwrap();
+        let bundle = cluster_client::bundle::read_folder(&folder(name).join("bundle")).unwrap();
         let election = Election::open(&bundle, pinned).unwrap();
         let log_key = election.latest().manifest().log_key();
         assert_eq!(log_key.is_some(), one_log_key, "{name}");
@@ -128,10 +129,10 @@ fn a_kept_bundle_and_a_kept_receipt_are_still_read() {
 fn a_bundle_survives_folder_and_wire() {
     let night = night();
     let folder = tempfile::tempdir().unwrap();
-    client_core::bundle::write_folder(&night.made.bundle, folder.path()).unwrap();
-    let read = client_core::bundle::read_folder(folder.path()).unwrap();
+    cluster_client::bundle::write_folder(&night.made.bundle, folder.path()).unwrap();
+    let read = cluster_client::bundle::read_folder(folder.path()).unwrap();
     assert_eq!(read.files, night.made.bundle.files);
-    let wired = client_core::bundle::from_wire(client_core::bundle::to_wire(&read)).unwrap();
+    let wired = cluster_client::bundle::from_wire(cluster_client::bundle::to_wire(&read)).unwrap();
     assert_eq!(wired.files, read.files);
     assert!(Election::open(&wired, night.made.fingerprint).is_ok());
 }

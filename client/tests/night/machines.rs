@@ -24,7 +24,7 @@ fn desk(folder: &Path) -> [Node; 3] {
 fn write(folder: &Path, night: &LedgerNight) {
     let admin = &night.made.people[&Role::Admin][0];
     std::fs::write(folder.join("admin.key"), admin.to_secret_text()).unwrap();
-    client_core::bundle::write_folder(&night.made.bundle, &folder.join("bundle")).unwrap();
+    cluster_client::bundle::write_folder(&night.made.bundle, &folder.join("bundle")).unwrap();
 }
 
 /// Runs `tally cluster` with the options that every order needs.

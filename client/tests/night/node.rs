@@ -18,16 +18,16 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
 use ::headquarters::Desk;
+use admin::certificate::{Authority, NodeName, Pair};
 use axum::extract::{Request, State};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
 use axum_server::tls_rustls::RustlsConfig;
-use certificate::{Authority, NodeName, Pair};
-use note::UnixSeconds;
 use proto::v1;
 use rustls::crypto::aws_lc_rs::default_provider;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use tlog::UnixSeconds;
 
 use crate::night::fixture::LedgerNight;
 
@@ -108,7 +108,7 @@ pub(crate) fn authority(night: &LedgerNight) -> Authority {
 }
 
 pub(crate) fn now() -> UnixSeconds {
-    use client_core::clock::{Clock as _, SystemClock};
+    use cluster_client::clock::{Clock as _, SystemClock};
     SystemClock::start().unix()
 }
 
@@ -204,7 +204,7 @@ async fn unless_mute(State(api): State<Api>, request: Request, next: Next) -> Re
     if matches!(api.responses().manner, Manner::Mute) {
         std::future::pending::<()>().await;
     }
-    let genesis = note::b64::encode_hash(api.night.lock().unwrap().election.genesis());
+    let genesis = tlog::b64::encode_hash(api.night.lock().unwrap().election.genesis());
     let mut answer = next.run(request).await;
     answer
         .headers_mut()

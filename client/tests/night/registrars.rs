@@ -4,9 +4,9 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use headquarters::{Offer, PersonNumber, Role};
-use note::{KeyName, SignerKey};
 use receipt::leaf::Role as Place;
 use serde_json::Value;
+use tlog::{KeyName, SignerKey};
 
 use crate::night::fixture::{LedgerNight, night};
 use crate::night::node::{Manner, Node, authority, start_three};
@@ -24,7 +24,7 @@ fn desk(folder: &Path) -> (Arc<Mutex<LedgerNight>>, [Node; 3]) {
             let file = folder.join(format!("registrar-{number}.key"));
             std::fs::write(file, key.to_secret_text()).unwrap();
         }
-        client_core::bundle::write_folder(&night.made.bundle, &folder.join("bundle")).unwrap();
+        cluster_client::bundle::write_folder(&night.made.bundle, &folder.join("bundle")).unwrap();
     }
     std::fs::write(folder.join("ca.crt"), &authority.pair().certificate).unwrap();
     (night, nodes)

@@ -9,12 +9,11 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
 
 use caucus::{Roster, Rules, Unit};
-use ceremony::small_roster;
-use merkle::{InclusionProof, LeafIndex, TreeSize, leaf_hash};
-use note::b64;
 use receipt::{Bundle, CheckResult, Election, Fingerprint, Reason, UnverifiedReceipt, Verdict};
 use serde_json::{Value, json};
+use setup::small_roster;
 use testkit::Program;
+use tlog::{InclusionProof, LeafIndex, TreeSize, b64, leaf_hash};
 
 use crate::night::fixture::{LedgerNight, night, night_with};
 
@@ -231,7 +230,7 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
 /// The receipt of any text as the leaf after the manifest.
 fn receipt_of(night: &LedgerNight, entry: &str, cosigners: &[usize]) -> Vec<u8> {
     let (first, own) = (night.made.manifest.leaf_hash(), leaf_hash(entry.as_bytes()));
-    let root = merkle::node_hash(first.as_hash(), own.as_hash());
+    let root = tlog::node_hash(first.as_hash(), own.as_hash());
     let signed = night.checkpoint(TreeSize::new(2), root, cosigners);
     let hashes = vec![*first.as_hash()];
     UnverifiedReceipt::build(
@@ -274,7 +273,7 @@ fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
     }
 
     let folder = tempfile::tempdir().unwrap();
-    client_core::bundle::write_folder(bundle, &folder.path().join("bundle")).unwrap();
+    cluster_client::bundle::write_folder(bundle, &folder.path().join("bundle")).unwrap();
     std::fs::write(folder.path().join("new.receipt"), &receipts[0]).unwrap();
     let (first, second) = (
         env!("CARGO_BIN_EXE_tally"),
@@ -300,7 +299,7 @@ fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
 fn the_second_verifier_refuses_a_bundle_that_is_not_the_pinned_one() {
     let night = night();
     let mut second = Second::open(&night);
-    let other = Fingerprint::of(merkle::sha256(b"another"));
+    let other = Fingerprint::of(tlog::sha256(b"another"));
     let manifest = b64::encode(night.made.manifest.bytes());
     let question = json!({ "bundle": [manifest], "fingerprint": other.to_string() });
     assert_eq!(second.ask(&[question])[0]["verdict"], "bad_bundle");

@@ -1,17 +1,19 @@
 //! Successors that were signed before the night are in the public bundle. These tests show when they take effect, for
 //! both verifiers and for clients that fetch the bundle from a node.
 
-use auditor::log::hashes::Hashes;
 use caucus::SubmissionId;
-use ceremony::{NodeKeys, NodePlan, make_node_of};
-use client_core::bundle::{from_wire, to_wire};
-use client_core::random::SeededRandom;
-use merkle::{LeafIndex, leaf_hash, prove_inclusion, sha256};
-use note::{Checkpoint, SignedCheckpoint, SignedNote, UnixSeconds};
+use cluster_client::auditor::log::hashes::Hashes;
+use cluster_client::bundle::{from_wire, to_wire};
+use cluster_client::random::SeededRandom;
 use receipt::leaf::Role;
 use receipt::{
     Bundle, BundledManifest, Effect, Election, Leaf, LeafKind, Manifest, NodeLine, Policy,
     UnverifiedReceipt, Verdict,
+};
+use setup::{NodeKeys, NodePlan, make_node_of};
+use tlog::{
+    Checkpoint, LeafIndex, SignedCheckpoint, SignedNote, UnixSeconds, leaf_hash, prove_inclusion,
+    sha256,
 };
 
 use crate::night::fixture::{LedgerNight, OPENS, night};
@@ -75,7 +77,7 @@ impl Scene {
     /// The files of the bundle, including these receipts of manifest versions.
     fn files(&self, receipts: &[UnverifiedReceipt]) -> Vec<Vec<u8>> {
         let notes = self.leaves.iter().map(|note| note.bytes().to_vec());
-        let manifests = notes.filter(|note| LeafKind::limits(note) == note::Limits::MANIFEST);
+        let manifests = notes.filter(|note| LeafKind::limits(note) == tlog::Limits::MANIFEST);
         let receipts = receipts.iter().map(UnverifiedReceipt::to_bytes);
         let files = self.bundle.files.values().cloned();
         manifests.chain(receipts).chain(files).collect()

@@ -6,17 +6,17 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use certificate::Authority;
-use client_core::Client;
-use client_core::answer::Effect;
-use client_core::bundle::{FetchError, fetch};
-use client_core::connection::{Connections, NodeAddress};
-use client_core::retry::{Delivery, Schedule};
-use client_core::sheet::Sheet;
-use note::UnixSeconds;
+use admin::certificate::Authority;
+use cluster_client::answer::Effect;
+use cluster_client::bundle::{FetchError, fetch};
+use cluster_client::connection::{Connections, NodeAddress};
+use cluster_client::retry::{Delivery, Schedule};
+use cluster_client::sheet::Sheet;
+use cluster_client::{Client, desks};
 use proto::v1::GetStatusRequest;
 use proto::v1::status_client::StatusClient;
 use receipt::Leaf;
+use tlog::UnixSeconds;
 
 use crate::night::fixture::{LedgerNight, night, night_of};
 use crate::night::node::{Manner, authority, now, start, start_at};
@@ -148,7 +148,7 @@ async fn headquarters_is_asked_where_the_nodes_are() {
     let node = start(&night, &authority, Manner::Honest);
     let address = NodeAddress::parse(&node.address.to_string()).unwrap();
     let ca = authority.pair().certificate.as_bytes();
-    let desks = desk_client::Desks::open(&[address], ca).unwrap();
+    let desks = desks::Desks::open(&[address], ca).unwrap();
     assert!(desks.desk(None).await.unwrap().rehearsal);
     let note = "a list".to_owned();
     let list = headquarters::DeskRequest::Staff { note };
@@ -459,7 +459,7 @@ async fn where_every_node_serves_another_election_the_bundle_kept_here_is_used()
     let folder = tempfile::tempdir().unwrap();
     prepare(folder.path(), &mut ours.lock().unwrap(), &authority, 24);
     let kept = folder.path().join("kept");
-    client_core::bundle::write_folder(&ours.lock().unwrap().made.bundle, &kept).unwrap();
+    cluster_client::bundle::write_folder(&ours.lock().unwrap().made.bundle, &kept).unwrap();
     let liar = start(&theirs, &authority, Manner::Honest);
     let (exit, said) = answer_in(
         folder.path(),

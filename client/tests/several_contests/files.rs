@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use caucus::Rules;
-use export::{Download, Format};
+use results::{Download, Format};
 use serde_json::Value;
 
 use super::{Ledger, file};

@@ -1,7 +1,7 @@
 //! Hawaii's general election of 2018: 249 precincts, two contests with several seats, and two thresholds.
 
 use caucus::Decision;
-use export::{Shown, Summary};
+use results::{Shown, Summary};
 use testkit::{Night, shared_data};
 
 use super::iowa_2018::{outlook_of, published_totals};

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{Cell, ColumnId, Decision, Outlook, Refusal, Sde, UnitState};
-use export::page::{Colours, Totals};
 use ledger::Outcome;
+use results::page::{Colours, Totals};
 use serde_json::json;
 use testkit::{Night, shared_data};
 

@@ -10,13 +10,12 @@ mod straw_polls;
 use std::collections::BTreeMap;
 
 use caucus::{ContestId, UnitId, Worksheet};
-use export::{Download, Edition, Issuer, Moment, Publication};
 use ledger::{Act, Command, Memory, Outcome, UnitView, UnixMillis, View};
-use merkle::LeafHash;
-use note::SignedNote;
 use receipt::Leaf;
 use receipt::leaf::{Gate, Role, Scope, StatedReason};
+use results::{Download, Edition, Issuer, Moment, Publication};
 use testkit::{Fixture, Night, Person};
+use tlog::{LeafHash, SignedNote};
 
 /// An election whose results are published as they come in.
 struct Ledger {

@@ -57,7 +57,7 @@ fn correction_of_one_contest_changes_no_total_of_another() {
     };
     let (before, mut expected) = (
         others(&ledger),
-        files::totals(&ledger, export::Download::Press),
+        files::totals(&ledger, results::Download::Press),
     );
 
     let unit = ledger.unit("alder-001");
@@ -148,7 +148,7 @@ fn every_file_reads_a_split_contest_without_blank_ballots() {
     let ballots = |contest| {
         let rows = files::rows(&super::file(
             &ledger.contest(contest),
-            export::Download::Press,
+            results::Download::Press,
         ));
         rows[0]["Ballots cast"].clone()
     };

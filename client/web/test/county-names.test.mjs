@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import test from "node:test";
 
-const LIST = new URL("../../../crates/export/src/gen/counties.json", import.meta.url);
+const LIST = new URL("../../../crates/results/src/gen/counties.json", import.meta.url);
 
 /** In these states the Census Bureau's codes from 510 on are cities. Six of them have the name of a county. */
 const isCity = (code) => ["24", "29", "51"].includes(code.slice(0, 2)) && code.slice(2) >= "510";

@@ -13,8 +13,8 @@ const read = (path) => readFileSync(crate(path), "utf8").split("#[cfg(test)]")[0
 const namesIn = (text, pattern) => [...text.matchAll(pattern)].map(([, name]) => name);
 
 test("every name that the import writes has its Spanish", () => {
-  const nights = readdirSync(crate("lists/src/import/nights")).map((it) => read(`lists/src/import/nights/${it}`));
-  const code = read("lists/src/import/night.rs");
+  const nights = readdirSync(crate("import/src/election/nights")).map((it) => read(`import/src/election/nights/${it}`));
+  const code = read("import/src/election/night.rs");
   const sources = [
     namesIn(nights.join(""), /^(?:title|(?:room|each|column) \S+) (.+)$/gm),
     namesIn(code, /(?:room|each) [a-z-]+ ([A-Z][^\\"]+)\\n/g),
@@ -27,7 +27,7 @@ test("every name that the import writes has its Spanish", () => {
 });
 
 test("columns have the same Spanish as on the paper sheet", () => {
-  const [columns] = read("pdf/src/sheet/words.rs").match(/const COLUMNS.*?\n\];/s);
+  const [columns] = read("print/src/pdf/sheet/words.rs").match(/const COLUMNS.*?\n\];/s);
   const pairs = [...columns.matchAll(/"([^"]+)",\s*"([^"]+)"/g)];
   assert.ok(pairs.length > 10);
   for (const [, english, spanish] of pairs) assert.equal(label(english), spanish);

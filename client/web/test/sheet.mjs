@@ -95,7 +95,7 @@ export class Thumb {
 const SYMBOLS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
 /**
- * The groups on the card whose square code opens this address. The head of `card.rs` in crate `keyfile` defines the
+ * The groups on the card whose square code opens this address. The head of `card.rs` in module `files::keyfile` defines the
  * format.
  */
 export function cardOf(address, genesis) {

@@ -1,5 +1,5 @@
 // How a page evaluates the nodes' answers, tested without a browser. The rules are those of
-// `crates/client-core/src/submission/retry.rs`.
+// `crates/cluster-client/src/submission/retry.rs`.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { load } from "./load.mjs";

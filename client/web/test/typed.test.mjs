@@ -37,7 +37,7 @@ test("a precinct is found as people say it, and the one that is meant stands fir
   assert.deepEqual(wordsOf("County"), ["county"]);
 });
 
-// A test of crate `keyfile` uses the same cards.
+// A test of module `files::keyfile` uses the same cards.
 const SEED = Uint8Array.from({ length: 32 }, (_, at) => at);
 const OLDER = "000GC 40R4Y 0M301 E209M 185G2 R38EE 1W810 24GKG 2GAH0 C5RR1 34D1A P70XT 3RFGY";
 const CARD = "KT00N 0G40X R40MH 30E28 09188 5GR3X 8E1W1";

@@ -4,15 +4,14 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use client_core::answer::Trouble;
-use client_core::bundle;
-use client_core::clock::Clock;
-use client_core::connection::{Connections, NodeAddress, election_client};
-use merkle::LeafHash;
-use note::SignerKey;
+use cluster_client::answer::Trouble;
+use cluster_client::bundle;
+use cluster_client::clock::Clock;
+use cluster_client::connection::{Connections, NodeAddress, election_client};
 use proto::v1;
 use receipt::founders::{Founder, founders_hash};
 use receipt::{Bundle, BundledManifest, Election, Manifest, NodeLine, OrderVerb};
+use tlog::{LeafHash, SignerKey};
 
 use crate::members::view::STATUS_TIMEOUT;
 use crate::members::{View, poll_until, wait_for};

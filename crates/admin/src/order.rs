@@ -1,9 +1,9 @@
 //! Signs orders to the nodes, and freezes of their build, with an administrator's key.
 
-use client_core::chair;
-use client_core::random::SystemRandom;
-use note::{NoteError, SignedNote, SignerKey, UnixSeconds};
+use cluster_client::chair;
+use cluster_client::random::SystemRandom;
 use receipt::{AllowedBuilds, BuildFreeze, Election, Order, OrderVerb};
+use tlog::{NoteError, SignedNote, SignerKey, UnixSeconds};
 
 /// How long an order is valid, in seconds. Nodes refuse orders that are valid for more than 300.
 const VALID_SECONDS: u64 = 60;

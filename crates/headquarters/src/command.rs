@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use merkle::sha256;
-use note::b64;
 use serde::{Deserialize, Serialize};
+use tlog::{b64, sha256};
 
 use crate::item_id::ItemId;
 use crate::queue::Queue;

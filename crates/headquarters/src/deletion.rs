@@ -8,7 +8,7 @@
 //! ```
 //! This module deletes the rows. The nodes then make sure that none of their files still contains them.
 
-use ledger::{Fault, RuleLevel, Tables};
+use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};

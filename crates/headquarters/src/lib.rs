@@ -37,6 +37,7 @@ mod chairs;
 mod command;
 mod deletion;
 mod failure;
+pub mod hotline;
 mod item_id;
 mod items;
 mod old_rules;

@@ -3,10 +3,9 @@
 //! decides whether it is valid.
 
 use ledger::{Fault, RuleLevel, Tables};
-use merkle::{Hash, sha256};
-use note::{SignedNote, VerifierKey};
 use receipt::Leaf;
 use serde::{Deserialize, Serialize};
+use tlog::{Hash, SignedNote, VerifierKey, sha256};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;

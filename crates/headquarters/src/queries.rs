@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use hotline::CallId;
+use crate::hotline::CallId;
 use ledger::{Fault, RuleLevel, Tables};
-use note::{KeyId, KeyName, SignedNote, VerifierKey};
 use serde::{Deserialize, Serialize};
+use tlog::{KeyId, KeyName, SignedNote, VerifierKey};
 
 use crate::answer::Refusal;
 use crate::failure::Failure;

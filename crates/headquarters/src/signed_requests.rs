@@ -14,10 +14,10 @@ use std::fmt::Write as _;
 
 use caucus::UnitId;
 use ledger::{Fault, Tables};
-use note::{SignedNote, VerifierKey, b64};
 use receipt::leaf::Role as KeyRole;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use tlog::{SignedNote, VerifierKey, b64};
 
 use crate::answer::Refusal;
 use crate::command::ImageInfo;

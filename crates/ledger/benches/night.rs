@@ -21,9 +21,9 @@ use criterion::{BenchmarkId, Criterion, criterion_group, criterion_main};
 use ledger::{
     Command, Effect, Fault, Memory, Outcome, Table, Tables, UnixMillis, Value, Visit, apply,
 };
-use note::{SignatureLine, VerifierKey};
 use receipt::Leaf;
 use testkit::{Fixture, Night, Scale};
+use tlog::{SignatureLine, VerifierKey};
 
 const SIZES: [u64; 2] = [1_765, 200_000];
 

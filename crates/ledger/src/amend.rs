@@ -71,7 +71,7 @@ pub(crate) fn record<T: Tables>(
 
     let leaf = txn.append_act(act)?;
     let file = rules.to_string().into_bytes();
-    let hash = merkle::sha256(&file);
+    let hash = tlog::sha256(&file);
     txn.put(rows::FILES, &hash, RawBytes(file));
     txn.set(rows::RULES, hash);
     for edit in &amend.edits {

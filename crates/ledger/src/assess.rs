@@ -14,9 +14,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use caucus::{FindingCode, Rules, Severity, Standing, Unit, UnitId, Worksheet};
-use merkle::{Hash, LeafIndex};
+use tlog::{Hash, LeafIndex};
 
-use crate::added_groups;
 use crate::apply_error::ApplyError;
 use crate::correction::{CorrectedCells, SheetBefore};
 use crate::count_hashes::{self, CountHashes};
@@ -24,7 +23,7 @@ use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, Counts, HeadRow, RecordSet, RivalStanding, Signer, StatusRow};
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::transaction::Transaction;
-use crate::{call_without_code, second_entry};
+use crate::{added_groups, call_without_code, second_entry};
 use sums::CountedHead;
 
 /// Writes a unit's status with its review reasons and its agreeing second entries recomputed. Then it updates

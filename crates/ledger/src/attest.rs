@@ -2,21 +2,17 @@
 //! the current head and with every later one.
 
 use caucus::{Refusal, Rules, Slot, Unit};
-use merkle::LeafIndex;
 use receipt::leaf::Attest;
+use tlog::LeafIndex;
 
-use crate::added_groups;
 use crate::apply_error::ApplyError;
-use crate::assess;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
-use crate::override_limits;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, AttestRow, MAX_RIVALS, Signer};
-use crate::stray_notes;
 use crate::tables::Tables;
 use crate::transaction::Transaction;
-use crate::trials;
+use crate::{added_groups, assess, override_limits, stray_notes, trials};
 
 /// Records an attestation. It replaces an older one of the same signer.
 pub(crate) fn record<T: Tables>(

@@ -10,9 +10,9 @@
 //! Nothing ends a hold or a revocation, because the emergency stops must always work.
 
 use caucus::Standing;
-use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::Channel;
+use tlog::LeafIndex;
 
 use crate::certification;
 use crate::rows::{self, UnitChange};

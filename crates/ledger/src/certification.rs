@@ -1,10 +1,9 @@
 //! Finds the newest certification: a close whose reason names a totals leaf. It writes the same rows as every other
 //! close, so it is read from the leaves.
 
-use merkle::LeafIndex;
-use note::UnixSeconds;
 use receipt::Leaf;
 use receipt::leaf::{CertifiedTotals, Scope};
+use tlog::{LeafIndex, UnixSeconds};
 
 use crate::rows;
 use crate::tables::{Fault, Tables};

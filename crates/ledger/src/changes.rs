@@ -12,7 +12,7 @@
 
 use alloc::vec::Vec;
 
-use merkle::{Hash, LeafIndex};
+use tlog::{Hash, LeafIndex};
 
 use crate::tables::Table;
 use crate::value::Value;
@@ -80,7 +80,7 @@ fn hash_with_rows<'a>(mut bytes: Vec<u8>, rows: impl Iterator<Item = RowBytes<'a
             put_with_length(&mut bytes, value);
         }
     }
-    merkle::sha256(&bytes)
+    tlog::sha256(&bytes)
 }
 
 fn put_with_length(bytes: &mut Vec<u8>, data: &[u8]) {

@@ -5,19 +5,17 @@ use alloc::string::String;
 use core::fmt::Write as _;
 
 use caucus::{Basis, ElectionId, Refusal, ResultRow, Results};
-use merkle::{Hash, LeafIndex};
-use note::b64;
 use receipt::Leaf;
 use receipt::leaf::{Close, DerivedTotals, Scope, TotalsRow};
+use tlog::{Hash, LeafIndex, b64};
 
 use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
-use crate::rows;
 use crate::tables::Tables;
-use crate::totals;
 use crate::transaction::Transaction;
 use crate::view::View;
+use crate::{rows, totals};
 
 /// Closes the night. A second close only derives the totals again. With safeguards a certification must name current
 /// totals.
@@ -68,7 +66,7 @@ pub(crate) fn derive_totals<T: Tables>(
         genesis,
         of: act_index,
         rows: results.statewide.iter().map(totals_row).collect(),
-        results: merkle::sha256(file.as_bytes()),
+        results: tlog::sha256(file.as_bytes()),
     };
     let text = Leaf::Totals(derived_totals).text();
     let text = text.as_bytes();
@@ -76,7 +74,7 @@ pub(crate) fn derive_totals<T: Tables>(
     if Leaf::parse_entry(text).is_err() {
         return Err(Refusal::SumTooLarge.into());
     }
-    let leaf = txn.append_leaf(text, merkle::leaf_hash(text), &merkle::sha256(text))?;
+    let leaf = txn.append_leaf(text, tlog::leaf_hash(text), &tlog::sha256(text))?;
     Ok(txn.finish_leaf(leaf.index)?)
 }
 
@@ -122,7 +120,7 @@ fn heading(election: &ElectionId, genesis: &Hash, act_index: LeafIndex) -> Strin
 }
 
 fn write_salt(text: &mut String, act: &[u8]) {
-    text.extend(["salt ", &b64::encode_hash(&merkle::sha256(act)), "\n"]);
+    text.extend(["salt ", &b64::encode_hash(&tlog::sha256(act)), "\n"]);
 }
 
 fn write_rows(text: &mut String, results: &Results) {

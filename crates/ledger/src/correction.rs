@@ -6,8 +6,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use caucus::{Cell, Difference, FindingCode, Refusal, Rules, Unit, Worksheet};
-use merkle::LeafIndex;
 use receipt::leaf::{AttestedFigures, Correction, Decision, Leaf};
+use tlog::LeafIndex;
 
 use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::{ColumnId, Prints, Rules, UnitId, Worksheet};
-use merkle::{Hash, LeafIndex};
+use tlog::{Hash, LeafIndex};
 
 use crate::correction::SheetBefore;
 use crate::rows::{self, HeadRow};
@@ -37,7 +37,7 @@ impl CountHashes {
     ) -> Result<Self, Fault> {
         let (sheet, leaf) = SheetBefore::compared(tables, head, figures)?;
         let Prints { all, columns } = Prints::of(rules, &sheet);
-        let hash = |text: String| merkle::sha256(text.as_bytes());
+        let hash = |text: String| tlog::sha256(text.as_bytes());
         let columns = columns.into_iter();
         Ok(Self {
             leaf,

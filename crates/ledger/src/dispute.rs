@@ -2,8 +2,8 @@
 //! does.
 
 use caucus::{Refusal, UnitId, Worksheet};
-use merkle::LeafIndex;
 use receipt::leaf::{Answer, Answered, Dispute, Leaf};
+use tlog::LeafIndex;
 
 use crate::apply_error::ApplyError;
 use crate::assess;

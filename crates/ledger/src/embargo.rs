@@ -4,10 +4,9 @@
 //! it back. Counties and precincts can be published during it. An older embargo allows only a publish of everything,
 //! which ends it for good.
 
-use caucus::{Kind, Refusal};
-use merkle::LeafIndex;
-use receipt::Leaf;
-use receipt::leaf::{Place, Role, Scope};
+use caucus::Kind;
+use receipt::leaf::Scope;
+use tlog::LeafIndex;
 
 use crate::RuleLevel;
 use crate::rows::{self, GateRow, NamedRow, Release};

@@ -12,9 +12,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::Refusal;
-use merkle::{Hash, LeafHash};
-use note::{KeyError, KeyId, NoteError, SignatureLine, SignedNote, VerifierKey};
 use receipt::leaf::{Leaf, LeafKind};
+use tlog::{Hash, KeyError, KeyId, LeafHash, NoteError, SignatureLine, SignedNote, VerifierKey};
 
 use crate::tables::{Tables, parse_cached};
 
@@ -65,7 +64,7 @@ impl Examined {
         known_keys: &KnownKeys,
         parse_content: impl FnOnce(&LeafHash, &SignedNote) -> Result<Arc<Leaf>, Refusal>,
     ) -> Self {
-        let hash = merkle::leaf_hash(bytes);
+        let hash = tlog::leaf_hash(bytes);
         let content = parse_note(bytes).and_then(|note| Ok((parse_content(&hash, &note)?, note)));
         let content = match content {
             Ok((leaf, note)) => Ok(Box::new(ParsedNote {

@@ -4,7 +4,7 @@
 //! so far. These open no second review, the unit is confirmed, and disputes that claim the new figures are upheld.
 
 use caucus::{FindingCode, Rules, Unit, Worksheet};
-use merkle::LeafIndex;
+use tlog::LeafIndex;
 
 use crate::apply_error::ApplyError;
 use crate::rows::{self, HeadOrigin, HeadRow, RecordSet, RivalStanding, StatusRow};

@@ -18,21 +18,19 @@ use alloc::string::ToString;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::{ColumnId, Refusal, SubmissionId, UnitId};
-use merkle::{Hash, LeafHash};
-use note::{KeyId, KeyName, SignatureLine, SignedNote, b64};
+use caucus::{Refusal, SubmissionId, UnitId};
 use receipt::Manifest;
-use receipt::leaf::{Amendment, KeyReference, Leaf, Place, Scope};
+use receipt::leaf::{KeyReference, Leaf, Place, Scope};
+use tlog::{Hash, KeyId, KeyName, LeafHash, SignatureLine, SignedNote, b64};
 
 use crate::apply_error::ApplyError;
-use crate::contact_details;
 use crate::examined::{Examined, KnownKeys, ParsedNote};
 use crate::old_rules::{known_refusal, premature, reader_role_refusal, unsupported_syntax};
 use crate::outcome::{Effect, Outcome};
 use crate::rows::{self, Signer};
 use crate::rule_level::RuleLevel;
-use crate::signers;
 use crate::tables::{Fault, Tables};
+use crate::{contact_details, signers};
 
 /// A note that is signed by active keys of the roles that its type requires.
 #[derive(Debug)]
@@ -170,7 +168,7 @@ pub(crate) fn admit_unsigned<T: Tables>(
         what: error.to_string(),
     })?;
     Ok(AuthenticAct {
-        leaf_hash: merkle::leaf_hash(note.bytes()),
+        leaf_hash: tlog::leaf_hash(note.bytes()),
         text_hash: note.text_hash(),
         note,
         id: leaf.header().ok_or(Refusal::WrongRole)?.id,

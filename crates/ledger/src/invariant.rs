@@ -18,9 +18,9 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use caucus::{Basis, Kind, Roster, Rules, Scale, Standing, Totals, Unit, UnitId, Worksheet};
-use merkle::{Frontier, Hash, LeafIndex, ProveError};
 use receipt::Leaf;
 use receipt::leaf::{Answered, Decision};
+use tlog::{Frontier, Hash, LeafIndex, ProveError};
 
 use crate::assess::sums::CountedHead;
 use crate::memory::Memory;
@@ -83,7 +83,7 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
         .flat_map(|head| [head.leaf.index, head.figures_leaf])
         .collect();
     for index in leaves {
-        let leaf = merkle::leaf_hash(&view.leaf(index)?.unwrap_or_default());
+        let leaf = tlog::leaf_hash(&view.leaf(index)?.unwrap_or_default());
         let proof = match view.inclusion(index, size) {
             Ok(proof) => Some(proof),
             Err(ProveError::Nodes(fault)) => return Err(fault.into()),
@@ -101,7 +101,7 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
 fn read_files<T: Tables>(tables: &T) -> Result<BTreeMap<Hash, Vec<u8>>, Broken> {
     let files = rows::FILES.all(tables)?.into_iter();
     let files: BTreeMap<_, _> = files.map(|(hash, file)| (hash, file.0)).collect();
-    if files.iter().any(|(hash, it)| merkle::sha256(it) != *hash) {
+    if files.iter().any(|(hash, it)| tlog::sha256(it) != *hash) {
         return Err(violation(Table::File, "a file does not match its hash"));
     }
     Ok(files)
@@ -126,7 +126,7 @@ fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
     let mut frontier = Frontier::new();
     let mut node_count = 0_usize;
     for (position, leaf) in (0_u64..).zip(leaves) {
-        let hash = merkle::leaf_hash(leaf);
+        let hash = tlog::leaf_hash(leaf);
         if rows::LEAF_HASHES.get(tables, &hash)? != Some(LeafIndex::new(position)) {
             let what = "a leaf's hash does not point at it";
             return Err(violation(Table::LeafHash, what));
@@ -175,7 +175,7 @@ fn check_heads<T: Tables>(tables: &T) -> Result<(), Broken> {
         };
         let head = row.leaf;
         let bytes = rows::leaf(tables, head.index)?.unwrap_or_default();
-        if merkle::leaf_hash(&bytes) != head.hash {
+        if tlog::leaf_hash(&bytes) != head.hash {
             let what = "a head's hash does not match its leaf";
             return Err(violation(Table::UnitSheet, what));
         }
@@ -284,7 +284,7 @@ fn checked_figures<T: Tables>(
             (HeadOrigin::Taken, Leaf::Review(review)) => {
                 let taken_leaf = rows::leaf(tables, row.figures_leaf)?.unwrap_or_default();
                 is_for_unit(&*rows::parsed_leaf(tables, row.figures_leaf)?)
-                    && review.decision == Decision::Take(merkle::leaf_hash(&taken_leaf))
+                    && review.decision == Decision::Take(tlog::leaf_hash(&taken_leaf))
             }
             (
                 HeadOrigin::Submitted

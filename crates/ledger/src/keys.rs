@@ -4,18 +4,17 @@ use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString};
 
 use caucus::{ElectionId, Refusal, Slot, UnitId};
-use note::VerifierKey;
 use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Revoke, Role};
+use tlog::VerifierKey;
 
 use crate::apply_error::ApplyError;
-use crate::assess;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
-use crate::person_keys;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, GrantState, KeyRow, Revocation, Signer, Usage};
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
+use crate::{assess, person_keys};
 
 /// The fewest active registrars that a note may leave, because enrol, revoke and roster notes need two.
 const MIN_REGISTRARS: usize = 2;

@@ -10,10 +10,9 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use caucus::{Refusal, Roll, Roster, Rules, Scale, Slot, UnitId};
-use merkle::Hash;
-use note::{Algorithm, VerifierKey, b64};
 use receipt::leaf::{Activate, KeyReference, Place};
 use receipt::{Effect, Manifest, NodeLine, PersonKey, Policy};
+use tlog::{Algorithm, Hash, VerifierKey, b64};
 
 use crate::apply_error::ApplyError;
 use crate::codec::RawBytes;
@@ -175,7 +174,7 @@ impl Files {
     ) -> Result<Self, ApplyError> {
         let sent_files: BTreeMap<Hash, &Vec<u8>> = sent_files
             .iter()
-            .map(|file| (merkle::sha256(file), file))
+            .map(|file| (tlog::sha256(file), file))
             .collect();
         let mut by_hash = BTreeMap::new();
         for hash in [

@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 use core::ops::Bound;
 
 use caucus::Rules;
-use merkle::{Hash, leaf_hash};
 use receipt::Leaf;
+use tlog::{Hash, leaf_hash};
 
 use crate::changes::{Changes, Row};
 use crate::tables::{Fault, Table, Tables, Visit, read_rules};

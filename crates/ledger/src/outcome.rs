@@ -1,8 +1,8 @@
 //! The result of a command, for its proposer. The state machine does not use it again.
 
 use caucus::Refusal;
-use merkle::{LeafHash, LeafIndex};
 use serde::{Deserialize, Serialize};
+use tlog::{LeafHash, LeafIndex};
 
 /// A leaf by its index and its hash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -119,7 +119,7 @@ impl<V: Codec> ReadValue<V> for Reader<'_> {
 #[cfg(test)]
 mod tests {
     use caucus::UnitId;
-    use merkle::{LeafHash, LeafIndex};
+    use tlog::{LeafHash, LeafIndex};
 
     use super::*;
 

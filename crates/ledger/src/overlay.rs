@@ -5,8 +5,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::{Bound, ControlFlow};
 
-use merkle::Hash;
-use note::{SignatureLine, VerifierKey};
+use tlog::{Hash, SignatureLine, VerifierKey};
 
 use crate::changes::{Changes, Row};
 use crate::rows::history::PendingChanges;

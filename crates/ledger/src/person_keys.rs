@@ -15,8 +15,8 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use caucus::Refusal;
-use note::KeyName;
 use receipt::leaf::{Enrol, KeyReference, Leaf, Role};
+use tlog::KeyName;
 
 use crate::apply_error::ApplyError;
 use crate::rows;

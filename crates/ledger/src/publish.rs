@@ -5,15 +5,13 @@ use caucus::Refusal;
 use receipt::leaf::{Gate, Scope};
 
 use crate::apply_error::ApplyError;
-use crate::close;
-use crate::embargo;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
-use crate::publish_gates;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, Release};
 use crate::tables::Tables;
 use crate::transaction::Transaction;
+use crate::{close, embargo, publish_gates};
 
 /// Sets a gate and derives the totals.
 pub(crate) fn set_gate<T: Tables>(

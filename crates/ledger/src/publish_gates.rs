@@ -7,8 +7,8 @@
 use alloc::vec::Vec;
 
 use caucus::{CountyId, Kind, Unit};
-use merkle::LeafIndex;
 use receipt::leaf::Scope;
+use tlog::LeafIndex;
 
 use crate::View;
 use crate::rows::{self, GateRow, Release};

@@ -1,8 +1,8 @@
 //! A chair who gets no receipt sends her figures again at the second address, and both reports may arrive. The second
 //! one says nothing new, so it is recorded beside the head and is never compared with it.
 
-use merkle::LeafHash;
 use receipt::leaf::{Leaf, Submission};
+use tlog::LeafHash;
 
 use crate::outcome::Effect;
 use crate::rows::{self, HeadRow, MAX_RIVALS, RecordSet, RivalStanding, Signer};

@@ -8,9 +8,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
-use merkle::{Hash, LeafIndex};
-use note::{SignatureLine, VerifierKey};
 use receipt::{Leaf, Manifest};
+use tlog::{Hash, LeafIndex, SignatureLine, VerifierKey};
 
 use crate::apply::apply_examined;
 use crate::changes::Changes;

@@ -4,8 +4,7 @@
 use alloc::collections::BTreeMap;
 use core::cell::RefCell;
 
-use merkle::Hash;
-use note::{SignatureLine, VerifierKey};
+use tlog::{Hash, SignatureLine, VerifierKey};
 
 use crate::tables::{Fault, Table, Tables, Visit};
 use crate::value::{Shared, Value};

@@ -7,11 +7,10 @@
 use alloc::vec::Vec;
 
 use caucus::{FindingCode, Refusal, Unit, UnitId, Worksheet};
-use merkle::{LeafHash, LeafIndex};
 use receipt::leaf::{Decision, Leaf, Review, Void};
+use tlog::{LeafHash, LeafIndex};
 
 use crate::apply_error::ApplyError;
-use crate::assess;
 use crate::head_change::{HeadChange, RivalsToReset};
 use crate::intake::AuthenticAct;
 use crate::outcome::{LeafRef, Outcome};
@@ -19,10 +18,9 @@ use crate::rows::history::UnitEvent;
 use crate::rows::{
     self, HeadOrigin, HeadRow, OtherRecordRow, RecordSet, RivalStanding, Signer, StatusRow,
 };
-use crate::second_entry;
-use crate::submit;
 use crate::tables::{Table, Tables, corrupt};
 use crate::transaction::Transaction;
+use crate::{assess, second_entry, submit};
 
 pub(crate) fn review<T: Tables>(
     txn: &mut Transaction<'_, T>,

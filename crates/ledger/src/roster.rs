@@ -7,8 +7,8 @@ use alloc::format;
 use alloc::string::String;
 
 use caucus::{Delegates, GroupId, Kind, MAX_DELEGATES, Refusal, Rules, Unit, UnitId};
-use merkle::LeafIndex;
 use receipt::leaf::{Amendment, RosterChange, Scope, Vouchers};
+use tlog::LeafIndex;
 
 use crate::apply_error::ApplyError;
 use crate::assess;

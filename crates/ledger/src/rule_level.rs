@@ -31,23 +31,15 @@ impl RuleLevel {
     pub const RECORDED_LEAF_EXISTS: Self = Self(1);
     /// Headquarters limits photographs for each precinct and sender, and shows those of known senders first.
     pub const PHOTOGRAPH_LIMITS: Self = Self(1);
-    /// Headquarters deletes personal data if two registrars request it.
-    pub const FORGETTING: Self = Self(1);
     /// Headquarters: two people enter a call's figures one after the other, and the entries are kept until a report is
     /// recorded.
     pub const SEPARATE_ENTRIES: Self = Self(1);
-    /// The public can see copies of sheets that two people at headquarters have released.
-    pub const RELEASED_SCANS: Self = Self(1);
-    /// Registrars list publishers, who get cards like other people at headquarters.
-    pub const PUBLISHERS: Self = Self(1);
     /// Headquarters: a picture may show several sheets, the chair is asked about illegible figures, readers settle
     /// their differences, and every unit under review is given to reviewers.
     pub const SETTLED_READINGS: Self = Self(1);
     /// Headquarters: supervisors open items and assign them, moving several people does not empty a queue, and people
     /// can comment on precincts.
     pub const SUPERVISION: Self = Self(1);
-    /// Headquarters keeps the chairs' phone list, and exchanges messages with them.
-    pub const CHAIRS: Self = Self(1);
     /// Headquarters keeps enough proposals of publishers to withhold every county and precinct by name.
     pub const MANY_PROPOSALS: Self = Self(2);
     /// Headquarters gives an operator a call that lacks only her signature before all others.
@@ -100,7 +92,7 @@ impl RuleLevel {
     pub(crate) const DECISIONS_AGE: Self = Self(5);
 
     /// Refusals have their own codes, instead of `malformed` and `wrong_role`.
-    const OWN_REFUSALS: Self = Self(5);
+    pub(crate) const OWN_REFUSALS: Self = Self(5);
 
     /// Headquarters: a count that was not adopted is a task.
     pub const COUNTS_ARE_TASKS: Self = Self(5);

@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 
 use caucus::{Kind, Rules, Slot, Unit, UnitId, Worksheet};
-use merkle::LeafIndex;
 use receipt::leaf::{AttestedFigures, KeyReference, Leaf};
+use tlog::LeafIndex;
 
 use crate::rows::{self, Revocation, Signer};
 use crate::tables::{Fault, Table, Tables, corrupt};
@@ -130,6 +130,6 @@ pub(crate) fn signers_of_leaf<T: Tables>(
     index: LeafIndex,
 ) -> Result<Vec<KeyReference>, Fault> {
     let (_, note) = rows::parsed_leaf_and_note(tables, index)?;
-    let lines = note.iter().flat_map(note::SignedNote::signatures);
+    let lines = note.iter().flat_map(tlog::SignedNote::signatures);
     Ok(lines.map(KeyReference::of_line).collect())
 }

@@ -14,14 +14,11 @@ use receipt::Manifest;
 use receipt::leaf::{KeyReference, Leaf, Place, Role, Signers};
 
 use crate::apply_error::ApplyError;
-use crate::certification;
 use crate::examined::ParsedNote;
-use crate::override_limits;
-use crate::person_keys;
-use crate::publish_gates;
 use crate::rows::{self, GateRow, Grant, GrantState, KeyRow, Release, Signer};
 use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::{certification, override_limits, person_keys, publish_gates};
 
 /// Checks the signers of a note and returns them in the note's order. `first_manifest` is the manifest that creates the
 /// election; it is signed by the authority that it names.

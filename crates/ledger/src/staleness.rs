@@ -19,10 +19,9 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use caucus::{Refusal, UnitId};
-use merkle::{LeafHash, LeafIndex};
-use note::UnixSeconds;
 use receipt::Leaf;
 use receipt::leaf::{Answered, Decision, Scope};
+use tlog::{LeafHash, LeafIndex, UnixSeconds};
 
 use crate::apply_error::ApplyError;
 use crate::override_limits::is_decisive;

@@ -4,30 +4,25 @@
 //! They only decide how it is recorded.
 
 use caucus::{Refusal, Rules, Standing, Unit, UnitId};
-use merkle::{Hash, LeafHash};
 use receipt::leaf::{Channel, Leaf, Submission};
+use tlog::{Hash, LeafHash};
 
-use crate::added_groups;
 use crate::apply_error::ApplyError;
-use crate::assess;
 use crate::call_without_code::{self, has_proper_report};
-use crate::certification;
 use crate::head_change::{HeadChange, RivalsToReset};
 use crate::intake::AuthenticAct;
-use crate::keys;
 use crate::outcome::{Effect, LeafRef, Outcome};
-use crate::publish_gates;
-use crate::repeat;
 use crate::rows::history::UnitEvent;
 use crate::rows::{
     self, HeadOrigin, HeadRow, MAX_RIVALS, OtherRecordRow, RecordSet, Release, RivalStanding,
     Signer, StatusRow, VoucherRow,
 };
 use crate::rule_level::RuleLevel;
-use crate::stray_notes;
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
-use crate::trials;
+use crate::{
+    added_groups, assess, certification, keys, publish_gates, repeat, stray_notes, trials,
+};
 
 /// How a report relates to the unit's head when it arrives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

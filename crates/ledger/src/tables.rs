@@ -10,8 +10,7 @@ use alloc::sync::Arc;
 use core::ops::ControlFlow;
 
 use caucus::{Roster, Rules};
-use merkle::Hash;
-use note::{SignatureLine, VerifierKey};
+use tlog::{Hash, SignatureLine, VerifierKey};
 
 use crate::value::{Shared, Value};
 

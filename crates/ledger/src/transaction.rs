@@ -4,8 +4,8 @@
 //! Leaves are appended here, and their rows enter the leaf digest here.
 
 use caucus::UnitId;
-use merkle::{Hash, LeafHash, LeafIndex, TreeSize};
 use receipt::leaf::Scope;
+use tlog::{Hash, LeafHash, LeafIndex, TreeSize};
 
 use crate::apply_error::ApplyError;
 use crate::changes::{self, EMPTY_DIGEST};

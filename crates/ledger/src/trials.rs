@@ -10,9 +10,9 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use caucus::{Refusal, Rules, Unit, UnitId};
-use note::UnixSeconds;
 use receipt::leaf::{Gate, Header, Leaf};
 use receipt::{ElectionKind, Manifest};
+use tlog::UnixSeconds;
 
 use crate::apply_error::ApplyError;
 use crate::intake::{self, AuthenticAct};

@@ -193,7 +193,7 @@ fn amend_adds_a_candidate_only_while_no_precinct_has_a_report() {
     );
     assert_eq!(stage.unit("P-1").unit.name, "Peña");
 
-    let head = note::b64::encode_hash(stage.unit("P-1").head.unwrap().hash.as_hash());
+    let head = tlog::b64::encode_hash(stage.unit("P-1").head.unwrap().hash.as_hash());
     let void = stage.leaf("void", &format!("unit P-1\nof {head}"));
     assert_eq!(stage.send(&void, &["registrar1", "registrar2"]), "applied");
     assert_eq!(stage.amend("edit add best Bo Best"), "applied");
@@ -246,7 +246,7 @@ fn successor_that_was_signed_before_an_amendment_applies_and_keeps_it() {
     successor.header.id = note_id("successor");
     assert_eq!(stage.amend(ADD), "applied");
 
-    let hash = note::b64::encode_hash(&merkle::sha256(successor.text().as_bytes()));
+    let hash = tlog::b64::encode_hash(&tlog::sha256(successor.text().as_bytes()));
     let activate = stage.leaf("activate", &format!("manifest {hash}"));
     assert_eq!(stage.send(&activate, &["admin1", "admin2"]), "applied");
     let signed = stage.election.manifest_command(&successor, &["A1", "A2"]);

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use caucus::{Basis, ContestId, FindingCode, Rules, UnitId, Worksheet};
 use ledger::{Memory, Outcome, RuleLevel, UnitView, View, apply};
-use merkle::LeafIndex;
 use receipt::leaf::{Figures, Leaf, Submission};
+use tlog::LeafIndex;
 
 use crate::common::CheckedNight;
 use crate::common::election::{Election, command};
@@ -208,7 +208,7 @@ fn totals_leaf_has_all_groups_and_the_hash_of_each_contests_rows() {
     stage.act("publish", "scope all");
     let view = stage.view("");
     let entry = view.leaf(LeafIndex::new(3)).unwrap().unwrap();
-    let genesis = note::b64::encode_hash(&stage.election.genesis());
+    let genesis = tlog::b64::encode_hash(&stage.election.genesis());
     let start = format!("election polls\ngenesis {genesis}\nof 2\n");
     let file = format!(
         "precinct-tally/results/v1\n{start}\
@@ -218,7 +218,7 @@ fn totals_leaf_has_all_groups_and_the_hash_of_each_contests_rows() {
          county C1 fir 20 20/1\ncounty C1 oak 30 30/1\ncounty C1 - 57 7\n\
          contest dues\nstate no 0 0/1\nstate yes 0 0/1\n"
     );
-    let hash = note::b64::encode_hash(&merkle::sha256(file.as_bytes()));
+    let hash = tlog::b64::encode_hash(&tlog::sha256(file.as_bytes()));
     assert_eq!(
         String::from_utf8(entry).unwrap(),
         format!(

@@ -2,7 +2,7 @@
 
 use caucus::{FindingCode, Rules, Standing};
 use ledger::{Release, RuleLevel, UnitView};
-use note::{SignedNote, b64};
+use tlog::{SignedNote, b64};
 
 use crate::common::CheckedNight;
 use crate::common::election::Election;

@@ -2,10 +2,9 @@
 
 use caucus::{Basis, LocalTime, Refusal, Standing, UnitId};
 use ledger::{Memory, Outcome, Reach, Release, View, as_if_decided};
-use merkle::{LeafIndex, sha256};
-use note::{SignedNote, UnixSeconds};
 use receipt::leaf::{Attest, Channel, KeyReference, Leaf, Role, Scope};
 use receipt::{PersonKey, ReadRequest};
+use tlog::{LeafIndex, SignedNote, UnixSeconds, sha256};
 
 use crate::common::CheckedNight;
 use crate::common::election::{Election, command};
@@ -255,7 +254,7 @@ fn totals_under_an_embargo_cannot_be_guessed_with_safeguards() {
         let totals = view.leaf(LeafIndex::new(3)).unwrap().unwrap();
         let totals = String::from_utf8(totals).unwrap();
         let names =
-            |file: String| totals.contains(&note::b64::encode_hash(&sha256(file.as_bytes())));
+            |file: String| totals.contains(&tlog::b64::encode_hash(&sha256(file.as_bytes())));
         let guessed = ledger::results_file(id, &genesis, of, &results);
         let salted = ledger::salted_results_file(id, &genesis, of, &act, &results);
         assert_eq!((names(guessed), names(salted)), (!is_salted, is_salted));

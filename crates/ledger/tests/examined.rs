@@ -11,9 +11,9 @@ mod tests {
         Act, Changes, Command, Effect, Examined, KnownKeys, Memory, Outcome, Replay, UnixMillis,
         apply, apply_examined,
     };
-    use note::{KeyError, SignedNote, VerifierKey};
     use receipt::Leaf;
     use receipt::leaf::{Close, StatedReason};
+    use tlog::{KeyError, SignedNote, VerifierKey};
 
     use crate::common::CheckedNight;
     use crate::common::election::{Election, command};
@@ -40,7 +40,7 @@ mod tests {
     fn answer(night: &CheckedNight, bytes: &[u8], known: &KnownKeys) -> (Outcome, Changes) {
         let examined = Examined::of(bytes, known);
         assert_eq!(examined.bytes(), bytes);
-        assert_eq!(*examined.leaf_hash(), merkle::leaf_hash(bytes));
+        assert_eq!(*examined.leaf_hash(), tlog::leaf_hash(bytes));
         let knowing = apply_examined(&night.state, AT, examined, &[]).unwrap();
         let alone = apply(&night.state, &Command::note(AT, bytes)).unwrap();
         assert_eq!(knowing, alone);

@@ -74,7 +74,7 @@ mod tests {
             state.absorb(changes);
             if seq % 512 == 300 {
                 let counting = Counting(&state, Cell::new(0), Table::Trail);
-                let end = merkle::LeafIndex::new(View::new(&state).tree_size().unwrap().get());
+                let end = tlog::LeafIndex::new(View::new(&state).tree_size().unwrap().get());
                 let recent = View::new(&counting).recent_trail(&unit, end, 100).unwrap();
                 let whole = View::new(&state).trail(&unit).unwrap();
                 assert_eq!(whole.len(), usize::try_from(seq).unwrap());

@@ -4,11 +4,11 @@
 mod tests {
     use caucus::{Slot, UnitId};
     use ledger::{Command, Outcome, ReplayError, Table, View, replay};
-    use merkle::{LeafIndex, TreeSize};
     use receipt::leaf::{
         Activate, Close, Earlier, Enrol, KeyReference, Place, Revoke, Role, StatedReason,
     };
     use receipt::{CountedFile, Effect, Leaf, Manifest, Policy, Recovered};
+    use tlog::{LeafIndex, TreeSize};
 
     use crate::common::CheckedNight;
     use crate::common::election::{Election, command, node_line, note_id, voucher};
@@ -21,14 +21,14 @@ mod tests {
     fn next(election: &Election, before: &Manifest) -> Manifest {
         let mut manifest = before.clone();
         manifest.version = before.version + 1;
-        manifest.previous = Some(merkle::sha256(before.text().as_bytes()));
+        manifest.previous = Some(tlog::sha256(before.text().as_bytes()));
         manifest.header.genesis = Some(election.genesis());
         manifest.header.id = note_id(&format!("version {}", manifest.version));
         manifest
     }
 
-    fn bind(election: &mut Election, text: String) -> merkle::Hash {
-        let hash = merkle::sha256(text.as_bytes());
+    fn bind(election: &mut Election, text: String) -> tlog::Hash {
+        let hash = tlog::sha256(text.as_bytes());
         election.files.insert(hash, text.into_bytes());
         hash
     }
@@ -82,7 +82,7 @@ mod tests {
         let roll = String::from_utf8(election.files[&second.roll.hash].clone()).unwrap();
         let (old, new) = (election.key("P-4/a"), election.key("P-4/a/2"));
         let unit = UnitId::parse("P-5").unwrap();
-        let hash_of = |number| note::b64::encode_hash(&voucher(number).hash(&unit));
+        let hash_of = |number| tlog::b64::encode_hash(&voucher(number).hash(&unit));
         let mut lines: Vec<String> = roll
             .replace(&old.verifier().to_string(), &new.verifier().to_string())
             .replace(&hash_of(1), &hash_of(5))
@@ -191,8 +191,8 @@ mod tests {
             let mut second = next(&election, &election.manifest);
             let gone = election.key("operator1").verifier().clone();
             second.keys.retain(|person| person.key != gone);
-            let name = note::KeyName::parse(&format!("night/hq/{name}")).unwrap();
-            let key = note::SignerKey::from_seed(name, election.key(word).seed());
+            let name = tlog::KeyName::parse(&format!("night/hq/{name}")).unwrap();
+            let key = tlog::SignerKey::from_seed(name, election.key(word).seed());
             second.keys.push(receipt::PersonKey {
                 role: Role::Operator,
                 key: key.verifier().clone(),
@@ -248,7 +248,7 @@ mod tests {
         assert_eq!(refused(&mut night, &version), "not_activated");
         let activate = Leaf::Activate(Activate {
             header: election.header("activate"),
-            manifest: merkle::sha256(successor.text().as_bytes()),
+            manifest: tlog::sha256(successor.text().as_bytes()),
             reason: reason(),
         });
         applied(
@@ -282,7 +282,7 @@ mod tests {
         };
         let mut version = next(&election, &election.manifest);
         let origin = version.origin.clone();
-        version.origin = note::Origin::parse_election("tally.example/night/r2").unwrap();
+        version.origin = tlog::Origin::parse_election("tally.example/night/r2").unwrap();
         version.nodes = (5..=7)
             .map(|ordinal| node_line(&version.origin, ordinal))
             .collect();
@@ -304,7 +304,7 @@ mod tests {
         );
         for wrong in [
             recovered(size.get() + 1, root),
-            recovered(size.get(), merkle::sha256(b"another root")),
+            recovered(size.get(), tlog::sha256(b"another root")),
         ] {
             version.recovered = wrong;
             let command = election.manifest_command(&version, &["A1", "A2"]);
@@ -325,7 +325,7 @@ mod tests {
         let mut election = Election::with_safeguards("night");
         let mut night = CheckedNight::of(&election);
         let first = View::new(&night.state).leaf(LeafIndex::new(0)).unwrap();
-        let first = merkle::leaf_hash(&first.unwrap());
+        let first = tlog::leaf_hash(&first.unwrap());
         let act = |kind: &str, line: &str, signers: [&str; 2]| {
             let header = election.header(line);
             let text = format!("precinct-tally/{kind}/v1\n{header}{line}\nreason test\n");
@@ -345,7 +345,7 @@ mod tests {
             size: view.tree_size().unwrap(),
             root: view.root().unwrap(),
         });
-        version.origin = note::Origin::parse_election("tally.example/night/r2").unwrap();
+        version.origin = tlog::Origin::parse_election("tally.example/night/r2").unwrap();
         version.nodes = (5..=7).map(|it| node_line(&version.origin, it)).collect();
         version.spares = Vec::new();
         policies(&mut election, &mut version);

@@ -9,9 +9,9 @@ mod tests {
         Changes, Command, Effect, Examined, KnownKeys, LeafRef, Memory, Origin, Overlay, Replay,
         ReplayError, Table, UnixMillis, View, apply, check, replay,
     };
-    use merkle::{Hash, LeafIndex, TreeSize};
     use proptest::prelude::*;
     use receipt::{Leaf, ShortCode};
+    use tlog::{Hash, LeafIndex, TreeSize};
 
     use crate::common::cast::{Action, Cast, actions};
     use crate::common::election::Election;
@@ -151,12 +151,12 @@ mod tests {
             let view = View::new(&night.state);
             let mut row: Vec<Hash> = Vec::new();
             for (index, leaf) in (0..).zip(leaves(&night.state)) {
-                let hash = merkle::leaf_hash(&leaf);
+                let hash = tlog::leaf_hash(&leaf);
                 let found = view.leaves_by_code(&ShortCode::of_leaf(&hash)).unwrap();
                 prop_assert_eq!(found, [LeafRef { index: LeafIndex::new(index), hash }]);
                 row.push(*hash.as_hash());
             }
-            let nobody = merkle::leaf_hash(b"nobody sent this");
+            let nobody = tlog::leaf_hash(b"nobody sent this");
             prop_assert_eq!(view.leaves_by_code(&ShortCode::of_leaf(&nobody)).unwrap(), []);
             for level in 0..8 {
                 for (index, hash) in (0..).zip(&row) {
@@ -165,7 +165,7 @@ mod tests {
                 let beyond = u64::try_from(row.len()).unwrap();
                 prop_assert_eq!(view.node(level, beyond).unwrap(), None);
                 let (pairs, _) = row.as_chunks::<2>();
-                row = pairs.iter().map(|[left, right]| merkle::node_hash(left, right)).collect();
+                row = pairs.iter().map(|[left, right]| tlog::node_hash(left, right)).collect();
             }
         }
 
@@ -203,7 +203,7 @@ mod tests {
             let mut moved = commands.clone();
             moved.sort_by_key(|command| {
                 unit_of(command).map(|unit| {
-                    merkle::sha256(format!("{seed} {unit}").as_bytes())
+                    tlog::sha256(format!("{seed} {unit}").as_bytes())
                 })
             });
             let (mut one, mut other) = (CheckedNight::empty(), CheckedNight::empty());
@@ -243,7 +243,7 @@ mod tests {
                 let consistency = view.consistency(size, last).unwrap();
                 prop_assert!(consistency.verify(size, last, &root, &view.root().unwrap()).is_ok());
                 for index in (0..size.get()).map(LeafIndex::new) {
-                    let leaf = merkle::leaf_hash(&view.leaf(index).unwrap().unwrap());
+                    let leaf = tlog::leaf_hash(&view.leaf(index).unwrap().unwrap());
                     let proof = view.inclusion(index, size).unwrap();
                     prop_assert!(proof.verify(index, size, leaf, &root).is_ok());
                 }

@@ -2,9 +2,8 @@
 
 use caucus::Telephone;
 use ledger::{Preview, RuleLevel, View, as_if_signed};
-use merkle::sha256;
-use note::b64;
 use receipt::leaf::{Leaf, LeafKind};
+use tlog::{b64, sha256};
 
 use crate::common::CheckedNight;
 use crate::common::election::{Election, command};

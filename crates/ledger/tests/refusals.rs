@@ -7,10 +7,10 @@ mod tests {
 
     use caucus::{Alignments, FinalAlignment, Refusal, Slot, UnitId};
     use ledger::{Command, Outcome, UnixMillis, View};
-    use note::{SignatureLine, SignedNote};
     use proptest::prelude::*;
     use receipt::leaf::{Attest, Channel, Enrol, Place, StatedReason};
     use receipt::{Effect, Leaf};
+    use tlog::{SignatureLine, SignedNote};
 
     use crate::common::CheckedNight;
     use crate::common::election::{Election, command, node_line, photograph, voucher};
@@ -67,7 +67,7 @@ mod tests {
         assert_eq!(code(&mut night, note.bytes()), "wrong_election");
         let ours = Election::new("night");
         let mut submission = ours.submission("a", "P-1", &[50, 30, 20]);
-        submission.header.genesis = Some(merkle::sha256(b"a rehearsal"));
+        submission.header.genesis = Some(tlog::sha256(b"a rehearsal"));
         let note = ours.sign(&submission.into(), &["P-1/a"]);
         assert_eq!(code(&mut night, note.bytes()), "wrong_election");
         // A first manifest with the same name but another text does not create a second election.
@@ -146,7 +146,7 @@ mod tests {
         let note = sign(&submission, &["P-2/a/9"]);
         assert_eq!(code(&mut night, forge(&note).bytes()), "unknown_unit");
 
-        submission.header.genesis = Some(merkle::sha256(b"another"));
+        submission.header.genesis = Some(tlog::sha256(b"another"));
         let note = sign(&submission, &["P-2/a/9"]);
         assert_eq!(code(&mut night, forge(&note).bytes()), "wrong_election");
     }
@@ -251,7 +251,7 @@ mod tests {
         };
         for wrong in [
             changed(&|manifest| manifest.version = 3),
-            changed(&|manifest| manifest.previous = Some(merkle::sha256(b"another"))),
+            changed(&|manifest| manifest.previous = Some(tlog::sha256(b"another"))),
             changed(&|manifest| manifest.kind = receipt::ElectionKind::Live),
             changed(&|manifest| manifest.roster = manifest.roll),
             changed(&|manifest| manifest.rules = manifest.roll.hash),
@@ -266,7 +266,7 @@ mod tests {
         ] {
             assert_eq!(answer(&mut night, &wrong, &["A1", "A3"]), "bad_manifest");
         }
-        let missing = changed(&|manifest| manifest.roll.hash = merkle::sha256(b"not sent"));
+        let missing = changed(&|manifest| manifest.roll.hash = tlog::sha256(b"not sent"));
         assert_eq!(answer(&mut night, &missing, &["A1", "A2"]), "missing_file");
         let successor = changed(&|manifest| manifest.effect = Effect::OnceActivated);
         assert_eq!(

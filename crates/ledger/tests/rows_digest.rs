@@ -32,8 +32,8 @@ mod tests {
                     }
                 }
             }
-            all.extend_from_slice(merkle::sha256(&bytes).as_bytes());
+            all.extend_from_slice(tlog::sha256(&bytes).as_bytes());
         }
-        assert_eq!(note::b64::encode_hash(&merkle::sha256(&all)), DIGEST);
+        assert_eq!(tlog::b64::encode_hash(&tlog::sha256(&all)), DIGEST);
     }
 }

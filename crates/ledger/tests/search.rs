@@ -70,7 +70,7 @@ impl<'s> Search<'s> {
     /// Goes on with drawn acts. Every third one was signed in a drawn earlier state.
     fn wander(&mut self, seed: usize, acts: &[Act], mut visit: impl FnMut(&Self)) {
         for step in 0..DRAWN_STEPS {
-            let drawn = merkle::sha256(format!("{seed} {step}").as_bytes());
+            let drawn = tlog::sha256(format!("{seed} {step}").as_bytes());
             let [act, late, earlier, ..] = drawn.as_bytes().map(usize::from);
             let now = self.path.len();
             let made_in = if late % 3 == 0 {

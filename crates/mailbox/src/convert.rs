@@ -2,14 +2,13 @@
 //! from Debian's packages `libheif-examples` and `poppler-utils`. They are started by the process that
 //! reads one message, and end with it or earlier.
 
-use std::fs;
-use std::io;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
+use std::{fs, io};
 
-use client_core::disk::files_ending;
+use cluster_client::disk::files_ending;
 use tempfile::TempDir;
 
 use super::photo::Unfit;

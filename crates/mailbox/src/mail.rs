@@ -7,8 +7,7 @@ use caucus::Roster;
 use headquarters::Mail;
 use mail_parser::decoders::html::html_to_text;
 use mail_parser::{MessageParser, MessagePart, MessageRef, PartKind};
-use merkle::sha256;
-use note::b64;
+use tlog::{b64, sha256};
 
 use super::one_line::one_line;
 use super::pictures::Pictures;

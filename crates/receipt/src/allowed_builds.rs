@@ -131,8 +131,7 @@ impl BuildFreeze {
 #[cfg(test)]
 mod tests {
     use caucus::{ElectionId, SubmissionId};
-    use merkle::sha256;
-    use note::UnixSeconds;
+    use tlog::{UnixSeconds, sha256};
 
     use super::*;
 

@@ -9,8 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::UnitId;
-use merkle::{Hash, LeafHash, sha256};
-use note::crockford;
+use tlog::{Hash, LeafHash, crockford, sha256};
 
 /// A text that is not a code, or a code whose check bits do not match.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -225,8 +224,8 @@ pub(crate) fn decode<const BYTES: usize>(text: &str) -> Result<[u8; BYTES], BadC
 #[cfg(test)]
 mod tests {
     use super::*;
-    use note::b64;
     use proptest::prelude::*;
+    use tlog::b64;
 
     /// The leaf and the code of the published example.
     #[test]

@@ -22,8 +22,10 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use merkle::{Hash, InclusionProof, LeafHash, LeafIndex, MAX_PROOF_HASHES, TreeSize, leaf_hash};
-use note::{Checkpoint, SignatureLine, SignedCheckpoint, VerifierKey};
+use tlog::{
+    Checkpoint, Hash, InclusionProof, LeafHash, LeafIndex, MAX_PROOF_HASHES, SignatureLine,
+    SignedCheckpoint, TreeSize, VerifierKey, leaf_hash,
+};
 
 use crate::code::{ShortCode, first_bytes};
 use crate::election::{Election, Version};
@@ -40,7 +42,7 @@ const SIGNATURE_LEN: usize = 64;
 const TIME_LEN: usize = 8;
 
 /// Maximum number of signature lines, the same as for a signed note.
-const MAX_LINES: usize = note::MAX_SIGNATURES;
+const MAX_LINES: usize = tlog::MAX_SIGNATURES;
 
 /// Maximum length in characters: enough for the largest receipt of this form, and a little more.
 const MAX_CHARACTERS: usize = 8_192;

@@ -5,8 +5,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{AppliedEdit, Edit, ElectionId, Roll, Roster, Rules, Slot, UnitId};
-use merkle::{Hash, LeafIndex, TreeSize};
-use note::{Checkpoint, Origin, VerifierKey};
+use tlog::{Checkpoint, Hash, LeafIndex, Origin, TreeSize, VerifierKey};
 
 use crate::leaf::manifest::{ElectionKind, Manifest, Recovered};
 use crate::leaf::parse_ed25519_key;

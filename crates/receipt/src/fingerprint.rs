@@ -2,8 +2,7 @@
 
 use core::fmt;
 
-use merkle::Hash;
-use note::b64;
+use tlog::{Hash, b64};
 
 use crate::code::{self, BadCode, ShortCode};
 
@@ -90,7 +89,7 @@ mod tests {
 
     #[test]
     fn hash_and_codes_pin_the_same_manifest() {
-        let (genesis, other) = (merkle::sha256(b"one"), merkle::sha256(b"other"));
+        let (genesis, other) = (tlog::sha256(b"one"), tlog::sha256(b"other"));
         let whole = Fingerprint::parse(&b64::encode_hash(&genesis)).unwrap();
         let code = Fingerprint::parse(&whole.to_string().to_lowercase()).unwrap();
         let short = Fingerprint::parse(&whole.code().to_string()).unwrap();
@@ -111,7 +110,7 @@ mod tests {
     /// Two manifests whose hashes agree in 80 bits. Such a pair can be found in hours.
     #[test]
     fn the_published_code_tells_twins_of_80_bits_apart() {
-        let genesis = merkle::sha256(b"one");
+        let genesis = tlog::sha256(b"one");
         let mut twin = *genesis.as_bytes();
         twin[10] ^= 1;
         let twin = Hash::from_bytes(twin);
@@ -126,7 +125,7 @@ mod tests {
     /// two.
     #[test]
     fn the_published_code_begins_like_the_short_one() {
-        let whole = Fingerprint::of(merkle::sha256(b"one"));
+        let whole = Fingerprint::of(tlog::sha256(b"one"));
         let (published, short) = (whole.to_string(), whole.code().to_string());
         assert_eq!(published.len(), 34 + 8);
         let both = published.chars().zip(short.chars());

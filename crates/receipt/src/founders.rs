@@ -10,7 +10,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use core::fmt::Write as _;
 
-use merkle::{Hash, sha256};
+use tlog::{Hash, sha256};
 
 /// One of the first members.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -7,8 +7,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use caucus::{LineError, parse_number};
-use merkle::{Hash, LeafHash};
-use note::{SignedNote, b64};
+use tlog::{Hash, LeafHash, SignedNote, b64};
 
 /// A cursor over the lines of a text.
 #[derive(Debug)]

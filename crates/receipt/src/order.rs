@@ -27,8 +27,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use caucus::{LineError, parse_number};
-use merkle::Hash;
-use note::{UnixSeconds, b64};
+use tlog::{Hash, UnixSeconds, b64};
 
 use crate::leaf::Header;
 use crate::leaf::manifest::MAX_ORDINAL;
@@ -193,7 +192,7 @@ fn join_ordinals(voters: &BTreeSet<u64>) -> String {
 #[cfg(test)]
 mod tests {
     use caucus::{ElectionId, SubmissionId};
-    use merkle::sha256;
+    use tlog::sha256;
 
     use super::*;
 

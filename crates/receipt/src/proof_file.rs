@@ -8,8 +8,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::LineError;
-use merkle::{InclusionProof, LeafHash, LeafIndex, MAX_PROOF_HASHES, leaf_hash};
-use note::{Limits, SignedCheckpoint, b64, parse_decimal};
+use tlog::{
+    InclusionProof, LeafHash, LeafIndex, Limits, MAX_PROOF_HASHES, SignedCheckpoint, b64,
+    leaf_hash, parse_decimal,
+};
 
 use crate::code::ShortCode;
 

@@ -9,7 +9,7 @@
 //! ```
 
 use caucus::{LineError, parse_number};
-use note::UnixSeconds;
+use tlog::UnixSeconds;
 
 use crate::leaf::Header;
 use crate::lines::Lines;

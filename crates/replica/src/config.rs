@@ -1,9 +1,8 @@
 //! All settings of a replica, with the reason for each default.
 
-use std::fmt;
-use std::io;
 use std::sync::Arc;
 use std::time::Duration;
+use std::{fmt, io};
 
 use openraft::{Config, SnapshotPolicy};
 

@@ -23,12 +23,10 @@ use crate::config::ReplicaConfig;
 use crate::error::{Error, RefusedMessage};
 use crate::interfaces::{Lane, Log, MetaKey, Peer, PeerFailure, State, Transport};
 use crate::peer_node::PeerNode;
-use crate::snapshot;
-use crate::state_machine;
 use crate::state_machine::Raft;
 use crate::trace::Event;
 use crate::types::LogId;
-use crate::wire;
+use crate::{snapshot, state_machine, wire};
 
 /// Fetches a snapshot from another member and installs it, if `state` ends before `log` begins.
 /// Returns the node that sent it, or `None` if nothing was missing. Call this before

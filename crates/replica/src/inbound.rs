@@ -22,13 +22,12 @@ use crate::config::{BlockingExecutor, ReplicaConfig};
 use crate::error::RefusedMessage::{self, Invalid};
 use crate::interfaces::State;
 use crate::links::{self, Links};
-use crate::membership;
 use crate::seeded_rng::SeededRng;
 use crate::state_machine::Raft;
 use crate::torn_log::TornLogRecovery;
 use crate::types::{AppendEntries, LogId, Payload, Vote};
 use crate::watermark::DurableWatermark;
-use crate::wire;
+use crate::{membership, wire};
 
 /// The receiving side of a replica. `from` is always the ordinal that the caller has
 /// authenticated, never one that a message claims.

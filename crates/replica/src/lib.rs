@@ -90,7 +90,7 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-use merkle::{Hash, TreeSize};
+use tlog::{Hash, TreeSize};
 
 use crate::candidacy::Candidacy;
 use crate::interfaces::{Log, State, Transport};

@@ -3,8 +3,8 @@
 
 use std::collections::VecDeque;
 
-use merkle::Hash;
 use parking_lot::Mutex;
+use tlog::Hash;
 
 /// How many digests are kept: those of some seconds of a busy headquarters, in 160 KiB.
 const CAPACITY: usize = 4_096;
@@ -44,7 +44,7 @@ impl RecentDigests {
 
 #[cfg(test)]
 mod tests {
-    use merkle::sha256;
+    use tlog::sha256;
 
     use super::*;
 

@@ -17,9 +17,8 @@ use futures::stream::{self, BoxStream, Stream, StreamExt};
 use parking_lot::Mutex;
 use sha2::{Digest, Sha256};
 
-use proto::raft::{
-    FileEnd, FileStart, SnapshotEnd, SnapshotFrame, SnapshotHeader, snapshot_frame::Frame,
-};
+use proto::raft::snapshot_frame::Frame;
+use proto::raft::{FileEnd, FileStart, SnapshotEnd, SnapshotFrame, SnapshotHeader};
 
 use crate::config::BlockingExecutor;
 use crate::error::RefusedMessage::{self, Invalid};

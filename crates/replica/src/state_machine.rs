@@ -15,9 +15,8 @@ use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use tokio::time::Instant;
 
 use ledger::{Overlay, RuleLevel, Tables, View};
-use merkle::Hash;
+use tlog::Hash;
 
-use crate::codec;
 use crate::config::{BlockingExecutor, Observer, ReplicaConfig};
 use crate::interfaces::{Image, Log, State};
 use crate::recent_digests::RecentDigests;
@@ -26,7 +25,7 @@ use crate::types::{
     Entry, LogId, Payload, Reply, Snapshot, SnapshotMeta, StoredMembership, TypeConfig,
 };
 use crate::watermark::{AppliedPosition, DurableWatermark};
-use crate::wire;
+use crate::{codec, wire};
 
 /// openraft's state machine over the [`State`] interface.
 #[derive(Debug)]

@@ -11,7 +11,7 @@
 
 use std::fmt::Write as _;
 
-use merkle::{Hash, TreeSize};
+use tlog::{Hash, TreeSize};
 
 /// Something a replica did. Indexes and terms are those of its log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,9 +7,8 @@
 use std::num::NonZeroUsize;
 
 use lru::LruCache;
-use merkle::Hash;
-use note::{Checkpoint, SignatureLine, VerifierKey};
 use parking_lot::Mutex;
+use tlog::{Checkpoint, Hash, SignatureLine, VerifierKey};
 
 /// A note is applied within seconds of its arrival. So many lines are more than a burst of them, and take a megabyte.
 const CAPACITY: NonZeroUsize = NonZeroUsize::new(8_192).unwrap();
@@ -95,12 +94,12 @@ fn digest(key: &VerifierKey, text: &str, line: &SignatureLine) -> Hash {
         bytes.extend_from_slice(&part.len().to_be_bytes());
         bytes.extend_from_slice(part);
     }
-    merkle::sha256(&bytes)
+    tlog::sha256(&bytes)
 }
 
 #[cfg(test)]
 mod tests {
-    use note::{KeyName, SignerKey};
+    use tlog::{KeyName, SignerKey};
 
     use super::*;
 

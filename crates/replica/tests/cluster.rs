@@ -288,7 +288,7 @@ async fn caught_up(node: &Node, tree_size: u64) {
         .unwrap();
 }
 
-fn root(node: &Node) -> (u64, merkle::Hash) {
+fn root(node: &Node) -> (u64, tlog::Hash) {
     node.replica().state().read_snapshot(|tables| {
         let view = View::new(tables);
         (view.tree_size().unwrap().get(), view.root().unwrap())
@@ -301,7 +301,7 @@ fn root(node: &Node) -> (u64, merkle::Hash) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_cluster_outlives_its_leader_and_brings_it_back_by_snapshot() {
     let fixture = Fixture::new(Night::small(80), 3, 1);
-    let genesis = note::b64::encode_hash(&fixture.genesis());
+    let genesis = tlog::b64::encode_hash(&fixture.genesis());
     let mut nodes = nodes(&genesis);
     let founding = found(&mut nodes, &fixture).await;
 

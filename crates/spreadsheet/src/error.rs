@@ -1,10 +1,10 @@
 //! Errors in tables: the place, the fault and its remedy.
 
-use std::fmt;
-use std::io;
+use std::{fmt, io};
 
 use caucus::{GroupId, MAX_WRITTEN};
-use text::{NotText, is_digits};
+use files::printable;
+use files::text::{NotText, is_digits};
 
 /// A place in a file.
 #[derive(Debug, Clone, PartialEq, Eq)]

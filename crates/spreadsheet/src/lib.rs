@@ -3,6 +3,7 @@
 //! field and explains how to fix it.
 
 mod error;
+pub mod past_results;
 mod sum_label;
 mod table;
 

@@ -50,7 +50,7 @@ const OPTIONAL_WORDS: [&str; 32] = [
 ];
 
 /// Whether these words label a sum: `polk county total` does, `total wine` does not. The words are those of
-/// [`text::words`].
+/// [`files::text::words`].
 pub fn is_sum_label(words: &[String], is_county_word: impl Fn(&str) -> bool) -> bool {
     let is_optional = |word: &str| {
         OPTIONAL_WORDS.contains(&word)

@@ -1,7 +1,7 @@
 //! One CSV file or sheet of a workbook: its columns by name, and its rows with the numbers that an editor or a
 //! spreadsheet shows.
 //!
-//! Spreadsheets save the same table in many ways, and all of them can be read. [`text::decode`] handles
+//! Spreadsheets save the same table in many ways, and all of them can be read. [`files::text::decode`] handles
 //! the encodings, [`source`] separators and sheets, and [`header`] titles. Rows without any value are skipped.
 //! A table beyond the [`limits`] is refused before it takes memory.
 
@@ -25,7 +25,8 @@ use std::ops::RangeBounds;
 use std::path::{Path, PathBuf};
 
 use caucus::{Delegates, MAX_WRITTEN};
-use text::{DecimalMark, NotText, whole_number_digits};
+use files::text;
+use files::text::{DecimalMark, NotText, whole_number_digits};
 
 use crate::error::{FieldError, Location, SkippedLines, TableError, has_exponent};
 use body::Body;

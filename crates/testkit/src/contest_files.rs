@@ -18,7 +18,9 @@ use caucus::{
     Cell, ColumnId, ContestId, County, CountyId, CountyWorth, DelegateRule, GroupId, Kind, Method,
     Needs, Roster, Rules, SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
 };
-use release::{CountSnapshot, FieldError, NightCount, ReleaseError, Row, Table, table_path};
+use files::text;
+use spreadsheet::past_results::{CountSnapshot, NightCount};
+use spreadsheet::{FieldError, Row, Table, TableError, table_path};
 
 /// Whether a folder contains files of this kind.
 pub(crate) fn has_contests(folder: &Path) -> bool {
@@ -26,7 +28,7 @@ pub(crate) fn has_contests(folder: &Path) -> bool {
 }
 
 /// Reads a folder with contests. The count has one state.
-pub(crate) fn read(folder: &Path) -> Result<NightCount, ReleaseError> {
+pub(crate) fn read(folder: &Path) -> Result<NightCount, TableError> {
     let read_table = |name, columns: &[&str]| Table::read(&table_path(folder, name), columns);
     let contests = parse_contests(&read_table("contests", &["contest", "name", "candidate"])?)?;
     let precincts = read_table("precincts", &["county", "precinct_id", "precinct"])?;
@@ -74,7 +76,7 @@ struct ListedContest {
     groups: BTreeMap<String, String>,
 }
 
-fn parse_contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
+fn parse_contests(table: &Table) -> Result<Vec<ListedContest>, TableError> {
     let mut contests: Vec<ListedContest> = Vec::new();
     for row in table.rows() {
         let id = row.parse("contest", ContestId::parse, FieldError::NotAContest)?;
@@ -102,7 +104,7 @@ fn parse_contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
     Ok(contests)
 }
 
-fn parse_method(row: Row<'_>) -> Result<Method, ReleaseError> {
+fn parse_method(row: Row<'_>) -> Result<Method, TableError> {
     let line_error =
         |what: &str| build_error(format!("line {} of the contests: {what}", row.line()));
     let seats = match row.text("seats") {
@@ -119,7 +121,7 @@ fn parse_method(row: Row<'_>) -> Result<Method, ReleaseError> {
     Method::new(seats, seats, needs).map_err(line_error)
 }
 
-fn parse_delegation(row: Row<'_>) -> Result<Option<DelegateRule>, ReleaseError> {
+fn parse_delegation(row: Row<'_>) -> Result<Option<DelegateRule>, TableError> {
     let text = Some(row.text("delegates")).filter(|it| !it.is_empty());
     let plain = text.and_then(text::without_exponent);
     let parsed = plain
@@ -150,10 +152,7 @@ fn new_id(name: &str, max_length: usize, is_taken: impl Fn(&str) -> bool) -> Str
 /// Each kind of sheet, by the places of its contests on the paper.
 type Sheets = BTreeMap<BTreeSet<usize>, SheetId>;
 
-fn parse_roster(
-    table: &Table,
-    contests: &[ListedContest],
-) -> Result<(Roster, Sheets), ReleaseError> {
+fn parse_roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets), TableError> {
     let indexes = table.rows().map(|row| contests_of(row, contests));
     let indexes: Vec<BTreeSet<usize>> = indexes.collect::<Result<_, _>>()?;
     let mut sheets = Sheets::new();
@@ -198,7 +197,7 @@ fn parse_roster(
     Ok((roster, sheets))
 }
 
-fn contests_of(row: Row<'_>, contests: &[ListedContest]) -> Result<BTreeSet<usize>, ReleaseError> {
+fn contests_of(row: Row<'_>, contests: &[ListedContest]) -> Result<BTreeSet<usize>, TableError> {
     let contest_ids = row.text("contests");
     if contest_ids.is_empty() {
         return Ok((0..contests.len()).collect());
@@ -214,7 +213,7 @@ fn build_rules(
     contests: &[ListedContest],
     sheets: &Sheets,
     has_turnout: bool,
-) -> Result<Rules, ReleaseError> {
+) -> Result<Rules, TableError> {
     let has_several = contests.len() > 1;
     let (turnout_lines, check) = if has_turnout {
         let keyword = if has_several { "each" } else { "room" };
@@ -256,7 +255,7 @@ struct Figures<'a> {
 }
 
 impl<'a> Figures<'a> {
-    fn add_votes(&mut self, row: Row<'_>) -> Result<(), ReleaseError> {
+    fn add_votes(&mut self, row: Row<'_>) -> Result<(), TableError> {
         let (unit, part) = self.unit_and_contest(row)?;
         let candidate = row.name("candidate")?;
         let group = part.groups().iter().find(|group| group.name == candidate);
@@ -267,7 +266,7 @@ impl<'a> Figures<'a> {
         }
     }
 
-    fn add_turnout(&mut self, row: Row<'_>) -> Result<(), ReleaseError> {
+    fn add_turnout(&mut self, row: Row<'_>) -> Result<(), TableError> {
         let subject = self.unit_and_contest(row)?;
         if self.store_figure(row, subject, "rejected", None)?.is_some() {
             let contest = row.text("contest").to_owned();
@@ -284,7 +283,7 @@ impl<'a> Figures<'a> {
     }
 
     /// A row's precinct and contest.
-    fn unit_and_contest(&self, row: Row<'_>) -> Result<(&'a UnitId, &'a Rules), ReleaseError> {
+    fn unit_and_contest(&self, row: Row<'_>) -> Result<(&'a UnitId, &'a Rules), TableError> {
         let unit = |id| self.roster.unit(&UnitId::parse(id).ok()?);
         let unit = row.parse("precinct_id", unit, FieldError::UnknownUnit)?;
         let sheet = self.rules.of_unit(unit);
@@ -305,7 +304,7 @@ impl<'a> Figures<'a> {
         (unit, part): (&'a UnitId, &Rules),
         field: &str,
         group: Option<&GroupId>,
-    ) -> Result<Option<u64>, ReleaseError> {
+    ) -> Result<Option<u64>, TableError> {
         let column = row.parse(field, |_| ColumnId::parse(field), FieldError::NotAnId)?;
         let group = group.cloned();
         let cell = part.whole_cell(&Cell { column, group });
@@ -324,6 +323,6 @@ impl<'a> Figures<'a> {
     }
 }
 
-fn build_error(what: String) -> ReleaseError {
-    ReleaseError::NotMade { what }
+fn build_error(what: String) -> TableError {
+    TableError::NotMade { what }
 }

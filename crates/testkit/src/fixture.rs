@@ -8,15 +8,14 @@ use std::collections::BTreeMap;
 
 use caucus::{ElectionId, Roll, RollEntry, RollKind, Slot, SubmissionId, UnitId, Worksheet};
 use drill::Random;
-use merkle::{Hash, LeafHash, TreeSize, sha256};
-use note::{
-    Checkpoint, CosignerKey, KeyName, Origin, SignedCheckpoint, SignedNote, SignerKey, UnixSeconds,
-    b64,
-};
 use receipt::leaf::{Figures, Role, Submission};
 use receipt::{
     Authority, Bundle, BundledManifest, CountedFile, Effect, ElectionKind, Fingerprint, Header,
     Leaf, Manifest, NodeId, NodeLine, PersonKey, Policy, VoucherCode,
+};
+use tlog::{
+    Checkpoint, CosignerKey, Hash, KeyName, LeafHash, Origin, SignedCheckpoint, SignedNote,
+    SignerKey, TreeSize, UnixSeconds, b64, sha256,
 };
 
 use crate::night::{Night, Report};

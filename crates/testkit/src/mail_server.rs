@@ -6,7 +6,7 @@ use std::io::{self, BufRead as _, BufReader, Write as _};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use note::b64;
+use tlog::b64;
 
 /// The service that the server imitates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

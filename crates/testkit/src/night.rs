@@ -6,15 +6,15 @@ use std::path::Path;
 use caucus::{Roster, Rules, Unit, UnitId, Worksheet};
 use drill::Random;
 use drill::sheets::{Slip, plant_slip};
-use release::{
-    NightCount, PublishedUnit, ReleaseError, RosterFiles, Sheets, Snapshot, arrivals,
-    has_vote_files, snapshot_files,
+use spreadsheet::past_results::{
+    NightCount, PublishedUnit, RosterFiles, Sheets, Snapshot, arrivals, has_vote_files,
+    snapshot_files,
 };
+use spreadsheet::{TableError, past_results};
 
-use crate::contest_files;
-use crate::geography;
 use crate::night_kind::NightKind;
 use crate::scale::Scale;
+use crate::{contest_files, geography};
 
 /// All reports of one night, with the files that are fixed before it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -96,7 +96,7 @@ impl Night {
 
     /// The night of the published releases. `dir` must contain `precincts.csv`, `counties.csv` and
     /// `snapshots/`. Only the last snapshot in the order of names is read.
-    pub fn from_published(dir: &Path) -> Result<Self, ReleaseError> {
+    pub fn from_published(dir: &Path) -> Result<Self, TableError> {
         let rules = Rules::iowa_2020_published();
         let roster_files = RosterFiles::read(dir, &rules)?;
         let files = snapshot_files(&dir.join("snapshots"))?;
@@ -105,7 +105,7 @@ impl Night {
             .expect("`snapshot_files` refuses an empty folder");
         let snapshot = Snapshot::read(last_snapshot, &roster_files, &rules)?;
         let mut sheets = Sheets::infer(&rules, &roster_files.roster, &snapshot).units;
-        let report = |arrival: release::Arrival| Report {
+        let report = |arrival: past_results::Arrival| Report {
             worksheet: sheets
                 .remove(&arrival.unit)
                 .expect("every unit of a snapshot has a sheet"),
@@ -133,7 +133,7 @@ impl Night {
     }
 
     /// A real night, from a folder of any form.
-    pub fn read(folder: &Path) -> Result<Self, ReleaseError> {
+    pub fn read(folder: &Path) -> Result<Self, TableError> {
         if contest_files::has_contests(folder) {
             contest_files::read(folder).map(Self::from_count)
         } else if has_vote_files(folder) {
@@ -151,7 +151,7 @@ impl Night {
 
     /// A real night that was a simple count. A unit's first sheet is its report. A different sheet in a later
     /// state is a correction.
-    pub fn from_vote_files(folder: &Path) -> Result<Self, ReleaseError> {
+    pub fn from_vote_files(folder: &Path) -> Result<Self, TableError> {
         NightCount::read(folder).map(Self::from_count)
     }
 

@@ -9,7 +9,7 @@
 )]
 
 use caucus::{FindingCode, Rules};
-use release::{Audit, Fraction, RosterFiles, Series, Sheets, Snapshot};
+use spreadsheet::past_results::{Audit, Fraction, RosterFiles, Series, Sheets, Snapshot};
 use testkit::shared_data;
 
 fn read() -> (Rules, RosterFiles, Series) {

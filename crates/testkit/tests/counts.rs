@@ -6,8 +6,7 @@ use std::path::Path;
 use caucus::{
     Basis, CountyId, FindingCode, Kind, ResultRow, Results, Severity, Standing, findings,
 };
-use testkit::Program;
-use testkit::{Night, NightKind, Scale, shared_data};
+use testkit::{Night, NightKind, Program, Scale, shared_data};
 
 /// Precincts, corrections and votes of each night, from the files' own sums.
 #[test]

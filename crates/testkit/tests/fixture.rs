@@ -1,10 +1,10 @@
 //! Tests that a verifier opens a fixture's election and accepts what its people sign.
 
 use caucus::Slot;
-use merkle::{InclusionProof, LeafIndex, TreeSize, node_hash};
 use receipt::leaf::Role;
 use receipt::{Election, Leaf, UnverifiedReceipt, Verdict};
 use testkit::{Fixture, Night, Person};
+use tlog::{InclusionProof, LeafIndex, TreeSize, node_hash};
 
 #[test]
 fn its_bundle_opens_under_its_own_fingerprint_and_no_other() {

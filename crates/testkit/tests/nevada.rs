@@ -13,9 +13,8 @@ use caucus::{
     Cell, ColumnId, CountyId, FindingCode, Kind, Reported, Rules, Severity, Unit, UnitId,
     Worksheet, findings, permitted,
 };
-use release::Table;
-use testkit::Program;
-use testkit::shared_data;
+use spreadsheet::Table;
+use testkit::{Program, shared_data};
 
 const RULES: &str = "precinct-tally/rules/v1
 title Nevada Democratic caucus 2020

@@ -1,32 +1,25 @@
-//! Decides whether to cosign a tree head. Two functions make this decision, both pure: they read
-//! and write nothing. In addition, [`gossip`] compares the tree heads that other nodes have signed.
+//! An outside witness: someone other than the cluster's operators runs it, and it confirms that the log
+//! only grew. It implements `c2sp.org/tlog-witness`.
 //!
-//! * [`Witness::consider`] is for an outside witness: `c2sp.org/tlog-witness` with one more rule,
-//!   that a checkpoint must already carry the cosignatures of a quorum of the log's nodes.
-//! * [`gate::consider`] is for a node of the log. It has the tree itself, so it compares roots
-//!   where an outside witness needs proofs.
-//!
-//! The crate uses no clock, no files, no signing keys and no network. The caller must save what was
-//! signed last, durably and *before* a signature leaves the process: a decision is only as good as
-//! the saved state that it was given.
-//!
-//! ```abnf
-//! ; the body of add-checkpoint
-//! request = %s"old " num LF *63(hash LF) LF checkpoint   ; checkpoint: a signed note
-//! ; what a node signed last, kept as cosigner.state
-//! state   = %s"tally-cosigner/v1 " num SP hash SP num LF ; size, root, time in seconds
+//! ```text
+//! pin      the log's keys and the quorum of its nodes, from the manifest
+//! memory   the key and the largest tree cosigned, stored durably before a signature is sent
+//! keeper   answers one request after another, and keeps contradictions
+//! http     the HTTP paths, with limits on bodies and on how many are read at the same time
+//! cli      the command line of `tally-witness`
 //! ```
-//! `num` and `hash` are those of the `note` crate.
-#![cfg_attr(not(test), no_std)]
+//!
+//! `tlog::witness::Witness`, which is pure, decides what to cosign. This module provides its clock, disk and
+//! listener.
 
-extern crate alloc;
+mod cli;
+mod http;
+mod keeper;
+mod memory;
+mod pin;
 
-pub mod gate;
-pub mod gossip;
-mod outside_witness;
-mod request;
-mod state;
-
-pub use outside_witness::{Considered, Decline, LastSeen, NoWitness, Witness};
-pub use request::{AddCheckpoint, MAX_REQUEST_BYTES, RequestError};
-pub use state::{LastSigned, StateError};
+pub use cli::run;
+pub use http::{router, serve};
+pub use keeper::{Answer, Keeper};
+pub use memory::{Memory, MemoryError};
+pub use pin::{Pin, Pinned, pinned_by};

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use xshell::{Shell, cmd};
 
-const SMALL_CRATES: [&str; 2] = ["client-core", "witness-server"];
+const SMALL_CRATES: [&str; 2] = ["cluster-client", "witness"];
 
 /// The most packages that building one of them may compile.
 const MAX_PACKAGES: usize = 245;

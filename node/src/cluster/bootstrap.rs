@@ -10,12 +10,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use ledger::RuleLevel;
-use merkle::Hash;
 use proto::v1::Member;
 use receipt::Manifest;
 use receipt::founders::{Founder, founders_hash};
 use replica::PeerNode;
 use store::Incarnation;
+use tlog::Hash;
 use tonic::Status;
 
 use crate::Core;

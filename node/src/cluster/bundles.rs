@@ -9,11 +9,10 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::sync::Arc;
 
-use merkle::Hash;
-use note::SignedNote;
 use proto::v1;
 use receipt::Manifest;
 use receipt::leaf::Role;
+use tlog::{Hash, SignedNote};
 use tonic::Status;
 
 use crate::Core;
@@ -143,7 +142,7 @@ mod tests {
         let mut next = before.clone();
         next.header.genesis = Some(fixture.genesis());
         next.version += 1;
-        next.previous = Some(merkle::sha256(before.text().as_bytes()));
+        next.previous = Some(tlog::sha256(before.text().as_bytes()));
         next.effect = Effect::WithItsLeaf;
         next
     }

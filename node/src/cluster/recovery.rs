@@ -9,16 +9,15 @@
 use std::sync::Arc;
 
 use ledger::{Command, LeafRef, Outcome, RuleLevel};
-use merkle::{LeafIndex, TreeSize, leaf_hash};
 use proto::v1;
 use receipt::{Bundle, Election, Fingerprint, Leaf, Manifest, Recovered};
+use tlog::{LeafIndex, TreeSize, leaf_hash};
 use tonic::Status;
 
-use crate::Core;
 use crate::cluster::bootstrap::InitialMembers;
 use crate::cluster::bundles;
 use crate::identity::whoami;
-use crate::submission;
+use crate::{Core, submission};
 
 /// The content of a checked request to continue a log.
 pub(crate) struct RecoveryPlan {

@@ -16,9 +16,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use ledger::UnixMillis;
-use note::UnixSeconds;
-use witness::gate::MAX_LEAD_SECONDS;
-use witness::gossip::FRESH;
+use tlog::UnixSeconds;
+use tlog::witness::gate::MAX_LEAD_SECONDS;
+use tlog::witness::gossip::FRESH;
 
 use crate::Core;
 

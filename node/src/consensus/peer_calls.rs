@@ -4,11 +4,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::telemetry::traces;
 use bytes::Bytes;
 use futures::TryFutureExt as _;
 use ledger::{Command, Outcome, RuleLevel};
-use merkle::Hash;
-use note::SignedCheckpoint;
 use proto::raft::{
     AgreeRequest, CosignRequest, CosignResponse, FetchImageRequest, ForwardRequest, GossipRequest,
     GossipResponse, PublishRequest, ReadIndexRequest, StoreImageRequest, WorkRequest,
@@ -16,7 +15,7 @@ use proto::raft::{
 };
 use replica::grpc::{GrpcTransport, PeerConnection};
 use replica::{CoalescedReadIndex, PeerNode, ReplicaStatus};
-use telemetry::traces;
+use tlog::{Hash, SignedCheckpoint};
 use tokio::sync::watch;
 use tonic::{Request, Status};
 

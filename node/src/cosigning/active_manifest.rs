@@ -4,12 +4,11 @@
 use std::sync::Arc;
 
 use ledger::{Fault, Tables, View};
-use merkle::TreeSize;
-use note::{SignatureLine, SignedCheckpoint, VerifierKey};
 use parking_lot::Mutex;
 use receipt::{ElectionKind, Manifest, NodeLine, Policy};
 use replica::VerifiedLines;
-use witness::gossip::NodeKeys;
+use tlog::witness::gossip::NodeKeys;
+use tlog::{SignatureLine, SignedCheckpoint, TreeSize, VerifierKey};
 
 use crate::cosigning::checkpoints::CheckpointLevel;
 
@@ -166,8 +165,8 @@ impl ActiveManifest {
 
 #[cfg(test)]
 mod tests {
-    use merkle::EMPTY_ROOT;
     use testkit::Fixture;
+    use tlog::EMPTY_ROOT;
 
     use super::*;
 
@@ -186,8 +185,8 @@ mod tests {
             );
         }
         let stranger = SignatureLine {
-            name: note::KeyName::parse("stranger.example").unwrap(),
-            id: note::KeyId::from_bytes([7; 4]),
+            name: tlog::KeyName::parse("stranger.example").unwrap(),
+            id: tlog::KeyId::from_bytes([7; 4]),
             body: vec![7; 2_428],
         };
         let crowded = signed(&ordinals).with_line(stranger);

@@ -20,10 +20,9 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 use std::sync::Arc;
 
-use merkle::{LeafIndex, TreeSize};
-use note::SignedCheckpoint;
 use parking_lot::Mutex;
 use receipt::ReceiptLevel;
+use tlog::{LeafIndex, SignedCheckpoint, TreeSize};
 use tokio::sync::{Notify, watch};
 
 mod times;
@@ -31,7 +30,7 @@ mod times;
 pub(crate) use times::cosign_time;
 
 /// The largest record content: a level and the largest checkpoint.
-const MAX_RECORD: usize = 1 + note::Limits::CHECKPOINT.bytes;
+const MAX_RECORD: usize = 1 + tlog::Limits::CHECKPOINT.bytes;
 
 /// Bytes before a record's content.
 const HEADER_BYTES: u64 = 12;
@@ -482,7 +481,7 @@ fn parse_size(checkpoint: &[u8]) -> Option<TreeSize> {
 }
 
 fn checksum(bytes: &[u8]) -> [u8; 8] {
-    let hash = merkle::sha256(bytes);
+    let hash = tlog::sha256(bytes);
     hash.as_bytes().first_chunk().copied().unwrap_or_default()
 }
 

@@ -8,9 +8,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
-use merkle::TreeSize;
-use note::SignatureLine;
 use parking_lot::Mutex;
+use tlog::{SignatureLine, TreeSize};
 
 /// A node has callers for this long after it forwarded a note. A caller waits no longer for its receipt.
 const CALLER_WINDOW: Duration = Duration::from_secs(10);

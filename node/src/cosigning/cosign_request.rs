@@ -5,14 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ledger::{Tables, View};
-use merkle::{Hash, TreeSize};
-use note::{Checkpoint, SignatureLine};
 use proto::raft::cosign_response::{self, Refusal};
 use proto::raft::{CosignRequest, CosignResponse};
 use replica::trace::Event;
+use tlog::witness::gate::{Asked, Decision};
+use tlog::witness::gossip::Stand;
+use tlog::{Checkpoint, Hash, SignatureLine, TreeSize};
 use tokio::time::timeout;
-use witness::gate::{Asked, Decision};
-use witness::gossip::Stand;
 
 use crate::Core;
 use crate::cosigning::cosigner::{self, SignOutcome};

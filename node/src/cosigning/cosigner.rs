@@ -1,17 +1,18 @@
-//! Signs tree heads: the cosigner's key, the last tree that it signed, and whether it may sign. `witness::gate` makes
+//! Signs tree heads: the cosigner's key, the last tree that it signed, and whether it may sign. `tlog::witness::gate` makes
 //! the decision. This module makes the decision durable before the signature exists. It is public for simulations,
 //! which supply their own files.
 
 use std::time::{Duration, Instant};
 
 use ledger::Fault;
-use merkle::{Hash, TreeSize};
-use note::{Checkpoint, CosignerKey, Origin, SignatureLine, UnixSeconds, VerifierKey};
 use parking_lot::Mutex;
 use replica::trace::Event;
 use store::DurableFile;
-use witness::LastSigned;
-use witness::gate::{self, Asked, ClockMark, Clocks, Decision, OwnRoots};
+use tlog::witness::LastSigned;
+use tlog::witness::gate::{self, Asked, ClockMark, Clocks, Decision, OwnRoots};
+use tlog::{
+    Checkpoint, CosignerKey, Hash, Origin, SignatureLine, TreeSize, UnixSeconds, VerifierKey,
+};
 
 use crate::cosigning::stop::CosigningStop;
 use crate::process::node_error::NodeError;
@@ -336,7 +337,7 @@ mod tests {
     const NOW: UnixSeconds = UnixSeconds::new(1_000);
 
     fn root(size: TreeSize) -> Hash {
-        merkle::sha256(&size.get().to_be_bytes())
+        tlog::sha256(&size.get().to_be_bytes())
     }
 
     fn open(folder: &Path, is_fresh: bool) -> Result<Cosigner, NodeError> {

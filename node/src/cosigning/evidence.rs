@@ -8,8 +8,8 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use crate::telemetry::Counter;
 use parking_lot::Mutex;
-use telemetry::Counter;
 
 use crate::process::blocking;
 
@@ -123,7 +123,8 @@ fn limits_for(kind: &str, label: &str) -> Vec<FileLimit> {
 
 #[cfg(test)]
 mod tests {
-    use telemetry::Metrics;
+    use crate::telemetry;
+    use crate::telemetry::Metrics;
 
     use super::*;
 

@@ -11,12 +11,12 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use ledger::{Fault, RuleLevel, Tables, View};
-use note::{SignatureLine, SignedCheckpoint, UnixSeconds};
 use proto::raft::{GossipRequest, GossipResponse};
 use replica::rocks::TablesSnapshot;
+use tlog::witness::gossip::{Comparison, Stand, StateComparison};
+use tlog::{SignatureLine, SignedCheckpoint, UnixSeconds};
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
-use witness::gossip::{Comparison, Stand, StateComparison};
 
 use crate::cosigning::active_manifest::ActiveManifest;
 use crate::cosigning::checkpoints::{InsertError, InsertResult, log_if_unreadable};

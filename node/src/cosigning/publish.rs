@@ -6,9 +6,8 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use merkle::TreeSize;
-use note::SignedCheckpoint;
 use replica::Role;
+use tlog::{SignedCheckpoint, TreeSize};
 use tokio::sync::Notify;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{Instant, sleep, sleep_until};

@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use ledger::{Fault, Tables, View};
-use merkle::{ConsistencyProof, LeafHash, LeafIndex, ProveError, TreeSize};
 use receipt::{ReceiptLevel, UnverifiedReceipt};
+use tlog::{ConsistencyProof, LeafHash, LeafIndex, ProveError, TreeSize};
 
 use crate::consensus::barrier;
 use crate::cosigning::checkpoints::log_if_unreadable;

@@ -5,9 +5,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use tlog::witness::gossip::{Place, Stand};
 use tokio::time::{Instant, sleep};
 use tonic::Status;
-use witness::gossip::{Place, Stand};
 
 use crate::Core;
 use crate::cosigning::gossip;

@@ -8,17 +8,16 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::telemetry::CosignResult;
 use ledger::View;
-use merkle::TreeSize;
-use note::{Checkpoint, SignedCheckpoint, VerifierKey};
 use proto::raft::cosign_response::Refusal;
 use receipt::NodeLine;
 use replica::Role;
-use telemetry::CosignResult;
+use tlog::witness::gate::Asked;
+use tlog::{Checkpoint, SignedCheckpoint, TreeSize, VerifierKey};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
-use witness::gate::Asked;
 
 use crate::Core;
 use crate::cosigning::active_manifest::ActiveManifest;
@@ -377,7 +376,7 @@ async fn request_line(
     signed: &SignedCheckpoint,
 ) -> Result<CosignAnswer, String> {
     let response = core.peers.cosign(peer, signed).await?;
-    core.record_clock(peer, note::UnixSeconds::new(response.clock_unix_seconds));
+    core.record_clock(peer, tlog::UnixSeconds::new(response.clock_unix_seconds));
     cosign_request::parse_response(&response).ok_or_else(|| "an invalid answer".to_owned())
 }
 

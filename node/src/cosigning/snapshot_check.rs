@@ -8,10 +8,10 @@
 use std::sync::{Arc, Weak};
 
 use ledger::View;
-use note::SignedCheckpoint;
 use parking_lot::Mutex;
 use replica::rocks::RocksState;
 use store::StateDb;
+use tlog::SignedCheckpoint;
 
 use crate::cosigning::tree_heads::own_root;
 
@@ -70,10 +70,10 @@ mod tests {
 
     use bytes::Bytes;
     use ledger::{Changes, Command, Row, Table, UnixMillis};
-    use merkle::{EMPTY_ROOT, TreeSize};
     use replica::interfaces::{Image, IncomingImage, State};
     use store::DataDir;
     use testkit::Fixture;
+    use tlog::{EMPTY_ROOT, TreeSize};
 
     use super::*;
 

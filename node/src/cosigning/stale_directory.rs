@@ -5,13 +5,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use merkle::TreeSize;
-use note::{SignedCheckpoint, VerifierKey};
 use parking_lot::Mutex;
 use proto::raft::GossipResponse;
 use replica::ReplicaStatus;
 use replica::rocks::{RocksLog, RocksState};
 use store::{LogDb, Recovery};
+use tlog::{SignedCheckpoint, TreeSize, VerifierKey};
 
 use crate::NodeError;
 use crate::cosigning::checkpoints::Checkpoints;

@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use ledger::{Fault, View};
-use merkle::{Hash, TreeSize};
 use proto::raft::{Digests, StatePosition};
 use replica::rocks::TablesSnapshot;
-use witness::gossip::{OPEN_PLACES, Place};
+use tlog::witness::gossip::{OPEN_PLACES, Place};
+use tlog::{Hash, TreeSize};
 
 use crate::Core;
 

@@ -1,13 +1,12 @@
 //! Evaluates signed tree heads from other nodes. Each head is compared with this node's tree and with every other head
-//! received lately. Contradictions become evidence, and this node may stop cosigning. `witness::gossip` decides which
+//! received lately. Contradictions become evidence, and this node may stop cosigning. `tlog::witness::gossip` decides which
 //! heads contradict each other, and whether this node or the others are wrong.
 
 use std::io;
 
 use ledger::{Fault, Tables, View};
-use merkle::{Hash, TreeSize};
-use note::{Checkpoint, SignedCheckpoint};
-use witness::gossip::{Beginning, Comparison, Contradiction, Heard, Stand};
+use tlog::witness::gossip::{Beginning, Comparison, Contradiction, Heard, Stand};
+use tlog::{Checkpoint, Hash, SignedCheckpoint, TreeSize};
 
 use crate::Core;
 use crate::cosigning::active_manifest::ActiveManifest;

@@ -14,17 +14,15 @@ use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;
 
-use merkle::TreeSize;
-use note::{SignatureLine, SignedCheckpoint, VerifierKey};
 use reqwest::StatusCode;
+use tlog::witness::AddCheckpoint;
+use tlog::{SignatureLine, SignedCheckpoint, TreeSize, VerifierKey};
 use tokio::time::sleep;
-use witness::AddCheckpoint;
 
-use crate::config;
 use crate::cosigning::{gossip, receipts};
 use crate::process::backlog::Backlog;
 use crate::process::node_error::NodeError;
-use crate::{Core, ReadError};
+use crate::{Core, ReadError, config};
 
 /// The pause after a successful request. Each request covers many leaves.
 const SUCCESS_PAUSE: Duration = Duration::from_millis(250);
@@ -347,7 +345,7 @@ fn size_from_refusal(
     match status {
         StatusCode::CONFLICT => {
             let old_size = std::str::from_utf8(body).ok().map(str::trim);
-            let old_size = old_size.and_then(note::parse_decimal).map(TreeSize::new);
+            let old_size = old_size.and_then(tlog::parse_decimal).map(TreeSize::new);
             // The size from the request itself is no valid reason.
             let old_size = old_size.filter(|old_size| *old_size != old || old == TreeSize::ZERO);
             old_size.ok_or(WitnessError::OtherHistory(status))

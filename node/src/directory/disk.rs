@@ -33,7 +33,7 @@ pub(crate) struct Disk {
     pub(crate) checkpoints: Checkpoints,
     /// Photographs of sheets.
     pub(crate) images: HashedFiles,
-    pub(crate) log_key: note::SignerKey,
+    pub(crate) log_key: tlog::SignerKey,
     /// The random id of this data directory.
     pub(crate) incarnation: Incarnation,
     /// The error that ends the node. The log needs it before there is a [`Core`](crate::Core).

@@ -20,11 +20,10 @@
 
 use std::sync::Arc;
 
-use merkle::Hash;
-use note::b64;
 use parking_lot::Mutex;
 use replica::grpc::CertificateCheck;
 use store::DurableFile;
+use tlog::{Hash, b64};
 
 use crate::process::blocking;
 use crate::process::node_error::NodeError;
@@ -254,7 +253,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let open =
             || DirectoryMembership::open(DurableFile::new(folder.path().join("admitted"))).unwrap();
-        let members = |n| merkle::sha256(&[n]);
+        let members = |n| tlog::sha256(&[n]);
         let admitted = open();
         admitted.agree(members(1)).unwrap_err();
         admitted.admit(members(1)).unwrap();
@@ -276,8 +275,8 @@ mod tests {
         let admitted = DirectoryMembership::open(file.clone()).unwrap();
         admitted.join().unwrap();
         for admitted in [admitted, DirectoryMembership::open(file).unwrap()] {
-            admitted.admit(merkle::sha256(b"members")).unwrap_err();
-            admitted.agree(merkle::sha256(b"members")).unwrap_err();
+            admitted.admit(tlog::sha256(b"members")).unwrap_err();
+            admitted.agree(tlog::sha256(b"members")).unwrap_err();
         }
     }
 

@@ -5,16 +5,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::telemetry::Metrics;
 use futures::future::join_all;
-use ledger::{Broken, Fault, RuleLevel, Table, View};
-use merkle::TreeSize;
-use note::{UnixSeconds, b64};
+use ledger::{Broken, RuleLevel, View};
 use proto::raft::{GossipRequest, GossipResponse};
 use replica::grpc::GrpcTransport;
 use replica::rocks::{RocksLog, RocksState};
 use replica::{Error, PeerNode, Replica, ReplicaConfig, fetch_missing_state};
 use store::{BootId, DataDir, HashedFiles, Identity, Incarnation, LogDb, LogObserver, LogOptions};
-use telemetry::Metrics;
+use tlog::{TreeSize, UnixSeconds, b64};
 use tokio::runtime::Handle;
 use tokio::time::Instant;
 

@@ -2,9 +2,8 @@
 //! so people must see them before they publish or certify.
 
 use ledger::{Fault, Head, Tables, View};
-use merkle::LeafIndex;
-use note::UnixSeconds;
 use proto::v1::EarlyReport;
+use tlog::{LeafIndex, UnixSeconds};
 
 use crate::Core;
 

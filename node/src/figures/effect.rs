@@ -11,16 +11,15 @@ use std::iter::once;
 use std::sync::Arc;
 
 use caucus::{Finding, Refusal, Roster, Standing, UnitId};
-use export::{Shown, Summary};
 use headquarters::{Headquarters, PersonNumber, SecretHash};
 use ledger::{Fault, Preview, Reach, Release, Tables, View};
-use merkle::{LeafIndex, sha256};
-use note::{SignatureLine, SignedNote, UnixSeconds};
 use proto::v1::{
     ActEffect, ActToSign, EarlyReport, Exception, GetEffectRequest, NightState, UnitEffect,
 };
 use receipt::Leaf;
 use receipt::leaf::{Answered, CertifiedTotals, Decision, Enrol, Gate, Role, Scope};
+use results::{Shown, Summary};
+use tlog::{LeafIndex, SignatureLine, SignedNote, UnixSeconds, sha256};
 
 use super::early_reports;
 use crate::{Core, ReadError, ReadPriority};
@@ -272,7 +271,7 @@ fn outcomes_to_show<T: Tables>(leaf: &Leaf, view: &View<'_, T>) -> Result<Option
 
 fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     let roster = view.shared_roster()?;
-    let units = roster.as_ref().map(|it| export::precincts(view, it));
+    let units = roster.as_ref().map(|it| results::precincts(view, it));
     let units = units.transpose()?.unwrap_or_default();
     let summary = Summary::of(view, Shown::Released, &units)?;
     let reported = units.iter().filter(|it| it.standing != Standing::Silent);

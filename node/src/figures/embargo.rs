@@ -1,10 +1,10 @@
 //! The state of an embargo, for operators.
 
-use export::Moment;
 use ledger::{Fault, Tables, View};
-use note::UnixSeconds;
 use proto::v1::node_status::Embargo;
 use receipt::leaf::Role;
+use results::Moment;
+use tlog::UnixSeconds;
 
 /// The embargo, while it lasts.
 pub(crate) fn status<T: Tables>(

@@ -10,11 +10,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use caucus::ContestId;
-use export::{Download, DownloadFault, Edition, Issuer, Moment, Publication};
 use ledger::{Fault, LeafChange, Tables, View};
-use merkle::LeafIndex;
 use parking_lot::Mutex;
 use proto::v1::FeedPage;
+use results::{Download, DownloadFault, Edition, Issuer, Moment, Publication};
+use tlog::LeafIndex;
 
 use crate::figures::CompressedBytes;
 use crate::figures::contest::{self, ContestNames};
@@ -156,8 +156,8 @@ impl ExportCache {
         });
         let changes = reading.await?;
         let publication = &export_set.publication;
-        let logged = export::logged(&changes, &publication.roster);
-        let page = export::feed::page(publication, &logged, from, LeafIndex::new(next));
+        let logged = results::logged(&changes, &publication.roster);
+        let page = results::feed::page(publication, &logged, from, LeafIndex::new(next));
         let json = page.map_err(|error| {
             tracing::error!(%error, "a page of the feed could not be written");
             Problem::internal(WRITE_FAILED)
@@ -249,7 +249,7 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
         issuer,
         day,
         generated,
-        build: format!("tally {}", crate::VERSION),
+        build: format!("tally {}", files::VERSION),
     };
     Publication::of(view, edition)
 }

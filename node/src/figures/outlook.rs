@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use caucus::{Decision, OpenReason, Outlook, OutlookArea, Rival, Roster, Rules, UnitId, UnitState};
-use export::{OpenPrecincts, Shown, Summary};
 use ledger::{Fault, Tables, UnitView, View};
 use proto::v1;
+use results::{OpenPrecincts, Shown, Summary};
 
 use super::contest::ContestNames;
 use super::{DECIMALS, summary};

@@ -1,8 +1,8 @@
 //! The state of every unit's paper, shared by the results page and the desks.
 
-use export::canvass::PaperStates;
 use ledger::{Fault, Tables, View};
 use parking_lot::{Mutex, MutexGuard};
+use results::canvass::PaperStates;
 
 /// The states as the last caller read them.
 #[derive(Debug, Default)]

@@ -6,9 +6,9 @@ use bytes::Bytes;
 use caucus::{
     Basis, ColumnId, DistrictId, Kind, NationalDelegates, Ranking, ResultRow, Results, Standing,
 };
-use export::{Night, Shown, Summary};
 use ledger::{Coverage, Fault, Release, Tables, UnitSummary, View};
 use proto::v1::{AreaResult, Certification, GroupResult, NationalResult, ResultsSnapshot};
+use results::{Night, Shown, Summary};
 
 use super::contest::ContestNames;
 use super::{Detail, rows, summary, unit};
@@ -31,7 +31,7 @@ pub(crate) fn read<T: Tables>(
         .as_ref()
         .filter(|it| has_areas || it.rules.national_rule().is_some())
     {
-        units = export::precincts(view, &night.roster)?;
+        units = results::precincts(view, &night.roster)?;
         summary = Summary::of(view, visibility, &units)?;
     }
     let national = summary.as_ref().and_then(Summary::national);

@@ -1,9 +1,9 @@
 //! Summaries and rankings as messages.
 
 use caucus::{Line, Ranking, Rules};
-use export::{Announcement, Summary};
 use ledger::{Fault, Tables, View};
 use proto::v1;
+use results::{Announcement, Summary};
 
 use super::DECIMALS;
 

@@ -5,13 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use caucus::{ContestId, Standing, UnitId};
-use export::page::{Change, CorrectionLog, DisputeLog};
 use ledger::{Fault, Tables, UnitChange, View};
-use merkle::{LeafIndex, TreeSize};
-use note::{KeyName, SignedNote, UnixSeconds};
 use receipt::Leaf;
 use receipt::leaf::Channel;
+use results::page::{Change, CorrectionLog, DisputeLog};
 use serde::Serialize;
+use tlog::{KeyName, LeafIndex, SignedNote, TreeSize, UnixSeconds};
 
 use super::contest::{self, ContestNames};
 

@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use ledger::{Fault, Tables, View};
-use merkle::LeafIndex;
+use tlog::LeafIndex;
 use tokio::sync::Mutex;
 
 use super::timeline::Timeline;

@@ -3,17 +3,17 @@
 use std::sync::Arc;
 
 use caucus::{ContestId, FindingCode, Kind, Rules, Unit, UnitId};
-use export::page::{Story, StoryCell};
-use export::{NightUnit, Shown};
 use ledger::{
     AttestStanding, ComparedFinding, CountAgainView, CountKind, DisputeView, Fault, FindingState,
     HeadOrigin, LeafChange, Membership, Reach, RivalStanding, Tables, UnitFinding, UnitView, View,
     Worth,
 };
-use merkle::LeafIndex;
 use proto::v1;
 use receipt::Leaf;
 use receipt::leaf::Answered;
+use results::page::{Story, StoryCell};
+use results::{NightUnit, Shown};
+use tlog::LeafIndex;
 
 use super::{contest, rows, unit};
 use crate::{Core, ReadError};
@@ -266,7 +266,7 @@ fn other_reports<T: Tables>(
     let mut reports: Vec<v1::Beside> = rivals(unit_view).collect();
     for attest in &unit_view.attests {
         let leaf = view.leaf(attest.leaf)?;
-        let hash = leaf.map(|leaf| merkle::leaf_hash(&leaf).as_bytes().to_vec().into());
+        let hash = leaf.map(|leaf| tlog::leaf_hash(&leaf).as_bytes().to_vec().into());
         reports.push(v1::Beside {
             leaf_index: attest.leaf.get(),
             leaf_hash: hash.unwrap_or_default(),
@@ -373,7 +373,7 @@ fn trail_entry<T: Tables>(
         leaf_hash: change.leaf.hash.as_bytes().to_vec().into(),
         r#type: change.kind.to_string(),
         signers: signers.collect(),
-        claimed_time: change.claimed.map_or(0, note::UnixSeconds::get),
+        claimed_time: change.claimed.map_or(0, tlog::UnixSeconds::get),
         effects,
         note: note.into(),
     })

@@ -1,9 +1,9 @@
 //! The row of one unit in the results, with its current report.
 
 use caucus::{Basis, Roster, Rules, Standing, Unit};
-use export::NightUnit;
 use ledger::Release;
 use proto::v1::UnitResult;
+use results::NightUnit;
 use serde::Serialize;
 
 use super::rows;

@@ -6,13 +6,12 @@ use std::time::Instant;
 
 use axum::http::request::Parts;
 use caucus::UnitId;
-use export::Shown;
 use headquarters::{Headquarters, KeyStatus, PersonNumber, Role, SecretHash};
 use ledger::{Fault, Reach, Tables, View};
-use merkle::LeafIndex;
-use note::SignedNote;
 use proto::embargo::EmbargoNotice;
 use replica::rocks::TablesSnapshot;
+use results::Shown;
+use tlog::{LeafIndex, SignedNote};
 
 use super::source::Source;
 use super::{CallError, claim, networks};

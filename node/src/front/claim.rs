@@ -7,9 +7,9 @@ use headquarters::{
     DeskRequest, Headquarters, NewSession, SecretHash, SignInWith, parse_signed_text,
 };
 use ledger::{Fault, Tables, View};
-use note::{SignatureLine, SignedNote, b64};
 use receipt::VoucherCode;
 use serde::Deserialize;
+use tlog::{SignatureLine, SignedNote, b64};
 
 use super::Claim;
 use super::problem::Problem;

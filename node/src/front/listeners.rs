@@ -5,11 +5,11 @@ use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use crate::telemetry::Metrics;
 use axum::Router;
 use axum::middleware::from_fn_with_state;
 use axum_server::Handle;
 use hyper_util::rt::TokioTimer;
-use telemetry::Metrics;
 
 use super::acceptor::Acceptor;
 use super::connections::{ConnectionLimits, Connections};

@@ -7,13 +7,13 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use crate::telemetry::traces::TARGET;
+use crate::telemetry::{RejectReason, SubmissionOutcome};
 use axum::body::{Body, Bytes};
 use axum::extract::{MatchedPath, Request, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, Uri, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Response};
-use telemetry::traces::TARGET;
-use telemetry::{RejectReason, SubmissionOutcome};
 use tokio::time::timeout;
 use tonic::{Code, Status};
 use tracing::{Instrument as _, trace_span};
@@ -112,7 +112,7 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     log_call(&id, &uri, &response);
     let headers = response.headers_mut();
     headers.insert(REQUEST_ID, id);
-    if let Ok(genesis) = note::b64::encode_hash(&core.whoami.genesis).parse() {
+    if let Ok(genesis) = tlog::b64::encode_hash(&core.whoami.genesis).parse() {
         headers.insert("tally-genesis", genesis);
     }
     // Responses contain text that other people have signed or sent. With this header, browsers show it as text, also in

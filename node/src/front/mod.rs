@@ -43,9 +43,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use note::KeyId;
+use crate::telemetry;
+use crate::telemetry::{Lane, Metrics, RejectReason};
 use proto::embargo::EmbargoNotice;
-use telemetry::{Lane, Metrics, RejectReason};
+use tlog::KeyId;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 pub(crate) use self::middleware::is_grpc;

@@ -1,7 +1,7 @@
 //! Reads the ids in the paths of routes.
 
 use caucus::UnitId;
-use merkle::Hash;
+use tlog::Hash;
 
 use super::problem::Problem;
 

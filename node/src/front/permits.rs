@@ -3,8 +3,8 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use crate::telemetry::RejectReason;
 use parking_lot::Mutex;
-use telemetry::RejectReason;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::front::source::Source;

@@ -15,10 +15,10 @@
 
 use std::time::Duration;
 
+use crate::telemetry::RejectReason;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use proto::embargo::{self, EmbargoNotice};
-use telemetry::RejectReason;
 use tonic::{Code, Status};
 
 use super::{CallError, SHORT_RETRY, retry_after};

@@ -153,6 +153,6 @@ async fn keep_if_ready(core: &Core, client: &Client, address: Url) -> Option<Url
         .await
         .ok()?;
     let genesis = answer.headers().get("tally-genesis")?;
-    let is_same_election = *genesis == note::b64::encode_hash(&core.whoami.genesis);
+    let is_same_election = *genesis == tlog::b64::encode_hash(&core.whoami.genesis);
     (answer.status().is_success() && is_same_election).then_some(address)
 }

@@ -5,8 +5,8 @@ use std::num::NonZeroUsize;
 use std::time::{Duration, Instant};
 
 use lru::LruCache;
-use note::KeyId;
 use parking_lot::Mutex;
+use tlog::KeyId;
 
 use crate::front::source::Source;
 

@@ -53,7 +53,7 @@ pub(crate) fn build(
 /// Content with a tag that changes with it, so that clients that have the current version are not sent it again.
 #[derive(Debug)]
 pub(crate) struct TaggedContent {
-    pub(crate) tag: merkle::Hash,
+    pub(crate) tag: tlog::Hash,
     pub(crate) cache_control: &'static str,
     pub(crate) content_type: &'static str,
 }

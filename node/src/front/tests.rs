@@ -3,6 +3,7 @@
 use super::policy::NoteTransport;
 use super::*;
 use crate::front::source::tests::source;
+use crate::telemetry;
 
 const CHAIR: KeyId = KeyId::from_bytes([1; 4]);
 

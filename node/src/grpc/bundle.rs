@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use ledger::{Fault, Tables, View};
-use merkle::{Hash, LeafIndex};
 use proto::v1::{Bundle, ManifestVersion};
 use receipt::ReceiptLevel;
+use tlog::{Hash, LeafIndex};
 
 use crate::Core;
 use crate::cosigning::receipts::{self, ReceiptLookup};

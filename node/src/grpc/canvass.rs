@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use export::Shown;
 use proto::v1::canvass_server::Canvass;
 use proto::v1::{CanvassDocument, GetCanvassRequest};
+use results::Shown;
 use tonic::{Request, Response, Status};
 
 use super::Service;
@@ -25,7 +25,7 @@ impl Canvass for Service {
             Shown::Released
         };
         let compute = self.core.read_low_priority(move |_, view| {
-            let canvass = export::canvass::Canvass::read(view, visibility)?;
+            let canvass = results::canvass::Canvass::read(view, visibility)?;
             let json = serde_json::json!(canvass).to_string().into();
             Ok((view.tree_size()?.get(), CanvassDocument { json }))
         });

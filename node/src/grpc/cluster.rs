@@ -3,17 +3,16 @@
 use std::sync::Arc;
 
 use ledger::{Command, Outcome};
-use note::SignatureLine;
 use proto::v1::cluster_server::Cluster;
 use proto::v1::{
     JoinRequest, JoinResponse, Joined, Obeyed, OrderRequest, OrderResponse, Refusal,
     SucceedRequest, SucceedResponse, join_response, order_response, succeed_response,
 };
 use receipt::{BuildFreeze, Order, OrderVerb};
+use tlog::SignatureLine;
 use tonic::{Request, Response, Status};
 
 use super::Service;
-use crate::Core;
 use crate::cluster::{bundles, recovery};
 use crate::cosigning::receipts::versions;
 use crate::cosigning::resume_order;
@@ -23,7 +22,7 @@ use crate::orders::authorization::{self, SignedOrder};
 use crate::orders::manifest_members::{self, ManifestMembers};
 use crate::orders::members::{self, cluster_status, order_refusal};
 use crate::orders::{OrderError, OrderRefusal, restrict_builds};
-use crate::submission;
+use crate::{Core, submission};
 
 impl Service {
     async fn handle_order(&self, bytes: &[u8]) -> Result<Obeyed, OrderError> {
@@ -218,10 +217,10 @@ fn order_result(core: &Core, signed_order: &SignedOrder) -> Obeyed {
 }
 
 /// Adds this node's signature to an order, as proof that it was carried out.
-fn countersign(core: &Core, note: &note::SignedNote) -> Vec<u8> {
+fn countersign(core: &Core, note: &tlog::SignedNote) -> Vec<u8> {
     let mut lines: Vec<SignatureLine> = note.signatures().to_vec();
     lines.push(core.disk.log_key.sign(note.text()));
-    note::SignedNote::assemble(note.text(), lines).map_or_else(
+    tlog::SignedNote::assemble(note.text(), lines).map_or_else(
         |error| {
             tracing::error!(%error, "an order could not be countersigned");
             Vec::new()
@@ -230,7 +229,7 @@ fn countersign(core: &Core, note: &note::SignedNote) -> Vec<u8> {
     )
 }
 
-fn signer(note: &note::SignedNote) -> &str {
+fn signer(note: &tlog::SignedNote) -> &str {
     let first = note.signatures().first();
     first.map_or("nobody", |line| line.name.as_str())
 }

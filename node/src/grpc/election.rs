@@ -4,19 +4,17 @@ use std::fmt::Display;
 
 use bytes::Bytes;
 use ledger::{Command, Outcome, RuleLevel};
-use merkle::{LeafIndex, TreeSize, sha256};
-use note::{Limits, SignedNote};
 use proto::v1::election_server::Election;
 use proto::v1::{
     Bundle, GetBundleRequest, InitRequest, InitResponse, Initialized, Member, RecoverRequest,
     Refusal, RetireRequest, RetireResponse, init_response, recover_request,
 };
 use receipt::Manifest;
+use tlog::{LeafIndex, Limits, SignedNote, TreeSize, sha256};
 use tokio::time::timeout;
 use tonic::{Request, Response, Status};
 
-use super::Service;
-use super::bundle;
+use super::{Service, bundle};
 use crate::cluster::bootstrap::InitialMembers;
 use crate::cluster::{bundles, recovery};
 use crate::cosigning::stop::StopKind;
@@ -26,8 +24,7 @@ use crate::grpc::status;
 use crate::identity::whoami;
 use crate::orders::OrderError;
 use crate::orders::authorization::{verify_founding, verify_recovery};
-use crate::submission;
-use crate::{Core, ReadPriority};
+use crate::{Core, ReadPriority, submission};
 
 impl Service {
     /// Reserves the start of a cluster on this node for one caller, whose order has already been checked.

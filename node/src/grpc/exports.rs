@@ -1,10 +1,10 @@
 //! `Exports`: results as files and as a feed, from `export_cache.rs`.
 
 use bytes::Bytes;
-use export::Download;
 use futures::stream::BoxStream;
 use proto::v1::exports_server::Exports;
 use proto::v1::{ExportChunk, ExportHead, FeedPage, GetExportRequest, GetFeedRequest};
+use results::Download;
 use tonic::{Request, Response, Status};
 
 use super::Service;
@@ -66,7 +66,7 @@ fn export_head(export_set: &ExportSet, format: Download, file: &[u8]) -> ExportH
         file_name: format.file_name(&export_set.publication),
         media_type: format.media_type().to_owned(),
         bytes: u64::try_from(file.len()).unwrap_or(u64::MAX),
-        sha256: merkle::sha256(file).as_bytes().to_vec().into(),
+        sha256: tlog::sha256(file).as_bytes().to_vec().into(),
         tree_size: log.size.get(),
         root: log.root.as_bytes().to_vec().into(),
         linearizable: false,

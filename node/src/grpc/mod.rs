@@ -20,7 +20,7 @@ pub(crate) mod transparency;
 
 use std::sync::Arc;
 
-use export::Shown;
+use ::results::Shown;
 use proto::v1::activity_server::ActivityServer;
 use proto::v1::canvass_server::CanvassServer;
 use proto::v1::cluster_server::ClusterServer;

@@ -3,13 +3,13 @@
 
 use std::time::Duration;
 
+use crate::telemetry::Label as _;
 use futures::future::OptionFuture;
 use ledger::{RuleLevel, View};
 use proto::health::{Cause, Severity, TEST_AGE_HEADER};
 use proto::v1::node_status::{Check, Embargo};
 use proto::v1::status_server::Status as StatusService;
 use proto::v1::{GetStatusRequest, NodeStatus};
-use telemetry::Label as _;
 use tonic::{Request, Response, Status};
 
 use super::Service;

@@ -4,6 +4,7 @@
 use std::net::TcpListener;
 use std::sync::Arc;
 
+use crate::telemetry::traces;
 use ledger::Outcome;
 use proto::raft::cosign_response::Refusal;
 use proto::raft::peer_server::{Peer, PeerServer};
@@ -15,7 +16,6 @@ use proto::raft::{
     work_response,
 };
 use replica::grpc::{MAX_MESSAGE_BYTES, PeerGuard, RaftService};
-use telemetry::traces;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
@@ -31,8 +31,7 @@ use crate::grpc::status;
 use crate::headquarters::{images, work};
 use crate::identity::tls::TlsIdentity;
 use crate::process::blocking;
-use crate::submission;
-use crate::{Core, ReadError};
+use crate::{Core, ReadError, submission};
 
 /// Serves consensus and the other calls between nodes.
 pub(crate) async fn serve(

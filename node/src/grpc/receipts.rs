@@ -1,11 +1,11 @@
 //! `Receipts`: the receipt of a leaf, by its index, its hash, the hash of its text or its code.
 
-use merkle::{LeafHash, LeafIndex};
 use proto::v1::get_receipt_request::Leaf;
 use proto::v1::get_receipt_response::Result as Answer;
 use proto::v1::receipts_server::Receipts;
 use proto::v1::{self, GetReceiptRequest, GetReceiptResponse};
 use receipt::{ReceiptLevel, ShortCode};
+use tlog::{LeafHash, LeafIndex};
 use tonic::{Request, Response, Status};
 
 use super::Service;

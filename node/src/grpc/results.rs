@@ -11,13 +11,13 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use caucus::ContestId;
-use export::Shown;
 use futures::future::BoxFuture;
 use prost::Message;
 use proto::v1::results_server::SERVICE_NAME;
 use proto::v1::{
     GetOutlookRequest, GetResultsRequest, Outlook, ResultsSnapshot, WatchResultsRequest,
 };
+use results::Shown;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::body::Body;
 use tonic::codegen::http;

@@ -8,8 +8,8 @@ use crate::front::{CallError, SHORT_RETRY};
 use crate::submission::RecordError;
 
 /// Reads a hash in a request.
-pub(crate) fn parse_hash(bytes: &[u8]) -> Result<merkle::Hash, Status> {
-    merkle::Hash::from_slice(bytes).ok_or_else(|| invalid("a hash has 32 bytes"))
+pub(crate) fn parse_hash(bytes: &[u8]) -> Result<tlog::Hash, Status> {
+    tlog::Hash::from_slice(bytes).ok_or_else(|| invalid("a hash has 32 bytes"))
 }
 
 /// A field of a request has an invalid value.
@@ -60,7 +60,7 @@ impl From<RecordError> for Status {
 
 #[cfg(test)]
 mod tests {
-    use telemetry::RejectReason;
+    use crate::telemetry::RejectReason;
 
     use super::*;
 

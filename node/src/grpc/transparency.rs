@@ -1,11 +1,11 @@
 //! `Transparency`: data for checking the log: checkpoint, entries and proofs.
 
-use merkle::{LeafIndex, TreeSize};
 use proto::v1::transparency_server::Transparency;
 use proto::v1::{
     GetCheckpointRequest, GetCheckpointResponse, GetConsistencyProofRequest, GetEntriesRequest,
     GetEntriesResponse, GetInclusionProofRequest, ProofResponse,
 };
+use tlog::{LeafIndex, TreeSize};
 use tonic::{Request, Response, Status};
 
 use super::Service;
@@ -91,7 +91,7 @@ impl Transparency for Service {
     }
 }
 
-fn proof_response(proof: Option<Vec<merkle::Hash>>) -> Result<Response<ProofResponse>, Status> {
+fn proof_response(proof: Option<Vec<tlog::Hash>>) -> Result<Response<ProofResponse>, Status> {
     let hashes =
         proof.ok_or_else(|| status::invalid("this node's tree has no such size or leaf"))?;
     let hashes = hashes.iter().map(|hash| hash.as_bytes().to_vec().into());

@@ -20,9 +20,9 @@ use std::time::Duration;
 
 use headquarters::{Headquarters, NodeDeletion};
 use ledger::{Fault, Tables};
-use note::b64;
 use replica::ReplicaStatus;
 use store::StateDb;
+use tlog::b64;
 use tokio::time::{sleep, timeout};
 
 use super::work::{RemainingWork, read, wait_for_check};

@@ -5,12 +5,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::telemetry::ImageRefusal;
 use bytes::Bytes;
 use headquarters::{Answer, Command, KnownImage};
-use merkle::Hash;
-use note::b64;
 use store::{HashedFiles, TransferState};
-use telemetry::ImageRefusal;
+use tlog::{Hash, b64};
 use tokio::task::JoinSet;
 
 use super::work::{RemainingWork, read, record, wait_for_check};

@@ -10,9 +10,8 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use headquarters::{AddedKey, SecurityKey, Touch};
-use merkle::sha256;
-use note::b64;
 use parking_lot::Mutex;
+use tlog::{b64, sha256};
 
 use crate::process::random;
 
@@ -66,7 +65,7 @@ impl Challenges {
         u128::from(age) < LIFETIME.as_millis() && answered.insert(challenge.to_vec(), now).is_none()
     }
 
-    fn hash(&self, prefix: &[u8]) -> Option<merkle::Hash> {
+    fn hash(&self, prefix: &[u8]) -> Option<tlog::Hash> {
         Some(sha256(&[&self.secret?[..], prefix].concat()))
     }
 
@@ -95,7 +94,7 @@ impl Challenges {
 
 #[cfg(test)]
 mod tests {
-    use note::{KeyName, SignerKey};
+    use tlog::{KeyName, SignerKey};
 
     use super::*;
 

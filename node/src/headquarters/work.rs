@@ -10,9 +10,9 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use headquarters::{Answer, Command, Headquarters, Queue, QueueView, Refusal};
 use ledger::{Fault, Tables, View};
-use merkle::TreeSize;
 use replica::AppliedPosition;
 use replica::rocks::TablesSnapshot;
+use tlog::TreeSize;
 use tokio::sync::watch;
 use tokio::time::sleep;
 

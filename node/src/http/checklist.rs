@@ -8,8 +8,8 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use headquarters::readiness::{ClusterFacts, Findings, Readiness, SharedFindings};
 use headquarters::{Role, parse_signed_text};
-use note::{SignedNote, b64};
 use parking_lot::Mutex;
+use tlog::{SignedNote, b64};
 
 use crate::front::problem::Problem;
 use crate::front::response;

@@ -19,7 +19,7 @@ use crate::front::response::{JSON, NO_CACHE, TaggedContent, accepts_encoding};
 /// JSON, plain and compressed, with a tag that changes with its content.
 #[derive(Debug)]
 pub(super) struct CompressedJson {
-    tag: merkle::Hash,
+    tag: tlog::Hash,
     bytes: CompressedBytes,
 }
 
@@ -43,7 +43,7 @@ impl CompressedJson {
     fn json(value: &impl Serialize) -> io::Result<Self> {
         let plain = serde_json::to_vec(value)?;
         Ok(Self {
-            tag: merkle::sha256(&plain),
+            tag: tlog::sha256(&plain),
             bytes: CompressedBytes::new(plain)?,
         })
     }

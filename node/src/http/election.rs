@@ -5,8 +5,8 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::response::Response;
 use ledger::AmendView;
-use merkle::Hash;
 use serde::Serialize;
+use tlog::Hash;
 
 use crate::front::problem::Problem;
 use crate::front::response::{self, IMMUTABLE, TEXT};
@@ -53,7 +53,7 @@ pub(super) async fn manifest(
     State(core): State<Arc<Core>>,
     Path(version): Path<String>,
 ) -> Result<Response, Problem> {
-    let number = note::parse_decimal(&version)
+    let number = tlog::parse_decimal(&version)
         .ok_or_else(|| Problem::invalid("a manifest's version is a number, from 1"))?;
     let reading = core.read_with(ReadPriority::High, move |_, view| {
         let versions = view.manifests()?;

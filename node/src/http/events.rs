@@ -14,9 +14,9 @@ use axum::http::{HeaderMap, HeaderName, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use caucus::ContestId;
-use export::Shown;
 use futures::StreamExt as _;
 use replica::AppliedPosition;
+use results::Shown;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -95,7 +95,7 @@ fn stream(
     headers: &HeaderMap,
 ) -> Response {
     let last_id = headers.get("last-event-id");
-    let last_id = last_id.and_then(|id| note::parse_decimal(id.to_str().ok()?));
+    let last_id = last_id.and_then(|id| tlog::parse_decimal(id.to_str().ok()?));
     let subscriber = Subscriber {
         applied: core.replica.applied_watch(),
         topic,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 use axum::response::{IntoResponse, Response};
-use export::Download;
+use results::Download;
 
 use super::compressed_json::smallest_encoding;
 use crate::cache_headers::ResultsCacheHeaders;
@@ -27,7 +27,7 @@ pub(super) async fn page(
 ) -> Result<Response, Problem> {
     let number = |name: &str| match query.get(name) {
         None => Ok(0),
-        Some(text) => note::parse_decimal(text)
+        Some(text) => tlog::parse_decimal(text)
             .ok_or_else(|| Problem::invalid(format!("`{name}` is a number, from 0"))),
     };
     let (cursor, limit) = (number("cursor")?, number("limit")?);
@@ -52,7 +52,7 @@ pub(super) async fn file(
     let size = HeaderValue::from(export_set.publication.log.size.get());
     // The same log always gives the same file, except for the time of its creation.
     let tagged = TaggedContent {
-        tag: merkle::sha256(&file.uncompressed),
+        tag: tlog::sha256(&file.uncompressed),
         cache_control: NO_CACHE,
         content_type: format.media_type(),
     };

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use axum::extract::{Path, Query, State};
 use axum::response::Response;
 use ledger::{Fault, Tables, View};
-use merkle::{EntryBundle, LeafIndex, Tile, TreeSize};
-use witness::AddCheckpoint;
+use tlog::witness::AddCheckpoint;
+use tlog::{EntryBundle, LeafIndex, Tile, TreeSize};
 
 use crate::Core;
 use crate::cosigning::receipts;
@@ -141,7 +141,7 @@ pub(super) async fn consistency(
 fn parse_sizes(query: &BTreeMap<String, String>) -> Result<(TreeSize, Option<TreeSize>), Problem> {
     let size = |name: &str| {
         let value = query.get(name).map(|text| {
-            note::parse_decimal(text)
+            tlog::parse_decimal(text)
                 .map(TreeSize::new)
                 .ok_or_else(|| Problem::invalid(format!("`{name}` is a number of leaves")))
         });

@@ -23,6 +23,7 @@ mod units;
 
 use std::sync::Arc;
 
+use assets::runbooks;
 use axum::Router;
 use axum::extract::{FromRef, Request};
 use axum::response::{IntoResponse, Redirect, Response};

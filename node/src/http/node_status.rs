@@ -6,9 +6,9 @@ use std::sync::Arc;
 use axum::extract::{Query, State};
 use axum::http::StatusCode;
 use axum::response::Response;
-use note::b64;
 use reqwest::Url;
 use serde::Serialize;
+use tlog::b64;
 
 use crate::Core;
 use crate::config::ZoneName;
@@ -101,7 +101,7 @@ pub(super) async fn status(
         rehearsal,
         embargoed,
         node: core.whoami.id.clone(),
-        version: crate::VERSION,
+        version: files::VERSION,
         leads: core.is_leader(),
         has_leader: core.has_leader(),
         ready: readiness::all_passed(&checks),
@@ -126,7 +126,7 @@ fn directory_hashes(core: &Core) -> Vec<String> {
     core.replica.read_status(|status| {
         let nodes = status.members.nodes.values();
         nodes
-            .map(|node| b64::encode_hash(&merkle::sha256(node.incarnation.as_bytes())))
+            .map(|node| b64::encode_hash(&tlog::sha256(node.incarnation.as_bytes())))
             .collect()
     })
 }

@@ -9,11 +9,11 @@ use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
 use caucus::{FindingCode, Rules, Slot};
 use ledger::{AttestStanding, Fault, Head, LeafRef, Tables, UnitView, View};
-use merkle::{Hash, LeafHash};
 use proto::json::ReceiptJson;
 use proto::v1::Beside;
 use receipt::{ReceiptLevel, ShortCode, UnverifiedReceipt};
 use serde::Serialize;
+use tlog::{Hash, LeafHash};
 
 use crate::cosigning::checkpoints::CheckpointLevel;
 use crate::cosigning::receipts::{self, LeafLocation, ReceiptLookup};
@@ -265,7 +265,7 @@ mod tests {
 
     #[test]
     fn a_leaf_is_asked_for_by_its_hash_or_its_code() {
-        let hash = merkle::leaf_hash(b"a report");
+        let hash = tlog::leaf_hash(b"a report");
         assert_eq!(LeafId::parse(&hash.to_hex()).unwrap(), LeafId::Hash(hash));
         let code = ShortCode::of_leaf(&hash);
         let spoken = code.to_string();
@@ -281,10 +281,10 @@ mod tests {
 
     #[test]
     fn a_misread_code_is_a_bad_request_that_says_so() {
-        let code = ShortCode::of_leaf(&merkle::leaf_hash(b"a report")).to_string();
+        let code = ShortCode::of_leaf(&tlog::leaf_hash(b"a report")).to_string();
         let last = if code.ends_with('0') { "1" } else { "0" };
         let misread = format!("{}{last}", code.get(..code.len() - 1).unwrap());
-        let upper = merkle::leaf_hash(b"a report").to_hex().to_uppercase();
+        let upper = tlog::leaf_hash(b"a report").to_hex().to_uppercase();
         for (text, message) in [
             (misread.as_str(), "misread"),
             (upper.as_str(), "lower-case"),

@@ -8,8 +8,8 @@ use axum::extract::{Extension, Query, State};
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use caucus::ContestId;
-use export::Shown;
-use export::canvass::Canvass;
+use results::Shown;
+use results::canvass::Canvass;
 
 use super::compressed_json::CompressedJson;
 use crate::Core;

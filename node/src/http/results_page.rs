@@ -1,4 +1,4 @@
-//! The documents of the results page (`export::page`). Their only query is `contest`, so a cache can ignore all others.
+//! The documents of the results page (`results::page`). Their only query is `contest`, so a cache can ignore all others.
 //! Without it they are about the whole election.
 
 use std::sync::Arc;
@@ -8,10 +8,10 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse as _, Response};
 use caucus::ContestId;
-use export::Shown;
-use export::page::{Colours, Contests, Counties, Precinct, Precincts, Scan, Totals};
 use ledger::{Fault, Tables, View};
 use parking_lot::Mutex;
+use results::Shown;
+use results::page::{Colours, Contests, Counties, Precinct, Precincts, Scan, Totals};
 
 use super::compressed_json::CompressedJson;
 use crate::cache_headers::ResultsCacheHeaders;

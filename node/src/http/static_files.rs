@@ -4,12 +4,13 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use assets::pages;
+use assets::pages::{PageFile, PageFiles};
 use axum::extract::State;
 use axum::http::uri::Authority;
 use axum::http::{Extensions, HeaderMap, HeaderValue, StatusCode, Uri, header};
 use axum::response::{Html, IntoResponse, Response};
 use bytes::Bytes;
-use pages::{PageFile, PageFiles};
 
 use crate::Core;
 use crate::front::networks;
@@ -116,7 +117,7 @@ fn file_response(
 ) -> Response {
     let mut hash = file.hash;
     if let Some(policy) = policy {
-        hash = merkle::sha256(&[hash.as_bytes(), policy.as_bytes()].concat());
+        hash = tlog::sha256(&[hash.as_bytes(), policy.as_bytes()].concat());
     }
     // The names of files in `assets` change with their content.
     let cache_control = match path {

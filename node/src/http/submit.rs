@@ -106,9 +106,9 @@ mod tests {
 
     #[tokio::test]
     async fn a_refusal_says_its_code_what_to_do_and_what_stands() {
-        let hash = merkle::leaf_hash(b"what stands");
+        let hash = tlog::leaf_hash(b"what stands");
         let head = Head {
-            index: merkle::LeafIndex::new(7),
+            index: tlog::LeafIndex::new(7),
             hash,
             seq: 2,
         };

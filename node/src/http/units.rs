@@ -6,10 +6,10 @@ use std::sync::Arc;
 use axum::extract::{Extension, Path, Query, State};
 use axum::response::Response;
 use caucus::{CountyId, Standing};
-use note::b64;
 use proto::convert::answer::read_head;
 use proto::v1::{UnitResult, UnitTrace};
 use serde::Serialize;
+use tlog::b64;
 
 use super::receipts::HeadJson;
 use super::unit_search::UnitSearch;
@@ -235,7 +235,7 @@ pub(super) async fn card(
     State(core): State<Arc<Core>>,
     Path(key): Path<String>,
 ) -> Result<Response, Problem> {
-    let public_key = merkle::Hash::from_hex(&key)
+    let public_key = tlog::Hash::from_hex(&key)
         .ok_or_else(|| Problem::invalid("a public key has 64 hexadecimal digits"))?;
     let found = core.read_with(ReadPriority::High, move |_, view| {
         view.key_on_card(public_key.as_bytes())

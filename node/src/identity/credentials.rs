@@ -6,10 +6,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use merkle::{Hash, sha256};
+use crate::telemetry;
+use crate::telemetry::{CertificateUse, Metrics};
 use parking_lot::Mutex;
 use replica::grpc::GrpcTransport;
-use telemetry::{CertificateUse, Metrics};
+use tlog::{Hash, sha256};
 
 use crate::NodeError;
 use crate::config::{Api, Peers};

@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use keyfile::Passphrase;
-use note::{CosignerKey, Origin, SignerKey};
+use files::keyfile;
+use files::keyfile::Passphrase;
+use tlog::{CosignerKey, Origin, SignerKey};
 
 use crate::config::Config;
 use crate::process::node_error::NodeError;
@@ -98,8 +99,8 @@ fn key_error(file: &Path, reason: &(impl ToString + ?Sized)) -> NodeError {
 
 #[cfg(test)]
 mod tests {
-    use keyfile::{SaltAndIv, SecretKey};
-    use note::KeyName;
+    use files::keyfile::{SaltAndIv, SecretKey};
+    use tlog::KeyName;
 
     use super::*;
 

@@ -189,7 +189,7 @@ impl PeerName {
         let (election, ordinal) = uri.strip_prefix("tally://")?.split_once("/node/")?;
         Some(Self {
             election: ElectionId::parse(election).ok()?,
-            ordinal: note::parse_decimal(ordinal)?,
+            ordinal: tlog::parse_decimal(ordinal)?,
         })
     }
 }

@@ -1,9 +1,8 @@
 //! This node's identity, and whether it matches the manifest. The id, the ordinal and both keys are compared with the
 //! node's line.
 
-use merkle::Hash;
-use note::{Origin, VerifierKey};
 use receipt::Manifest;
+use tlog::{Hash, Origin, VerifierKey};
 
 use crate::config::HostPort;
 use crate::process::node_error::NodeError;

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::telemetry::ReceiptLevel;
 use caucus::Standing;
 use headquarters::Headquarters;
 use replica::{ReplicaStatus, Role};
-use telemetry::ReceiptLevel;
 
 use crate::figures::embargo;
 use crate::figures::progress::Progress;

@@ -17,7 +17,7 @@ use axum::extract::{Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use merkle::{Hash, sha256};
+use tlog::{Hash, sha256};
 use tokio::time::timeout;
 
 use crate::Core;
@@ -132,6 +132,6 @@ async fn readyz(
 }
 
 async fn version() -> Response {
-    let version = serde_json::json!({ "name": "tally-node", "version": crate::VERSION });
+    let version = serde_json::json!({ "name": "tally-node", "version": files::VERSION });
     axum::Json(version).into_response()
 }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use ledger::RuleLevel;
 use proto::raft::cosign_response::Refusal;
 use proto::v1::node_activity::Witness;
-use witness::gossip::FRESH;
+use tlog::witness::gossip::FRESH;
 
 use crate::consensus::cluster_clock::PeerClocks;
 use crate::figures::progress::LastChange;
@@ -226,7 +226,7 @@ mod tests {
         let (mut observed, voters) = (Observations::default(), BTreeSet::from([1, 2, 3]));
         assert_eq!(observed.count_present(&voters, 1, at(9)), 1);
         for peer in [2, 4] {
-            let sent = note::UnixSeconds::new(0);
+            let sent = tlog::UnixSeconds::new(0);
             observed.clocks.record(peer, sent, at(0), at(9));
         }
         assert_eq!(observed.count_present(&voters, 1, at(11)), 2);

@@ -11,12 +11,12 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use crate::telemetry::{CertificateUse, Label, NodeCheck};
+use assets::runbooks::limits;
 use proto::health::{Cause, Severity};
 use proto::raft::cosign_response::Refusal;
 use replica::{PeerNode, ReplicaStatus};
-use runbooks::limits;
-use telemetry::{CertificateUse, Label, NodeCheck};
-use witness::gossip::Stand;
+use tlog::witness::gossip::Stand;
 
 use crate::Core;
 use crate::consensus::barrier;
@@ -436,8 +436,7 @@ fn check_read(core: &Core) -> Verdict {
 
 #[cfg(test)]
 mod tests {
-    use merkle::Hash;
-    use note::Origin;
+    use tlog::{Hash, Origin};
 
     use super::*;
     use crate::config::HostPort;

@@ -1,8 +1,8 @@
 //! Checks whether an administrator has signed a note.
 
 use ledger::{Fault, Tables, View};
-use note::{SignedNote, VerifierKey};
 use receipt::leaf::Role;
+use tlog::{SignedNote, VerifierKey};
 
 /// Whether an active administrator has signed, according to this state.
 pub(crate) fn have_signed<T: Tables>(view: &View<'_, T>, note: &SignedNote) -> Result<bool, Fault> {
@@ -24,7 +24,7 @@ pub(crate) fn signed_by<'k>(
 
 #[cfg(test)]
 mod tests {
-    use note::{KeyName, SignerKey};
+    use tlog::{KeyName, SignerKey};
 
     use super::*;
 

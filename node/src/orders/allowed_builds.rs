@@ -7,10 +7,10 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use note::SignedNote;
 use parking_lot::Mutex;
 use receipt::BuildFreeze;
 use store::DurableFile;
+use tlog::SignedNote;
 
 use crate::process::blocking;
 use crate::process::node_error::NodeError;
@@ -129,15 +129,15 @@ impl AllowedBuilds {
 #[cfg(test)]
 mod tests {
     use caucus::{ElectionId, SubmissionId};
-    use note::{KeyName, SignerKey, UnixSeconds};
     use receipt::Header;
+    use tlog::{KeyName, SignerKey, UnixSeconds};
 
     use super::*;
 
     fn signed(time: u64, builds: &str) -> SignedBuildFreeze {
         let header = Header {
             election: ElectionId::parse("e").unwrap(),
-            genesis: Some(merkle::sha256(b"manifest")),
+            genesis: Some(tlog::sha256(b"manifest")),
             id: SubmissionId::from_bytes([7; 16]),
             time: UnixSeconds::new(time),
         };

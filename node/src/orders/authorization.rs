@@ -3,10 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use merkle::Hash;
-use note::{SignedNote, UnixSeconds, VerifierKey};
 use receipt::leaf::Role;
 use receipt::{Election, Header, Manifest, Order, OrderVerb};
+use tlog::{Hash, SignedNote, UnixSeconds, VerifierKey};
 
 use super::{OrderError, OrderRefusal};
 use crate::Core;

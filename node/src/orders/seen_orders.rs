@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use note::UnixSeconds;
 use parking_lot::Mutex;
+use tlog::UnixSeconds;
 
 /// The orders that this process has seen. They are removed when they expire.
 #[derive(Debug, Default)]

@@ -4,7 +4,7 @@ use std::fmt;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use ledger::UnixMillis;
-use note::UnixSeconds;
+use tlog::UnixSeconds;
 
 /// Gives the current time. Tests use a clock that they move themselves.
 pub trait Clock: fmt::Debug + Send + Sync + 'static {

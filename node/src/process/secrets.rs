@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use keyfile::{ExposedSecret, SecretFile};
+use files::keyfile::{ExposedSecret, SecretFile};
 
 use crate::process::node_error::NodeError;
 

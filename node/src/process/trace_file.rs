@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::telemetry::Metrics;
 use parking_lot::Mutex;
 use replica::trace::Event;
-use telemetry::Metrics;
 
 use crate::process::clock::Clock;
 

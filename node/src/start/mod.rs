@@ -10,23 +10,22 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::telemetry::{LabelValues, Metrics};
 use axum::Router;
 use axum_server::Handle;
 use caucus::Standing;
-use export::{Download, Format};
 use futures::future::BoxFuture;
 use headquarters::Queue;
 use replica::ReplicaConfig;
 use replica::grpc::{GrpcTransport, Incarnations, PeerGuard, TransportConfig, certificate_check};
 use replica::interfaces::State as _;
 use replica::rocks::RocksLog;
-use telemetry::{LabelValues, Metrics};
+use results::{Download, Format};
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tonic_health::server::HealthReporter;
 
-use crate::Core;
 use crate::cluster::voters;
 use crate::config::Config;
 use crate::consensus::peer_calls::PeerCalls;
@@ -39,10 +38,8 @@ use crate::directory::{deleted_files, membership, open};
 use crate::figures::export_cache::ExportCache;
 use crate::front::listeners::{Listeners, Port, sweep};
 use crate::front::policy::RoutePolicies;
-use crate::grpc;
 use crate::grpc::peer_service;
 use crate::headquarters::{erase, images};
-use crate::http;
 use crate::identity::credentials::Credentials;
 use crate::identity::keys::NodeKeys;
 use crate::identity::tls::{self, PeerCredentials};
@@ -55,6 +52,7 @@ use crate::process::tasks::Tasks;
 use crate::process::trace_file::{TraceFile, TracingObserver};
 use crate::process::{blocking, open_files, random};
 use crate::submission::deliver_receipts;
+use crate::{Core, grpc, http};
 
 /// A running node. Dropping it without [`RunningNode::stop`] has the effect of a crash.
 #[derive(Debug)]
@@ -357,7 +355,7 @@ fn new_metrics() -> Result<Metrics, NodeError> {
         standings: &Standing::ALL.map(Standing::as_str),
         queues: &Queue::ALL.map(Queue::name),
         export_formats: &export_formats,
-        version: crate::VERSION,
+        version: files::VERSION,
     };
     Metrics::new(names).map_err(|error| NodeError::system("register the metrics", error))
 }
@@ -380,7 +378,7 @@ fn new_transport(
     credentials: &PeerCredentials,
     consensus: &ConsensusRuntime,
 ) -> Result<Arc<GrpcTransport>, NodeError> {
-    let genesis = note::b64::encode_hash(&whoami.genesis);
+    let genesis = tlog::b64::encode_hash(&whoami.genesis);
     let client = credentials.client.clone();
     let transport_config = TransportConfig::new(genesis, whoami.ordinal, incarnation, client);
     GrpcTransport::new(transport_config, consensus.handle.clone())
@@ -458,7 +456,7 @@ fn peer_guard(core: &Core) -> PeerGuard {
     let check_name = certificate_check(&whoami.election);
     let lookup = incarnations::incarnation_lookup(core.replica.watch());
     PeerGuard::new(
-        note::b64::encode_hash(&whoami.genesis),
+        tlog::b64::encode_hash(&whoami.genesis),
         whoami.ordinal,
         Incarnations::new(core.disk.incarnation.to_string(), lookup)
             .with_lost_flag(Arc::clone(&core.lost_directory)),

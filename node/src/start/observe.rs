@@ -6,12 +6,10 @@ use std::time::Duration;
 
 use tonic_health::server::HealthReporter;
 
-use crate::Core;
-use crate::NodeError;
-use crate::grpc;
 use crate::identity::whoami;
 use crate::operations::{gauges, readiness};
 use crate::process::tasks::every;
+use crate::{Core, NodeError, grpc};
 
 /// The interval between two checks.
 const PERIOD: Duration = Duration::from_millis(500);

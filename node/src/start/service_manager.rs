@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use files::printable;
 use sd_notify::NotifyState;
 
 use crate::start::RunningNode;

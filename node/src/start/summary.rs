@@ -51,8 +51,8 @@ fn line(
 
 #[cfg(test)]
 mod tests {
+    use crate::telemetry::NodeCheck;
     use proto::health::Cause;
-    use telemetry::NodeCheck;
 
     use super::*;
     use crate::operations::readiness::Verdict;

@@ -5,7 +5,7 @@
 use caucus::Refusal;
 use headquarters::Headquarters;
 use ledger::{Command, Fault, Outcome, Tables};
-use note::SignedNote;
+use tlog::SignedNote;
 
 /// Refuses a note if headquarters refuses one of its signers.
 pub(super) fn refuse_lost_card<T: Tables>(

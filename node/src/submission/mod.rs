@@ -23,12 +23,12 @@ mod recovery_gate;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use crate::telemetry::SubmissionOutcome;
+use crate::telemetry::traces::TARGET;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use ledger::{Command, Effect, Outcome, RuleLevel};
 use proto::convert::answer::Answer;
-use telemetry::SubmissionOutcome;
-use telemetry::traces::TARGET;
 use tracing::{Instrument as _, trace_span};
 
 pub(crate) use self::batches::NextBatch;

@@ -8,18 +8,16 @@
 
 use std::sync::Arc;
 
+use crate::telemetry::ForwardResult;
+use crate::telemetry::traces::TARGET;
 use futures::future::BoxFuture;
 use ledger::{Act, Command, Effect, Outcome, RuleLevel};
 use replica::codec::DecodedEntry;
-use telemetry::ForwardResult;
-use telemetry::traces::TARGET;
 use tokio::runtime::Handle;
 use tracing::{Instrument as _, trace_span};
 
-use super::RecordError;
-use super::batches;
 use super::leader::run_on_leader;
-use super::{listed_names, lost_cards};
+use super::{RecordError, batches, listed_names, lost_cards};
 use crate::consensus::peer_calls::ForwardAnswer;
 use crate::{Core, ReadError};
 

@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use ledger::{Fault, Tables, View};
-use merkle::{LeafIndex, TreeSize};
 use parking_lot::Mutex;
 use receipt::ReceiptLevel;
+use tlog::{LeafIndex, TreeSize};
 use tokio::sync::{Notify, oneshot};
 use tokio::time::timeout;
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use merkle::{Hash, leaf_hash};
 use parking_lot::Mutex;
 use store::DurableFile;
+use tlog::{Hash, leaf_hash};
 
 use crate::process::blocking;
 

@@ -1,6 +1,6 @@
 # The alerts. Each has a test in ../tests. Its `summary` says what is wrong, its `description` what that means for
 # chairs, and `first_step` what to do. `runbook_url` leads to a node that has the label `site`, so that a phone can open
-# it, or else to Prometheus' own copy (`--web.user-assets`). The limits are those of crates/runbooks/src/limits.rs.
+# it, or else to Prometheus' own copy (`--web.user-assets`). The limits are those of crates/assets/src/runbooks/limits.rs.
 #
 # A node checks its own health (`/readyz?verbose`). These rules use the results of those checks, and conditions that
 # only show when all nodes are compared. Timestamps come from a node's own clock and are compared with that clock.

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use caucus::Refusal;
 use ledger::{Effect, Head, LeafRef, Outcome};
-use merkle::{Hash, LeafHash, LeafIndex};
+use tlog::{Hash, LeafHash, LeafIndex};
 
 use crate::v1::{self, submit_response};
 
@@ -141,7 +141,7 @@ mod tests {
 
     #[test]
     fn every_effect_comes_back_from_the_wire() {
-        let hash = merkle::leaf_hash(b"a note");
+        let hash = tlog::leaf_hash(b"a note");
         let index = LeafIndex::new(7);
         let head = Some(Head {
             index,

@@ -1,8 +1,7 @@
 //! The election bundle on the wire. These conversions verify nothing; `receipt::Election::open` does.
 
-use merkle::{LeafIndex, sha256};
-use note::SignedNote;
 use receipt::{Bundle, BundledManifest};
+use tlog::{LeafIndex, SignedNote, sha256};
 
 use crate::v1;
 

@@ -35,7 +35,7 @@ async fn read(mut events: Response, mut reader: Reader) {
     while let Ok(Some(event)) = events.chunk().await {
         let line = event.strip_prefix(b"id: ").unwrap_or_default();
         let id = line.split(|byte| *byte == b'\n').next().unwrap_or_default();
-        if let Some(size) = std::str::from_utf8(id).ok().and_then(note::parse_decimal) {
+        if let Some(size) = std::str::from_utf8(id).ok().and_then(tlog::parse_decimal) {
             reader.got(event.len(), size);
         }
     }

@@ -8,9 +8,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::random::SeededRandom;
-use client_core::{Client, chair};
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::random::SeededRandom;
+use cluster_client::{Client, chair};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Role, Scope, StatedReason};
 use reqwest::Certificate;
@@ -143,7 +143,7 @@ async fn longest_delay(cache: &Cache, publishers: &Publishers) -> anyhow::Result
 
 struct Publishers {
     desk: Desk,
-    made: Arc<ceremony::Made>,
+    made: Arc<setup::Made>,
 }
 
 impl Publishers {

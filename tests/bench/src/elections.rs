@@ -8,7 +8,7 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use anyhow::Context;
-use client_core::clock::Clock;
+use cluster_client::clock::Clock;
 use serde_json::json;
 use tests::load::{Load, Tally, Times};
 use tests::stage::Stage;

@@ -8,11 +8,10 @@
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
-use std::fmt;
 use std::iter::{Cycle, Skip};
-use std::slice;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+use std::{fmt, slice};
 
 use anyhow::{Context, bail, ensure};
 use futures::future::try_join_all;

@@ -1,11 +1,11 @@
 //! Turns the lines of `decisions.txt` into calls with every combination of parameters.
 
-use note::b64;
 use prost::encoding::{bytes, string, uint64};
 use receipt::Receipt;
 use reqwest::header::HeaderMap;
 use reqwest::{Client, Method, StatusCode, Url};
 use tests::stage::Stage;
+use tlog::b64;
 
 use super::leaf;
 use super::marks::Marks;
@@ -205,7 +205,7 @@ impl Targets<'_> {
             &report.leaf_hash().as_bytes().to_vec(),
             messages.push_mut(Vec::new()),
         );
-        let text_hash = merkle::sha256(report.leaf().text().as_bytes());
+        let text_hash = tlog::sha256(report.leaf().text().as_bytes());
         bytes::encode(
             3,
             &text_hash.as_bytes().to_vec(),

@@ -58,7 +58,7 @@ async fn no_contest_shows_a_figure_before_the_embargo_ends() {
         api: stage.cluster.made.plan.nodes[0].api.to_string(),
         units: vec![unit.to_string()],
         receipts: vec![receipt],
-        image: merkle::sha256(b"none").to_hex(),
+        image: tlog::sha256(b"none").to_hex(),
         size: 2,
     };
     let calls = targets.calls_for_contests(&["house13", "levy"]);

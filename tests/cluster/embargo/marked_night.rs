@@ -1,12 +1,12 @@
 //! A small night under embargo, whose figures are easy to recognise.
 
 use caucus::{Cell, ColumnId, Kind, UnitId, Worksheet};
-use client_core::chair::Report;
-use note::b64;
+use cluster_client::chair::Report;
 use receipt::Receipt;
 use receipt::leaf::Role;
 use testkit::{Night, Scale};
 use tests::stage::Stage;
+use tlog::b64;
 
 use super::marks::Marks;
 use super::record;

@@ -1,7 +1,7 @@
 //! Finds marked figures in an answer: as text, in base64, and as numbers of protobuf.
 
-use note::b64;
 use prost::encoding::{WireType, decode_key, decode_varint};
+use tlog::b64;
 
 /// Numbers that no answer may contain.
 pub(super) struct Marks(pub(super) Vec<u64>);

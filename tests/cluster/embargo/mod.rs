@@ -10,13 +10,13 @@ mod night;
 mod stranger;
 mod walk;
 
-use client_core::chair;
-use client_core::clock::Clock as _;
-use client_core::random::SystemRandom;
-use note::{SignedNote, SignerKey, UnixSeconds, b64};
+use cluster_client::chair;
+use cluster_client::clock::Clock as _;
+use cluster_client::random::SystemRandom;
 use receipt::leaf::Role;
 use receipt::{Header, Leaf, ReadRequest, Receipt};
 use tests::stage::Stage;
+use tlog::{SignedNote, SignerKey, UnixSeconds, b64};
 
 fn header(stage: &Stage, age_seconds: u64) -> Header {
     let time = UnixSeconds::new(stage.desk.clock.unix().get() - age_seconds);

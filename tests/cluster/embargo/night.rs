@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
 use headquarters::{Queue, Role as DeskRole, Wish};
-use lists::import;
+use import::election;
 use reqwest::{Method, StatusCode};
 use testkit::Night;
 use tests::desks::Headquarters;
@@ -35,7 +35,7 @@ fn potosi() -> Night {
         .map(|it| (it.unit.clone(), it.clone()))
         .collect();
     night.reports = newest.into_values().collect();
-    night.roster = import::with_canary(&night.roster, import::Night::Observers).unwrap();
+    night.roster = election::with_canary(&night.roster, election::Night::Observers).unwrap();
     night
 }
 

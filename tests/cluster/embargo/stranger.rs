@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use caucus::{Kind, Rules, UnitId};
-use note::b64;
 use receipt::Receipt;
 use receipt::leaf::Role;
 use tests::cluster::beside_this_program;
@@ -12,6 +11,7 @@ use tests::ports;
 use tests::process::NodeProcess;
 use tests::program::tally;
 use tests::stage::Stage;
+use tlog::b64;
 
 use super::calls::Targets;
 use super::marked_night::{PRECINCT, QUOTED, SATELLITE, night_with_satellites, report, sheet};
@@ -159,7 +159,7 @@ impl<'s> Stranger<'s> {
             api: stage.cluster.made.plan.nodes[0].api.to_string(),
             units: [hidden, &satellite, shown].map(ToString::to_string).into(),
             receipts,
-            image: merkle::sha256(b"a sheet").to_hex(),
+            image: tlog::sha256(b"a sheet").to_hex(),
             size: 0,
         };
         Self {

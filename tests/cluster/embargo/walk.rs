@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use caucus::UnitId;
+use cluster_client::auditor;
 use futures::StreamExt as _;
 use headquarters::Role as DeskRole;
-use note::{KeyName, SignedNote, SignerKey, b64};
 use receipt::leaf::{KeyReference, Role};
 use receipt::{ReadRequest, Receipt};
 use reqwest::{Method, StatusCode};
@@ -15,6 +15,7 @@ use tests::metrics::metric;
 use tests::nightly::is_nightly;
 use tests::spares::{named, until_up};
 use tests::stage::Stage;
+use tlog::{KeyName, SignedNote, SignerKey, b64};
 
 use super::calls::{Call, Targets};
 use super::marked_night::{PRECINCT, marked_night, prepare};
@@ -143,7 +144,7 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
     stage.cluster.settled(size).await.unwrap();
     let (units, image) = (
         vec![secret.to_string(), "S-1".to_owned()],
-        merkle::sha256(&image).to_hex(),
+        tlog::sha256(&image).to_hex(),
     );
     let targets = Targets {
         stage,

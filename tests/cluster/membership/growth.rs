@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use admin::members::View;
 use admin::members::replace::{Successor, succeed};
-use client_core::connection::Connections;
+use cluster_client::connection::Connections;
 use tests::spares::{Spares, next_version, until_up};
 use tests::stage::Stage;
 
@@ -53,9 +53,9 @@ async fn a_cluster_grows_from_one_to_five_and_loses_its_leader() {
     desk.remove(&leader).await.unwrap();
     assert_eq!(voters(&connections).await, ordinals(&all));
     let election = std::sync::Arc::clone(&stage.cluster.election);
-    let everybody = client_core::Client::new(connections.clone(), election);
+    let everybody = cluster_client::Client::new(connections.clone(), election);
     let delivery = everybody.submit_signed(&stage.note(report).unwrap()).await;
-    let receipted = matches!(delivery, client_core::retry::Delivery::Receipted(_));
+    let receipted = matches!(delivery, cluster_client::retry::Delivery::Receipted(_));
     assert!(receipted, "{delivery:?}");
     // A removed node cannot join again, even with its old data directory.
     let again = desk.add(&leader).await.unwrap_err();

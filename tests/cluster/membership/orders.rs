@@ -4,13 +4,13 @@
 use std::time::Duration;
 
 use admin::members::{View, view};
-use client_core::connection::Connections;
-use note::{SignedNote, UnixSeconds};
+use cluster_client::connection::Connections;
 use proto::v1;
 use proto::v1::cluster_client::ClusterClient;
 use receipt::leaf::Role;
 use receipt::{Order, OrderVerb};
 use tests::stage::Stage;
+use tlog::{SignedNote, UnixSeconds};
 
 use super::{code, controls, voters, with_spares};
 

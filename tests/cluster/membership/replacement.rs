@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use admin::members::replace::{ReplaceStep, Replacement, succeed};
 use admin::members::{View, view};
-use client_core::connection::Connections;
+use cluster_client::connection::Connections;
 use futures::stream::{self, StreamExt};
 use receipt::leaf::{Role, StatedReason};
 use tests::figures::times;

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use admin::members::restart::{self, Restart};
 use admin::members::{Error, View};
-use client_core::clock::Clock;
+use cluster_client::clock::Clock;
 use tests::cluster::beside_this_program;
 use tests::figures::times;
 use tests::load::Times;

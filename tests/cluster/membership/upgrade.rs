@@ -7,7 +7,7 @@ mod desks;
 use std::path::Path;
 
 use admin::members::replace::Replacement;
-use client_core::clock::Clock as _;
+use cluster_client::clock::Clock as _;
 use receipt::leaf::{Role, StatedReason};
 use tests::cluster::beside_this_program;
 use tests::figures::Figures;

@@ -1,12 +1,13 @@
 //! The checks at the end of a cluster's life: the nodes' logs, the clients' history and the nodes' traces.
 
 use anyhow::{Context, anyhow, bail, ensure};
-use client_core::connection::Connections;
-use merkle::{Frontier, leaf_hash};
+use cluster_client::auditor;
+use cluster_client::connection::Connections;
 use receipt::Fingerprint;
 use tests::audit::Log;
 use tests::history::{self, FinalLog, Verdict};
 use tests::trace::{self, Line};
+use tlog::{Frontier, leaf_hash};
 
 use super::traffic::History;
 
@@ -28,7 +29,7 @@ pub(super) async fn same_log(
     let is_same = logs.iter().all(|other| other.root == log.root);
     ensure!(is_same, "the members have different logs");
     ensure!(log.duplicates()? == 0, "a report is in the log twice");
-    let (bundle, _) = client_core::bundle::fetch(connections, fingerprint).await?;
+    let (bundle, _) = cluster_client::bundle::fetch(connections, fingerprint).await?;
     log.recompute(&bundle)?;
     Ok(log)
 }

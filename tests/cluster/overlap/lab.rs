@@ -9,7 +9,7 @@ use std::time::Duration;
 use admin::members::replace::{Replacement, succeed};
 use admin::members::{View, view};
 use anyhow::{Context, ensure};
-use client_core::connection::Connections;
+use cluster_client::connection::Connections;
 use futures::future::try_join_all;
 use proto::v1::NodeStatus;
 use receipt::Manifest;

@@ -6,6 +6,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
+use cluster_client::auditor;
 use receipt::OrderVerb;
 use serde_json::Value;
 use testkit::Random;
@@ -250,7 +251,7 @@ async fn order(lab: &Lab, verb: &OrderVerb, id: &str) -> anyhow::Result<()> {
 }
 
 /// The root of the largest complete subtree. Every root depends on it until the tree has doubled, which is not soon.
-async fn first_subtree(lab: &Lab, node: u64) -> anyhow::Result<merkle::Hash> {
+async fn first_subtree(lab: &Lab, node: u64) -> anyhow::Result<tlog::Hash> {
     loop {
         let entries =
             auditor::log::fetch::fetch_log(&lab.connections, usize::try_from(node - 1)?).await;

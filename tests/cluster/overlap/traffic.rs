@@ -6,13 +6,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
-use client_core::Client;
-use client_core::chair::Report;
-use client_core::connection::Connections;
-use client_core::retry::Delivery;
+use cluster_client::Client;
+use cluster_client::chair::Report;
+use cluster_client::connection::Connections;
+use cluster_client::retry::Delivery;
 use futures::future::{join_all, try_join_all};
-use merkle::{LeafHash, leaf_hash, sha256};
-use note::SignedNote;
 use proto::v1;
 use proto::v1::results_client::ResultsClient;
 use receipt::Receipt;
@@ -20,6 +18,7 @@ use receipt::leaf::{Evidence, MediaType};
 use tests::history::{Op, OperationKind, WriteOutcome};
 use tests::load::longest_gap;
 use tests::stage::{Stage, with_more};
+use tlog::{LeafHash, SignedNote, leaf_hash, sha256};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::deadline;
@@ -226,6 +225,6 @@ fn photographs() -> Vec<Evidence> {
         bytes: 250_000,
     };
     let mut all: Vec<Evidence> = (0..PHOTOGRAPHS).map(photograph).collect();
-    all.sort_by_key(|one| note::b64::encode_hash(&one.hash));
+    all.sort_by_key(|one| tlog::b64::encode_hash(&one.hash));
     all
 }

@@ -4,15 +4,15 @@
 use std::collections::BTreeMap;
 
 use caucus::UnitId;
-use client_core::chair;
-use client_core::clock::Clock as _;
-use client_core::random::SystemRandom;
+use cluster_client::chair;
+use cluster_client::clock::Clock as _;
+use cluster_client::random::SystemRandom;
 use drill::{Plan, UnitPlan};
 use headquarters::{Act, Ending, ItemId, Queue, Role};
-use merkle::{LeafHash, sha256};
 use receipt::leaf::{Attest, Channel, Evidence, Figures, MediaType, Submission};
 use receipt::{Header, Leaf};
 use tests::desks::{Headquarters, Person};
+use tlog::{LeafHash, sha256};
 
 use super::{tally, text_of};
 use crate::laptop::{Laptop, keys};

@@ -6,8 +6,8 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use client_core::connection::NodeAddress;
-use desk_client::{Desks, Session};
+use cluster_client::connection::NodeAddress;
+use cluster_client::desks::{Desks, Session};
 use headquarters::Act;
 use receipt::VoucherCode;
 use rustix::process::{Pid, Signal, kill_process};

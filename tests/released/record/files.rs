@@ -6,6 +6,7 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::Context;
+use files::keyfile;
 use serde::Serialize;
 use serde_json::Value;
 

@@ -1,8 +1,8 @@
 //! No acknowledged submission is lost: every node's log has it at the index in the acknowledgement.
 
 use ledger::View;
-use merkle::LeafIndex;
 use tests::history::{OperationKind, WriteOutcome};
+use tlog::LeafIndex;
 
 use super::{Invariant, Rest};
 

@@ -15,7 +15,7 @@ use crate::cluster::Cluster;
 #[derive(Default)]
 pub struct Identical {
     evaluations: u64,
-    known: BTreeMap<u64, (merkle::Hash, merkle::Hash)>,
+    known: BTreeMap<u64, (tlog::Hash, tlog::Hash)>,
     /// The applied index of each node at the last check.
     seen: BTreeMap<u64, u64>,
 }

@@ -1,8 +1,8 @@
 //! Writes and default reads are linearizable. The checker is in `tests::history`.
 
 use ledger::View;
-use merkle::TreeSize;
 use tests::history::{FinalLog, Verdict, check};
+use tlog::TreeSize;
 
 use super::{Invariant, Rest};
 

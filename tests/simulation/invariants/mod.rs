@@ -69,7 +69,7 @@ impl Rest<'_> {
         };
         let view = ledger::View::new(&*state);
         let size = view.tree_size().unwrap().get();
-        let leaf = |index| view.leaf(merkle::LeafIndex::new(index)).unwrap().unwrap();
+        let leaf = |index| view.leaf(tlog::LeafIndex::new(index)).unwrap().unwrap();
         (0..size).map(leaf).collect()
     }
 }

@@ -1,8 +1,8 @@
 //! Every receipt that was verified during the run is still valid at the end, and its root is the
 //! final log's root at that size.
 
-use client_core::check_receipt;
-use merkle::TreeSize;
+use cluster_client::check_receipt;
+use tlog::TreeSize;
 
 use super::{Invariant, Rest};
 

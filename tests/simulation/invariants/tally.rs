@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use caucus::UnitId;
 use ledger::View;
-use merkle::{LeafHash, leaf_hash};
 use receipt::Leaf;
+use tlog::{LeafHash, leaf_hash};
 
 use super::{Invariant, Rest};
 

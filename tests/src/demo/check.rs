@@ -4,6 +4,7 @@ use std::path::Path;
 
 use anyhow::{Context, ensure};
 use caucus::{Basis, Rules};
+use cluster_client::auditor;
 use ledger::{Memory, View};
 use proto::v1;
 use testkit::Night;

@@ -1,13 +1,12 @@
 //! Prepares the headquarters of a cluster that is kept: people with valid cards, and items in every queue.
 
 use anyhow::Context;
-use client_core::shell;
-use drill_client::{can_photograph, photograph};
+use cluster_client::shell;
 use headquarters::{Act, ChairContact, ImageInfo, Mail, Role, Wish};
-use merkle::sha256;
-use note::b64;
+use rehearsal::{can_photograph, photograph};
 use serde::Serialize;
 use testkit::Night;
+use tlog::{b64, sha256};
 
 use crate::cluster::{Cluster, beside_this_program};
 use crate::desks::Headquarters;

@@ -16,9 +16,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use caucus::Telephone;
-use client_core::chair;
-use client_core::clock::{Clock, SystemClock};
-use client_core::shell;
+use cluster_client::clock::{Clock, SystemClock};
+use cluster_client::{chair, shell};
 use testkit::{Night, Scale};
 
 use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};

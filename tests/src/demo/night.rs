@@ -8,14 +8,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
-use client_core::Client;
-use client_core::answer::Effect;
-use client_core::clock::{Clock, SystemClock};
+use cluster_client::Client;
+use cluster_client::answer::Effect;
+use cluster_client::clock::{Clock, SystemClock};
 use drill::{Action, Step};
-use drill_client::{Album, Answer, Chairs, Pace};
 use futures::TryStreamExt;
 use indicatif::{ProgressBar, ProgressStyle};
 use receipt::leaf::Role;
+use rehearsal::{Album, Answer, Chairs, Pace};
 use testkit::Night;
 use tokio::sync::watch;
 

@@ -203,7 +203,7 @@ impl Summary {
             && self.duplicates == 0
             && self.roots_equal
             && self.totals_equal_recomputed
-            && self.exports_checked.len() == export::Format::ALL.len()
+            && self.exports_checked.len() == results::Format::ALL.len()
             && self.leader_killed != self.leader_after
             && !matches!(self.recount, Some(Recount::Failed { .. }))
             && self.feed.as_ref().is_none_or(Fed::all_equal)
@@ -364,7 +364,7 @@ impl Summary {
             "  {totals} every node shows the totals computed from the leaves"
         )?;
         let formats = self.exports_checked.join(", ");
-        let exports = mark(self.exports_checked.len() == export::Format::ALL.len());
+        let exports = mark(self.exports_checked.len() == results::Format::ALL.len());
         writeln!(
             f,
             "  {exports} its files ({formats}) match the leaves, cell by cell"

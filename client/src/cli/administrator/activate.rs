@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use note::SignedNote;
 use receipt::Leaf;
+use tlog::SignedNote;
 
-use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, files};
+use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, file_io};
 
 /// Activate a successor manifest that was signed before the night; two administrators sign.
 #[derive(Debug, Args)]
@@ -30,7 +30,7 @@ impl Act for Activate {
             Failure::usage(what)
                 .advise("give the note that the authority signed, with its line `successor`")
         };
-        let note = SignedNote::parse(&files::read(&self.manifest)?)
+        let note = SignedNote::parse(&file_io::read(&self.manifest)?)
             .map_err(|error| not_a_successor().caused_by(&error))?;
         let leaf = Leaf::parse(&note).map_err(|error| not_a_successor().caused_by(&error))?;
         let manifest = leaf

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use note::SignerKey;
+use tlog::SignerKey;
 
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::{Outcome, Output};

@@ -7,9 +7,9 @@ mod save;
 
 use std::path::{Path, PathBuf};
 
-use auditor::backup::{Inventory, Keep, ReadError, read};
 use clap::{Args, Subcommand};
-use client_core::clock::timestamp;
+use cluster_client::auditor::backup::{Inventory, Keep, ReadError, read};
+use files::dates::timestamp;
 use receipt::{ElectionKind, Fingerprint};
 use serde_json::{Value, json};
 

@@ -6,18 +6,17 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use admin::health::{CanaryState, Monitor};
 use admin::members::poll_until;
 use caucus::{Kind, Refusal, Roster, Rules, SubmissionId, Unit, Worksheet};
 use clap::Args;
-use client_core::Client;
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::random::SystemRandom;
-use client_core::retry::Delivery;
-use client_core::{bundle, chair};
-use health::{CanaryState, Monitor};
-use note::{SignedNote, SignerKey};
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::random::SystemRandom;
+use cluster_client::retry::Delivery;
+use cluster_client::{Client, bundle, chair};
 use receipt::{Fingerprint, Receipt};
 use serde::Serialize;
+use tlog::{SignedNote, SignerKey};
 
 use super::doctor::monitoring::{ApiClient, parse_url};
 use super::log_monitor::LogMonitor;
@@ -27,7 +26,7 @@ use super::{script_check, totals_check};
 use crate::cli::chair::report;
 use crate::cli::shared::{
     Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Passphrases, RetryFlag, args,
-    current_report, files, listener, trust,
+    current_report, file_io, listener, trust,
 };
 
 /// How long the canary waits for a node that knows its last report. No node answers while there is no leader.
@@ -165,7 +164,7 @@ impl Canary {
         let on_result = monitor.sink(|it| &mut it.totals);
         tokio::spawn(totals_check::watch(network.connect()?, on_result));
         if !card_sites.is_empty() {
-            let ca_pem = files::read(network.ca_file()?)?;
+            let ca_pem = file_io::read(network.ca_file()?)?;
             let on_result = monitor.sink(|it| &mut it.scripts);
             let check = script_check::watch(card_sites, ca_pem, network.connect()?, on_result);
             tokio::spawn(check);
@@ -325,7 +324,7 @@ fn encode_metrics(stats: &RunStats) -> String {
 
 #[cfg(test)]
 mod tests {
-    use note::UnixSeconds;
+    use tlog::UnixSeconds;
 
     use super::*;
 

@@ -2,16 +2,17 @@
 
 use std::path::{Path, PathBuf};
 
+use admin::certificate;
+use admin::certificate::{Authority, Description, NodeName, Pair};
 use caucus::ElectionId;
-use certificate::{Authority, Description, NodeName, Pair};
 use clap::{Args, Subcommand};
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::disk::write_secret;
-use keyfile::Passphrase;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::disk::write_secret;
+use files::keyfile::Passphrase;
 use serde_json::json;
 
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, Passphrases, container, files, secrets,
+    Exit, Failure, OrFail, Outcome, Output, Passphrases, container, file_io, secrets,
 };
 
 /// Make and show certificates for the nodes.
@@ -103,7 +104,7 @@ impl InitCa {
 
 impl IssueCertificates {
     fn run(self, output: Output) -> Outcome {
-        let certificate = files::read_text(&self.ca.join("ca.crt"))?;
+        let certificate = file_io::read_text(&self.ca.join("ca.crt"))?;
         let key = self.passphrases.pem(output, &self.ca.join("ca.key"))?;
         let ca = Authority::open(Pair { certificate, key })?;
         let node = NodeName {
@@ -131,7 +132,7 @@ impl IssueCertificates {
 impl ShowCertificate {
     fn run(self, output: Output) -> Outcome {
         let describe = |file: &PathBuf| {
-            certificate::describe(&files::read_text(file)?)
+            certificate::describe(&file_io::read_text(file)?)
                 .or_fail(Exit::Usage, format!("cannot show `{}`", file.display()))
         };
         let certificates = self.files.iter().map(describe);
@@ -176,7 +177,7 @@ fn write(
     for (name, pair) in pairs {
         let key = folder.join(format!("{name}.key"));
         let certificate = folder.join(format!("{name}.crt"));
-        files::expect_absent(&key, "choose another folder; keys are never overwritten")?;
+        file_io::expect_absent(&key, "choose another folder; keys are never overwritten")?;
         let sealed = passphrase
             .map(|it| secrets::seal_pem(&pair.key, it))
             .transpose()?;

@@ -6,18 +6,19 @@ use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::net::{IpAddr, ToSocketAddrs as _};
 use std::path::{Path, PathBuf};
 
+use admin::health;
 use admin::members::View;
 use admin::redaction::{Redaction, is_secret_name};
-use auditor::backup::archive;
-use auditor::log::source::Web;
 use clap::{Args, Subcommand};
-use client_core::connection::NodeAddress;
+use cluster_client::auditor::backup::archive;
+use cluster_client::auditor::log::source::Web;
+use cluster_client::connection::NodeAddress;
 use serde_json::json;
 
 use super::doctor::Checkup;
 use super::status::StatusReport;
 use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io};
 
 /// How much of a file is included. Only the end is used, because a log's last lines show what went wrong.
 const MAX_FILE_BYTES: u64 = 16 * 1024 * 1024;
@@ -98,7 +99,7 @@ impl DebugBundle {
         }
         let bytes = archive(&texts)
             .ok_or_else(|| Failure::new(Exit::Failed, "a name is too long for the archive"))?;
-        files::write_private(&self.out, &bytes)?;
+        file_io::write_private(&self.out, &bytes)?;
         let (file, names) = (self.out.display().to_string(), texts.into_iter());
         let names: Vec<String> = names.map(|(name, _)| name).collect();
         let json = json!({ "file": file, "holds": names });

@@ -9,25 +9,25 @@ mod health;
 pub(super) mod monitoring;
 mod readiness;
 
-use ::health::Site;
+use admin::health::Site;
 use admin::members::View;
 use admin::members::checkup::{self, Check, Verdict};
 use admin::members::health::untested_nodes;
 use admin::members::phones::phones;
 use clap::Args;
-use client_core::bundle;
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::connection::{BadAddress, Connections, NodeAddress};
+use cluster_client::bundle;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::connection::{BadAddress, Connections, NodeAddress};
 use headquarters::readiness::Readiness;
-use note::UnixSeconds;
 use proto::v1::EarlyReport;
 use serde_json::{Value, json};
+use tlog::UnixSeconds;
 
 use super::status::{health_exit, not_checked_line, restartable_line};
 use super::{script_check, verdict};
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::installed_docs::with_doc_paths;
-use crate::cli::shared::{Outcome, Output, Wording, effect, files, warnings, without_nulls};
+use crate::cli::shared::{Outcome, Output, Wording, effect, file_io, warnings, without_nulls};
 
 /// Check the cluster, explain how to fix problems, and say which node may be restarted now.
 #[derive(Debug, Args)]
@@ -62,7 +62,7 @@ pub(crate) struct Doctor {
 
 pub(crate) struct Checkup {
     checks: Vec<Check>,
-    verdict: ::health::Verdict,
+    verdict: admin::health::Verdict,
     restartable: Vec<String>,
     /// The nodes that have not tested the path of a report.
     not_checked: Vec<String>,
@@ -93,7 +93,7 @@ impl Doctor {
         let zone_source = (!output.json).then_some(&self.network);
         let mut checkup =
             Checkup::run(&connections, &view, verdict, &self.pages, zone_source).await;
-        let ca_pem = files::read(self.network.ca_file()?)?;
+        let ca_pem = file_io::read(self.network.ca_file()?)?;
         let scripts = script_check::check(&self.pages, &ca_pem, &view).await;
         checkup.checks.extend(scripts);
         if let Some(site) = &self.results_site {
@@ -109,7 +109,7 @@ impl Checkup {
     pub(crate) async fn run(
         connections: &Connections,
         view: &View,
-        verdict: ::health::Verdict,
+        verdict: admin::health::Verdict,
         page_hosts: &[NodeAddress],
         zone_source: Option<&NetworkFlags>,
     ) -> Self {
@@ -179,7 +179,7 @@ impl Checkup {
 
 /// Whether readers get current results.
 async fn check_results_site(site: &Site, ca_pem: &[u8]) -> Check {
-    let fault = ::health::check_results(site, ca_pem).await.err();
+    let fault = admin::health::check_results(site, ca_pem).await.err();
     let problem = fault.map(|cause| format!("{site} gives readers no current results: {cause}"));
     let passed = format!("{site} gives readers current results");
     let remedy = "ops/runbooks/TallyResultsStale.md has the usual causes";

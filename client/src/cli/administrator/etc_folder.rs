@@ -6,8 +6,8 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _, chown};
 use std::path::{Path, PathBuf};
 
-use client_core::disk::create_new;
-use client_core::shell;
+use cluster_client::disk::create_new;
+use cluster_client::shell;
 
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome};
 

@@ -10,22 +10,22 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use admin::health::Comparison;
 use admin::members::View;
 use admin::members::view::RespondingNode;
-use auditor::log::fetch::fetch_checkpoint;
-use auditor::log::source::Source;
-use auditor::log::verify::judge;
-use client_core::answer::Trouble;
-use client_core::bundle;
-use client_core::clock::{Clock as _, SystemClock, timestamp};
-use client_core::connection::Connections;
-use client_core::disk::{Directory, read_if_any, write_durably};
+use cluster_client::answer::Trouble;
+use cluster_client::auditor::log::fetch::fetch_checkpoint;
+use cluster_client::auditor::log::source::Source;
+use cluster_client::auditor::log::verify::judge;
+use cluster_client::bundle;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::connection::Connections;
+use cluster_client::disk::{Directory, read_if_any, write_durably};
+use files::dates::timestamp;
 use futures::future::join_all;
-use health::Comparison;
-use merkle::{Hash, TreeSize};
-use note::{Checkpoint, SignedCheckpoint, UnixSeconds};
 use receipt::{Election, ElectionKind, Fingerprint};
 use serde::{Deserialize, Serialize};
+use tlog::{Checkpoint, Hash, SignedCheckpoint, TreeSize, UnixSeconds};
 
 use crate::cli::shared::{current_report, warn};
 

@@ -9,16 +9,16 @@ pub(crate) use self::credentials::own_file_names;
 
 use std::path::PathBuf;
 
-use ceremony::make_log_key;
 use clap::{Args, Subcommand};
-use client_core::random::{Random as _, SystemRandom};
-use keyfile::{Passphrase, SecretKey};
-use note::{CosignerKey, Origin, SignerKey};
+use cluster_client::random::{Random as _, SystemRandom};
+use files::keyfile::{Passphrase, SecretKey};
 use receipt::NodeId;
 use serde_json::json;
+use setup::make_log_key;
+use tlog::{CosignerKey, Origin, SignerKey};
 
 use crate::cli::shared::secrets::{self, Passphrases};
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io};
 
 /// Make a node's keys and set up its folder, on its own machine.
 #[derive(Debug, Subcommand)]
@@ -112,9 +112,9 @@ impl Keygen {
             .map(|(file, key)| (self.out.join(file), key));
         for (file, _) in &files {
             let advice = "keys are never overwritten; if a key was lost, add a new node";
-            files::expect_absent(file, advice)?;
+            file_io::expect_absent(file, advice)?;
         }
-        files::make_folder(&self.out)?;
+        file_io::make_folder(&self.out)?;
         for (file, key) in &files {
             secrets::write_key(file, key, passphrase.as_ref())?;
         }

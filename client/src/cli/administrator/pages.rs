@@ -6,10 +6,10 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use client_core::connection::NodeAddress;
+use cluster_client::connection::NodeAddress;
 use serde_json::json;
 
-use crate::cli::shared::files::{self, EmptyFolder};
+use crate::cli::shared::file_io::{self, EmptyFolder};
 use crate::cli::shared::page_files::{exported, uncompressed_files};
 use crate::cli::shared::{Exit, Failure, Outcome, Output};
 
@@ -61,7 +61,7 @@ impl ExportPages {
                     .advise("run `./ops/pages` in the checkout, then build `tally` again"),
             );
         }
-        files::write_new(&self.folder.join("README.txt"), readme(&nodes).as_bytes())?;
+        file_io::write_new(&self.folder.join("README.txt"), readme(&nodes).as_bytes())?;
         let folder = self.folder.display().to_string();
         let result = json!({ "folder": folder, "files": file_count, "nodes": nodes });
         output.result("tally.pages-exported/v1", &result, || {
@@ -77,8 +77,8 @@ fn write(folder: &Path, name: &str, file: &[u8]) -> Outcome<()> {
         "board.html" => folder.join("index.html"),
         _ => folder.join(name),
     };
-    files::make_folder(path.parent().unwrap_or(folder))?;
-    files::write_new(&path, file)
+    file_io::make_folder(path.parent().unwrap_or(folder))?;
+    file_io::write_new(&path, file)
 }
 
 fn readme(nodes: &[String]) -> String {

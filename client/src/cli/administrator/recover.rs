@@ -20,14 +20,14 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use admin::cluster;
-use auditor::log::folder::BUNDLE;
 use clap::{Args, Subcommand};
-use client_core::clock::SystemClock;
-use client_core::{Client, bundle};
-use desk_client::images_of;
-use merkle::LeafIndex;
+use cluster_client::auditor::log::folder::BUNDLE;
+use cluster_client::clock::SystemClock;
+use cluster_client::desks::images_of;
+use cluster_client::{Client, bundle};
 use receipt::{BundledManifest, Election, Fingerprint};
 use serde_json::json;
+use tlog::LeafIndex;
 
 use self::refill::RefillSummary;
 use super::admin_key::AdminKeyFlag;
@@ -37,7 +37,7 @@ use crate::cli::headquarters::restore;
 use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, OutboxFolder, Outcome, Output, effect, files, trust, warn,
+    Advise, Exit, Failure, OrFail, OutboxFolder, Outcome, Output, effect, file_io, trust, warn,
 };
 pub(crate) use list::{CopySummary, EvidenceFlags};
 
@@ -188,7 +188,7 @@ impl StartRecovery {
         let notes = self.sources.notes(opened, (leaves, leaves.len()), output)?;
         let outbox = self.outbox.folder()?;
         let out = &self.out.clone().unwrap_or_else(|| outbox.join("recovered"));
-        files::make_folder(out)?;
+        file_io::make_folder(out)?;
         let hashes: Vec<_> = notes.iter().map(|it| it.note.leaf_hash()).collect();
         check(start.accept_only(manifest, &hashes, &clock).await)?;
         check(start.recover(manifest, leaves, &clock).await)?;

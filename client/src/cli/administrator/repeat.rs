@@ -7,9 +7,9 @@ use std::time::Duration;
 use axum::Router;
 use axum::http::header;
 use axum::routing::get;
-use client_core::clock::{Clock as _, SystemClock};
-use note::UnixSeconds;
+use cluster_client::clock::{Clock as _, SystemClock};
 use parking_lot::{Mutex, MutexGuard};
+use tlog::UnixSeconds;
 
 use crate::cli::shared::{Exit, Outcome, Output};
 

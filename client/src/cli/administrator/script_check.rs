@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::time::Duration;
 
+use admin::health;
+use admin::health::{Comparison, Download, FileResponse, Site};
 use admin::members::View;
 use admin::members::checkup::{Check, Verdict};
-use client_core::connection::{Connections, NodeAddress};
-use health::{Comparison, Download, FileResponse, Site};
+use cluster_client::connection::{Connections, NodeAddress};
 
 use crate::cli::shared::page_files::{self, exported, exported_nodes};
 
@@ -42,7 +43,7 @@ pub(super) async fn check(page_hosts: &[NodeAddress], ca_pem: &[u8], view: &View
     let differences = differences(sites.collect(), ca_pem).await;
     // One node cannot turn a failure into a warning by naming another version.
     let mut versions = view.statuses().map(|it| it.version.as_str());
-    let must_match = versions.any(|version| version == client_core::VERSION);
+    let must_match = versions.any(|version| version == files::VERSION);
     Some(to_check(&differences, must_match))
 }
 
@@ -76,7 +77,7 @@ pub(super) async fn compare_once(
         && must_serve_our_scripts(&View::fetch(connections).await);
     let check = to_check(&differences, must_match);
     match check.verdict {
-        Verdict::Passed => Comparison::Same(format!("those of version {}", client_core::VERSION)),
+        Verdict::Passed => Comparison::Same(format!("those of version {}", files::VERSION)),
         Verdict::Failed => Comparison::Differs(check.message),
         Verdict::Warning if files_differ => {
             Comparison::Unknown("the canary and the nodes do not all run one version".to_owned())
@@ -88,9 +89,9 @@ pub(super) async fn compare_once(
 /// Whether all nodes must serve this program's scripts. Under a freeze, one node that names another version is no excuse.
 fn must_serve_our_scripts(view: &View) -> bool {
     let statuses = || view.statuses();
-    let frozen = statuses().filter(|it| it.allowed_builds == [client_core::VERSION]);
+    let frozen = statuses().filter(|it| it.allowed_builds == [files::VERSION]);
     let is_own_version =
-        statuses().next().is_some() && statuses().all(|it| it.version == client_core::VERSION);
+        statuses().next().is_some() && statuses().all(|it| it.version == files::VERSION);
     is_own_version || frozen.count() > view.nodes.len() / 2
 }
 
@@ -151,7 +152,7 @@ fn compare(expected: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<D
 
 /// Other files are a failure if a node runs the version of this program.
 fn to_check(differences: &[(String, Difference)], must_match: bool) -> Check {
-    let version = client_core::VERSION;
+    let version = files::VERSION;
     let mut sentences = Vec::new();
     let (mut verdict, mut remedy) = (Verdict::Warning, NOT_COMPARED_ADVICE);
     for (server, difference) in differences {
@@ -246,7 +247,7 @@ mod tests {
                 nodes: nodes.into(),
             })
         };
-        let expected = client_core::VERSION;
+        let expected = files::VERSION;
         assert!(check([expected; 3], &[]));
         assert!(!check([expected, expected, "9"], &[]));
         assert!(!check([expected, expected, "9"], &[expected, "9"]));

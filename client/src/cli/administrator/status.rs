@@ -2,12 +2,12 @@
 
 use std::borrow::Borrow;
 
-use ::health::Verdict;
+use admin::health::Verdict;
 use admin::members::outage::Outage;
 use admin::members::{View, checkup, faults, health, links};
 use clap::Args;
-use client_core::answer::Trouble;
-use client_core::connection::NodeAddress;
+use cluster_client::answer::Trouble;
+use cluster_client::connection::NodeAddress;
 use proto::v1::NodeStatus;
 use serde_json::{Value, json};
 

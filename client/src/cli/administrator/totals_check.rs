@@ -6,8 +6,8 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
-use client_core::connection::Connections;
-use health::Comparison;
+use admin::health::Comparison;
+use cluster_client::connection::Connections;
 use proto::v1::GetResultsRequest;
 
 use crate::cli::auditor::results;

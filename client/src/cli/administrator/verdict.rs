@@ -2,22 +2,22 @@
 
 use std::str::FromStr;
 
+use admin::health::{Comparisons, Monitor, Site, Targets, Verdict};
 use admin::members::View;
 use futures::future::OptionFuture;
-use health::{Comparisons, Monitor, Site, Targets, Verdict};
 use receipt::Fingerprint;
 
 use super::log_monitor::LogMonitor;
 use super::script_check;
 use crate::cli::shared::installed_docs::with_doc_paths;
-use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, files};
+use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, file_io};
 
 /// Asks the nodes. If `card_sites` is empty, the cards' addresses are those of the environment.
 pub(super) async fn look(
     network: &NetworkFlags,
     mut card_sites: Vec<Site>,
 ) -> Outcome<(View, Verdict)> {
-    let (connections, ca_pem) = (network.connect()?, files::read(network.ca_file()?)?);
+    let (connections, ca_pem) = (network.connect()?, file_io::read(network.ca_file()?)?);
     if card_sites.is_empty() {
         card_sites.extend(
             ["TALLY_PAGES", "TALLY_SECOND_PAGES"]

@@ -3,10 +3,10 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+use admin::health::{Monitor, Site, Targets};
 use clap::Args;
-use health::{Monitor, Site, Targets};
 
-use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, Output, files, listener};
+use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, Output, file_io, listener};
 
 /// What to watch beside the nodes. Parts that are left out are shown as not checked.
 #[derive(Debug, Args)]
@@ -54,7 +54,7 @@ impl WatchFlags {
     /// Prepares to watch, and serves the page if --listen asks for it.
     pub(super) async fn monitor(&self, output: Output, network: &NetworkFlags) -> Outcome<Monitor> {
         let monitor = Monitor::new(Targets {
-            ca_pem: files::read(network.ca_file()?)?,
+            ca_pem: file_io::read(network.ca_file()?)?,
             nodes: network.nodes.clone(),
             card_sites: [self.pages.clone(), self.second_pages.clone()],
             results_site: self.results_site.clone(),

@@ -6,16 +6,17 @@ use std::path::PathBuf;
 
 use caucus::{AwardRules, FindingCode, ResultRow, Results, Rules, Sde, Severity, Sum};
 use clap::Args;
-use client_core::disk::folder_of;
-use release::{
-    Audit as AuditResult, Equivalents, FindingSubject, Fraction, LocatedFinding, ReleaseError,
-    RosterFiles, Series, Snapshot, snapshot_files,
-};
+use cluster_client::disk::folder_of;
 use serde_json::{Value, json};
+use spreadsheet::TableError;
+use spreadsheet::past_results::{
+    Audit as AuditResult, Equivalents, FindingSubject, Fraction, LocatedFinding, RosterFiles,
+    Series, Snapshot, snapshot_files,
+};
 
 use super::results::contest_totals;
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, causes, describe, files, table, warn, without_nulls,
+    Exit, Failure, OrFail, Outcome, Output, causes, describe, file_io, table, warn, without_nulls,
 };
 
 /// Check a published release against the rules: contradictions, awards, totals.
@@ -67,7 +68,7 @@ impl Audit {
             return simple_count::run(&self.release, self.office.as_deref(), self.units, output);
         }
         let rules = match &self.rules {
-            Some(file) => files::read_lines(file, Rules::parse)?
+            Some(file) => file_io::read_lines(file, Rules::parse)?
                 .or_fail(Exit::Usage, "the rules cannot be read")?,
             None => Rules::iowa_2020_published(),
         };
@@ -85,7 +86,7 @@ impl Audit {
     }
 
     /// Reads the release and the earlier ones.
-    fn read(&self, rules: &Rules) -> Result<(RosterFiles, Series), ReleaseError> {
+    fn read(&self, rules: &Rules) -> Result<(RosterFiles, Series), TableError> {
         let folder = folder_of(&self.release);
         let parent = || folder.join("..");
         let roster_files = RosterFiles::read(&self.roster.clone().unwrap_or_else(parent), rules)?;

@@ -1,10 +1,10 @@
 //! `tally canvass`: lists which precincts were checked against their paper sheets.
 
 use clap::Args;
-use client_core::connection::Connections;
-use export::canvass::{Canvass, CanvassArea, CanvassUnit};
+use cluster_client::connection::Connections;
 use ledger::PaperState;
 use proto::v1;
+use results::canvass::{Canvass, CanvassArea, CanvassUnit};
 
 use crate::cli::shared::args::{MAX_ANSWER_BYTES, NetworkFlags};
 use crate::cli::shared::{

@@ -1,8 +1,8 @@
 //! `--contest`, and what people are told about the contests that they do not see.
 
 use clap::Args;
-use client_core::answer::Trouble;
-use client_core::connection::Error;
+use cluster_client::answer::Trouble;
+use cluster_client::connection::Error;
 use proto::v1::ContestName;
 
 use crate::cli::shared::{Failure, trust};

@@ -4,9 +4,9 @@ use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use client_core::connection::{CallResult, Connections};
-use export::Download;
+use cluster_client::connection::{CallResult, Connections};
 use proto::v1;
+use results::Download;
 use serde_json::{Value, json};
 use tonic::Streaming;
 use tonic::transport::Channel;
@@ -16,7 +16,7 @@ use crate::cli::shared::agreement::Agreement;
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::output::print_bytes;
 use crate::cli::shared::{
-    Exit, Failure, Outcome, Output, ReadKeyFlag, files, hex, print, warn, without_nulls,
+    Exit, Failure, Outcome, Output, ReadKeyFlag, file_io, hex, print, warn, without_nulls,
 };
 
 /// Fetch the published results as a file: CSV, JSON or NIST SP 1500-100.
@@ -112,10 +112,10 @@ impl Format {
     const fn to_download(self) -> Download {
         match self {
             Self::Press => Download::Press,
-            Self::Csv => Download::Data(export::Format::CsvTidy),
-            Self::CsvWide => Download::Data(export::Format::CsvWide),
-            Self::Json => Download::Data(export::Format::Json),
-            Self::Nist => Download::Data(export::Format::Nist),
+            Self::Csv => Download::Data(results::Format::CsvTidy),
+            Self::CsvWide => Download::Data(results::Format::CsvWide),
+            Self::Json => Download::Data(results::Format::Json),
+            Self::Nist => Download::Data(results::Format::Nist),
         }
     }
 }
@@ -160,7 +160,7 @@ impl ExportResults {
             }
             return print_bytes(&bytes);
         };
-        files::write_new(path, &bytes)?;
+        file_io::write_new(path, &bytes)?;
         output.result(
             "tally.exported/v1",
             &file_json(path, &metadata, is_confirmed),
@@ -169,7 +169,7 @@ impl ExportResults {
     }
 
     fn check(&self, (metadata, bytes): &ExportFile) -> Outcome<()> {
-        let hash = merkle::sha256(bytes);
+        let hash = tlog::sha256(bytes);
         if hash.as_bytes().as_slice() != metadata.sha256.as_ref() {
             return Err(
                 Failure::invalid("the file does not have the hash that the node sent")
@@ -178,7 +178,7 @@ impl ExportResults {
             );
         }
         if self.format == Format::Nist
-            && let Some(problem) = export::check_nist(bytes).first()
+            && let Some(problem) = results::check_nist(bytes).first()
         {
             return Err(
                 Failure::invalid("the file breaks a rule of its format").why(problem.to_string())
@@ -204,14 +204,14 @@ fn save_all(
             return Err(Failure::invalid(what).advise("ask another node with --nodes"));
         }
         let path = folder.join(name);
-        files::expect_absent(&path, "give another folder with --out")?;
+        file_io::expect_absent(&path, "give another folder with --out")?;
         targets.push((path, metadata, bytes));
     }
-    files::make_folder(folder)?;
+    file_io::make_folder(folder)?;
     let mut values = Vec::new();
     let mut lines = Vec::new();
     for (path, metadata, bytes) in targets {
-        files::write_new(&path, bytes)?;
+        file_io::write_new(&path, bytes)?;
         values.push(file_json(&path, metadata, is_confirmed));
         lines.push(file_text(&path, metadata));
     }
@@ -337,8 +337,8 @@ fn incomplete_file(why: &str) -> Failure {
 
 impl CheckExport {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let bytes = files::read(&self.file)?;
-        let problems = export::check_nist(&bytes);
+        let bytes = file_io::read(&self.file)?;
+        let problems = results::check_nist(&bytes);
         let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
         let (file, is_valid) = (self.file.display().to_string(), problems.is_empty());
         let value = json!({ "file": file, "holds": is_valid, "problems": problems });

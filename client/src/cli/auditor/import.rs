@@ -2,17 +2,17 @@
 
 use std::path::PathBuf;
 
-use auditor::log::fetch;
 use caucus::{ElectionId, ResultRow, Rules};
-use ceremony::{NodePlan, Plan};
 use clap::Args;
-use client_core::Client;
-use client_core::random::SeededRandom;
+use cluster_client::Client;
+use cluster_client::auditor::log::fetch;
+use cluster_client::random::SeededRandom;
 use futures::StreamExt as _;
-use note::{Origin, UnixSeconds};
 use receipt::{Bundle, ElectionKind, Leaf};
-use release::{Equivalents, RosterFiles, Series};
 use serde_json::{Value, json};
+use setup::{NodePlan, Plan};
+use spreadsheet::past_results::{Equivalents, RosterFiles, Series};
+use tlog::{Origin, UnixSeconds};
 
 use super::results::{contest_totals, row_json};
 use crate::cli::block_on;
@@ -126,7 +126,7 @@ impl ReplayReleases {
     fn keys(&self, roster_files: &RosterFiles, rules: &Rules) -> Outcome<(Keys, Bundle)> {
         let Some(folder) = &self.election else {
             let (mut random, now) = (SeededRandom::new(self.seed), UnixSeconds::new(CAUCUS_START));
-            let election = ceremony::make(plan(roster_files, rules)?, &mut random, now);
+            let election = setup::make(plan(roster_files, rules)?, &mut random, now);
             let election = election.or_fail(Exit::Usage, "cannot create this election")?;
             let bundle = election.bundle.clone();
             return Ok((Keys::from(election), bundle));

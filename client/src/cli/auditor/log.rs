@@ -9,9 +9,9 @@ pub(crate) mod verify;
 
 use std::path::Path;
 
-use auditor::log::folder::Folder;
 use clap::Subcommand;
-use merkle::{Frontier, Hash, leaf_hash};
+use cluster_client::auditor::log::folder::Folder;
+use tlog::{Frontier, Hash, leaf_hash};
 
 use crate::cli::block_on;
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Output};

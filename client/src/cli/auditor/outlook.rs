@@ -1,7 +1,7 @@
 //! `tally outlook`: shows whether open questions can still change an outcome.
 
 use clap::Args;
-use client_core::connection::Connections;
+use cluster_client::connection::Connections;
 use proto::v1;
 
 use super::contest::{self, ContestFlag};

@@ -4,14 +4,14 @@ use std::cmp::Reverse;
 
 use caucus::{GroupId, ResultRow, Rules};
 use clap::Args;
-use client_core::connection::{CallResult, Connections};
-use export::{Official, percent_rounded_down};
+use cluster_client::connection::{CallResult, Connections};
 use jiff::tz::TimeZone;
-use note::UnixSeconds;
 use proto::v1;
-use release::Equivalents;
+use results::{Official, percent_rounded_down};
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
+use spreadsheet::past_results::Equivalents;
+use tlog::UnixSeconds;
 use tonic::transport::Channel;
 
 use super::contest::{self, ContestFlag};

@@ -2,15 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use auditor::log::folder::Folder;
-use auditor::log::verify::verify_and_read;
 use clap::Args;
-use client_core::clock::zone_name;
-use export::Official;
+use cluster_client::auditor::log::folder::Folder;
+use cluster_client::auditor::log::verify::verify_and_read;
+use files::dates::zone_name;
 use jiff::tz::TimeZone;
 use ledger::{Memory, View};
+use print::statement::{CoveredLog, Document};
+use results::Official;
 use serde_json::json;
-use statement::{CoveredLog, Document};
 
 use super::canvass::summary_text;
 use super::log::verify::{LogSource, election_of, verify_failure};
@@ -19,7 +19,7 @@ use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::card_addresses::ReadersFlag;
 use crate::cli::shared::output::warn;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, names, without_nulls};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io, names, without_nulls};
 
 /// Print the certified result as a PDF that anybody can make again from the log.
 #[derive(Debug, Args)]
@@ -75,7 +75,7 @@ impl PrintStatement {
         }
         let official = log.official;
         self.write(&pdf, &log)?;
-        let (file, hash) = (self.out.display(), merkle::sha256(&pdf).to_hex());
+        let (file, hash) = (self.out.display(), tlog::sha256(&pdf).to_hex());
         let (summary, outlook) = (&document.canvass.summary, &document.canvass.lead.outlook);
         let contests = &document.canvass.contests;
         let value = without_nulls(json!({
@@ -124,11 +124,11 @@ impl PrintStatement {
             return Err(Failure::new(Exit::Failed, what).advise(advice));
         }
         let advice = "it differs from this statement; give --out another name";
-        files::expect_absent(&self.out, advice)?;
+        file_io::expect_absent(&self.out, advice)?;
         if log.is_embargoed {
-            files::write_private(&self.out, pdf)
+            file_io::write_private(&self.out, pdf)
         } else {
-            files::write_new(&self.out, pdf)
+            file_io::write_new(&self.out, pdf)
         }
     }
 

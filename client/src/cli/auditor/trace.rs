@@ -6,8 +6,8 @@ mod story;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use client_core::connection::{Connections, Error};
-use client_core::verify_receipt;
+use cluster_client::connection::{Connections, Error};
+use cluster_client::verify_receipt;
 use proto::v1;
 use receipt::Election;
 use serde::Serialize;
@@ -16,7 +16,7 @@ use super::contest;
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Wording, current_report, files, trust,
+    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Wording, current_report, file_io, trust,
     unit_name,
 };
 
@@ -95,7 +95,7 @@ impl Trace {
         let receipt_state = check_receipt(&lookup, election, wire.head.as_ref());
         if let Some(folder) = &self.save {
             if self.reader.reads_embargoed(&self.remote.network).await {
-                files::make_private_folder(folder)?;
+                file_io::make_private_folder(folder)?;
             }
             save(folder, &wire, &lookup)?;
             output.say(&format!("saved in {}", folder.display()));
@@ -188,11 +188,11 @@ fn save(folder: &Path, wire: &v1::UnitTrace, lookup: &FoundReceipt) -> Outcome<(
     std::fs::create_dir_all(folder).or_fail(Exit::Failed, what)?;
     for entry in &wire.trail {
         let name = format!("{:07}-{}.note", entry.leaf_index, entry.r#type);
-        files::write_new(&folder.join(name), &entry.note)?;
+        file_io::write_new(&folder.join(name), &entry.note)?;
     }
     if let (FoundReceipt::Receipt(receipt), Some(current_report)) = (lookup, &wire.head) {
         let name = format!("{:07}.receipt", current_report.leaf_index);
-        files::write_new(&folder.join(name), &receipt.to_bytes())?;
+        file_io::write_new(&folder.join(name), &receipt.to_bytes())?;
     }
     Ok(())
 }

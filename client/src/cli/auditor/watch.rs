@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use clap::Args;
-use client_core::connection::Connections;
+use cluster_client::connection::Connections;
 use proto::v1;
 
 use super::contest::{self, ContestFlag};

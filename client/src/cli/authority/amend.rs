@@ -6,6 +6,7 @@ use caucus::{
     ContestId, DistrictId, Edit, EditSubject, Group, GroupId, Roster, Rules, Telephone, UnitId,
 };
 use clap::{ArgGroup, Args};
+use files::text;
 use receipt::leaf::Amend;
 use receipt::{Election, Leaf};
 
@@ -144,7 +145,7 @@ impl AmendElection {
             let mut group = new_group(input, &groups)?;
             if let Some(contest) = contest {
                 let local_id = contest_rules.part_group(&group.id).unwrap_or(group.id);
-                group.id = lists::import::fitted(contest, &local_id);
+                group.id = import::election::fitted(contest, &local_id);
             }
             let qualified_id = contest_rules.whole_group(&group.id);
             edits.push(new_edit(EditSubject::NewGroup(qualified_id), &group.name)?);
@@ -272,7 +273,7 @@ fn find_district(roster: &Roster, input: &str) -> Outcome<DistrictId> {
 fn new_group(input: &str, groups: &[Group]) -> Outcome<Group> {
     let (id, name) = match input.split_once('=') {
         Some((id, name)) => (GroupId::parse(id.trim()).ok(), name),
-        None => (lists::import::added_id(input, groups), input),
+        None => (import::election::added_id(input, groups), input),
     };
     let name = name.to_owned();
     id.map(|id| Group { id, name }).ok_or_else(|| {
@@ -322,8 +323,7 @@ fn check_applicable(edits: &[Edit], election: &Election) -> Outcome<()> {
             past_edits.push(applied.map_err(refusal)?);
         }
     }
-    ceremony::size::check_size(&rules)
-        .or_fail(Exit::Usage, "a report has no room for more candidates")
+    setup::size::check_size(&rules).or_fail(Exit::Usage, "a report has no room for more candidates")
 }
 
 fn parse_renaming(text: &str) -> Result<Renaming, &'static str> {

@@ -4,21 +4,19 @@
 use std::path::{Path, PathBuf};
 
 use caucus::{ElectionId, Roster, Rules};
-use ceremony::{Draft, WriteError};
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::random::{Random as _, SystemRandom};
-use client_core::shell;
-use note::b64;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::random::{Random as _, SystemRandom};
+use cluster_client::shell;
 use receipt::Fingerprint;
+use setup::{Draft, WriteError};
+use tlog::b64;
 
-use super::embargo;
-use super::immutable_files;
 use super::manifest::{read_version, write_unsigned};
-use super::plan;
 use super::safeguards::ProtectionOptions;
+use super::{embargo, immutable_files, plan};
 use crate::cli::shared::{
-    Advise, BundleFlags, Exit, Facts, Failure, Outcome, Output, Progress, container, files,
+    Advise, BundleFlags, Exit, Facts, Failure, Outcome, Output, Progress, container, file_io,
     input_files, names, trust,
 };
 
@@ -99,7 +97,7 @@ pub(super) fn write_first_version(
     embargo::check_ends_after_opening(&plan.rules, plan.opens)
         .advise("correct `first-results` in the rule file")?;
     let now = SystemClock::start().unix();
-    let draft = ceremony::draft(&plan, None, SystemRandom.id(), now)?;
+    let draft = setup::draft(&plan, None, SystemRandom.id(), now)?;
     plan::warn_of_log_keys(&draft.content);
     write(output, &draft, folder, Vec::new())
 }
@@ -111,8 +109,8 @@ impl NextVersion {
         let plan = plan::read(output, &self.plan, Roster::parse, Rules::parse)?;
         let plan = immutable_files::checked_plan(plan, &opened)?;
         let now = SystemClock::start().unix();
-        let draft = ceremony::draft(&plan, Some(previous), SystemRandom.id(), now)?;
-        let differences = ceremony::differences(previous, &draft.content);
+        let draft = setup::draft(&plan, Some(previous), SystemRandom.id(), now)?;
+        let differences = setup::differences(previous, &draft.content);
         if differences.is_empty() {
             return Err(
                 Failure::usage("this plan changes nothing of the version in force")
@@ -135,11 +133,11 @@ impl MakeChairKeys {
         }
         let progress = Progress::for_keys(output, &roster);
         let unit_keys =
-            ceremony::make_units(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
-        let roll = ceremony::make_roll(&unit_keys)?;
-        ceremony::write_chairs(&unit_keys, &self.out).map_err(|error| write_failure(&error))?;
+            setup::make_units(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
+        let roll = setup::make_roll(&unit_keys)?;
+        setup::write_chairs(&unit_keys, &self.out).map_err(|error| write_failure(&error))?;
         drop(progress);
-        files::write_new(&roll_file, roll.to_string().as_bytes())?;
+        file_io::write_new(&roll_file, roll.to_string().as_bytes())?;
         let facts = Facts::default()
             .with("election", self.election.as_str())
             .with("units", unit_keys.len())
@@ -159,7 +157,7 @@ impl WriteSuccessors {
             ));
         }
         let now = SystemClock::start().unix();
-        let successors = ceremony::successors(&manifest, self.depth, &mut SystemRandom, now)?;
+        let successors = setup::successors(&manifest, self.depth, &mut SystemRandom, now)?;
         let folder = self.folder.join("successors");
         let mut versions = Vec::new();
         for successor in &successors {
@@ -181,9 +179,9 @@ impl WriteSuccessors {
 }
 
 fn write(output: Output, draft: &Draft, folder: &Path, differences: Vec<String>) -> Outcome {
-    ceremony::write_draft(draft, folder).map_err(|error| write_failure(&error))?;
+    setup::write_draft(draft, folder).map_err(|error| write_failure(&error))?;
     let content = &draft.content;
-    let hash = merkle::sha256(content.text().as_bytes());
+    let hash = tlog::sha256(content.text().as_bytes());
     let fingerprint = (content.version == 1).then(|| Fingerprint::of(hash).to_string());
     let facts = Facts::default()
         .with("election", content.header.election.as_str())
@@ -191,7 +189,7 @@ fn write(output: Output, draft: &Draft, folder: &Path, differences: Vec<String>)
         .with("version", content.version)
         .with("text_hash", b64::encode_hash(&hash))
         .with_nonempty("fingerprint", fingerprint)
-        .with("authority", ceremony::authority_words(content))
+        .with("authority", setup::authority_words(content))
         .with("folder", folder)
         .with_nonempty("differences", differences);
     output.facts("tally.drafted/v1", "", &facts)?;

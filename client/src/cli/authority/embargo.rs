@@ -2,10 +2,11 @@
 
 use caucus::{LocalTime, Rules};
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock, timestamp};
-use export::Moment;
+use cluster_client::clock::{Clock as _, SystemClock};
+use files::dates::timestamp;
 use jiff::tz::TimeZone;
-use note::UnixSeconds;
+use results::Moment;
+use tlog::UnixSeconds;
 
 use crate::cli::shared::time::{self, WrittenTime};
 use crate::cli::shared::{Failure, Outcome, Output, warn};

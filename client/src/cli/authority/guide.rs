@@ -8,15 +8,16 @@ use std::path::PathBuf;
 
 use caucus::Telephone;
 use clap::{Args, ValueEnum};
-use client_core::chair;
+use cluster_client::chair;
 use jiff::ZonedDateTime;
-use pdf::{Guide as GuidePage, Section, banner};
+use print::pdf;
+use print::pdf::{Guide as GuidePage, Section, banner};
 
 use crate::cli::shared::card_addresses::{
     ReadersFlag, ReportTelephoneFlag, SecondPagesFlag, web_address,
 };
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{BundleFlags, Exit, Facts, OrFail, Outcome, Output, files, time, trust};
+use crate::cli::shared::{BundleFlags, Exit, Facts, OrFail, Outcome, Output, file_io, time, trust};
 
 /// Print instructions for the night, for chairs or for volunteers at headquarters.
 #[derive(Debug, Args)]
@@ -111,7 +112,7 @@ impl PrintGuide {
         });
         let pdf = pdf::guides(self.paper.into(), &pages)
             .or_fail(Exit::Failed, "the guide was not drawn")?;
-        files::write_new(&self.out, &pdf)?;
+        file_io::write_new(&self.out, &pdf)?;
         let facts = Facts::default()
             .with("election", election.id().as_str())
             .with_nonempty("telephone", rules.telephone().map(Telephone::as_str))

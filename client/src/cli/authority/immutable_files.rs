@@ -1,9 +1,9 @@
 //! Keeps a later version of the manifest from naming other rules or another roster. The nodes would refuse it.
 
 use caucus::{Roster, Rules};
-use ceremony::Parts;
-use merkle::Hash;
 use receipt::Manifest;
+use setup::Parts;
+use tlog::Hash;
 
 use super::safeguards::{Protections, at_newest_level};
 use crate::cli::shared::trust::VerifiedElection;
@@ -60,8 +60,8 @@ pub(super) fn checked_plan(mut plan: Parts, opened: &VerifiedElection) -> Outcom
     {
         plan.roster = original;
     }
-    let [rules, roster] = [plan.rules.to_string(), plan.roster.to_string()]
-        .map(|file| merkle::sha256(file.as_bytes()));
+    let [rules, roster] =
+        [plan.rules.to_string(), plan.roster.to_string()].map(|file| tlog::sha256(file.as_bytes()));
     check_unchanged(latest.manifest(), rules, roster)?;
     Ok(plan)
 }

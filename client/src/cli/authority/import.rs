@@ -1,4 +1,4 @@
-//! `tally election import`: makes roster, rules and staff list from a party's list of precincts. The crate `lists`
+//! `tally election import`: makes roster, rules and staff list from a party's list of precincts. The crate `import`
 //! parses the list; this module handles files and questions.
 
 mod ballot;
@@ -14,12 +14,12 @@ mod winning_rule;
 use std::path::{Path, PathBuf};
 
 use caucus::{Roster, Rules, Telephone};
-use ceremony::size;
 use clap::Args;
+use import::candidates::{self, CandidateList};
+use import::contest_file::{self, ContestFile};
+use import::election::{self, DelegateSettings, Night, Winning};
 use jiff::tz::TimeZone;
-use lists::candidates::{self, CandidateList};
-use lists::contest_file::{self, ContestFile};
-use lists::import::{self, DelegateSettings, Night, Winning};
+use setup::size;
 
 use self::ballot::BallotOptions;
 use self::delegates::DelegateOptions;
@@ -31,7 +31,7 @@ use self::winning_rule::WinningOptions;
 use super::embargo::{FirstResultsFlag, OpeningTime};
 use super::safeguards::{ProtectionOptions, Protections};
 use crate::cli::shared::dialogue::Dialogue;
-use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, warn};
+use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, file_io, warn};
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
 const DEFAULT_NAME: &str = "caucus-desk";
@@ -132,7 +132,7 @@ pub(crate) struct ImportOptions {
 
 impl ImportPrecincts {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let folder = files::EmptyFolder::require(&self.out)?;
+        let folder = file_io::EmptyFolder::require(&self.out)?;
         let mut imported = self.options.read(&self.list, output)?;
         let opening = OpeningTime::new(None, TimeZone::system());
         imported.rules = self.options.protect(imported.rules, None, &opening)?;
@@ -265,7 +265,7 @@ impl ImportOptions {
         delegates::check_district_cells(&rules, &reading)?;
         let rules = self.with_telephone(rules, dialogue)?;
         if rules.has_contests() {
-            roster = import::with_canary_sheet(&roster, &rules)
+            roster = election::with_canary_sheet(&roster, &rules)
                 .map_err(|why| Failure::usage("cannot add the canary").why(why))?;
         }
         questions::show_ballot(output, &rules, &roster);
@@ -282,7 +282,7 @@ impl ImportOptions {
     /// The roster with the test line, if it gets one. Refuses one that is too long.
     fn checked_roster(&self, mut roster: Roster, night: Night) -> Outcome<Roster> {
         if self.ballot.has_canary() {
-            roster = import::with_canary(&roster, night).map_err(|why| {
+            roster = election::with_canary(&roster, night).map_err(|why| {
                 Failure::usage("cannot add the canary")
                     .why(why)
                     .advise("give --no-canary")
@@ -330,7 +330,7 @@ impl ImportOptions {
         });
         let ballot = self.ballot.ballot(night, dialogue)?;
         let kinds = self.lines.choose(night, names.iter(), None, dialogue)?;
-        let is_question = import::is_question(&names) && !night.awards();
+        let is_question = election::is_question(&names) && !night.awards();
         // The text of a question may speak of seats, and a caucus has none.
         let title = ballot.title.as_deref();
         let title = title.filter(|_| !is_question && !night.awards());
@@ -349,7 +349,7 @@ impl ImportOptions {
 
     fn candidates(&self, dialogue: Dialogue) -> Outcome<CandidateList> {
         let mut list = match &self.candidates_file {
-            Some(file) => candidates::read(file, &files::read(file)?, warn)?,
+            Some(file) => candidates::read(file, &file_io::read(file)?, warn)?,
             None if self.candidates.is_empty() => {
                 CandidateList::from_names(questions::ask_candidates(dialogue)?)
             }

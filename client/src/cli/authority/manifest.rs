@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use note::{Limits, SignatureLine, SignedNote};
 use receipt::{Leaf, Manifest};
+use tlog::{Limits, SignatureLine, SignedNote};
 
-use crate::cli::shared::{Failure, Outcome, files};
+use crate::cli::shared::{Failure, Outcome, file_io};
 
 /// A manifest file: signed, partly signed or unsigned.
 pub(super) struct ManifestFile {
@@ -15,7 +15,7 @@ pub(super) struct ManifestFile {
 
 /// Reads an unsigned manifest, or a signed note with the signatures so far.
 pub(super) fn read_manifest(file: &Path) -> Outcome<ManifestFile> {
-    let bytes = files::read(file)?;
+    let bytes = file_io::read(file)?;
     if let Ok(note) = SignedNote::parse_within(&bytes, Limits::MANIFEST) {
         return Ok(ManifestFile {
             text: note.text().to_owned(),
@@ -62,15 +62,15 @@ pub(super) fn read_version(folder: &Path) -> Outcome<Manifest> {
 /// Writes the text of a later version and its two policies, for the authority to sign.
 pub(crate) fn write_unsigned(folder: &Path, new: &Manifest, policies: &[String; 2]) -> Outcome<()> {
     let [receipt_level, final_level] = policies;
-    files::make_folder(folder)?;
-    files::write_new(&folder.join("policy.receipt.txt"), receipt_level.as_bytes())?;
-    files::write_new(&folder.join("policy.final.txt"), final_level.as_bytes())?;
-    files::write_new(&folder.join("manifest.txt"), new.text().as_bytes())
+    file_io::make_folder(folder)?;
+    file_io::write_new(&folder.join("policy.receipt.txt"), receipt_level.as_bytes())?;
+    file_io::write_new(&folder.join("policy.final.txt"), final_level.as_bytes())?;
+    file_io::write_new(&folder.join("manifest.txt"), new.text().as_bytes())
 }
 
 /// The failure when a plan, a roster or a version's files do not make a valid manifest.
-impl From<ceremony::Error> for Failure {
-    fn from(error: ceremony::Error) -> Failure {
+impl From<setup::Error> for Failure {
+    fn from(error: setup::Error) -> Failure {
         Failure::usage("cannot write a manifest from these files").caused_by(&error)
     }
 }

@@ -17,23 +17,23 @@ mod signing;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+use ::import::file_kind::ExpectedFileKind;
 use caucus::{ElectionId, Rules, Telephone};
-use ceremony::{Made, NodePlan, Plan, WitnessPlan, Written, small_roster};
 use clap::{Args, Subcommand};
-use client_core::bundle::{self, FetchError};
-use client_core::clock::{Clock as _, SystemClock, timestamp};
-use client_core::random::{SeededRandom, SystemRandom};
-use client_core::shell;
-use lists::file_kind::ExpectedFileKind;
-use note::{Origin, UnixSeconds, b64};
+use cluster_client::bundle::{self, FetchError};
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::random::{SeededRandom, SystemRandom};
+use cluster_client::shell;
+use files::dates::timestamp;
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest, NodeLine, Version};
-use release::RosterFiles;
+use setup::{Made, NodePlan, Plan, WitnessPlan, Written, small_roster};
+use spreadsheet::past_results::RosterFiles;
+use tlog::{Origin, UnixSeconds, b64};
 
 use super::block_on;
 use super::shared::args::{self, warn_if_short_fingerprint};
-use super::shared::input_files;
-use super::shared::{amendments, container, files, names, trust};
+use super::shared::{amendments, container, file_io, input_files, names, trust};
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
@@ -243,19 +243,23 @@ impl NewElection {
             output.say(&hours_in_words(opens, plan.closes, &time.zone_or(&zone)));
         }
         if let Some(file) = &self.roster {
-            files::report_normalisation(output, file, &plan.roster.to_string())?;
+            file_io::report_normalisation(output, file, &plan.roster.to_string())?;
         }
         if let Some(file) = &self.rules {
-            files::report_normalisation(output, file, &input_files::read_rules(file)?.to_string())?;
+            file_io::report_normalisation(
+                output,
+                file,
+                &input_files::read_rules(file)?.to_string(),
+            )?;
         }
         let progress = Progress::for_keys(output, &plan.roster);
         // With a seed the output depends on the command line alone, so --opens replaces the clock.
         let election = match self.seed {
-            Some(seed) => ceremony::make(plan, &mut SeededRandom::new(seed), opens),
-            None => ceremony::make(plan, &mut SystemRandom, now),
+            Some(seed) => setup::make(plan, &mut SeededRandom::new(seed), opens),
+            None => setup::make(plan, &mut SystemRandom, now),
         };
         let election = election.or_fail(Exit::Usage, "cannot create this election")?;
-        let written = ceremony::write(&election, development, now)
+        let written = setup::write(&election, development, now)
             .or_fail(Exit::Failed, "the election was not written")
             .advise("give a folder that is empty or does not exist yet")?;
         drop(progress);
@@ -429,7 +433,7 @@ impl ShowElection {
             let manifest = version.manifest();
             let previous = manifest.previous.and_then(|it| election.version_of(&it));
             manifest_facts(manifest, previous.map(Version::manifest))
-                .with_nonempty("leaf", version.leaf().map(merkle::LeafIndex::get))
+                .with_nonempty("leaf", version.leaf().map(tlog::LeafIndex::get))
         });
         let mut facts = Facts::default()
             .with("election", election.id().as_str())
@@ -462,7 +466,7 @@ fn listed_roles(manifest: &Manifest) -> impl Iterator<Item = &Role> {
 
 /// The facts of a manifest version, and what it changes from the previous one.
 fn manifest_facts(manifest: &Manifest, previous: Option<&Manifest>) -> Facts {
-    let changes = previous.map(|previous| ceremony::differences(previous, manifest));
+    let changes = previous.map(|previous| setup::differences(previous, manifest));
     let ids = |lines: &[NodeLine]| -> Vec<String> {
         let label = |node: &NodeLine| format!("{} (ordinal {})", node.id, node.ordinal);
         lines.iter().map(label).collect()
@@ -472,7 +476,7 @@ fn manifest_facts(manifest: &Manifest, previous: Option<&Manifest>) -> Facts {
     Facts::default()
         .with("version", manifest.version)
         .with("origin", manifest.origin.to_string())
-        .with("authority", ceremony::authority_words(manifest))
+        .with("authority", setup::authority_words(manifest))
         .with("nodes", ids(&manifest.nodes))
         .with("spares", ids(&manifest.spares))
         .with("witnesses", witnesses.collect::<Vec<_>>())

@@ -3,18 +3,18 @@
 use std::path::{Path, PathBuf};
 
 use caucus::{ElectionId, LineError, Roll, Roster, Rules};
-use ceremony::Parts;
 use clap::Args;
+use import::file_kind::ExpectedFileKind;
 use jiff::tz::TimeZone;
-use lists::file_kind::ExpectedFileKind;
-use note::{Origin, UnixSeconds, VerifierKey};
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Manifest, NodeId, NodeLine, PersonKey, WitnessLine};
 use serde::Deserialize;
+use setup::Parts;
+use tlog::{Origin, UnixSeconds, VerifierKey};
 
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
-use crate::cli::shared::{Exit, Failure, Outcome, files, zone_flag};
+use crate::cli::shared::{Exit, Failure, Outcome, file_io, zone_flag};
 
 /// Warns if each node has its own log key. Tally works with that, but other programs store one key for a log. Only a
 /// new origin can change it later.
@@ -139,7 +139,7 @@ pub(super) fn read(
     parse_roster: fn(&str) -> Result<Roster, LineError>,
     parse_rules: fn(&str) -> Result<Rules, LineError>,
 ) -> Outcome<Parts> {
-    let plan: PlanFile = client_core::sheet::read(&files::read_text(file)?)
+    let plan: PlanFile = cluster_client::sheet::read(&file_io::read_text(file)?)
         .map_err(|error| invalid_plan(file, &error.to_string()))?;
     let folder = file.parent().unwrap_or_else(|| Path::new(""));
     let [roster, rules, roll] =
@@ -148,7 +148,7 @@ pub(super) fn read(
     let rules = read_election_file(output, &rules, parse_rules, ExpectedFileKind::Rules)?;
     let roll = read_election_file(output, &roll, Roll::parse, ExpectedFileKind::Roll)?;
     let people_file = folder.join(&plan.people);
-    let people = files::read_text(&people_file)?;
+    let people = file_io::read_text(&people_file)?;
     let machines = Machines::read(&folder.join(&plan.machines))?;
     let (opens, zone) = plan.resolve_time(file, "opens", &plan.opens)?;
     let (closes, _) = plan.resolve_time(file, "closes", &plan.closes)?;
@@ -185,10 +185,10 @@ fn read_election_file<T: ToString>(
     parse: impl FnOnce(&str) -> Result<T, LineError>,
     kind: ExpectedFileKind,
 ) -> Outcome<T> {
-    let parsed = files::read_lines(file, parse)
+    let parsed = file_io::read_lines(file, parse)
         .and_then(|parsed| parsed.map_err(|error| invalid_plan(file, &error.to_string())))
         .map_err(|failure| kind.wrong_kind_or(file, failure))?;
-    files::report_normalisation(output, file, &parsed.to_string())?;
+    file_io::report_normalisation(output, file, &parsed.to_string())?;
     Ok(parsed)
 }
 
@@ -206,7 +206,7 @@ struct Machines {
 impl Machines {
     fn read(file: &Path) -> Outcome<Machines> {
         let mut machines = Machines::default();
-        for (number, line) in content_lines(&files::read_text(file)?) {
+        for (number, line) in content_lines(&file_io::read_text(file)?) {
             machines
                 .add(line)
                 .ok_or_else(|| invalid_line(file, number, MACHINE_FORMAT))?;

@@ -4,21 +4,22 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use caucus::ElectionId;
-use ceremony::NodePlan;
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::random::SystemRandom;
-use note::Origin;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::random::SystemRandom;
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Version};
 use serde::Deserialize;
+use setup::NodePlan;
+use tlog::Origin;
 
 use super::embargo::{self, FirstResultsFlag, OpeningTime};
 use super::safeguards::ProtectionOptions;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
-    Advise, Exit, Facts, Failure, OrFail, Outcome, Output, Progress, container, files, trust, warn,
+    Advise, Exit, Facts, Failure, OrFail, Outcome, Output, Progress, container, file_io, trust,
+    warn,
 };
 
 /// Create the live election from a rehearsal: the same roster, rules, people and addresses, but new keys.
@@ -90,17 +91,17 @@ impl PromoteRehearsal {
         let latest = rehearsal.latest();
         let plan = self.live_plan(output, latest)?;
         embargo::check_ends_after_opening(&plan.rules, plan.opens)?;
-        let names = ceremony::names_of(latest.manifest());
+        let names = setup::names_of(latest.manifest());
         let now = SystemClock::start().unix();
         let progress = Progress::for_keys(output, &plan.roster);
-        let live = ceremony::make_for(plan, &names, &mut SystemRandom, now)?;
-        let reused_names = ceremony::carried_over(rehearsal.versions(), &live);
+        let live = setup::make_for(plan, &names, &mut SystemRandom, now)?;
+        let reused_names = setup::carried_over(rehearsal.versions(), &live);
         if !reused_names.is_empty() {
             let what = "the live election would share names or keys with the rehearsal; nothing was written";
             let failure = Failure::usage(what).why_each(reused_names);
             return Err(failure.advise("give other names with --election and --origin"));
         }
-        let written = ceremony::write(&live, &self.out, now)
+        let written = setup::write(&live, &self.out, now)
             .or_fail(Exit::Failed, "the election was not written")
             .advise("give a folder that is empty or does not exist yet")?;
         drop(progress);
@@ -121,14 +122,14 @@ impl PromoteRehearsal {
         output.facts("tally.promoted/v1", headline, &facts)
     }
 
-    fn live_plan(&self, output: Output, latest: &Version) -> Outcome<ceremony::Plan> {
+    fn live_plan(&self, output: Output, latest: &Version) -> Outcome<setup::Plan> {
         let zone = self.zone_flag.local_zone();
         let (opens, closes) = (self.opens.resolve(&zone)?, self.closes.resolve(&zone)?);
         output.say(&hours_in_words(opens, closes, &self.opens.zone_or(&zone)));
         let opening = OpeningTime::new(Some(opens), zone);
         let rules = latest.rules().clone().with_first_results(None);
         let rules = self.protections.apply(rules);
-        Ok(ceremony::Plan {
+        Ok(setup::Plan {
             election: self.election.clone(),
             origin: self.origin.clone(),
             kind: ElectionKind::Live,
@@ -145,7 +146,7 @@ impl PromoteRehearsal {
 }
 
 /// Everything that must be handed out again, because nothing from the rehearsal works.
-fn handout_list(live: &ceremony::Made) -> Vec<String> {
+fn handout_list(live: &setup::Made) -> Vec<String> {
     let mut lines = vec![
         format!("the fingerprint {}, in print", live.fingerprint),
         "the bundle, and the certificate ca.crt for clients".to_owned(),
@@ -182,7 +183,7 @@ fn nodes(folder: &Path, latest: &Version) -> Outcome<Vec<NodePlan>> {
             let file = folder.join(format!("nodes/{}/node.toml", node.id));
             let what = format!("`{}` has no addresses", file.display());
             let addresses: Addresses =
-                toml::from_str(&files::read_text(&file)?).or_fail(Exit::Usage, what)?;
+                toml::from_str(&file_io::read_text(&file)?).or_fail(Exit::Usage, what)?;
             let listeners = [addresses.api, addresses.peers, addresses.operations];
             NodePlan::numbered('n', ordinal, listeners.map(|listener| listener.listen))
                 .ok_or_else(|| Failure::new(Exit::Failed, "a node has no valid number"))

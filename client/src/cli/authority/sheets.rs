@@ -1,11 +1,12 @@
-//! `tally election sheets`: the paper on which precincts write and sign their figures. The crate `pdf` draws it.
+//! `tally election sheets`: the paper on which precincts write and sign their figures. `print::pdf` draws it.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use caucus::{CountyId, Roster, Rules, Unit, UnitId};
 use clap::Args;
-use pdf::ReportingSheet;
+use print::pdf;
+use print::pdf::ReportingSheet;
 use receipt::{Election, Leaf};
 
 use crate::cli::block_on;
@@ -14,7 +15,7 @@ use crate::cli::shared::card_addresses::{ReadersFlag, web_address};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Progress, ReadKeyFlag,
-    amendments, files, roster_changes, unit_name, warn,
+    amendments, file_io, roster_changes, unit_name, warn,
 };
 
 /// Print the sheets on which precincts write and sign their figures.
@@ -65,7 +66,7 @@ pub(crate) struct PrintSheets {
 
 impl PrintSheets {
     pub(super) fn run(self, output: Output) -> Outcome {
-        files::expect_absent(&self.out, "delete it, or choose another file")?;
+        file_io::expect_absent(&self.out, "delete it, or choose another file")?;
         let election = amendments::open_latest(&self.remote)?;
         let roster = election.latest().roster();
         let units = roster_changes::meeting_units(roster, &self.fetch_leaves(output, &election)?);
@@ -80,7 +81,7 @@ impl PrintSheets {
         let progress = Progress::start(output, "drawing", sheets.len(), "sheets");
         let document = pdf::sheets_with_spare_kinds(self.paper.into(), &election, &sheets, &kinds)
             .or_fail(Exit::Failed, "cannot draw the sheets")?;
-        files::write_new(&self.out, &document.pdf)?;
+        file_io::write_new(&self.out, &document.pdf)?;
         drop(progress);
         let spare_count = self.blank.map_or(0, usize::from);
         let facts = Facts::default()

@@ -7,9 +7,9 @@ mod recovery;
 mod sign;
 mod version_files;
 
-use note::{SignatureLine, SignedNote};
 use receipt::Manifest;
 use receipt::leaf::Role;
+use tlog::{SignatureLine, SignedNote};
 
 use super::manifest::ManifestFile;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome};

@@ -4,15 +4,14 @@
 //! from any computer, and the outbox what has not arrived yet.
 
 use caucus::{Difference, Unit, UnitId};
-use client_core::connection::Connections;
-use comparison::Listing;
+use cluster_client::connection::Connections;
 use futures::future::try_join_all;
-use merkle::leaf_hash;
-use note::SignedNote;
+use import::comparison::Listing;
 use receipt::Leaf;
 use receipt::leaf::{ClaimedCell, Dispute, StatedReason};
 use serde::Serialize;
 use serde_json::{Value, json};
+use tlog::{SignedNote, leaf_hash};
 
 use super::SCHEMA;
 use crate::cli::shared::current_report::{self, CurrentReport};

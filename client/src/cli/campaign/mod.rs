@@ -7,13 +7,13 @@ use std::path::PathBuf;
 
 use caucus::{ContestId, Roster, Rules, UnitId};
 use clap::Args;
-use client_core::connection::Connections;
-use comparison::{
+use cluster_client::connection::Connections;
+use import::comparison::{
     AddedRows, Choices, Comparison, ContestListing, Counts, Headings, Layout, Listing, PLACE_KINDS,
     PublishedSheets, template, template_of,
 };
-use lists::import::Choice;
-use lists::table::check_table;
+use import::election::Choice;
+use import::table::check_table;
 use proto::v1;
 use receipt::Election;
 use receipt::leaf::StatedReason;
@@ -21,7 +21,7 @@ use receipt::leaf::StatedReason;
 use super::auditor::results;
 use super::shared::{
     Advise, Exit, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
-    Passphrases, RetryFlag, SendOptions, SignerFlags, SigningSession, current_report, files,
+    Passphrases, RetryFlag, SendOptions, SignerFlags, SigningSession, current_report, file_io,
     signing_session, trust, unit_name, warn,
 };
 
@@ -212,14 +212,14 @@ impl Compare {
             ));
         }
         let advice = "give a new name, or leave out --template to compare this file";
-        files::expect_absent(&self.file, advice)?;
+        file_io::expect_absent(&self.file, advice)?;
         let (rules, roster) = (session.rules(), session.election.latest().roster());
         let bytes = match contest {
             Some(contest_rules) => template_of(rules, roster, contest_rules),
             None => template(rules, roster),
         };
         let bytes = bytes.or_unwritable(&self.file)?;
-        files::write_new(&self.file, &bytes)?;
+        file_io::write_new(&self.file, &bytes)?;
         session.output.files(&[self.file.display().to_string()])
     }
 

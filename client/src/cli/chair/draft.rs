@@ -6,8 +6,8 @@
 use std::path::{Path, PathBuf};
 
 use caucus::{RawWorksheet, UnitId};
-use client_core::disk::{Directory, Disk as _, write_durably};
-use client_core::sheet::Sheet;
+use cluster_client::disk::{Directory, Disk as _, write_durably};
+use cluster_client::sheet::Sheet;
 
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome};
 

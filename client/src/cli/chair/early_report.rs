@@ -1,10 +1,10 @@
 //! Warns before a report of a live election is sent before the election opens. Unless it is a trial, it counts.
 
 use admin::members::View;
-use client_core::connection::Connections;
-use note::UnixSeconds;
+use cluster_client::connection::Connections;
 use proto::v1;
 use receipt::{Election, ElectionKind, Manifest};
+use tlog::UnixSeconds;
 
 use crate::cli::shared::{Outcome, SigningSession, warn};
 

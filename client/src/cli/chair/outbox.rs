@@ -4,20 +4,19 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::{Args, Subcommand};
-use client_core::Client;
-use client_core::disk::Directory;
-use client_core::outbox::{Entry, EntryName, Outbox, State};
-use client_core::shell;
-use note::SignedNote;
+use cluster_client::disk::Directory;
+use cluster_client::outbox::{Entry, EntryName, Outbox, State};
+use cluster_client::{Client, shell};
 use receipt::Leaf;
 use serde::Serialize;
+use tlog::SignedNote;
 
 use crate::cli::block_on;
 use crate::cli::shared::effect::EffectView;
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
     Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
-    ReadKeyFlag, RetryFlag, Wording, describe, effect, files, trust, warn, warnings,
+    ReadKeyFlag, RetryFlag, Wording, describe, effect, file_io, trust, warn, warnings,
 };
 
 /// List the saved reports and acts, send those without a receipt, copy them.
@@ -310,13 +309,13 @@ fn worst_exit(results: &[SendResult]) -> Exit {
 impl ExportOutbox {
     fn run(self, output: Output) -> Outcome {
         let outbox = self.outbox.open()?;
-        files::make_folder(&self.folder)?;
+        file_io::make_folder(&self.folder)?;
         let mut copied = Vec::new();
         for entry in find_entries(&outbox, &self.prefix)? {
             let (note, receipt) = outbox.files(&entry);
             for name in std::iter::once(note).chain(receipt) {
                 let target = self.folder.join(&name);
-                let bytes = files::read(&outbox.disk().path().join(name))?;
+                let bytes = file_io::read(&outbox.disk().path().join(name))?;
                 // An earlier copy has the same or an older answer, so it may be overwritten.
                 std::fs::write(&target, bytes).or_unwritable(&target)?;
                 copied.push(target.display().to_string());

@@ -11,16 +11,16 @@ mod upgrade;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use client_core::form::{self, FormError, Handed};
-use client_core::text_repair::as_written;
-use client_core::verify_receipt;
+use cluster_client::form::{self, FormError, Handed};
+use cluster_client::text_repair::as_written;
+use cluster_client::verify_receipt;
 use receipt::{CheckResult, Leaf, Receipt, ShortCode, UnverifiedReceipt, Verdict, Verification};
 use serde::Serialize;
 use serde_json::json;
 
 use crate::cli::block_on;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, describe, files, trust};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, describe, file_io, trust};
 
 /// Verify, show, convert, fetch and print receipts.
 #[derive(Debug, Subcommand)]
@@ -136,7 +136,7 @@ impl VerifyReceipts {
         let election = &trust::open_bundle(&self.trust)?.election;
         let note = self.note.as_deref().map(read_note).transpose()?;
         let verify_file = |file: &PathBuf| {
-            let bytes = files::read(file)?;
+            let bytes = file_io::read(file)?;
             let result = Handed::read(&bytes).and_then(|parsed| {
                 let verification = match &parsed {
                     Handed::Whole(receipt) => receipt.verify(election),
@@ -259,7 +259,7 @@ const REFETCH_ADVICE: &str = "Ask for the file again, in a ZIP archive if by mai
 
 /// Reads a receipt in any form.
 fn read_any_form(file: &Path) -> Outcome<Handed> {
-    let bytes = files::read(file)?;
+    let bytes = file_io::read(file)?;
     Handed::read(&bytes).map_err(|error| {
         let file = file.display();
         if form::was_receipt(&bytes) {
@@ -275,7 +275,7 @@ fn read_any_form(file: &Path) -> Outcome<Handed> {
 
 /// Reads the signed note of a report.
 fn read_note(file: &Path) -> Outcome<Vec<u8>> {
-    Ok(as_written(&files::read(file)?).into_owned())
+    Ok(as_written(&file_io::read(file)?).into_owned())
 }
 
 /// Reads a receipt that includes its report.
@@ -311,7 +311,7 @@ fn figures_text(leaf: &Leaf, election: &receipt::Election) -> String {
     unit.map_or_default(|unit| describe::summary(rules, unit, &submission.figures.worksheet))
 }
 
-fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool) -> String {
+fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &tlog::Hash, quiet: bool) -> String {
     if quiet {
         let line = |item: &ReceiptVerdict| format!("{}: {}", item.file, item.sentence);
         let lines: Vec<String> = verdicts.receipts.iter().map(line).collect();

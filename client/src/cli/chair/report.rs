@@ -5,14 +5,13 @@ use std::path::{Path, PathBuf};
 
 use caucus::{Finding, RawWorksheet, Severity, Slot, Unit, Worksheet};
 use clap::Args;
-use client_core::answer::Head;
-use client_core::outbox::State;
-use client_core::shell;
-use merkle::LeafHash;
-use note::{SignedNote, SignerKey, VerifierKey};
+use cluster_client::answer::Head;
+use cluster_client::outbox::State;
+use cluster_client::shell;
 use receipt::leaf::{Channel, Evidence, Figures, Submission};
 use receipt::{Election, Leaf, Manifest, VoucherCode};
 use serde_json::{Value, json};
+use tlog::{LeafHash, SignedNote, SignerKey, VerifierKey};
 
 use super::draft::Draft;
 use super::voucher::Voucher;

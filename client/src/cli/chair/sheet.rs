@@ -38,7 +38,7 @@ impl BlankSheet {
             Some(unit) => unit.clone(),
             None => block_on(self.added_unit(output, &id))?,
         };
-        let text = client_core::sheet::Sheet::blank(&unit.id, version.rules().of_unit(&unit));
+        let text = cluster_client::sheet::Sheet::blank(&unit.id, version.rules().of_unit(&unit));
         let facts = Facts::default()
             .with("unit", unit.id.as_str())
             .with("name", &unit.name)

@@ -3,15 +3,15 @@
 use std::path::Path;
 
 use caucus::{Problem, RawWorksheet, Unit, UnitId};
-use client_core::sheet::{BadSheet, Sheet};
+use cluster_client::sheet::{BadSheet, Sheet};
 use receipt::leaf::Channel;
 
 use super::sheet;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, SigningSession, files};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, SigningSession, file_io};
 
 /// Reads a sheet of figures.
 pub(crate) fn read(file: &Path) -> Outcome<RawWorksheet> {
-    Sheet::parse(&files::read_text(file)?)
+    Sheet::parse(&file_io::read_text(file)?)
         .and_then(|sheet| sheet.to_raw())
         .map_err(|error| unreadable(file, &error))
 }

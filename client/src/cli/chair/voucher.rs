@@ -7,7 +7,7 @@ use clap::Args;
 use receipt::VoucherCode;
 use receipt::leaf::Channel;
 
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io, secrets};
 
 /// The flags for a voucher.
 #[derive(Debug, Args)]
@@ -51,7 +51,7 @@ impl Voucher {
             return Err(Failure::usage(what).advise("give one of them as a file"));
         }
         let text = if file == stdin {
-            files::read_text(&file)?
+            file_io::read_text(&file)?
         } else {
             secrets::read_text(&file)?
         };

@@ -9,7 +9,7 @@ use receipt::{Leaf, UnverifiedReceipt};
 
 use super::folder::Folder;
 use crate::cli::shared::roster_changes::{added_unit, added_units};
-use crate::cli::shared::{Failure, OrFail, Outcome, Output, files, trust};
+use crate::cli::shared::{Failure, OrFail, Outcome, Output, file_io, trust};
 
 /// The amendments, added precincts and new cards in the order of the log, each with its name in the outbox.
 pub(super) fn read_lasting_acts(folder: &Folder) -> Outcome<Vec<(String, Leaf)>> {
@@ -19,7 +19,7 @@ pub(super) fn read_lasting_acts(folder: &Folder) -> Outcome<Vec<(String, Leaf)>>
             continue;
         };
         let path = folder.path("outbox").join(&file);
-        let receipt = UnverifiedReceipt::parse(&files::read(&path)?).or_unreadable(&path)?;
+        let receipt = UnverifiedReceipt::parse(&file_io::read(&path)?).or_unreadable(&path)?;
         let (leaf, _) = Leaf::parse_entry(receipt.entry()).or_unreadable(&path)?;
         if matches!(leaf, Leaf::Amend(_) | Leaf::Enrol(_) | Leaf::Vouchers(_))
             || added_unit(&leaf).is_some()

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use admin::health::Verdict;
 use admin::members::View;
-use client_core::shell;
-use health::Verdict;
+use cluster_client::shell;
 use receipt::Fingerprint;
 
 use super::folder::Folder;

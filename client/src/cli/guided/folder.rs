@@ -5,12 +5,12 @@ use std::io::ErrorKind;
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
-use client_core::disk::replace_secret;
-use client_core::shell;
+use cluster_client::disk::replace_secret;
+use cluster_client::shell;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::cli::shared::{Failure, OrFail, Outcome, files};
+use crate::cli::shared::{Failure, OrFail, Outcome, file_io};
 
 /// Has a file for each finished step, with the hash of the step's inputs.
 const DONE_FOLDER: &str = ".done";
@@ -81,7 +81,7 @@ impl Folder {
     }
 
     pub(super) fn read(&self, name: &str) -> Outcome<String> {
-        files::read_text(&self.path(name))
+        file_io::read_text(&self.path(name))
     }
 
     pub(super) fn read_toml<T: DeserializeOwned>(&self, name: &str) -> Outcome<T> {
@@ -125,7 +125,7 @@ impl Folder {
     /// Copies an inner file or folder to the same name in another folder.
     pub(super) fn copy(&self, name: &str, to: &Folder) -> Outcome<()> {
         if !self.path(name).is_dir() {
-            return to.write(name, files::read(&self.path(name))?);
+            return to.write(name, file_io::read(&self.path(name))?);
         }
         self.list(name)
             .iter()
@@ -141,7 +141,7 @@ impl Folder {
         work: impl FnOnce() -> Outcome<()>,
     ) -> Outcome<()> {
         let marker = format!("{DONE_FOLDER}/{step}");
-        let hash = merkle::sha256(inputs.as_bytes()).to_hex();
+        let hash = tlog::sha256(inputs.as_bytes()).to_hex();
         if self.read(&marker).is_ok_and(|saved| saved == hash) {
             return Ok(());
         }

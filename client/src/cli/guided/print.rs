@@ -3,14 +3,14 @@
 use std::fs::File;
 use std::path::Path;
 
-use pdf::Paper;
+use print::pdf::Paper;
 
 use super::cluster::Cluster;
 use super::folder::Folder;
 use super::step::Step;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{OrFail, Outcome, Output, files};
+use crate::cli::shared::{OrFail, Outcome, Output, file_io};
 
 pub(super) const CHAIRS_CARDS: &str = "print/cards-chairs.pdf";
 pub(super) const HEADQUARTERS_CARDS: &str = "print/cards-headquarters.pdf";
@@ -25,7 +25,7 @@ pub(super) fn cards_and_guides(
     paper: PaperSize,
 ) -> Outcome<()> {
     output.say("drawing the cards and guides");
-    files::make_folder(&folder.path("print"))?;
+    file_io::make_folder(&folder.path("print"))?;
     let cards = Step::new("key cards").operand(folder.path(keys));
     let guide = |command| Step::new(command).options("--readers", &card_addresses.readers);
     let volunteers_guide = guide("election guide volunteers");
@@ -61,7 +61,7 @@ pub(super) fn sheets(
 ) -> Outcome<()> {
     const COMMAND: &str = "election sheets";
     output.say("drawing the reporting sheets");
-    files::make_folder(&folder.path("print"))?;
+    file_io::make_folder(&folder.path("print"))?;
     let step = || match cluster {
         Some(cluster) => cluster.step(COMMAND),
         None => Step::new(COMMAND).option("--bundle", folder.path("bundle")),

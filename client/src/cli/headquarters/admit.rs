@@ -1,10 +1,10 @@
 //! `tally headquarters admit`: two registrars admit the signing keys of the people at headquarters.
 
 use clap::Args;
-use desk_client::{Desks, NotDone, enrolment_leaf, notes_of, offers};
+use cluster_client::desks::{Desks, NotDone, enrolment_leaf, notes_of, offers};
 use headquarters::{DeskKey, Offer, PersonNumber};
-use note::{KeyName, VerifierKey, b64};
 use receipt::{Election, Leaf};
+use tlog::{KeyName, VerifierKey, b64};
 
 use super::desk_failure;
 use crate::cli::shared::send::SendResult;

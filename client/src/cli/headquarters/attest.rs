@@ -4,13 +4,13 @@ use std::path::PathBuf;
 
 use caucus::{Slot, UnitId};
 use clap::Args;
-use client_core::attested::AttestedSheet;
+use cluster_client::attested::AttestedSheet;
 use receipt::Leaf;
 use receipt::leaf::Channel;
 
 use crate::cli::chair::sheet_file;
 use crate::cli::shared::prompts::{self, Terminal};
-use crate::cli::shared::{Act, Failure, Outcome, SigningSession, evidence, files, signers};
+use crate::cli::shared::{Act, Failure, Outcome, SigningSession, evidence, file_io, signers};
 
 /// Record a unit's sheet a second time; one operator, or the unit's secretary, signs.
 #[derive(Debug, Args)]
@@ -52,7 +52,7 @@ impl Act for Attest {
                 .advise("say where the figures came from: paper, phone, photo or room")
         })?;
         let (unit, sheet) = if let Some(file) = &self.sheet {
-            let sheet = AttestedSheet::parse(&files::read_text(file)?)
+            let sheet = AttestedSheet::parse(&file_io::read_text(file)?)
                 .map_err(|error| sheet_file::unreadable(file, &error))?;
             let unit = sheet_file::unit_of_sheet(session, &sheet.unit).await?;
             (unit, sheet)

@@ -3,14 +3,16 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use client_core::random::SystemRandom;
-use desk_client::{Card, Desks, enrolment_leaf, notes_of, notes_with_keys};
+use cluster_client::desks::{Card, Desks, enrolment_leaf, notes_of, notes_with_keys};
+use cluster_client::random::SystemRandom;
+use files::text;
 use headquarters::CardHolders;
-use lists::card_numbers::{self, NumberedPerson};
-use lists::people::{read_people, role_name};
-use note::SignerKey;
+use import::card_numbers::{self, NumberedPerson};
+use import::people::{read_people, role_name};
+use print::pdf;
 use receipt::Election;
 use receipt::leaf::Role;
+use tlog::SignerKey;
 
 use super::admit::{self, Enrolment, SendOutcome};
 use super::{desk_failure, restore};
@@ -18,7 +20,7 @@ use crate::cli::shared::card_addresses::{CardAddresses, SecondPagesFlag};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
-    Passphrases, RetryFlag, SendOptions, files, table, trust, warn,
+    Passphrases, RetryFlag, SendOptions, file_io, table, trust, warn,
 };
 
 /// Print the cards with which people sign in at headquarters without a phone.
@@ -213,7 +215,7 @@ impl StaffCards {
         let addresses = url.map(|url| self.second_pages.addresses(url, election));
         let addresses = addresses.transpose()?;
         let pdf = draw(election, &cards, addresses.as_ref(), self.paper)?;
-        files::write_private(&self.out, &pdf)?;
+        file_io::write_private(&self.out, &pdf)?;
         Ok(cards)
     }
 

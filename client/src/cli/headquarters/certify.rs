@@ -3,11 +3,11 @@
 
 use caucus::{ContestId, Rules};
 use clap::Args;
-use client_core::connection::Connections;
-use merkle::{LeafIndex, leaf_hash};
+use cluster_client::connection::Connections;
 use proto::v1;
 use receipt::Leaf;
 use receipt::leaf::{CertifiedTotals, Close, DerivedTotals, TotalsRow};
+use tlog::{LeafIndex, leaf_hash};
 
 use super::checked_log;
 use crate::cli::auditor::canvass;

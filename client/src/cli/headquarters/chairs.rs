@@ -4,12 +4,12 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use client_core::clock::timestamp;
-use desk_client::chair_lists;
+use cluster_client::desks::chair_lists;
+use files::dates::timestamp;
 use headquarters::ListedChair;
+use import::chair_file::{ChairFile, describe_end_times};
+use import::election::{Choice, Clock, ColumnKind};
 use jiff::tz::TimeZone;
-use lists::chair_file::{ChairFile, describe_end_times};
-use lists::import::{Choice, Clock, ColumnKind};
 use receipt::{Election, ElectionKind};
 
 use super::desk_failure;

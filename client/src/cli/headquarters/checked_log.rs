@@ -1,15 +1,15 @@
 //! What people must see before they certify: the outcome by a log that this computer has verified, and the changes that
 //! cards have made.
 
-use auditor::log::folder::Folder;
-use auditor::log::source::Source;
-use auditor::log::verify::verify_and_read;
-use client_core::connection::Connections;
-use export::{Announcement, Shown};
+use cluster_client::auditor::log::folder::Folder;
+use cluster_client::auditor::log::source::Source;
+use cluster_client::auditor::log::verify::verify_and_read;
+use cluster_client::connection::Connections;
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
-use merkle::{LeafIndex, leaf_hash};
 use receipt::leaf::CertifiedTotals;
 use receipt::{Fingerprint, Leaf};
+use results::{Announcement, Shown};
+use tlog::{LeafIndex, leaf_hash};
 
 use crate::cli::auditor::log::archive::download_log;
 use crate::cli::auditor::log::source::{ActivationProof, temporary_folder};

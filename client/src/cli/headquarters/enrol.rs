@@ -7,7 +7,7 @@ use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{KeyReference, Place, Role};
 
-use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, files, key_flags};
+use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, file_io, key_flags};
 
 /// Add a person's key, for example to replace a publisher who is ill; two registrars sign.
 #[derive(Debug, Args)]
@@ -59,11 +59,11 @@ impl Act for Enrol {
                     .advise("give --unit and --slot, or --role"));
             }
         };
-        let replaces = self.replaces.as_deref().map(files::read_verifier);
+        let replaces = self.replaces.as_deref().map(file_io::read_verifier);
         Ok(Leaf::Enrol(receipt::leaf::Enrol {
             header: session.header(),
             place,
-            key: files::read_verifier(&self.verifier)?,
+            key: file_io::read_verifier(&self.verifier)?,
             replaces: replaces.transpose()?.as_ref().map(KeyReference::from),
             reason: self.why.reason,
         }))

@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use desk_client::Desks;
+use cluster_client::desks::Desks;
 use dialoguer::Input;
 use headquarters::{DeskRequest, Forget as ForgetRequest, parse_signed_text, text_to_sign};
-use note::b64;
 use receipt::Election;
+use tlog::b64;
 
 use super::{desk_failure, photographs, read_half_signed, sign_or_save};
 use crate::cli::shared::output::counted;

@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
-use hotline::Plan;
+use headquarters::hotline::Plan;
 
 use crate::cli::shared::{Facts, Outcome, Output};
 

@@ -10,11 +10,14 @@ use std::path::PathBuf;
 
 use caucus::{ElectionId, Slot, UnitId};
 use clap::{Args, Subcommand};
-use client_core::random::{Random as _, SystemRandom};
-use keyfile::SecretKey;
-use note::{KeyName, SignerKey, VerifierKey};
+use cluster_client::random::{Random as _, SystemRandom};
+use files::keyfile;
+use files::keyfile::SecretKey;
+use tlog::{KeyName, SignerKey, VerifierKey};
 
-use crate::cli::shared::{Facts, Failure, Outcome, Output, Passphrases, files, key_flags, secrets};
+use crate::cli::shared::{
+    Facts, Failure, Outcome, Output, Passphrases, file_io, key_flags, secrets,
+};
 
 /// Print the chairs' cards, replace a lost card, and make personal keys.
 #[derive(Debug, Subcommand)]
@@ -122,7 +125,7 @@ impl NewKey {
             }
         };
         let name = key_name(&name)?;
-        files::expect_absent(&self.out, "choose another file; keys are never overwritten")?;
+        file_io::expect_absent(&self.out, "choose another file; keys are never overwritten")?;
         let key = SecretKey::Signer(SignerKey::from_seed(name, SystemRandom.card_seed()));
         let passphrase =
             self.encryption

@@ -6,9 +6,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use certificate::platform_config;
+use admin::certificate::platform_config;
 use clap::Args;
-use desk_client::NotDone;
+use cluster_client::desks::NotDone;
 use headquarters::Act;
 use mailbox::heic_problem;
 use mailbox::imap::{Address, Mailbox, Marks, SignIn, TokenFile};

@@ -29,14 +29,14 @@ use std::path::Path;
 
 use ::mailbox::subprocess;
 use clap::Subcommand;
-use client_core::shell;
-use desk_client::NotDone;
+use cluster_client::desks::NotDone;
+use cluster_client::shell;
 use headquarters::{Signable, parse_signed_text, text_to_sign};
-use note::{SignatureLine, SignedNote};
 use receipt::Election;
+use tlog::{SignatureLine, SignedNote};
 
 use super::block_on;
-use super::shared::files;
+use super::shared::file_io;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, SigningSession};
 
 /// Prepare headquarters: cards to sign in with, signing keys for the night, photographs from a mailbox.
@@ -90,9 +90,9 @@ fn read_half_signed<S: Signable>(
         Failure::usage(what)
             .advise("take the file that the same command wrote with --sign-only for this election")
     };
-    let note = SignedNote::parse(&files::read(file)?).map_err(|_| invalid_request())?;
+    let note = SignedNote::parse(&file_io::read(file)?).map_err(|_| invalid_request())?;
     let request = parse_signed_text::<S>(note.text()).ok_or_else(invalid_request)?;
-    let genesis = note::b64::encode_hash(election.genesis());
+    let genesis = tlog::b64::encode_hash(election.genesis());
     let fields = serde_json::to_value(&request).unwrap_or_default();
     let is_of_election = fields.get("genesis").and_then(|field| field.as_str()) == Some(&genesis);
     // Only the exact text that this program would write may be signed.
@@ -124,7 +124,7 @@ fn sign_or_save(
     let Some(file) = &session.options.sign_only else {
         return Ok(Some(note));
     };
-    files::write_new(file, note.bytes())?;
+    file_io::write_new(file, note.bytes())?;
     let next_command = next_command(&shell::path(file));
     output.say(&format!("signed; the other person runs `{next_command}`"));
     Ok(None)

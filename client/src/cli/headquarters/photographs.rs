@@ -3,15 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use caucus::UnitId;
-use client_core::chair::read_request;
-use client_core::clock::timestamp;
-use desk_client::{Desks, NotDone};
+use cluster_client::chair::read_request;
+use cluster_client::desks::{Desks, NotDone};
+use files::dates::timestamp;
 use headquarters::Photograph;
-use merkle::{Hash, sha256};
-use note::{UnixSeconds, b64};
+use tlog::{Hash, UnixSeconds, b64, sha256};
 
 use super::desk_failure;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Progress, SigningSession, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Progress, SigningSession, file_io};
 
 /// The folder for photographs without a precinct. No unit's id has a space.
 const NO_PRECINCT: &str = "no precinct";
@@ -28,7 +27,7 @@ pub(super) async fn save(session: &SigningSession, desks: &Desks, folder: &Path)
     let request =
         || read_request(session.header(), registrar).or_fail(Exit::Usage, "this cannot be signed");
     let photographs = desks.photographs(&request()?).await.map_err(failure)?;
-    files::make_private_folder(folder)?;
+    file_io::make_private_folder(folder)?;
     let _progress = Progress::start(session.output, "saving", photographs.len(), "photographs");
     let mut rows = vec![["precinct", "file", "sha256", "came", "read by cards"].map(str::to_owned)];
     for photograph in &photographs {
@@ -88,7 +87,7 @@ fn write(folder: &Path, subfolder: &str, hash: &Hash, bytes: &[u8]) -> Outcome<P
         .find(|(_, offset, magic)| has_magic(*offset, magic));
     let extension = file_type.map_or("bin", |(extension, ..)| extension);
     let file = file_path(subfolder, hash, extension);
-    files::make_folder(&folder.join(subfolder))?;
+    file_io::make_folder(&folder.join(subfolder))?;
     let path = folder.join(&file);
     // The nodes delete their copies next, so this one must be on the disk.
     let written =
@@ -104,8 +103,8 @@ fn row(photograph: &Photograph, file: &Path, hash: &Hash) -> [String; 5] {
     let cards = photograph.readers.iter();
     let cards: Vec<String> = cards.map(|number| number.0.to_string()).collect();
     [
-        export::as_text(&subfolder_name(photograph)),
-        export::as_text(&file.display().to_string()),
+        results::as_text(&subfolder_name(photograph)),
+        results::as_text(&file.display().to_string()),
         hash.to_hex(),
         received_at.map_or_default(|time| time.to_string()),
         cards.join(" and "),

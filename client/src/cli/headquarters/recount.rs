@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use caucus::{Unit, UnitId, Worksheet};
 use clap::Args;
+use import::comparison;
 use receipt::Leaf;
 use receipt::leaf::{Answered, CountAgain, Figures};
 

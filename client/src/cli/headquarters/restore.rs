@@ -6,20 +6,19 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
-use desk_client::{Desks, NotDone};
+use cluster_client::desks::{Desks, NotDone};
 use dialoguer::Input;
 use headquarters::{Act, DeskRequest, ImageInfo, Mail, PersonNumber, Staff, parse_signed_text};
-use lists::people::role_name;
-use merkle::{Hash, sha256};
-use note::b64;
+use import::people::role_name;
 use receipt::{Election, Fingerprint};
 use serde::Serialize;
+use tlog::{Hash, b64, sha256};
 
 use super::desk_failure;
 use super::uploader::Uploader;
 use crate::cli::shared::{
     Exit, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output, ReadKeyFlag,
-    files, table, warn,
+    file_io, table, warn,
 };
 
 /// Restore cards and photographs after `tally recover start`.
@@ -83,7 +82,7 @@ impl RestoreData {
             let connections = self.reader.connect(output, &self.remote.network)?;
             let uploader = Uploader::open(card, &self.remote, connections).await?;
             let list = reported_photographs_file(&self.outbox.folder()?, &uploader.election);
-            let reported = list.is_file().then(|| files::read_text(&list));
+            let reported = list.is_file().then(|| file_io::read_text(&list));
             let reported = reported.transpose()?.unwrap_or_default();
             restore_photographs(&uploader, images, &reported, &mut counts).await?;
         }
@@ -139,7 +138,7 @@ pub(crate) fn save_reported_photographs(
     election: &Election,
     hashes: &BTreeSet<String>,
 ) -> Outcome<()> {
-    files::make_folder(outbox)?;
+    file_io::make_folder(outbox)?;
     let file = reported_photographs_file(outbox, election);
     let lines: Vec<&str> = hashes.iter().map(String::as_str).collect();
     std::fs::write(&file, lines.join("\n")).or_unwritable(&file)
@@ -185,7 +184,7 @@ fn read_lists(list_files: &[PathBuf]) -> Outcome<Vec<SavedList>> {
     };
     let mut lists = Vec::new();
     for file in list_files {
-        for line in files::read_text(file)?.lines() {
+        for line in file_io::read_text(file)?.lines() {
             lists.push(parse(line).ok_or_else(|| {
                 Failure::usage(format!("`{}` is not a list of cards", file.display()))
                     .advise("give the `.lists` file that `tally headquarters cards` wrote")

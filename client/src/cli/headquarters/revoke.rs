@@ -4,14 +4,14 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
 use headquarters::PersonNumber;
-use note::KeyId;
 use receipt::Leaf;
 use receipt::leaf::{Earlier, KeyReference, Place, Role};
+use tlog::KeyId;
 
 use super::admit::is_named_after;
 use super::key::lookup;
 use crate::cli::shared::{
-    Act, Failure, Outcome, ReasonFlag, SigningSession, files, key_card, warn,
+    Act, Failure, Outcome, ReasonFlag, SigningSession, file_io, key_card, warn,
 };
 
 /// Revoke a key, so that it can no longer sign; two registrars sign.
@@ -50,7 +50,7 @@ pub(crate) struct Revoke {
 impl Act for Revoke {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let key = match (&self.verifier, self.key_id) {
-            (Some(file), _) => KeyReference::from(&files::read_verifier(file)?),
+            (Some(file), _) => KeyReference::from(&file_io::read_verifier(file)?),
             (None, Some(id)) => key_with_id(session, id).await?,
             (None, None) => {
                 key_of_card(session, PersonNumber(self.card_number.unwrap_or_default())).await?

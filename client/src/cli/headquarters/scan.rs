@@ -4,15 +4,14 @@ use std::path::{Path, PathBuf};
 
 use caucus::UnitId;
 use clap::{ArgGroup, Args};
-use desk_client::{Desks, NotDone};
+use cluster_client::desks::{Desks, NotDone};
 use headquarters::{DeskRequest, ImageInfo, ScanRelease, parse_signed_text, text_to_sign};
 use mailbox::photo;
-use merkle::{Hash, sha256};
-use note::{SignedNote, b64};
+use tlog::{Hash, SignedNote, b64, sha256};
 
 use super::{desk_failure, read_half_signed, sign_or_save};
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, SignerFlags, SigningSession, files,
+    Exit, Facts, Failure, OrFail, Outcome, Output, SignerFlags, SigningSession, file_io,
 };
 
 /// Publish a copy of a paper sheet, or take it back; two publishers or reviewers sign.
@@ -60,7 +59,7 @@ impl Scan {
         let desks = self.signers.options.remote.network.desk_client()?;
         let picture = match &self.copy {
             Some(file) => {
-                let cleaned = photo::covered(&files::read(file)?);
+                let cleaned = photo::covered(&file_io::read(file)?);
                 Some(cleaned.or_fail(Exit::Usage, format!("cannot use `{}`", file.display()))?)
             }
             None => None,
@@ -112,7 +111,7 @@ fn refuse_original(
     original_file_or_hash: Option<&str>,
     text: &str,
 ) -> Outcome<()> {
-    let hash = b64::encode_hash(&sha256(&files::read(copy_file)?));
+    let hash = b64::encode_hash(&sha256(&file_io::read(copy_file)?));
     let is_same_file =
         parse_signed_text::<ScanRelease>(text).is_some_and(|release| release.original == hash);
     let original = original_file_or_hash.and_then(|file| std::fs::read(file).ok());
@@ -181,7 +180,7 @@ fn new_release(
 ) -> Outcome<ScanRelease> {
     let original = match Hash::from_hex(original_file_or_hash) {
         Some(hash) => hash,
-        None => sha256(&files::read(original_file_or_hash.as_ref())?),
+        None => sha256(&file_io::read(original_file_or_hash.as_ref())?),
     };
     let header = session.header();
     Ok(ScanRelease {

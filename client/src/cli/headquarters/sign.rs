@@ -3,18 +3,18 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use client_core::text_repair::as_written;
+use cluster_client::text_repair::as_written;
 use headquarters::{ScanRelease, Signable as _};
-use note::SignedNote;
 use proto::v1::GetEffectRequest;
 use receipt::Leaf;
 use receipt::leaf::Amendment;
+use tlog::SignedNote;
 
 use super::certify;
 use crate::cli::shared::confirm_and_send::{Acts, PendingAct};
 use crate::cli::shared::{
     Exit, Failure, Outcome, Output, SendOptions, SignerFlags, SigningSession, current_report,
-    effect, files, warn,
+    effect, file_io, warn,
 };
 
 /// Show a signed note, add a signature, and send it.
@@ -101,7 +101,7 @@ fn read_acts(file: &Path, may_be_early: bool) -> Outcome<Acts> {
         let signatures = note.signatures().to_vec();
         Ok(PendingAct { leaf, signatures })
     };
-    let bytes = files::read(file)?;
+    let bytes = file_io::read(file)?;
     let repaired = as_written(&bytes);
     let notes = split_notes(&repaired);
     let mut acts = notes.iter().map(|note| act(note));

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use client_core::bundle::fetch_newer;
-use client_core::connection::Connections;
-use desk_client::{Desks, MALFORMED, NotDone, Session, reported_images};
+use cluster_client::bundle::fetch_newer;
+use cluster_client::connection::Connections;
+use cluster_client::desks::{Desks, MALFORMED, NotDone, Session, reported_images};
 use headquarters::Act;
 use mailbox::mail::{Taken, unreadable};
 use mailbox::subprocess::take_apart;

@@ -1,10 +1,10 @@
 //! A command that signs one act: its flags, the leaf that it makes, and the question before signing.
 
 use clap::{Args, Command};
-use merkle::{Hash, LeafHash};
 use proto::v1::{ActEffect, GetEffectRequest};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Scope};
+use tlog::{Hash, LeafHash};
 
 use super::confirm_and_send::{Acts, PendingAct};
 use super::{Outcome, Output, SignerFlags, SigningSession, effect, warnings};

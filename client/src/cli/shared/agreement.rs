@@ -1,7 +1,7 @@
 //! Asks several nodes for the same figures, because one node's word proves nothing about the others.
 
-use client_core::answer::Trouble;
-use client_core::connection::Connections;
+use cluster_client::answer::Trouble;
+use cluster_client::connection::Connections;
 use proto::v1;
 use tonic::transport::Channel;
 

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use auditor::log::fetch;
-use auditor::log::folder::CHECKPOINT;
 use caucus::{EditSubject, UnitId};
-use client_core::bundle;
-use client_core::connection::Connections;
+use cluster_client::auditor::log::fetch;
+use cluster_client::auditor::log::folder::CHECKPOINT;
+use cluster_client::bundle;
+use cluster_client::connection::Connections;
 use receipt::leaf::Amendment;
 use receipt::{Bundle, Election, Fingerprint, Leaf};
 

@@ -5,15 +5,15 @@ use std::time::Duration;
 
 use caucus::Telephone;
 use clap::Args;
-use client_core::connection::{Connections, NodeAddress};
-use client_core::disk::Directory;
-use client_core::outbox::Outbox;
-use client_core::retry::Schedule;
-use desk_client::Desks;
+use cluster_client::connection::{Connections, NodeAddress};
+use cluster_client::desks::Desks;
+use cluster_client::disk::Directory;
+use cluster_client::outbox::Outbox;
+use cluster_client::retry::Schedule;
 use receipt::Fingerprint;
 
 use super::expected_election::ExpectedElection;
-use super::{Advise, Exit, Failure, OrFail, Outcome, Output, files, warn};
+use super::{Advise, Exit, Failure, OrFail, Outcome, Output, file_io, warn};
 
 /// The largest answer that the client reads. It is enough for every unit of the largest election with all its groups.
 pub(crate) const MAX_ANSWER_BYTES: usize = 256 * 1024 * 1024;
@@ -46,7 +46,7 @@ pub(crate) struct NetworkFlags {
 impl NetworkFlags {
     /// Prepares connections to the nodes; it sends nothing yet.
     pub(crate) fn connect(&self) -> Outcome<Connections> {
-        let ca = files::read(self.ca_file()?)?;
+        let ca = file_io::read(self.ca_file()?)?;
         let connections = Connections::open(&self.nodes, &ca);
         let connections = connections.or_fail(Exit::Usage, "cannot set up the connections")?;
         Ok(connections.of_election(self.election.0))
@@ -56,7 +56,7 @@ impl NetworkFlags {
     pub(crate) fn desk_client(&self) -> Outcome<Desks> {
         // Fails with the same messages as other commands if a flag is missing.
         self.connect()?;
-        let ca = files::read(self.ca_file()?)?;
+        let ca = file_io::read(self.ca_file()?)?;
         let desks = Desks::open(&self.nodes, &ca);
         let desks = desks.or_fail(Exit::Usage, "cannot set up the connections")?;
         Ok(desks.of_election(self.election.0))

@@ -1,8 +1,10 @@
 //! The two addresses on cards and guides. A browser may try only one machine behind a name, so a first visit needs a
 //! second name that leads to other machines. Beside them stand the public's address and the telephone number for reports.
 
+use admin::health;
 use caucus::{Slot, Telephone};
 use clap::Args;
+use print::pdf;
 use receipt::{Election, ElectionKind};
 
 use super::{Failure, Outcome, args, warn};

@@ -2,7 +2,7 @@
 
 use caucus::UnitId;
 use clap::Args;
-use merkle::LeafHash;
+use tlog::LeafHash;
 
 use super::current_report::{self, CurrentReport};
 use super::leaf_name::{LeafName, parse_leaf_name};

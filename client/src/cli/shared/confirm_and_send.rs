@@ -1,11 +1,11 @@
 //! The steps of every act: describe it, show its effect, ask, sign, send, and report the state.
 
 use futures::stream::{self, StreamExt as _};
-use note::{SignatureLine, SignedNote};
 use proto::v1::{ActEffect, GetEffectRequest, Warning};
 use proto::warning::Code;
 use receipt::Leaf;
 use receipt::leaf::Scope;
+use tlog::{SignatureLine, SignedNote};
 
 use super::describe::{self, row};
 use super::effect::{self, EffectView};

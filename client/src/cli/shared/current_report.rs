@@ -1,11 +1,11 @@
 //! Fetches a unit's current report from the nodes.
 
 use caucus::{Cell, Rules, Unit, UnitId, Worksheet};
-use client_core::answer::Trouble;
-use client_core::connection::{Connections, Error};
-use merkle::{LeafHash, leaf_hash};
+use cluster_client::answer::Trouble;
+use cluster_client::connection::{Connections, Error};
 use proto::v1;
 use receipt::{Election, Leaf};
+use tlog::{LeafHash, leaf_hash};
 
 use super::args::MAX_ANSWER_BYTES;
 use super::describe::{self, row};

@@ -8,12 +8,12 @@ use caucus::{
     Cell, Column, ColumnId, FindingCode, GroupId, Rules, Slot, Standing, Tie, TieKind, Unit,
     UnitId, Worksheet,
 };
-use merkle::LeafHash;
 use receipt::leaf::{
     Amendment, Answered, Attest, AttestedFigures, Channel, ClaimedCell, CountAgain, Decision,
     Dispute, Earlier, Enrol, Figures, Place, Review, Revoke, Scope, Submission,
 };
 use receipt::{Election, Leaf, ShortCode};
+use tlog::LeafHash;
 
 use super::{Wording, findings};
 
@@ -210,11 +210,11 @@ impl Describer<'_> {
                     "Manifest {} of {}",
                     manifest.version, manifest.header.election
                 ),
-                row("text", note::b64::encode_hash(&manifest.genesis())),
+                row("text", tlog::b64::encode_hash(&manifest.genesis())),
             ],
             Leaf::Activate(activate) => vec![
                 "Activate a successor manifest".to_owned(),
-                row("manifest", note::b64::encode_hash(&activate.manifest)),
+                row("manifest", tlog::b64::encode_hash(&activate.manifest)),
             ],
             Leaf::Submission(submission) => self.submission(submission),
             Leaf::Attest(attest) => self.attest(attest),

@@ -4,11 +4,11 @@
 use std::fmt::Display;
 
 use caucus::Standing;
-use client_core::connection::Connections;
-use export::Official;
+use cluster_client::connection::Connections;
 use proto::v1::{self, ActEffect, GetEffectRequest, NightState, UnitEffect};
 use receipt::Leaf;
 use receipt::leaf::{Close, Gate, Role, Scope};
+use results::Official;
 
 use super::describe::row;
 use super::{Output, Wording, warnings};

@@ -2,16 +2,16 @@
 
 use std::path::{Path, PathBuf};
 
-use merkle::sha256;
 use receipt::leaf::{Evidence, MAX_EVIDENCE, MediaType};
+use tlog::sha256;
 
-use super::{Failure, Outcome, files};
+use super::{Failure, Outcome, file_io};
 
 /// Hashes files and removes duplicates, in the order in which notes list them.
 pub(crate) fn from_files(paths: &[PathBuf]) -> Outcome<Vec<Evidence>> {
     let evidence = paths.iter().map(|path| from_file(path));
     let mut evidence = evidence.collect::<Outcome<Vec<_>>>()?;
-    evidence.sort_by_cached_key(|item| note::b64::encode_hash(&item.hash));
+    evidence.sort_by_cached_key(|item| tlog::b64::encode_hash(&item.hash));
     evidence.dedup_by_key(|item| item.hash);
     if evidence.len() > MAX_EVIDENCE {
         return Err(Failure::usage("too many files for one sheet")
@@ -21,7 +21,7 @@ pub(crate) fn from_files(paths: &[PathBuf]) -> Outcome<Vec<Evidence>> {
 }
 
 fn from_file(file: &Path) -> Outcome<Evidence> {
-    let bytes = files::read(file)?;
+    let bytes = file_io::read(file)?;
     let extension = file.extension().and_then(|text| text.to_str());
     let media_type = match extension.unwrap_or_default().to_ascii_lowercase().as_str() {
         "jpg" | "jpeg" => "image/jpeg",

@@ -4,7 +4,7 @@ use std::error::Error;
 use std::fmt;
 use std::path::Path;
 
-use lists::ListError;
+use import::ListError;
 use serde::Serialize;
 
 use super::{Exit, causes};

@@ -1,6 +1,6 @@
 //! Shows which columns of a list were guessed to have which meaning, and asks a person to confirm them.
 
-use lists::table::GuessedColumns;
+use import::table::GuessedColumns;
 
 use super::{Exit, Failure, Outcome, Output, table};
 

@@ -3,19 +3,19 @@
 use std::path::Path;
 
 use caucus::{Roster, Rules};
-use lists::file_kind::ExpectedFileKind;
-use lists::names;
+use import::file_kind::ExpectedFileKind;
+use import::names;
 
-use super::{Exit, OrFail as _, Outcome, files};
+use super::{Exit, OrFail as _, Outcome, file_io};
 
 pub(crate) fn read_roster(path: &Path) -> Outcome<Roster> {
-    files::read_lines(path, names::parse_roster)
+    file_io::read_lines(path, names::parse_roster)
         .and_then(|parsed| parsed.or_fail(Exit::Usage, "the roster cannot be read"))
         .map_err(|failure| ExpectedFileKind::Roster.wrong_kind_or(path, failure))
 }
 
 pub(crate) fn read_rules(path: &Path) -> Outcome<Rules> {
-    files::read_lines(path, names::parse_rules)
+    file_io::read_lines(path, names::parse_rules)
         .and_then(|parsed| parsed.or_fail(Exit::Usage, "the rules cannot be read"))
         .map_err(|failure| ExpectedFileKind::Rules.wrong_kind_or(path, failure))
 }

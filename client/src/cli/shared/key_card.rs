@@ -3,12 +3,13 @@
 
 use std::path::Path;
 
-use client_core::chair;
-use keyfile::{CardForm, KeyFile, SecretKey, TypedCard};
-use note::{KeyId, KeyName, SignerKey};
+use cluster_client::chair;
+use files::keyfile;
+use files::keyfile::{CardForm, KeyFile, SecretKey, TypedCard};
 use receipt::Election;
+use tlog::{KeyId, KeyName, SignerKey};
 
-use super::{Advise, Exit, Failure, OrFail, Outcome, Output, files, secrets, signers};
+use super::{Advise, Exit, Failure, OrFail, Outcome, Output, file_io, secrets, signers};
 
 /// The result of reading a card.
 pub(crate) enum CardContent {
@@ -23,7 +24,7 @@ pub(crate) fn read(output: Output, echo: bool) -> Outcome<CardContent> {
     let text = if output.can_ask() {
         ask_chunks(echo)?
     } else {
-        files::read_text(Path::new("-"))?
+        file_io::read_text(Path::new("-"))?
     };
     let text = text.trim();
     if let Some(secret) = chair::secret_in(text) {

@@ -2,15 +2,15 @@
 
 use std::path::PathBuf;
 
-use client_core::connection::Connections;
-use client_core::text_repair::as_written;
-use client_core::verify_receipt;
-use merkle::{Hash, LeafHash, leaf_hash};
+use cluster_client::connection::Connections;
+use cluster_client::text_repair::as_written;
+use cluster_client::verify_receipt;
 use proto::v1;
 use receipt::{Election, Leaf, UnverifiedReceipt};
+use tlog::{Hash, LeafHash, leaf_hash};
 
 use super::current_report::fetch_entry;
-use super::{Advise, Exit, Failure, OrFail, Outcome, SigningSession, files, trust};
+use super::{Advise, Exit, Failure, OrFail, Outcome, SigningSession, file_io, trust};
 
 /// A leaf as named on the command line.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -47,7 +47,7 @@ pub(crate) fn parse_leaf_name(text: &str) -> Result<LeafName, String> {
 
 /// Parses a hash in base64 or in hexadecimal digits.
 pub(crate) fn parse_hash(text: &str) -> Option<Hash> {
-    note::b64::decode_hash(text).or_else(|| Hash::from_hex(text))
+    tlog::b64::decode_hash(text).or_else(|| Hash::from_hex(text))
 }
 
 impl LeafName {
@@ -84,7 +84,7 @@ impl FoundLeaf {
 fn from_receipt(file: &std::path::Path, election: &Election) -> Outcome<FoundLeaf> {
     let name = file.display();
     let what = format!("`{name}` is neither a leaf's number, its hash nor a receipt");
-    let bytes = files::read(file)?;
+    let bytes = file_io::read(file)?;
     let repaired = as_written(&bytes);
     let unverified = UnverifiedReceipt::parse(&repaired)
         .or_fail(Exit::Usage, what)
@@ -151,8 +151,8 @@ mod tests {
     #[test]
     fn a_leaf_is_a_number_a_hash_or_a_file() {
         assert_eq!(parse_leaf_name("14"), Ok(LeafName::Index(14)));
-        let hash = LeafHash::from_hash(merkle::sha256(b"leaf"));
-        let written = note::b64::encode_hash(hash.as_hash());
+        let hash = LeafHash::from_hash(tlog::sha256(b"leaf"));
+        let written = tlog::b64::encode_hash(hash.as_hash());
         assert_eq!(parse_leaf_name(&written), Ok(LeafName::Hash(hash)));
         assert_eq!(parse_leaf_name(&hash.to_hex()), Ok(LeafName::Hash(hash)));
         let file = LeafName::Receipt(PathBuf::from("box/P-1.receipt"));

@@ -19,7 +19,7 @@ pub(crate) mod exit;
 pub(crate) mod expected_election;
 pub(crate) mod facts;
 pub(crate) mod failure;
-pub(crate) mod files;
+pub(crate) mod file_io;
 pub(crate) mod findings;
 pub(crate) mod guessed_columns;
 pub(crate) mod input_files;
@@ -54,7 +54,7 @@ pub(crate) mod zone_flag;
 
 pub(crate) use act::{Act, ActCommand};
 pub(crate) use args::{BundleFlags, NetworkAndBundleFlags, NetworkFlags, OutboxFolder, RetryFlag};
-pub(crate) use client_core::cause::causes;
+pub(crate) use cluster_client::cause::causes;
 pub(crate) use exit::Exit;
 pub(crate) use facts::Facts;
 pub(crate) use failure::{Advise, Failure, OrFail, Outcome};

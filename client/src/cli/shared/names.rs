@@ -1,7 +1,8 @@
 //! Warns of names that printed papers cannot show.
 
 use caucus::{Roster, Rules, counted};
-pub(crate) use lists::names::{card_name_fault, find_fault, parse_roster, parse_rules};
+pub(crate) use import::names::{card_name_fault, find_fault, parse_roster, parse_rules};
+use print::pdf;
 
 /// Warns of the names of precincts and counties that the printed font lacks.
 pub(crate) fn warn_of_unprintable_roster(roster: &Roster) {

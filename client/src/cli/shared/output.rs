@@ -6,7 +6,8 @@
 use std::io::{self, IsTerminal, Write};
 
 pub(crate) use caucus::counted;
-use printable::journal::{self, Priority};
+use files::printable;
+use files::printable::journal::{self, Priority};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -124,7 +125,7 @@ impl Output {
 
 /// A hash from a node in hexadecimal; empty if the bytes are no hash.
 pub(crate) fn hex(hash: &[u8]) -> String {
-    merkle::Hash::from_slice(hash).map_or_else(String::new, |hash| hash.to_hex())
+    tlog::Hash::from_slice(hash).map_or_else(String::new, |hash| hash.to_hex())
 }
 
 /// Removes the fields of an object that are null.

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use pages::{PageFiles, policy};
+use assets::pages::{PageFiles, policy};
 
 use super::warn;
 

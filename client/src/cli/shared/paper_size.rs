@@ -1,7 +1,7 @@
 //! The option `--paper` of commands that print.
 
 use clap::ValueEnum;
-use pdf::Paper;
+use print::pdf::Paper;
 
 /// The paper sizes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, serde::Serialize, serde::Deserialize)]

@@ -6,8 +6,8 @@ use caucus::{
     Alignments, Award, AwardRules, Chance, Column, People, RawRow, RawTie, RawWorksheet, Rules,
     TieToBreak, Unit, Worksheet,
 };
-use client_core::attested::{AttestedSheet, Cell, Dash};
-use client_core::typed::whole_number;
+use cluster_client::attested::{AttestedSheet, Cell, Dash};
+use cluster_client::typed::whole_number;
 use dialoguer::{Input, Select};
 
 use super::{Exit, Failure, OrFail, Outcome, Output, describe, remarks};

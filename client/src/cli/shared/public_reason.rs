@@ -1,11 +1,11 @@
 //! Stops an act whose reason has private data, before it is signed. The nodes refuse such an act too.
 
 use caucus::Refusal;
-use client_core::chair;
-use note::UnixSeconds;
+use cluster_client::chair;
 use proto::v1::GetEffectRequest;
 use proto::warning::Code;
 use receipt::Leaf;
+use tlog::UnixSeconds;
 
 use super::{Exit, Failure, OrFail, Outcome, SessionKey, SigningSession, effect, warnings};
 

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
 use clap::Args;
-use client_core::connection::Connections;
-use note::SignerKey;
+use cluster_client::connection::Connections;
+use tlog::SignerKey;
 
 use super::{NetworkFlags, Outcome, Output, Passphrases, effect};
 

@@ -4,9 +4,9 @@
 //! is already recorded, and it cannot see reports in other outboxes. So the client fetches the current report each
 //! time, and the chair gets the same answer for the same figures, however often they are sent.
 
-use client_core::Client;
-use client_core::answer::Effect;
-use client_core::retry::Receipted;
+use cluster_client::Client;
+use cluster_client::answer::Effect;
+use cluster_client::retry::Receipted;
 use receipt::{Leaf, Receipt};
 
 use super::{Exit, current_report, describe};

@@ -5,9 +5,10 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use clap::Args;
-use client_core::random::{Random as _, SystemRandom};
-use keyfile::{ExposedSecret, KeyFile, Passphrase, SaltAndIv, SecretFile, SecretKey};
-use note::SignerKey;
+use cluster_client::random::{Random as _, SystemRandom};
+use files::keyfile;
+use files::keyfile::{ExposedSecret, KeyFile, Passphrase, SaltAndIv, SecretFile, SecretKey};
+use tlog::SignerKey;
 
 use super::{Advise, Exit, Failure, OrFail, Outcome, Output, container, warn};
 

@@ -3,15 +3,15 @@
 use std::path::Path;
 
 use caucus::UnitId;
-use client_core::Client;
-use client_core::answer::{Effect, Head, Refused};
-use client_core::connection::{Connections, NodeAddress};
-use client_core::disk::Directory;
-use client_core::outbox::{EntryName, Error as OutboxError, Outbox, Recorded};
-use client_core::retry::{Delivery, NotYet, Receipted};
-use note::SignedNote;
+use cluster_client::Client;
+use cluster_client::answer::{Effect, Head, Refused};
+use cluster_client::connection::{Connections, NodeAddress};
+use cluster_client::disk::Directory;
+use cluster_client::outbox::{EntryName, Error as OutboxError, Outbox, Recorded};
+use cluster_client::retry::{Delivery, NotYet, Receipted};
 use receipt::Leaf;
 use serde::Serialize;
+use tlog::SignedNote;
 
 use super::rival::{self, RivalStatus};
 use super::{Exit, Facts, Failure, OrFail, Outcome, Output, RetryFlag};

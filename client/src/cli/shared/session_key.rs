@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-use note::{SignerKey, VerifierKey};
+use tlog::{SignerKey, VerifierKey};
 
 use super::{Outcome, Output, Passphrases, secrets};
 

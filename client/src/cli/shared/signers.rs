@@ -4,9 +4,9 @@
 //! them. A known key with the wrong role is refused.
 
 use caucus::{Slot, UnitId};
-use note::{SignatureLine, VerifierKey};
 use receipt::leaf::{Place, Role, Signers};
 use receipt::{Election, Leaf};
+use tlog::{SignatureLine, VerifierKey};
 
 use super::{Failure, Outcome, SessionKey, describe};
 

@@ -8,25 +8,23 @@ use std::sync::Arc;
 
 use caucus::{GroupId, Rules, Unit, UnitId};
 use clap::Args;
-use client_core::Client;
-use client_core::chair;
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::connection::Connections;
-use client_core::disk::Directory;
-use client_core::outbox::Outbox;
-use client_core::random::SystemRandom;
-use client_core::shell;
-use note::{SignatureLine, SignedNote, SignerKey};
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::connection::Connections;
+use cluster_client::disk::Directory;
+use cluster_client::outbox::Outbox;
+use cluster_client::random::SystemRandom;
+use cluster_client::{Client, chair, shell};
 use proto::v1::ActEffect;
 use receipt::leaf::{KeyReference, StatedReason};
 use receipt::{Election, Header, Leaf};
+use tlog::{SignatureLine, SignedNote, SignerKey};
 
 use super::send::{self, SendResult};
 use super::signers::{self, NoteSigners};
 use super::{
     Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
-    Passphrases, RetryFlag, SessionKey, Wording, current_report, describe, effect, files, key_card,
-    trust,
+    Passphrases, RetryFlag, SessionKey, Wording, current_report, describe, effect, file_io,
+    key_card, trust,
 };
 
 /// The keys that sign, and the options for sending.
@@ -382,7 +380,7 @@ impl SigningSession {
         signers: &NoteSigners,
     ) -> Outcome {
         let bytes: Vec<&[u8]> = notes.iter().map(SignedNote::bytes).collect();
-        files::write_new(file, &bytes.concat())?;
+        file_io::write_new(file, &bytes.concat())?;
         if matches!(leaf, Leaf::Publish(_) | Leaf::Hold(_) | Leaf::Close(_)) {
             self.output.say("both publishers need key files for this note; a signature at /desk does not count for it");
         }

@@ -3,13 +3,13 @@
 use std::str::FromStr;
 
 use caucus::LocalTime;
-pub(crate) use client_core::clock::in_words;
-use client_core::clock::timestamp;
+pub(crate) use files::dates::in_words;
+use files::dates::timestamp;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::fmt::temporal::DateTimeParser;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
-use note::UnixSeconds;
+use tlog::UnixSeconds;
 
 use super::{Failure, Outcome};
 

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use client_core::answer::Trouble;
-use client_core::bundle::{self, FetchError};
-use client_core::connection::{self, Connections};
+use cluster_client::answer::Trouble;
+use cluster_client::bundle::{self, FetchError};
+use cluster_client::connection::{self, Connections};
 use receipt::leaf::UnknownKind;
 use receipt::{Bundle, Election, Fingerprint, Leaf, UnverifiedReceipt};
 

@@ -1,7 +1,7 @@
 //! Finds the precinct that a person has named on the command line.
 
 use caucus::{Roster, Unit, UnitId};
-use text::words;
+use files::text::words;
 
 use super::{Exit, Failure, Outcome, SigningSession, current_report, warn};
 

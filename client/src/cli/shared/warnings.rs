@@ -1,8 +1,8 @@
 //! Puts the nodes' warnings into words for a terminal. The nodes decide which apply, and how much each weighs.
 
-use note::UnixSeconds;
 use proto::v1::{ActEffect, Warning};
 use proto::warning::Code;
+use tlog::UnixSeconds;
 
 use super::{Exit, Failure, Wording, findings, warn};
 

@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use caucus::Rules;
-use client_core::clock::timestamp;
+use files::dates::timestamp;
 use jiff::tz::TimeZone;
-use note::UnixSeconds;
+use tlog::UnixSeconds;
 
 use super::{NetworkFlags, time, zone_flag};
 

@@ -1,11 +1,11 @@
 //! The local date of the caucuses. Published files are dated with it, because an evening in Iowa is the next day in
 //! UTC.
 
-use ceremony::Written;
 use clap::Args;
-use client_core::clock::{timestamp, zone_name};
+use files::dates::{timestamp, zone_name};
 use jiff::tz::TimeZone;
-use note::UnixSeconds;
+use setup::Written;
+use tlog::UnixSeconds;
 
 use crate::cli::shared::{Exit, OrFail, Outcome};
 
@@ -33,7 +33,7 @@ impl ZoneFlag {
         let Some((day, zone)) = self.day_and_zone(opens) else {
             return Ok(());
         };
-        ceremony::write_calendar(election_files, &day, &zone)
+        setup::write_calendar(election_files, &day, &zone)
             .or_fail(Exit::Failed, "the election was not written")
     }
 

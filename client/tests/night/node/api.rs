@@ -2,9 +2,9 @@
 
 use caucus::{ColumnId, UnitId};
 use ledger::{Act, LeafChange, View};
-use merkle::{LeafHash, LeafIndex};
 use proto::convert::answer::Answer;
 use proto::v1;
+use tlog::{LeafHash, LeafIndex};
 use tonic::service::Routes;
 use tonic::{Request, Response, Status, Streaming};
 
@@ -67,7 +67,7 @@ impl v1::election_server::Election for Api {
         _request: Request<v1::GetBundleRequest>,
     ) -> Result<Response<v1::Bundle>, Status> {
         let night = self.night.lock().unwrap();
-        Ok(Response::new(client_core::bundle::to_wire(
+        Ok(Response::new(cluster_client::bundle::to_wire(
             &night.made.bundle,
         )))
     }
@@ -215,7 +215,7 @@ impl v1::receipts_server::Receipts for Api {
         let night = self.night.lock().unwrap();
         let view = View::new(&night.state);
         let index = match request.into_inner().leaf {
-            Some(Leaf::LeafHash(hash)) => merkle::Hash::from_slice(&hash)
+            Some(Leaf::LeafHash(hash)) => tlog::Hash::from_slice(&hash)
                 .and_then(|hash| view.leaf_by_hash(&LeafHash::from_hash(hash)).unwrap()),
             Some(Leaf::LeafIndex(index)) => Some(LeafIndex::new(index)),
             Some(Leaf::Code(code)) => receipt::ShortCode::parse(&code)

@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 use axum::routing::{get, post};
 use axum::{Json, Router};
 use headquarters::Desk;
-use note::b64;
+use tlog::b64;
 
 use super::Api;
 use crate::night::fixture::LedgerNight;

@@ -3,9 +3,9 @@
 use std::net::SocketAddr;
 
 use ledger::View;
-use note::SignedNote;
 use proto::v1;
 use proto::v1::node_status::Member;
+use tlog::SignedNote;
 use tonic::{Request, Response, Status};
 
 use super::{Api, now};

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use client_core::answer::Refused;
-use client_core::clock::Clock as _;
+use cluster_client::answer::Refused;
+use cluster_client::clock::Clock as _;
 use futures::future::join_all;
 use receipt::{AllowedBuilds, BuildName};
 

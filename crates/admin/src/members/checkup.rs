@@ -3,11 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use client_core::clock::timestamp;
-use note::UnixSeconds;
+use assets::runbooks::limits;
+use files::dates::timestamp;
 use proto::health::Cause;
-use runbooks::limits;
 use serde::Serialize;
+use tlog::UnixSeconds;
 
 use super::majority::{Loss, Voters};
 use super::outage::Outage;
@@ -352,8 +352,8 @@ mod tests {
     use proto::v1::node_status::Member;
 
     use super::*;
-    use client_core::answer::Trouble;
-    use client_core::connection::NodeAddress;
+    use cluster_client::answer::Trouble;
+    use cluster_client::connection::NodeAddress;
 
     const DAY_SECONDS: u64 = 86_400;
     const NOW: UnixSeconds = UnixSeconds::new(1_000_000);

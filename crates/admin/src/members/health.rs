@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use client_core::answer::Trouble;
+use cluster_client::answer::Trouble;
 use proto::health::{Cause, Severity};
 use proto::v1::NodeStatus;
 
@@ -186,7 +186,7 @@ pub fn state_mismatches(view: &View) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use client_core::connection::NodeAddress;
+    use cluster_client::connection::NodeAddress;
 
     use super::*;
     use crate::members::faults::tests::failed;

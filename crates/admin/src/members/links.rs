@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use client_core::connection::NodeAddress;
+use cluster_client::connection::NodeAddress;
 use proto::health::Cause;
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
@@ -91,7 +91,7 @@ fn members(view: &View) -> impl Iterator<Item = &Member> {
 
 #[cfg(test)]
 mod tests {
-    use client_core::answer::Trouble;
+    use cluster_client::answer::Trouble;
 
     use super::*;
     use crate::members::faults::tests::failed;

@@ -2,7 +2,7 @@
 //! pins, and the node's own report must match them. So a node cannot attract an order with a false name,
 //! and no text from a node reaches a shell.
 
-use client_core::bundle;
+use cluster_client::bundle;
 use receipt::{Election, NodeLine};
 
 use super::view::{RespondingNode, View};

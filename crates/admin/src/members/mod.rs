@@ -40,10 +40,10 @@ pub mod view;
 
 use std::time::Duration;
 
-use client_core::answer::{Refused, Trouble};
-use client_core::clock::Clock;
-use client_core::connection::{self, NodeAddress};
-use note::NoteError;
+use cluster_client::answer::{Refused, Trouble};
+use cluster_client::clock::Clock;
+use cluster_client::connection::{self, NodeAddress};
+use tlog::NoteError;
 
 pub use orders::Controls;
 pub use view::View;

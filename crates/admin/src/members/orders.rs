@@ -3,14 +3,14 @@
 
 use std::time::Duration;
 
-use client_core::answer::Trouble;
-use client_core::bundle;
-use client_core::clock::{Clock, SystemClock};
-use client_core::connection::Connections;
-use note::{SignedNote, SignerKey};
+use cluster_client::answer::Trouble;
+use cluster_client::bundle;
+use cluster_client::clock::{Clock, SystemClock};
+use cluster_client::connection::Connections;
 use proto::v1;
 use proto::v1::cluster_client::ClusterClient;
 use receipt::{Bundle, Election, OrderVerb};
+use tlog::{SignedNote, SignerKey};
 use tonic::transport::Channel;
 
 use super::view::{self, RespondingNode, View};

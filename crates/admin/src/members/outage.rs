@@ -57,10 +57,10 @@ impl fmt::Display for Outage {
 
 #[cfg(test)]
 mod tests {
-    use client_core::answer::Trouble;
-    use note::UnixSeconds;
+    use cluster_client::answer::Trouble;
     use proto::v1::NodeStatus;
     use proto::v1::node_status::Member;
+    use tlog::UnixSeconds;
 
     use super::*;
     use crate::members::{checkup, health};

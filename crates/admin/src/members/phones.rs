@@ -7,12 +7,13 @@ use std::net::{IpAddr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
 use std::time::Duration;
 
-use certificate::Unfit;
-use client_core::connection::NodeAddress;
+use crate::certificate;
+use crate::certificate::Unfit;
+use cluster_client::connection::NodeAddress;
 use futures::future::join_all;
-use note::UnixSeconds;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
+use tlog::UnixSeconds;
 use tokio::net::{TcpStream, lookup_host};
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;

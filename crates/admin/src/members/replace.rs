@@ -14,18 +14,17 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use client_core::Client;
-use client_core::chair;
-use client_core::clock::Clock;
-use client_core::connection::Connections;
-use client_core::disk::files_ending;
-use client_core::random::SystemRandom;
-use client_core::retry::Delivery;
-use note::{SignedNote, SignerKey};
+use cluster_client::clock::Clock;
+use cluster_client::connection::Connections;
+use cluster_client::disk::files_ending;
+use cluster_client::random::SystemRandom;
+use cluster_client::retry::Delivery;
+use cluster_client::{Client, chair};
 use proto::v1;
 use proto::v1::cluster_client::ClusterClient;
 use receipt::leaf::{Activate, StatedReason};
 use receipt::{Leaf, Manifest};
+use tlog::{SignedNote, SignerKey};
 
 use super::orders::Controls;
 use super::{Error, poll_until, view, wait_for};
@@ -92,7 +91,7 @@ impl Successor {
     /// Reads one version: `manifest.note`, and the other files in its folder.
     pub fn read(folder: &Path) -> io::Result<Successor> {
         let bytes = std::fs::read(folder.join(NOTE_FILE))?;
-        let note = SignedNote::parse_within(&bytes, note::Limits::MANIFEST).ok();
+        let note = SignedNote::parse_within(&bytes, tlog::Limits::MANIFEST).ok();
         let manifest = note.as_ref().and_then(|note| Leaf::parse(note).ok());
         let manifest = manifest.and_then(|leaf| leaf.manifest().cloned());
         let (Some(note), Some(manifest)) = (note, manifest) else {
@@ -101,7 +100,7 @@ impl Successor {
         let mut files = Vec::new();
         for path in files_ending(folder, "txt")? {
             let file = std::fs::read(&path)?;
-            if manifest.named_files().contains(&merkle::sha256(&file)) {
+            if manifest.named_files().contains(&tlog::sha256(&file)) {
                 files.push(file);
             }
         }

@@ -7,8 +7,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use client_core::clock::Clock;
-use client_core::shell;
+use cluster_client::clock::Clock;
+use cluster_client::shell;
 use tokio::process::Command;
 
 use super::orders::Controls;
@@ -215,7 +215,7 @@ mod tests {
     use proto::v1::node_status::Member;
 
     use super::*;
-    use client_core::connection::NodeAddress;
+    use cluster_client::connection::NodeAddress;
 
     fn status(ordinal: u64) -> NodeStatus {
         let member = |ordinal: u64| Member {

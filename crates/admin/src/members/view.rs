@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use client_core::answer::Trouble;
-use client_core::clock::Clock;
-use client_core::connection::{self, Connections, NodeAddress};
+use cluster_client::answer::Trouble;
+use cluster_client::clock::Clock;
+use cluster_client::connection::{self, Connections, NodeAddress};
 use futures::future::join_all;
 use proto::health::TEST_AGE_HEADER;
 use proto::v1::node_status::Member;

@@ -1,8 +1,8 @@
 //! Codes that people type: vouchers, cards of headquarters, and the seed of a key in groups. Codes of
 //! receipts look the same, so they are removed too.
 
-use note::crockford;
 use receipt::ShortCode;
+use tlog::crockford;
 
 use super::PLACEHOLDER;
 

@@ -1,7 +1,7 @@
 //! What an operator does during a phone call: takes the call, checks the caller's code, and records her name and
 //! number.
 
-use ledger::{Fault, RuleLevel, Tables};
+use ledger::{Fault, Tables};
 use receipt::VoucherCode;
 
 use crate::answer::{Answer, Refusal};

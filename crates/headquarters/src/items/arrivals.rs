@@ -1,9 +1,8 @@
 //! New items from chairs, by telephone and by mail.
 
 use ledger::{RuleLevel, Tables};
-use merkle::sha256;
-use note::b64;
 use receipt::VoucherCode;
+use tlog::{b64, sha256};
 
 use crate::answer::{Answer, Refusal};
 use crate::command::{ImageInfo, Mail, NewCall};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use hotline::CallId;
+use crate::hotline::CallId;
 use ledger::{Fault, RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};

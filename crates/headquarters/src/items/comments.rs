@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use ledger::{Fault, RuleLevel, Tables};
+use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};

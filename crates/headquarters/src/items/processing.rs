@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::UnitId;
 use ledger::{Fault, RuleLevel, Tables};
-use merkle::{Hash, LeafHash};
 use receipt::Leaf;
+use tlog::{Hash, LeafHash};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;

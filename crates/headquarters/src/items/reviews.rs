@@ -6,9 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{FindingCode, Standing, UnitId};
 use ledger::{Fault, OpenUnit, RuleLevel, Tables};
-use merkle::LeafIndex;
-use note::b64;
 use receipt::Leaf;
+use tlog::{LeafIndex, b64};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;

@@ -1,6 +1,7 @@
 //! Finds the people of headquarters' private lists, chairs and staff, in the reason of an act. The answer tells who is
 //! on a list, so nodes give it only to callers whom they know.
 
+use files::text;
 use ledger::{Fault, Tables};
 use receipt::Leaf;
 use receipt::leaf::{Role, Scope};

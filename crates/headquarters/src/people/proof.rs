@@ -21,10 +21,9 @@
 //! unproven.
 
 use caucus::ElectionId;
-use merkle::sha256;
-use note::{KeyName, SignerKey, VerifierKey};
 use receipt::VoucherCode;
 use serde::{Deserialize, Serialize};
+use tlog::{KeyName, SignerKey, VerifierKey, sha256};
 
 use crate::command::{Act, Command};
 use crate::signed_requests::{Signable, has_signed, parse_note, parse_signed_text};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use ledger::{Fault, RuleLevel, Tables};
-use note::VerifierKey;
 use receipt::leaf::KeyReference;
+use tlog::VerifierKey;
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;

@@ -1,8 +1,8 @@
 //! Commands that come with a proof. Every node verifies the proof here, whichever node has sent the command. The
 //! formats are in [`proof`](crate::people::proof).
 
-use ledger::{Changes, RuleLevel, Tables};
-use merkle::sha256;
+use ledger::{Changes, Tables};
+use tlog::sha256;
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;

@@ -1,6 +1,6 @@
 //! The pictures of items: their display settings, and the sheets in one picture.
 
-use ledger::{Fault, RuleLevel, Tables};
+use ledger::{Fault, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::failure::Failure;

@@ -8,12 +8,11 @@
 //! A copy that one person has signed waits for a second person, who signs the same text. Publishers and reviewers can
 //! sign.
 
-use ledger::{Fault, RuleLevel, Tables};
-use merkle::Hash;
-use note::b64;
+use ledger::{Fault, Tables};
 use receipt::Leaf;
 use receipt::leaf::Role as KeyRole;
 use serde::{Deserialize, Serialize};
+use tlog::{Hash, b64};
 
 use crate::answer::{Answer, Refusal};
 use crate::command::ImageInfo;

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hotline::Staffing;
+use crate::hotline::Staffing;
 use ledger::{Fault, Tables};
-use note::VerifierKey;
 use serde::{Deserialize, Serialize};
+use tlog::VerifierKey;
 
 use super::{Check, Topic};
 use crate::queries::Headquarters;

@@ -1,9 +1,10 @@
-//! The order in which calls are taken: builds a [`hotline::Queue`] from the open items.
+//! The order in which calls are taken: builds a [`crate::hotline::Queue`] from the open items.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use hotline::{CallId, CallStatistics, Lane};
+use crate::hotline;
+use crate::hotline::{CallId, CallStatistics, Lane};
 
 use crate::state::counts::{EndedItems, ItemCounts};
 use crate::state::item::{Caller, Item, ItemContent};

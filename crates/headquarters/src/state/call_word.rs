@@ -1,7 +1,7 @@
 //! The code word by which a chair recognises a call from headquarters. Her page displays it, and the operator says it
 //! first.
 
-use merkle::sha256;
+use tlog::sha256;
 
 use crate::item_id::ItemId;
 

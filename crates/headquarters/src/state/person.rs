@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use note::KeyName;
 use serde::{Deserialize, Serialize};
+use tlog::KeyName;
 
 use crate::answer::{Answer, Refusal};
 use crate::queue::Queue;

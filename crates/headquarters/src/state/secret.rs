@@ -1,8 +1,7 @@
 //! Hashes of secrets.
 
-use merkle::sha256;
-use note::b64;
 use serde::{Deserialize, Serialize};
+use tlog::{b64, sha256};
 
 /// A secret's hash, as stored in the state. Nobody can sign in with a hash from the log or a disk.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

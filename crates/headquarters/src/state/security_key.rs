@@ -6,9 +6,8 @@
 use aws_lc_rs::signature::{
     ECDSA_P256_SHA256_ASN1, ED25519, UnparsedPublicKey, VerificationAlgorithm,
 };
-use merkle::sha256;
-use note::b64;
 use serde::{Deserialize, Serialize};
+use tlog::{b64, sha256};
 
 /// The DER prefix of each supported kind of public key, with its signature algorithm.
 const KEY_ALGORITHMS: [(&[u8], &dyn VerificationAlgorithm); 2] = [

@@ -1,9 +1,9 @@
 //! Who has which card number. Registrars see this before they make new cards.
 
 use ledger::{Fault, Tables};
-use note::VerifierKey;
 use receipt::leaf::Role as KeyRole;
 use serde::{Deserialize, Serialize};
+use tlog::VerifierKey;
 
 use crate::people::staff::FIRST_CARDLESS;
 use crate::queries::Headquarters;

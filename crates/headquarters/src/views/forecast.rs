@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hotline::MissingReports;
+use crate::hotline::MissingReports;
 use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 

@@ -6,10 +6,10 @@ use headquarters::{
     Act, Addressees, Answer, ChairContact, ChairList, ChairMessage, ChairView, Command, Ending,
     ItemContent, ItemId, ListedChair, Queue, Refusal, Role, Wish,
 };
-use note::{KeyName, SignerKey, b64};
 use receipt::Leaf;
 use receipt::leaf::{self, Enrol, Place, StatedReason};
 use testkit::Person;
+use tlog::{KeyName, SignerKey, b64};
 
 use crate::room::{Room, refused, signed};
 

@@ -2,11 +2,10 @@
 
 use caucus::{Cell, ColumnId, Slot};
 use headquarters::{Act, Answer, Command, Forget, Mail, Refusal, Role, Wish};
-use merkle::sha256;
-use note::{SignerKey, b64};
 use receipt::leaf::{Answer as Reply, Answered, ClaimedCell, Close, Dispute, StatedReason};
 use receipt::{Leaf, leaf};
 use testkit::Person;
+use tlog::{SignerKey, b64, sha256};
 
 use crate::room::{Room, refused, signed_by};
 

@@ -4,8 +4,8 @@ use headquarters::{
     Act, Answer, Command, ListedCard, ListedPerson, PersonNumber, Queue, Refusal, Role, SecretHash,
     Staff,
 };
-use note::b64;
 use testkit::Person;
+use tlog::b64;
 
 use crate::room::{Room, refused, session, signed};
 
@@ -183,8 +183,8 @@ fn a_signing_key_has_the_number_of_the_person_who_offers_it() {
     let mut room = Room::with(&[(7, Role::Operator)]);
     room.sign_in(7);
     let key = |name: &str| {
-        let name = note::KeyName::parse(name).unwrap();
-        let key = note::SignerKey::from_seed(name, [7; 32]);
+        let name = tlog::KeyName::parse(name).unwrap();
+        let key = tlog::SignerKey::from_seed(name, [7; 32]);
         Act::OfferKey {
             vkey: key.verifier().to_string(),
             card: None,

@@ -5,8 +5,7 @@ use headquarters::{
     Act, Answer, DisplaySettings, Ending, ImageInfo, ItemContent, Mail, Queue, Refusal, Role, Turn,
     Wish, Zoom,
 };
-use merkle::sha256;
-use note::b64;
+use tlog::{b64, sha256};
 
 use crate::room::{Room, figures, refused};
 

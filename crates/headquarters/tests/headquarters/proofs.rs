@@ -6,9 +6,9 @@ use headquarters::{
     Act, Answer, Command, DeskKey, ListedCard, ListedPerson, NewSession, PersonNumber, Queue,
     Refusal, Role, SecretHash, SessionAct, SignInWith, card_key, session_key, signing_key,
 };
-use note::{KeyName, SignerKey, b64};
 use receipt::VoucherCode;
 use serde::Deserialize;
+use tlog::{KeyName, SignerKey, b64};
 
 use crate::room::{Room, listed, refused, session, signed};
 use crate::token::Token;

@@ -2,10 +2,10 @@
 
 use caucus::SubmissionId;
 use headquarters::{Act, Answer, ListedCard, Refusal, Role, SecretHash};
-use note::{KeyName, SignedNote, SignerKey, UnixSeconds};
 use receipt::leaf::{Gate, Scope, StatedReason};
 use receipt::{Header, Leaf};
 use testkit::Person;
+use tlog::{KeyName, SignedNote, SignerKey, UnixSeconds};
 
 use crate::room::{Room, listed, refused};
 

@@ -9,10 +9,9 @@ use headquarters::{
     PersonNumber, Queue, Refusal, Role, SecretHash, Signable, Staff, Wish, text_to_sign,
 };
 use ledger::{Fault, Memory, Outcome, RuleLevel, Table, Tables, UnixMillis, Value, Visit};
-use merkle::LeafHash;
-use note::{SignedNote, SignerKey, b64};
 use receipt::Leaf;
 use testkit::{Fixture, Person};
+use tlog::{LeafHash, SignedNote, SignerKey, b64};
 
 const BEGINS: u64 = 1_580_774_400_000;
 
@@ -132,7 +131,7 @@ impl Room {
         let note = self
             .fixture
             .submission(&self.fixture.night.reports[place].clone());
-        let leaf = merkle::leaf_hash(note.bytes()).to_hex();
+        let leaf = tlog::leaf_hash(note.bytes()).to_hex();
         let entry = ledger::Command::note(UnixMillis::new(self.now), note.bytes().to_vec());
         let (_, changes) = ledger::apply(&self.state, &entry).unwrap();
         self.state.absorb(changes);

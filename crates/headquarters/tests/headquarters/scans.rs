@@ -3,11 +3,10 @@
 
 use caucus::Slot;
 use headquarters::{Answer, Command, ImageInfo, Refusal, Role, ScanRelease, ScanState, Wish};
-use merkle::sha256;
-use note::b64;
 use receipt::Leaf;
 use receipt::leaf::{Evidence, MediaType, Role as Place};
 use testkit::Person;
+use tlog::{b64, sha256};
 
 use crate::room::{Room, refused, signed_by};
 

@@ -4,8 +4,7 @@
 use std::collections::BTreeMap;
 
 use headquarters::{Act, Answer, Ending, Mail, Queue, Role};
-use merkle::sha256;
-use note::b64;
+use tlog::{b64, sha256};
 
 use crate::room::Room;
 

@@ -8,9 +8,8 @@ use caucus::{
     County, CountyTotal, Delegates, ElectionId, FindingCode, GroupTotal, People, PoolTotal,
     PoolWeight, PrecinctsTotal, Scale, Scaled, Slot, Standing, Unit, UnitId,
 };
-use merkle::{Frontier, Hash, LeafHash, LeafIndex};
-use note::{KeyId, KeyName};
 use receipt::leaf::{Answered, Place, Role};
+use tlog::{Frontier, Hash, KeyId, KeyName, LeafHash, LeafIndex};
 
 use super::{Codec, DecodeError, Reader, Writer, impl_codec};
 use crate::command::UnixMillis;

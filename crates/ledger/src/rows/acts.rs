@@ -5,8 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::{Unit, UnitId};
-use merkle::{Hash, LeafHash, LeafIndex};
 use receipt::leaf::{Answered, KeyReference};
+use tlog::{Hash, LeafHash, LeafIndex};
 
 use crate::codec::{Codec, impl_codec};
 use crate::command::UnixMillis;

@@ -5,10 +5,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::Slot;
-use merkle::LeafIndex;
-use note::{KeyError, VerifierKey};
 use once_cell::race::OnceBox;
 use receipt::leaf::{KeyReference, Place};
+use tlog::{KeyError, LeafIndex, VerifierKey};
 
 use super::KEYS;
 use crate::codec::{Codec, DecodeError, Reader, Writer, impl_codec};

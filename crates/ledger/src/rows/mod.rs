@@ -23,10 +23,9 @@ use caucus::{
     Basis, ContestId, County, CountyId, CountyTotal, DistrictId, ElectionId, GroupId, PoolId,
     PoolTotal, PrecinctsTotal, Rules, Scale, Standing, SubmissionId, Unit, UnitId,
 };
-use merkle::{Frontier, Hash, LeafHash, LeafIndex, TreeSize};
-use note::SignedNote;
 use receipt::leaf::{KeyReference, Scope};
 use receipt::{Leaf, Manifest};
+use tlog::{Frontier, Hash, LeafHash, LeafIndex, SignedNote, TreeSize};
 
 use crate::changes::EMPTY_DIGEST;
 use crate::codec::RawBytes;

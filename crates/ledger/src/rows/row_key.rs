@@ -13,9 +13,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::{Basis, ContestId, CountyId, DistrictId, GroupId, Kind, PoolId, SubmissionId, UnitId};
-use merkle::{Hash, LeafHash, LeafIndex};
-use note::{KeyId, KeyName};
 use receipt::leaf::{KeyReference, Scope};
+use tlog::{Hash, KeyId, KeyName, LeafHash, LeafIndex};
 
 use crate::codec::{DecodeError, as_text};
 

@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 
 use caucus::{FindingCode, Refusal, Slot, Standing, UnitId, Worksheet};
-use merkle::{LeafHash, LeafIndex};
 use receipt::Leaf;
+use tlog::{LeafHash, LeafIndex};
 
 use super::key::Signer;
 use super::row_key::RowKey;

@@ -1,8 +1,8 @@
 //! What the ledger asks of an act that is not recorded yet: its signers, and the leaves that they must have seen.
 
-use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::Scope;
+use tlog::LeafIndex;
 
 use super::View;
 use crate::outcome::LeafRef;

@@ -3,9 +3,9 @@
 use alloc::vec::Vec;
 
 use caucus::{AppliedEdit, UnitId, Worksheet};
-use note::UnixSeconds;
 use receipt::Leaf;
 use receipt::leaf::StatedReason;
+use tlog::UnixSeconds;
 
 use super::View;
 use crate::outcome::LeafRef;

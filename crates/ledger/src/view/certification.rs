@@ -4,10 +4,9 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use caucus::{EditSubject, UnitId};
-use merkle::LeafIndex;
-use note::UnixSeconds;
 use receipt::Leaf;
 use receipt::leaf::{CertifiedTotals, Scope};
+use tlog::{LeafIndex, UnixSeconds};
 
 use super::{View, doubtful_sheets};
 use crate::certification;
@@ -155,7 +154,7 @@ impl<T: Tables> View<'_, T> {
         let Some(index) = newest.map(|act| LeafIndex::new(act.get().saturating_add(1))) else {
             return Ok(None);
         };
-        let hash = self.leaf(index)?.map(|entry| merkle::leaf_hash(&entry));
+        let hash = self.leaf(index)?.map(|entry| tlog::leaf_hash(&entry));
         Ok(hash.map(|hash| CertifiedTotals { index, hash }))
     }
 

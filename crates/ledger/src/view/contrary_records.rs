@@ -18,11 +18,12 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{Cell, FindingCode, OpenReason, Rules, Unit, UnitId, Worksheet};
-use merkle::LeafIndex;
 use receipt::leaf::{Answered, Channel, Decision, Leaf};
+use tlog::LeafIndex;
 
 use super::View;
-use crate::rows::{self, history::UnitEvent};
+use crate::rows::history::UnitEvent;
+use crate::rows::{self};
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
 

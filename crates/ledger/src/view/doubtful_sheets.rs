@@ -4,8 +4,8 @@
 use alloc::vec::Vec;
 
 use caucus::{FindingCode, Unit};
-use merkle::LeafIndex;
 use receipt::leaf::{Decision, Leaf};
+use tlog::LeafIndex;
 
 use super::View;
 use super::contest::contest_cells;

@@ -1,10 +1,9 @@
 //! Who may read what under an embargo. Nodes enforce it; nothing in the state is encrypted.
 
 use caucus::{LocalTime, Slot, UnitId};
-use merkle::LeafIndex;
-use note::{SignedNote, UnixSeconds};
 use receipt::leaf::{KeyReference, Place, Role, StatedReason};
 use receipt::{Leaf, ReadRequest};
+use tlog::{LeafIndex, SignedNote, UnixSeconds};
 
 use super::View;
 use crate::rows::{self, GrantState, Release};

@@ -11,18 +11,17 @@ use alloc::vec::Vec;
 use caucus::{
     Basis, Difference, Finding, FindingCode, Kind, Rules, Severity, Unit, UnitId, Worksheet,
 };
-use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::KeyReference;
+use tlog::LeafIndex;
 
 use super::membership::Membership;
 use super::{UnitView, View};
-use crate::added_groups;
 use crate::correction::{CorrectedCells, SheetBefore};
 use crate::count_hashes::{self, CountHashes};
 use crate::rows::{self, Area, HeadOrigin, HeadRow, RivalStanding, StatusRow};
-use crate::second_entry;
 use crate::tables::{Fault, Tables};
+use crate::{added_groups, second_entry};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnitFinding {

@@ -5,16 +5,14 @@ use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
 use caucus::{Kind, UnitId, Worksheet};
-use merkle::LeafIndex;
-use note::UnixSeconds;
 use receipt::leaf::{Decision, KeyReference, Leaf, LeafKind, Place, Role, Scope, StatedReason};
+use tlog::{LeafIndex, UnixSeconds};
 
 use super::View;
-use crate::call_without_code;
 use crate::outcome::{Head, LeafRef};
-use crate::rows;
 use crate::rows::history::UnitChange;
 use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::{call_without_code, rows};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LeafChange {
@@ -190,9 +188,9 @@ impl<T: Tables> View<'_, T> {
         let bytes = rows::leaf(self.tables, index)?;
         let bytes = bytes.ok_or(corrupt(Table::Leaf, "a leaf of a trail is missing"))?;
         let (leaf, note) = rows::parsed_leaf_and_note(self.tables, index)?;
-        let signatures = note.iter().flat_map(note::SignedNote::signatures);
+        let signatures = note.iter().flat_map(tlog::SignedNote::signatures);
         Ok(LeafChange {
-            leaf: LeafRef::new(index, merkle::leaf_hash(&bytes)),
+            leaf: LeafRef::new(index, tlog::leaf_hash(&bytes)),
             kind: leaf.kind(),
             signers: signatures.map(KeyReference::of_line).collect(),
             claimed: leaf.header().map(|header| header.time),

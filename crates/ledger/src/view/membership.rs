@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use caucus::{Unit, UnitId};
-use merkle::LeafIndex;
+use tlog::LeafIndex;
 
 use super::View;
 use crate::rows;

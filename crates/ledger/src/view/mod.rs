@@ -28,13 +28,12 @@ use core::cmp::Ordering;
 use caucus::{
     Basis, ContestId, Results, Roster, Rules, Scale, Slot, Standing, Totals, Unit, UnitId,
 };
-use merkle::{
-    ConsistencyProof, Frontier, Hash, InclusionProof, LeafHash, LeafIndex, Nodes, ProveError,
-    TreeSize,
-};
-use note::{SignatureLine, VerifierKey, b64};
 use receipt::leaf::{KeyReference, Place, Role};
 use receipt::{Manifest, ShortCode, VoucherCode};
+use tlog::{
+    ConsistencyProof, Frontier, Hash, InclusionProof, LeafHash, LeafIndex, Nodes, ProveError,
+    SignatureLine, TreeSize, VerifierKey, b64,
+};
 
 pub use amendments::AmendView;
 pub use certification::Certification;
@@ -147,7 +146,7 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// The root of the first `size` leaves, from the tree's nodes alone.
     pub(crate) fn root_of_tree_nodes(&self, size: TreeSize) -> Result<Hash, Fault> {
-        merkle::root_at(&StoredNodes(self.tables), size)
+        tlog::root_at(&StoredNodes(self.tables), size)
     }
 
     /// A leaf's exact bytes.
@@ -188,7 +187,7 @@ impl<'a, T: Tables> View<'a, T> {
             let size = tree_size;
             return Err(ProveError::NotInTree { index, size });
         }
-        merkle::prove_inclusion(&StoredNodes(self.tables), index, size)
+        tlog::prove_inclusion(&StoredNodes(self.tables), index, size)
     }
 
     /// The proof that the first `to` leaves begin with the first `from`.
@@ -202,7 +201,7 @@ impl<'a, T: Tables> View<'a, T> {
             let to = tree_size;
             return Err(ProveError::NotAnExtension { from, to });
         }
-        merkle::prove_consistency(&StoredNodes(self.tables), from, to)
+        tlog::prove_consistency(&StoredNodes(self.tables), from, to)
     }
 
     /// A unit's head: its current report.

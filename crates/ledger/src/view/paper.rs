@@ -8,8 +8,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use caucus::{FindingCode, Rules, Unit, UnitId, Worksheet};
-use merkle::LeafIndex;
 use receipt::leaf::{Channel, KeyReference, Leaf};
+use tlog::LeafIndex;
 
 use super::View;
 use crate::rows::{self, Signer, StatusRow};

@@ -1,7 +1,6 @@
 //! Whether the log was continued from a copy.
 
-use merkle::LeafIndex;
-use note::UnixSeconds;
+use tlog::{LeafIndex, UnixSeconds};
 
 use super::View;
 use crate::staleness;

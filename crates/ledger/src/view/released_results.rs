@@ -5,8 +5,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{Basis, CountyId, Kind, PoolId, Results, Roster, Rules, Scale, Totals, Unit, UnitId};
-use merkle::LeafIndex;
 use receipt::leaf::Scope;
+use tlog::LeafIndex;
 
 use super::View;
 use crate::assess::sums::CountedHead;

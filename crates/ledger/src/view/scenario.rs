@@ -9,9 +9,9 @@ use caucus::{
     Basis, Edit, GroupId, Kind, Ranking, Roster, Rules, Scale, Standing, Totals, Unit, UnitId,
     Winners, Worksheet,
 };
-use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::Amendment;
+use tlog::LeafIndex;
 
 use super::{AmendView, Certification, ContraryRecord, View, doubtful_sheets};
 use crate::outcome::Head;

@@ -5,8 +5,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use caucus::Kind;
-use merkle::LeafIndex;
 use receipt::leaf::Scope;
+use tlog::LeafIndex;
 
 use super::View;
 use crate::publish_gates;

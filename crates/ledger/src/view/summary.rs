@@ -4,8 +4,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use caucus::{GroupId, Roster, Standing, Unit};
-use merkle::LeafIndex;
 use receipt::leaf::Scope;
+use tlog::LeafIndex;
 
 use super::{FindingState, View};
 use crate::rows::{self, Release};

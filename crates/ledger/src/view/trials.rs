@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 
 use caucus::Unit;
-use note::UnixSeconds;
 use receipt::leaf::Gate;
+use tlog::UnixSeconds;
 
 use super::View;
 use crate::tables::{Fault, Tables};

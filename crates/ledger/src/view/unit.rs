@@ -4,21 +4,20 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use caucus::{FindingCode, Recomputed, Standing, Unit, UnitId, Worksheet};
-use merkle::{LeafHash, LeafIndex};
 use receipt::Leaf;
 use receipt::leaf::{Answered, KeyReference};
+use tlog::{LeafHash, LeafIndex};
 
 use super::View;
 use super::findings::UnitFinding;
 use super::membership::Membership;
 use crate::outcome::{Head, LeafRef};
-use crate::publish_gates;
 use crate::rows::{
     self, CountKind, HeadOrigin, OtherRecordRow, RecordSet, Release, RivalStanding, Signer,
     StatusRow,
 };
-use crate::second_entry;
 use crate::tables::{Fault, Tables};
+use crate::{publish_gates, second_entry};
 
 /// Everything recorded about one unit.
 #[derive(Debug, Clone, PartialEq)]

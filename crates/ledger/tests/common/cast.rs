@@ -3,7 +3,6 @@
 
 use caucus::{Cell, ColumnId, CountyId, Delegates, GroupId, Unit, UnitId};
 use ledger::{Command, Memory, UnitView, UnixMillis, View, apply};
-use merkle::LeafHash;
 use proptest::prelude::*;
 use receipt::Leaf;
 use receipt::leaf::{
@@ -11,6 +10,7 @@ use receipt::leaf::{
     Dispute, Earlier, Enrol, FindingName, Gate, KeyReference, Place, Review, Revoke, RosterChange,
     Scope, StatedReason, Void,
 };
+use tlog::LeafHash;
 
 use super::election::{Election, photograph, voucher};
 
@@ -398,7 +398,7 @@ impl Cast {
             Says::TakeAttest => {
                 let attest = view.attests.last().map_or(nothing, |attest| {
                     let bytes = View::new(&self.state).leaf(attest.leaf).unwrap().unwrap();
-                    merkle::leaf_hash(&bytes)
+                    tlog::leaf_hash(&bytes)
                 });
                 (Decision::Take(attest), Vec::new())
             }
@@ -546,7 +546,7 @@ impl Cast {
             Follows::SecondLast => sent.len().checked_sub(2),
             Follows::Unsent => {
                 submission.seq = 2;
-                submission.supersedes = Some(merkle::leaf_hash(id.as_bytes()));
+                submission.supersedes = Some(tlog::leaf_hash(id.as_bytes()));
                 None
             }
         };

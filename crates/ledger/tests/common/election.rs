@@ -8,13 +8,12 @@ use caucus::{
     Worksheet,
 };
 use ledger::{Command, UnixMillis};
-use merkle::{Hash, sha256};
-use note::{CosignerKey, KeyName, Origin, SignedNote, SignerKey, UnixSeconds};
 use receipt::leaf::{Channel, Evidence, Figures, MediaType, Role, Submission};
 use receipt::{
     Authority, CountedFile, Effect, ElectionKind, Header, Leaf, Manifest, NodeId, NodeLine,
     PersonKey, Policy, VoucherCode,
 };
+use tlog::{CosignerKey, Hash, KeyName, Origin, SignedNote, SignerKey, UnixSeconds, sha256};
 
 const ROSTER: &str = "\
 precinct-tally/roster/v1
@@ -76,7 +75,7 @@ impl Election {
                 lines.push(format!("{} {slot} {}", unit.id, key.verifier()));
             }
             for number in 1..=VOUCHERS {
-                let hash = note::b64::encode_hash(&voucher(number).hash(&unit.id));
+                let hash = tlog::b64::encode_hash(&voucher(number).hash(&unit.id));
                 lines.push(format!("{} v {hash}", unit.id));
             }
         }

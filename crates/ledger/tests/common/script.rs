@@ -35,8 +35,8 @@ mod answers;
 use std::collections::BTreeMap;
 
 use ledger::RuleLevel;
-use note::SignedNote;
 use receipt::Header;
+use tlog::SignedNote;
 
 use super::CheckedNight;
 use super::election::{self, Election};

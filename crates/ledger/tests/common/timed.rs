@@ -1,10 +1,9 @@
 //! A live election with the newest rules, whose acts are signed at chosen times.
 
 use ledger::{Memory, Outcome, RuleLevel, View};
-use merkle::{LeafIndex, sha256};
-use note::{SignedNote, UnixSeconds};
 use receipt::leaf::{Attest, Channel, Header};
 use receipt::{ElectionKind, Leaf, Policy, Recovered};
+use tlog::{LeafIndex, SignedNote, UnixSeconds, sha256};
 
 use crate::common::CheckedNight;
 use crate::common::election::{Election, command, node_line};
@@ -111,7 +110,7 @@ impl TimedNight {
     pub(crate) fn certify(&mut self) {
         assert_eq!(self.act("close", "reason test", &PUBLISHERS), "applied");
         let totals = self.view().newest_totals().unwrap().unwrap();
-        let hash = note::b64::encode_hash(totals.hash.as_hash());
+        let hash = tlog::b64::encode_hash(totals.hash.as_hash());
         let reason = format!("reason certified totals {} {hash}", totals.index);
         assert_eq!(self.act("close", &reason, &PUBLISHERS), "applied");
     }
@@ -125,7 +124,7 @@ impl TimedNight {
         let mut manifest = view.manifest_at(size).unwrap().unwrap();
         manifest.previous = Some(sha256(manifest.text().as_bytes()));
         (manifest.version, manifest.header) = (manifest.version + 1, header);
-        let new_origin = note::Origin::parse_election("tally.example/night/r2").unwrap();
+        let new_origin = tlog::Origin::parse_election("tally.example/night/r2").unwrap();
         let origin = std::mem::replace(&mut manifest.origin, new_origin);
         manifest.recovered = Some(Recovered { origin, size, root });
         manifest.nodes = (5..=7).map(|it| node_line(&manifest.origin, it)).collect();

@@ -2,13 +2,12 @@
 
 use caucus::{Slot, Unit, Worksheet};
 use ledger::UnitView;
-use merkle::{LeafHash, LeafIndex, sha256};
-use note::b64;
 use receipt::leaf::{
     Answered, Attest, Channel, ClaimedCell, Correction, CountAgain, Dispute, Figures, StatedReason,
     Submission,
 };
 use receipt::{Leaf, LeafKind};
+use tlog::{LeafHash, LeafIndex, b64, sha256};
 
 use super::night::RandomNight;
 use crate::common::election::{photograph, voucher};
@@ -192,7 +191,7 @@ impl Act {
         if self == Self::OldTrial {
             let (mut leaf, signers) = Self::FirstReport.with_figures(night, &unit)?;
             if let Leaf::Submission(report) = &mut leaf {
-                report.header.time = note::UnixSeconds::new(report.header.time.get() - 86_400);
+                report.header.time = tlog::UnixSeconds::new(report.header.time.get() - 86_400);
             }
             return Some((leaf, signers));
         }
@@ -406,7 +405,7 @@ impl Act {
             }
             Self::Take => {
                 let taken = night.choose(&other_records(view))?;
-                let taken = written(merkle::leaf_hash(&night.view().leaf(taken).unwrap()?));
+                let taken = written(tlog::leaf_hash(&night.view().leaf(taken).unwrap()?));
                 (
                     "review",
                     format!("{}decision take\ntakes {taken}\n", about()?),

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use caucus::{Basis, Cell, Ranking, Results, Standing, UnitId, Winners, Worksheet};
-use export::{Shown, Summary};
 use ledger::{Membership, Memory as State, View};
-use merkle::LeafIndex;
 use receipt::Leaf;
+use results::{Shown, Summary};
 use serde_json::{Value, json};
+use tlog::LeafIndex;
 
 use super::night::RandomNight;
 use super::outputs::{self, Outputs};

@@ -1,8 +1,8 @@
 //! An election for every kind of contest. They are small, so that one precinct often decides.
 
 use caucus::Rules;
-use note::UnixSeconds;
 use receipt::ElectionKind;
+use tlog::UnixSeconds;
 
 use crate::common::election::Election;
 

@@ -2,10 +2,9 @@
 
 use caucus::{Cell, ColumnId, Rules, Unit, Worksheet};
 use ledger::{Command, Memory, RuleLevel, UnixMillis, View, apply, raise_rule_level};
-use merkle::{Hash, LeafIndex, sha256};
-use note::{Origin, SignedNote, UnixSeconds};
 use receipt::{Header, Leaf, Policy, Recovered};
 use serde_json::{Value, json};
+use tlog::{Hash, LeafIndex, Origin, SignedNote, UnixSeconds, sha256};
 
 use super::acts::Act;
 use super::checks::Check;

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use caucus::{Cell, Standing};
 use ledger::{Memory, Release, UnitView, View};
-use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::{Channel, Scope};
+use tlog::LeafIndex;
 
 use super::checks::Check;
 use super::settled::{self, Entry};
@@ -176,11 +176,11 @@ pub(super) fn entry(view: &View<'_, Memory>, index: LeafIndex) -> Entry {
     let changes = view.unit_changes(index).unwrap();
     let change = changes.iter().find(|it| Some(&it.unit) == leaf.unit());
     let heads = change.map_or([None; 2], |it| [it.before.head, it.after.head]);
-    let signatures = note.iter().flat_map(note::SignedNote::signatures);
+    let signatures = note.iter().flat_map(tlog::SignedNote::signatures);
     Entry {
         counted: heads.map(|head| Some((head?.index.get(), view.figures_of(&head?).unwrap()?))),
         signers: signatures.map(|it| it.name.to_string()).collect(),
-        hash: merkle::leaf_hash(&bytes),
+        hash: tlog::leaf_hash(&bytes),
         leaf,
     }
 }

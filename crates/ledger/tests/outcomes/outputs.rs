@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use export::page::{Colours, Totals};
-use export::{Download, Edition, Format, Issuer, Moment, Publication};
 use jiff::tz::TimeZone;
 use ledger::{Memory, View};
-use pdf::Paper;
-use pdf::statement::{Block, Column};
+use print::pdf::Paper;
+use print::pdf::statement::{Block, Column};
+use print::statement::{CoveredLog, Document};
+use results::page::{Colours, Totals};
+use results::{Download, Edition, Format, Issuer, Moment, Publication};
 use serde_json::Value;
-use statement::{CoveredLog, Document};
 
 /// The outputs of one contest.
 pub(super) struct Outputs {

@@ -11,7 +11,7 @@ use receipt::leaf::{Amendment, Answered, Decision, Earlier};
 #[derive(Clone)]
 pub(super) struct Entry {
     pub(super) leaf: Leaf,
-    pub(super) hash: merkle::LeafHash,
+    pub(super) hash: tlog::LeafHash,
     /// The names of its keys.
     pub(super) signers: Vec<String>,
     /// The figures that counted for its precinct before it and after it, each with the number of the leaf that is the head.

@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 
 use caucus::{EditSubject, Slot};
-use note::SignedNote;
 use receipt::leaf::{Amendment, Channel, DecisionWord, Scope};
 use receipt::{Leaf, LeafKind};
+use tlog::SignedNote;
 
 /// Defines a function that names each variant of an enum, and the list of these names.
 macro_rules! variants {

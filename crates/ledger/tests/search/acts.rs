@@ -1,8 +1,7 @@
 //! The acts that the search combines, as people sign them in front of one state.
 
-use merkle::{LeafHash, sha256};
-use note::{SignedNote, UnixSeconds, b64};
 use receipt::{Leaf, LeafKind};
+use tlog::{LeafHash, SignedNote, UnixSeconds, b64, sha256};
 
 use super::stage::{Ids, SearchStage, Unchecked};
 use crate::common::election::{note_id, voucher};
@@ -321,7 +320,7 @@ fn take(state: &Unchecked) -> Option<String> {
     let unit = state.unit("A");
     let rivals = unit.rivals.iter().map(|it| it.leaf.index);
     let newest = rivals.chain(unit.attests.iter().map(|it| it.leaf)).max()?;
-    let hash = merkle::leaf_hash(&state.view().leaf(newest).unwrap()?);
+    let hash = tlog::leaf_hash(&state.view().leaf(newest).unwrap()?);
     Some(format!("decision take\ntakes {}\n", written(hash)))
 }
 

@@ -2,10 +2,10 @@
 
 use std::io::Write as _;
 
-use export::{Download, Edition, Format, Issuer, Moment, Publication};
 use ledger::RuleLevel;
-use merkle::LeafIndex;
+use results::{Download, Edition, Format, Issuer, Moment, Publication};
 use serde_json::{Value, json};
+use tlog::LeafIndex;
 
 use super::Search;
 use super::acts::Act;

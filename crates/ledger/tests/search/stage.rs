@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use caucus::{Rules, Standing, UnitId};
-use ledger::{Command, Fault, Head, Memory, Outcome, Shared, Table, Tables, UnitView, UnixMillis};
-use ledger::{RuleLevel, Value, View, Visit, apply, raise_rule_level};
-use merkle::Hash;
-use note::{SignatureLine, SignedNote, SignerKey, UnixSeconds, VerifierKey};
+use ledger::{
+    Command, Fault, Head, Memory, Outcome, RuleLevel, Shared, Table, Tables, UnitView, UnixMillis,
+    Value, View, Visit, apply, raise_rule_level,
+};
 use receipt::{Header, ReadRequest};
+use tlog::{Hash, SignatureLine, SignedNote, SignerKey, UnixSeconds, VerifierKey};
 
 use super::acts::{Act, Signed};
 use crate::common::election::Election;

@@ -16,7 +16,7 @@ use async_imap::imap_proto::{
     AttributeValue, MailboxDatum, Outcome, Response, ResponseCode, Status,
 };
 use async_imap::{Authenticator, Client, Session};
-use client_core::cause::sanitise;
+use cluster_client::cause::sanitise;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::timeout;
 

@@ -1,6 +1,6 @@
 //! Names of folders as IMAP writes them: modified UTF-7 (RFC 3501, section 5.1.3).
 
-use note::b64;
+use tlog::b64;
 
 /// A folder's name, quoted for a command.
 pub(super) fn quoted(name: &str) -> String {

@@ -1,9 +1,8 @@
 //! How messages that were taken are marked. A recovered log has none of the photographs that the previous
 //! log took. So it has its own marks, and every message is taken again.
 
-use merkle::sha256;
-use note::Origin;
 use receipt::Election;
+use tlog::{Origin, sha256};
 
 /// The keyword and the folder of a log that was never recovered.
 const DEFAULT_KEYWORD: &str = "$TallyTaken";

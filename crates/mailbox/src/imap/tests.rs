@@ -99,7 +99,7 @@ async fn rescue_junk_brings_junk_to_the_inbox_and_leaves_other_folders() {
 }
 
 fn marks_of_recovered_log() -> Marks {
-    let origin = note::Origin::parse_election("tally.example/night/r2").unwrap();
+    let origin = tlog::Origin::parse_election("tally.example/night/r2").unwrap();
     Marks::default().after_recovery(&origin)
 }
 

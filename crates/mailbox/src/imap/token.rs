@@ -13,7 +13,7 @@
 
 use std::time::Duration;
 
-use client_core::cause::{root_cause, sanitise};
+use cluster_client::cause::{root_cause, sanitise};
 use reqwest::Url;
 use reqwest::header::CONTENT_TYPE;
 use serde::Deserialize;

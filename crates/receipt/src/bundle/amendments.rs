@@ -6,7 +6,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use merkle::LeafIndex;
+use tlog::LeafIndex;
 
 use super::Bundle;
 use crate::election::Election;

@@ -10,8 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::LineError;
-use merkle::{Hash, LeafIndex};
-use note::SignedNote;
+use tlog::{Hash, LeafIndex, SignedNote};
 
 use super::{Bundle, BundleError, BundledManifest};
 use crate::code::ShortCode;

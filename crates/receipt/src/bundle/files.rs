@@ -7,7 +7,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{LineError, Roll, Roster, Rules};
-use merkle::{Hash, sha256};
+use tlog::{Hash, sha256};
 
 use super::chain::ChainLink;
 use super::{Bundle, BundleError};

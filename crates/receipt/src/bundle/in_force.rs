@@ -19,8 +19,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use merkle::{Hash, LeafIndex};
-use note::SignedNote;
+use tlog::{Hash, LeafIndex, SignedNote};
 
 use super::{Bundle, BundleError};
 use crate::election::{Election, Version};
@@ -58,7 +57,7 @@ fn check_matches(
     note: &SignedNote,
     stated_leaf: Option<LeafIndex>,
 ) -> Result<(), BundleError> {
-    let recorded = SignedNote::parse_within(receipt.entry(), note::Limits::MANIFEST);
+    let recorded = SignedNote::parse_within(receipt.entry(), tlog::Limits::MANIFEST);
     // Only the text must match. Other keys of the authority may have signed the recorded note.
     let is_same = recorded.is_ok_and(|recorded| recorded.text_hash() == note.text_hash());
     if is_same && stated_leaf.is_none_or(|stated_leaf| stated_leaf == receipt.index()) {

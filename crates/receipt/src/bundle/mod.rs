@@ -14,8 +14,7 @@ mod in_force;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use merkle::{Hash, LeafIndex, sha256};
-use note::SignedNote;
+use tlog::{Hash, LeafIndex, SignedNote, sha256};
 
 use crate::election::Election;
 use crate::fingerprint::Fingerprint;
@@ -53,7 +52,7 @@ impl Bundle {
         let mut bundle = Self::default();
         let mut receipts = BTreeMap::new();
         for file in files {
-            if LeafKind::limits(&file) == note::Limits::MANIFEST
+            if LeafKind::limits(&file) == tlog::Limits::MANIFEST
                 && let Ok(note) = SignedNote::parse(&file)
             {
                 bundle.manifests.push(BundledManifest {

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use caucus::{Cell, LineError, UnitId};
-use merkle::LeafHash;
+use tlog::LeafHash;
 
 use super::field::{Field, fields};
 use super::figures::{self, Figures};

@@ -3,8 +3,7 @@
 use core::fmt;
 
 use caucus::{LineError, UnitId};
-use merkle::{Hash, LeafHash};
-use note::b64;
+use tlog::{Hash, LeafHash, b64};
 
 use super::{Answered, Channel, Earlier, KeyReference, Scope, StatedReason};
 use crate::lines::{self, Lines};

@@ -12,8 +12,7 @@ use caucus::{
     Cell, Chance, ColumnId, GroupId, LineError, MAX_CELLS, MAX_TIES, Tie, TieKind, Worksheet,
     parse_number,
 };
-use merkle::Hash;
-use note::b64;
+use tlog::{Hash, b64};
 
 use super::field::Field;
 use crate::lines::{self, Lines};

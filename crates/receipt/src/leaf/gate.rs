@@ -4,8 +4,7 @@ use alloc::format;
 use core::fmt;
 
 use caucus::{CountyId, LineError, UnitId, parse_number};
-use merkle::{Hash, LeafHash, LeafIndex};
-use note::b64;
+use tlog::{Hash, LeafHash, LeafIndex, b64};
 
 use super::field::{Field, fields};
 use super::header::{Header, StatedReason};

@@ -4,8 +4,7 @@ use alloc::string::String;
 use core::fmt;
 
 use caucus::{ElectionId, LineError, Rules, SubmissionId, parse_number};
-use merkle::{Hash, LeafHash};
-use note::{KeyId, KeyName, SignatureLine, UnixSeconds, VerifierKey};
+use tlog::{Hash, KeyId, KeyName, LeafHash, SignatureLine, UnixSeconds, VerifierKey};
 
 use crate::lines::{self, Lines};
 

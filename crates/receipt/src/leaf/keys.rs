@@ -3,7 +3,7 @@
 use core::fmt;
 
 use caucus::{LineError, Slot, UnitId};
-use note::{Algorithm, VerifierKey};
+use tlog::{Algorithm, VerifierKey};
 
 use super::field::{Field, fields};
 use super::header::{Header, KeyReference, Role, StatedReason};

@@ -24,8 +24,7 @@ use alloc::string::{String, ToString};
 use core::fmt::{self, Write as _};
 
 use caucus::{Cell, ColumnId, ElectionId, Kind, LineError, MAX_DELEGATES, UnitId, Worksheet};
-use merkle::Hash;
-use note::{Limits, NoteError, SignedNote};
+use tlog::{Hash, Limits, NoteError, SignedNote};
 
 pub use amend::Amend;
 pub use correction::Correction;
@@ -236,7 +235,7 @@ impl Leaf {
             return totals.election == *election && totals.genesis == *genesis;
         }
         self.header().is_some_and(|header| {
-            let own_hash = || merkle::sha256(self.text().as_bytes());
+            let own_hash = || tlog::sha256(self.text().as_bytes());
             header.election == *election && header.genesis.unwrap_or_else(own_hash) == *genesis
         })
     }
@@ -361,7 +360,7 @@ macro_rules! signed_leaves {
 
             /// The same leaf, with an id that [names](Header::name) the leaf `latest`.
             #[must_use]
-            pub fn naming(mut self, latest: &merkle::LeafHash) -> Self {
+            pub fn naming(mut self, latest: &tlog::LeafHash) -> Self {
                 match &mut self {
                     $(Self::$kind(leaf) => leaf.header.name(latest),)+
                     Self::Totals(_) => {}

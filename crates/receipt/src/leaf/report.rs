@@ -3,7 +3,7 @@
 use core::fmt;
 
 use caucus::{LineError, UnitId};
-use merkle::LeafHash;
+use tlog::LeafHash;
 
 use super::field::{Field, fields};
 use super::figures::{AttestedFigures, Channel, Figures};

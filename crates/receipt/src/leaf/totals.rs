@@ -8,8 +8,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use caucus::{ElectionId, GroupId, LineError, parse_number};
-use merkle::{Hash, LeafIndex};
-use note::{b64, parse_decimal};
+use tlog::{Hash, LeafIndex, b64, parse_decimal};
 
 use crate::lines::{self, Lines};
 

@@ -1,11 +1,10 @@
 //! Leaves of a kind that a later release adds. Every leaf of every kind begins with the same three lines, so this
-//! release can tell such a leaf from a malformed one. `docs/architecture.md` says how a new kind starts.
+//! release can tell such a leaf from a malformed one. `docs/dev/recipes.md` says how a new kind starts.
 
 use alloc::string::{String, ToString};
 
 use caucus::ElectionId;
-use merkle::Hash;
-use note::{Limits, b64};
+use tlog::{Hash, Limits, b64};
 
 use super::LeafKind;
 
@@ -47,7 +46,7 @@ mod tests {
     use super::*;
 
     fn kind_of(first: &str, election: &str) -> Option<String> {
-        let genesis = merkle::sha256(b"genesis");
+        let genesis = tlog::sha256(b"genesis");
         let hash = b64::encode_hash(&genesis);
         let entry = format!("{first}\nelection {election}\ngenesis {hash}\nanything\n");
         let own = ElectionId::parse("night").unwrap();

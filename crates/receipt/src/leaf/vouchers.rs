@@ -5,8 +5,7 @@ use alloc::string::String;
 use core::fmt;
 
 use caucus::{LineError, UnitId};
-use merkle::Hash;
-use note::b64;
+use tlog::{Hash, b64};
 
 use super::field::{Field, fields};
 use super::header::{Header, StatedReason};

@@ -11,7 +11,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use note::{SignatureLine, SignedCheckpoint, UnixSeconds, VerifierKey};
+use tlog::{SignatureLine, SignedCheckpoint, UnixSeconds, VerifierKey};
 
 /// Trusted keys and how many of them must have signed.
 ///

@@ -7,7 +7,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use caucus::{LineError, parse_number};
-use note::{Algorithm, VerifierKey};
+use tlog::{Algorithm, VerifierKey};
 
 use super::{Policy, PolicyLog, PolicyWitness, Quorum, SignerGroup, Threshold};
 

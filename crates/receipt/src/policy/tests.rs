@@ -3,7 +3,7 @@
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString};
 
-use note::{
+use tlog::{
     Checkpoint, CosignerKey, KeyName, Origin, SignedCheckpoint, SignerKey, UnixSeconds, VerifierKey,
 };
 
@@ -146,8 +146,8 @@ fn a_complaint_names_its_line() {
 fn checkpoint() -> Checkpoint {
     Checkpoint {
         origin: Origin::parse("log.example").unwrap(),
-        size: merkle::TreeSize::new(9),
-        root: merkle::sha256(b"root"),
+        size: tlog::TreeSize::new(9),
+        root: tlog::sha256(b"root"),
     }
 }
 
@@ -178,7 +178,7 @@ fn signatures_are_verified_before_they_count() {
     assert_eq!(evaluation.unknown.len(), 1);
 
     let other = Checkpoint {
-        root: merkle::sha256(b"other"),
+        root: tlog::sha256(b"other"),
         ..checkpoint()
     };
     let mut forged = witness(3).cosign(&other, UnixSeconds::new(7));

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::{Slot, UnitId};
-use note::{KeyName, SignatureLine, SignedNote, VerifierKey};
+use tlog::{KeyName, SignatureLine, SignedNote, VerifierKey};
 
 use super::ReceiptParts;
 use super::check::{Check, CheckName, CheckResult, Reason};

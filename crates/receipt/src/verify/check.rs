@@ -3,7 +3,7 @@
 use alloc::string::String;
 
 use caucus::LineError;
-use note::KeyName;
+use tlog::KeyName;
 
 caucus::words! {
     /// The checks, in the order in which they are made.

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use note::{KeyName, SignatureLine, SignedCheckpoint, VerifierKey};
+use tlog::{KeyName, SignatureLine, SignedCheckpoint, VerifierKey};
 
 use super::check::{Check, CheckName, Reason};
 use super::receipt::{Cosigner, CosignerPlace, ReceiptLevel};

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::{Alignments, Column, Rules, Worksheet};
-use note::SignedNote;
+use tlog::SignedNote;
 
 use super::check::{Check, CheckName, Reason};
 use crate::election::Election;

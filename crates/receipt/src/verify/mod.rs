@@ -16,8 +16,7 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::vec::Vec;
 
-use merkle::{InclusionProof, LeafHash, LeafIndex};
-use note::SignedCheckpoint;
+use tlog::{InclusionProof, LeafHash, LeafIndex, SignedCheckpoint};
 
 use crate::code::ShortCode;
 use crate::election::{Election, Version};

@@ -4,8 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use merkle::{LeafHash, LeafIndex};
-use note::{SignedCheckpoint, UnixSeconds};
+use tlog::{LeafHash, LeafIndex, SignedCheckpoint, UnixSeconds};
 
 use super::author::Author;
 use crate::code::ShortCode;

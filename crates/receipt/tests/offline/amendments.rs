@@ -1,9 +1,8 @@
 //! Tests the grammar of amendments, and which of their receipts change a bundle's names.
 
-use merkle::{TreeSize, sha256};
-use note::Origin;
 use receipt::leaf::{Leaf, Role};
 use receipt::{Bundle, Election, Fingerprint, Recovered};
+use tlog::{Origin, TreeSize, sha256};
 
 use crate::fixture::{
     Log, ORIGIN, bundle, genesis, manifest, next, node_line, person, sign, signed, with_policies,

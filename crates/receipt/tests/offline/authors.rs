@@ -1,9 +1,8 @@
 //! Tests who may sign a report: an entry counts only with the signatures that its type requires.
 
-use merkle::sha256;
-use note::SignedNote;
 use receipt::leaf::{Channel, Role, Submission};
 use receipt::{Author, CheckName, CheckResult, Leaf, Reason, Verdict};
+use tlog::{SignedNote, sha256};
 
 use crate::fixture::{Log, ORIGIN, chair, election, person, sign, signed, submission};
 
@@ -14,7 +13,7 @@ fn verdict_of(entry: &[u8]) -> receipt::Verification {
         .verify(&election())
 }
 
-fn verdict_of_text(leaf: Submission, signers: &[note::SignerKey]) -> receipt::Verification {
+fn verdict_of_text(leaf: Submission, signers: &[tlog::SignerKey]) -> receipt::Verification {
     verdict_of(sign(&Leaf::from(leaf).text(), signers).bytes())
 }
 
@@ -99,7 +98,7 @@ fn a_forged_signature_of_a_known_key_is_found_even_if_the_nodes_let_it_pass() {
 #[test]
 fn a_key_enrolled_on_the_night_is_said_to_be_unknown_not_guessed() {
     let name = chair("P-1", "a").verifier().name().clone();
-    let enrolled = note::SignerKey::from_seed(name.clone(), [5; 32]);
+    let enrolled = tlog::SignerKey::from_seed(name.clone(), [5; 32]);
     let verification = verdict_of_text(submission("P-1"), &[enrolled]);
     let author = verification
         .checks
@@ -142,7 +141,7 @@ fn every_type_of_leaf_can_have_a_receipt() {
 }
 
 /// The keys that must sign a leaf.
-fn signers_of(leaf: &Leaf) -> Vec<note::SignerKey> {
+fn signers_of(leaf: &Leaf) -> Vec<tlog::SignerKey> {
     use receipt::leaf::Signers;
     let unit = leaf.unit().map_or("P-1", |unit| unit.as_str());
     match leaf.signers() {

@@ -1,10 +1,9 @@
 //! Tests that a receipt from a QR code has the same content as the file and proves the same.
 
-use merkle::TreeSize;
-use note::UnixSeconds;
 use receipt::{
     CompactError, CompactReceipt, Fingerprint, ReceiptLevel, UnverifiedReceipt, Verdict,
 };
+use tlog::{TreeSize, UnixSeconds};
 
 use crate::fixture::{
     Log, ORIGIN, SIGNED_AT, bundle, election, manifest, receipt, report, signed, witness,
@@ -93,7 +92,7 @@ fn another_note_or_another_election_is_refused_by_name() {
     );
     let mut rehearsal = manifest();
     rehearsal.header.time = UnixSeconds::new(7);
-    let pin = Fingerprint::of(merkle::sha256(rehearsal.text().as_bytes()));
+    let pin = Fingerprint::of(tlog::sha256(rehearsal.text().as_bytes()));
     let rehearsal = receipt::Election::open(&bundle(&[(&rehearsal, None)]), pin).unwrap();
     assert_eq!(
         compact().verify(&rehearsal, None).unwrap_err(),

@@ -1,9 +1,8 @@
 //! Tests which bundles open as an election.
 
-use merkle::{TreeSize, sha256};
-use note::{Origin, SignedCheckpoint};
 use receipt::leaf::Role;
 use receipt::{Bundle, BundleError, Effect, Election, Fingerprint, Manifest, Policy, Recovered};
+use tlog::{Origin, SignedCheckpoint, TreeSize, sha256};
 
 use crate::fixture::{
     Log, ORIGIN, ROSTER, bundle, chair, election, endorse, files, genesis, log_key_of, manifest,
@@ -249,7 +248,7 @@ fn counts_and_names_in_the_files_are_held_against_the_manifest() {
     );
     let [name_a, name_b] = ["a", "b"].map(|slot| chair("P-1", slot).verifier().name().clone());
     let one = chair("P-1", "a").seed();
-    let [a, b] = [name_a, name_b].map(|name| note::SignerKey::from_seed(name, one));
+    let [a, b] = [name_a, name_b].map(|name| tlog::SignerKey::from_seed(name, one));
     bad(
         with_roll(format!("P-1 a {}\nP-1 b {}\n", a.verifier(), b.verifier())),
         "roll",

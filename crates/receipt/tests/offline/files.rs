@@ -1,9 +1,8 @@
 //! Tests that a receipt file has exactly one form, and that everything else is refused.
 
-use merkle::{InclusionProof, sha256};
-use note::{SignatureLine, UnixSeconds};
 use proptest::prelude::*;
 use receipt::UnverifiedReceipt;
+use tlog::{InclusionProof, SignatureLine, UnixSeconds, sha256};
 
 use crate::fixture::receipt;
 
@@ -62,7 +61,7 @@ fn a_file_outside_the_grammar_is_no_receipt() {
 fn more_than_63_hashes_or_32_lines_or_the_largest_size_are_not_looked_at() {
     let receipt = receipt();
     let checkpoint = receipt.checkpoint().checkpoint();
-    let hash = note::b64::encode_hash(&sha256(b"x")) + "\n";
+    let hash = tlog::b64::encode_hash(&sha256(b"x")) + "\n";
     let whole = String::from_utf8(receipt.to_bytes()).unwrap();
     let with = |count| whole.replacen("index 1\n", &format!("index 1\n{}", hash.repeat(count)), 1);
     let own = receipt.proof().hashes.len();
@@ -70,8 +69,8 @@ fn more_than_63_hashes_or_32_lines_or_the_largest_size_are_not_looked_at() {
     assert!(UnverifiedReceipt::parse(with(64 - own).as_bytes()).is_err());
     let mut crowded = whole;
     for number in 0..33 {
-        let name = note::KeyName::parse(&format!("w{number}")).unwrap();
-        let key = note::CosignerKey::from_seed(name, [9; 32]);
+        let name = tlog::KeyName::parse(&format!("w{number}")).unwrap();
+        let key = tlog::CosignerKey::from_seed(name, [9; 32]);
         crowded.push_str(&key.cosign(checkpoint, UnixSeconds::new(1)).to_string());
         crowded.push('\n');
     }
@@ -86,13 +85,13 @@ fn more_than_63_hashes_or_32_lines_or_the_largest_size_are_not_looked_at() {
 /// The largest manifest, under a checkpoint with sixteen post-quantum signatures.
 #[test]
 fn the_largest_receipt_is_read() {
-    let entry = vec![b'x'; note::Limits::MANIFEST.bytes];
+    let entry = vec![b'x'; tlog::Limits::MANIFEST.bytes];
     let small = receipt();
     let mut signed = small.checkpoint().clone();
     for at in 0..16_u8 {
         signed = signed.with_line(SignatureLine {
-            name: note::KeyName::parse(&format!("{at:0>128}")).unwrap(),
-            id: note::KeyId::from_bytes([at; 4]),
+            name: tlog::KeyName::parse(&format!("{at:0>128}")).unwrap(),
+            id: tlog::KeyId::from_bytes([at; 4]),
             body: vec![at; 8 + 2_420],
         });
     }

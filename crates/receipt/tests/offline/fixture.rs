@@ -7,15 +7,14 @@ use std::sync::LazyLock;
 use caucus::{
     Alignments, Delegates, ElectionId, GroupId, People, Rules, SubmissionId, UnitId, Worksheet,
 };
-use merkle::{Frontier, Hash, LeafIndex, Nodes, leaf_hash, prove_inclusion, sha256};
-use note::{
-    Checkpoint, CosignerKey, KeyName, Origin, SignatureLine, SignedCheckpoint, SignedNote,
-    SignerKey, UnixSeconds,
-};
 use receipt::leaf::{Figures, Header, Leaf, Role, Submission};
 use receipt::{
     Authority, Bundle, BundledManifest, CountedFile, Effect, Election, ElectionKind, Fingerprint,
     Manifest, NodeId, NodeLine, PersonKey, Policy, UnverifiedReceipt, WitnessLine,
+};
+use tlog::{
+    Checkpoint, CosignerKey, Frontier, Hash, KeyName, LeafIndex, Nodes, Origin, SignatureLine,
+    SignedCheckpoint, SignedNote, SignerKey, UnixSeconds, leaf_hash, prove_inclusion, sha256,
 };
 
 pub(crate) const ELECTION: &str = "caucus-2028-ia";

@@ -3,12 +3,11 @@
 use caucus::{
     Alignments, Cell, Chance, ColumnId, Delegates, GroupId, People, Tie, TieKind, Worksheet,
 };
-use merkle::{Hash, sha256};
-use note::SignedNote;
 use proptest::prelude::*;
 use receipt::leaf::{
     Attest, Channel, Evidence, Figures, Leaf, LeafKind, MediaType, Role, Submission,
 };
+use tlog::{Hash, SignedNote, sha256};
 
 use crate::fixture::{ELECTION, chair, genesis, groups, manifest, person, sign, submission, unit};
 use crate::samples::{every_leaf, own};
@@ -105,7 +104,7 @@ fn the_text_of_a_report() {
          delegates Biden 3\n\
          delegates Warren 2\n\
          tie reduce Biden,Warren Warren straws\n",
-        note::b64::encode_hash(&sha256(b"genesis"))
+        tlog::b64::encode_hash(&sha256(b"genesis"))
     );
     assert_eq!(Leaf::from(report).text(), expected);
 }
@@ -194,7 +193,7 @@ fn evidence() -> impl Strategy<Value = Vec<Evidence>> {
                 bytes,
             })
             .collect();
-        evidence.sort_by_key(|evidence| note::b64::encode_hash(&evidence.hash));
+        evidence.sort_by_key(|evidence| tlog::b64::encode_hash(&evidence.hash));
         evidence
     })
 }

@@ -1,11 +1,11 @@
 //! Tests elections with one key for the log. A program that pinned it when the election began accepts every
 //! checkpoint, whichever node leads, is down or was replaced. The cosigner keys show which nodes signed.
 
-use note::{SignedCheckpoint, VerifierKey};
 use receipt::{
     CompactError, CompactReceipt, Election, Fingerprint, Leaf, Manifest, Policy, UnverifiedReceipt,
     Verdict,
 };
+use tlog::{SignedCheckpoint, VerifierKey};
 
 use crate::fixture::{
     Log, ORIGIN, bundle, chair, header, log_key, manifest, next, node_line, sign, signed,

@@ -1,9 +1,9 @@
 //! Tests the rules within one manifest.
 
 use caucus::{LineError, Rules};
-use note::{KeyName, SignerKey};
 use receipt::leaf::Role;
 use receipt::{Leaf, Manifest, NotEndorsed};
+use tlog::{KeyName, SignerKey};
 
 use crate::fixture::{
     ORIGIN, chair, cosigner, endorse, genesis, log_key, manifest, next, node_line, person, sign,
@@ -215,7 +215,7 @@ fn a_manifest_is_endorsed_by_enough_of_the_authority_and_nobody_else() {
         Err(NotEndorsed::Stranger { .. })
     ));
     let other = manifest_with_other_times();
-    let moved = note::SignedNote::assemble(&text, endorse(&other).signatures().to_vec()).unwrap();
+    let moved = tlog::SignedNote::assemble(&text, endorse(&other).signatures().to_vec()).unwrap();
     assert!(matches!(
         manifest.endorses(&moved),
         Err(NotEndorsed::BadSignature { .. })
@@ -231,11 +231,11 @@ fn manifest_with_other_times() -> Manifest {
 #[test]
 fn genesis_is_the_hash_of_version_1_for_ever() {
     let first = manifest();
-    assert_eq!(first.genesis(), merkle::sha256(first.text().as_bytes()));
+    assert_eq!(first.genesis(), tlog::sha256(first.text().as_bytes()));
     assert_eq!(next(&first).genesis(), first.genesis());
     assert_eq!(next(&next(&first)).genesis(), first.genesis());
     assert_eq!(
         first.rules,
-        merkle::sha256(Rules::iowa_2020().to_string().as_bytes())
+        tlog::sha256(Rules::iowa_2020().to_string().as_bytes())
     );
 }

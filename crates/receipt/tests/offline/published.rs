@@ -3,9 +3,8 @@
 
 use std::path::{Path, PathBuf};
 
-use merkle::{TreeSize, leaf_hash};
-use note::{SignedCheckpoint, VerifierKey};
 use receipt::{Leaf, Policy, ShortCode, UnverifiedReceipt};
+use tlog::{SignedCheckpoint, TreeSize, VerifierKey, leaf_hash};
 
 /// Reads an example from the folder `shared` beside the checkout, or from the folder that `TALLY_SHARED` names.
 fn read(name: &str) -> String {

@@ -1,13 +1,13 @@
 //! Tests that a receipt is valid for one report in one log, and for nothing else.
 
-use merkle::{InclusionProof, LeafIndex, TreeSize, sha256};
-use note::{
-    Checkpoint, CosignerKey, KeyName, Origin, SignatureLine, SignedCheckpoint, UnixSeconds,
-};
 use receipt::leaf::Place;
 use receipt::{
     Author, CheckResult, CosignerPlace, Fingerprint, Leaf, Reason, ReceiptLevel, UnverifiedReceipt,
     Verdict,
+};
+use tlog::{
+    Checkpoint, CosignerKey, InclusionProof, KeyName, LeafIndex, Origin, SignatureLine,
+    SignedCheckpoint, TreeSize, UnixSeconds, sha256,
 };
 
 use crate::fixture::{
@@ -238,7 +238,7 @@ fn witness_of_others(checkpoint: &Checkpoint) -> SignatureLine {
 #[test]
 fn a_foreign_name_among_the_signers_spoils_nothing() {
     let (whole, election) = (receipt(), election());
-    let signature = note::b64::encode([7; 76]);
+    let signature = tlog::b64::encode([7; 76]);
     for name in ["t\u{e9}moin.example/\u{6771}\u{4eac}", &"w".repeat(300)] {
         let line = format!("\u{2014} {name} {signature}\n");
         let bytes = [whole.to_bytes(), line.into_bytes()].concat();

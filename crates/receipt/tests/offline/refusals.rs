@@ -245,7 +245,7 @@ fn evidence_ascends_and_is_limited() {
         Leaf::parse_text(&text).is_ok()
     };
     let mut hashes: Vec<String> = (0_u8..17)
-        .map(|number| note::b64::encode_hash(&merkle::sha256(&[number])))
+        .map(|number| tlog::b64::encode_hash(&tlog::sha256(&[number])))
         .collect();
     hashes.sort();
     assert!(accepted(&hashes[..16]));

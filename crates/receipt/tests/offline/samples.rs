@@ -6,7 +6,6 @@ use caucus::{
     Cell, Chance, ColumnId, CountyId, Delegates, Edit, EditSubject, Slot, Tie, TieKind, Unit,
     Worksheet,
 };
-use merkle::{LeafHash, LeafIndex, sha256};
 use receipt::leaf::{
     Activate, Amend, Amendment, Answer, Answered, Attest, AttestedFigures, Channel, ClaimedCell,
     Close, CountAgain, Decision, DerivedTotals, Dispute, Earlier, Enrol, Evidence, Figures,
@@ -14,6 +13,7 @@ use receipt::leaf::{
     Scope, SdeText, StatedReason, Submission, TotalsRow, Void, Vouchers,
 };
 use receipt::{Header, VoucherCode};
+use tlog::{LeafHash, LeafIndex, sha256};
 
 use crate::fixture::{
     chair, genesis, groups, header, manifest, next, person, sheet, submission, unit,
@@ -24,7 +24,7 @@ pub(crate) fn own() -> Header {
 }
 
 fn some_leaf() -> LeafHash {
-    merkle::leaf_hash(b"some leaf")
+    tlog::leaf_hash(b"some leaf")
 }
 
 fn reason() -> StatedReason {
@@ -152,7 +152,7 @@ fn reports() -> Vec<Leaf> {
         Leaf::Correction(Box::new(receipt::leaf::Correction {
             header: count_again().header,
             unit: unit("P-1"),
-            of: merkle::leaf_hash(b"a report"),
+            of: tlog::leaf_hash(b"a report"),
             was: vec![(Cell::total(ColumnId::ATTENDEES), 7)],
             figures: count_again().figures,
             reason: reason(),
@@ -195,7 +195,7 @@ fn opinions() -> Vec<Leaf> {
         review(Decision::Accept, &["E_final_gt_first", "W_rounding"]),
         review(Decision::Ask, &[]),
         review(Decision::Hold, &["E_final_gt_first"]),
-        review(Decision::Take(merkle::leaf_hash(b"rival")), &[]),
+        review(Decision::Take(tlog::leaf_hash(b"rival")), &[]),
         Leaf::Void(Void {
             header: own(),
             unit: unit("P-1"),
@@ -223,8 +223,8 @@ fn administration() -> Vec<Leaf> {
     successor.effect = receipt::Effect::OnceActivated;
     let mut recovered = next(&manifest());
     recovered.recovered = Some(receipt::Recovered {
-        origin: note::Origin::parse_election("tally.example/before").unwrap(),
-        size: merkle::TreeSize::new(9),
+        origin: tlog::Origin::parse_election("tally.example/before").unwrap(),
+        size: tlog::TreeSize::new(9),
         root: sha256(b"root"),
     });
     recovered.lost = vec![sha256(b"lost")];
@@ -257,7 +257,7 @@ fn administration() -> Vec<Leaf> {
 }
 
 fn keys() -> Vec<Leaf> {
-    let enrol = |place, key: &note::SignerKey, replaces| {
+    let enrol = |place, key: &tlog::SignerKey, replaces| {
         let key = key.verifier().clone();
         Leaf::Enrol(Enrol {
             header: own(),

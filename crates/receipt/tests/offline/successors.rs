@@ -1,11 +1,10 @@
 //! Tests which versions after the first are in force, and whose signatures prove it.
 
-use merkle::sha256;
-use note::{Origin, SignedCheckpoint, SignedNote, UnixSeconds};
 use receipt::leaf::Leaf;
 use receipt::{
     Bundle, Effect, Election, Fingerprint, Manifest, Recovered, UnverifiedReceipt, Verdict,
 };
+use tlog::{Origin, SignedCheckpoint, SignedNote, UnixSeconds, sha256};
 
 use crate::fixture::{
     Log, ORIGIN, SIGNED_AT, chair, cosigner_of, endorse, files, log_key_of, manifest, node_line,
@@ -87,7 +86,7 @@ fn open(versions: &[&Manifest], receipts: &[UnverifiedReceipt]) -> Election {
 
 /// The leaves of the versions, in their order.
 fn places(election: &Election) -> Vec<Option<u64>> {
-    let leaf = |version: &receipt::Version| version.leaf().map(merkle::LeafIndex::get);
+    let leaf = |version: &receipt::Version| version.leaf().map(tlog::LeafIndex::get);
     election.versions().iter().map(leaf).collect()
 }
 

@@ -9,12 +9,11 @@ use super::{fetch_missing_state, missing_entry};
 use crate::config::{BlockingExecutor, Observer, ReplicaConfig};
 use crate::error::Error;
 use crate::interfaces::{Log, MetaKey, Position, Record};
-use crate::state_machine;
 use crate::suite::other_members::{OtherMembers, members};
 use crate::suite::sim::disk::{SimDisk, SimLog, SimState};
 use crate::trace::Event;
 use crate::types::{CommandBytes, Entry, LeaderId, LogId, Payload};
-use crate::wire;
+use crate::{state_machine, wire};
 
 const PURGED: u64 = 10;
 const LAST: u64 = 20;

@@ -19,9 +19,8 @@ use caucus::Roster;
 use headquarters::Headquarters;
 use ledger::{Changes, Fault, Overlay, Shared, Table, Tables, Value, Visit};
 use lru::LruCache;
-use merkle::Hash;
-use note::{SignatureLine, VerifierKey};
 use store::{CopiedFile, DataDir, StateDb, StateSnapshot, StateStore};
+use tlog::{Hash, SignatureLine, VerifierKey};
 
 use super::cache::{CommitCount, NotCached, TableCache};
 use super::roster::RosterCache;

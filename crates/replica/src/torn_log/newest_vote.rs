@@ -31,9 +31,8 @@ use super::fetch_vote;
 use crate::config::ReplicaConfig;
 use crate::error::Error;
 use crate::interfaces::{Log, MetaKey, State, Transport};
-use crate::state_machine;
 use crate::types::{Membership, Payload, Vote};
-use crate::wire;
+use crate::{state_machine, wire};
 
 /// Bytes of the log that are read in one step.
 const READ_BYTES: usize = 1 << 20;

@@ -289,7 +289,7 @@ impl SimDisk {
             return true;
         }
         let view = ledger::View::new(&platter.state.memory);
-        let leaf = view.leaf(merkle::LeafIndex::new(index)).unwrap();
+        let leaf = view.leaf(tlog::LeafIndex::new(index)).unwrap();
         if leaf.as_deref() == Some(note) {
             return true;
         }

@@ -25,9 +25,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use ledger::{Memory, View};
-use merkle::LeafIndex;
 use replica::interfaces::State as _;
 use replica::{FormerVoter, Replica, codec};
+use tlog::LeafIndex;
 
 use cluster::{Cluster, Fault, Place, cluster, plan};
 use sim::disk::SimState;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use text::{has_listed_word, words};
+use files::text::{has_listed_word, words};
 
 use super::header::HeaderMatcher;
 use super::record::Record;

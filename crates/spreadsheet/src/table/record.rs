@@ -1,5 +1,7 @@
 //! The rows of a file before its header is known.
 
+use files::text;
+
 use super::limits::{MAX_COLUMNS, check_limit};
 use crate::error::Limit;
 

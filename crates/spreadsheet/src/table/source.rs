@@ -2,7 +2,8 @@
 
 use std::cmp::Reverse;
 
-use text::DecimalMark;
+use files::text;
+use files::text::DecimalMark;
 
 use super::body::Body;
 use super::header::{Header, HeaderMatcher, MAX_HEADER_ROWS};

@@ -1,9 +1,8 @@
 //! A simulated disk that distinguishes durable data from data that is not durable yet.
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use crate::power::journal::Record;
 

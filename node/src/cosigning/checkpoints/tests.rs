@@ -1,14 +1,13 @@
 //! Checkpoints on disk keep their order, are found by size, and are never read if incomplete.
 
-use merkle::Hash;
-use note::{Checkpoint, CosignerKey, KeyName, Origin, SignerKey, UnixSeconds};
+use tlog::{Checkpoint, CosignerKey, Hash, KeyName, Origin, SignerKey, UnixSeconds};
 
 use super::*;
 
 fn signed(size: u64, nodes: &[u8]) -> SignedCheckpoint {
     let origin = Origin::parse("tally.example/desk").unwrap();
     let log = SignerKey::from_seed(origin.key_name().clone(), [9; 32]);
-    let root = merkle::sha256(&size.to_be_bytes());
+    let root = tlog::sha256(&size.to_be_bytes());
     let checkpoint = Checkpoint {
         origin,
         size: TreeSize::new(size),

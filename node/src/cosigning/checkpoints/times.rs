@@ -1,7 +1,6 @@
 //! When leaves were recorded, by the nodes' clocks. The log has no such time; the cosignatures have.
 
-use merkle::{LeafIndex, TreeSize};
-use note::{SignatureLine, SignedCheckpoint, UnixSeconds};
+use tlog::{LeafIndex, SignatureLine, SignedCheckpoint, TreeSize, UnixSeconds, witness};
 
 use super::Checkpoints;
 

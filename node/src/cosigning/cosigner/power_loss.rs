@@ -131,7 +131,7 @@ fn contradicts_itself(seed: u64, order: WriteOrder) -> bool {
         // The node's own tree follows the requested branch, so only the cosigner's memory prevents a contradiction.
         let root = |size: TreeSize| {
             let branch = if size.get() < 4 { 0 } else { branch };
-            merkle::sha256(&[size.get().to_be_bytes(), branch.to_be_bytes()].concat())
+            tlog::sha256(&[size.get().to_be_bytes(), branch.to_be_bytes()].concat())
         };
         let tree = Asked {
             size,

@@ -9,9 +9,8 @@ use std::io;
 use std::sync::Arc;
 
 use ledger::{Fault, Tables, View};
-use merkle::{LeafIndex, TreeSize};
-use note::SignedCheckpoint;
 use receipt::{Bundle, BundledManifest, Election, LeafKind, Manifest, Policy, UnverifiedReceipt};
+use tlog::{LeafIndex, SignedCheckpoint, TreeSize};
 
 use crate::Core;
 use crate::cosigning::checkpoints::{CheckpointLevel, log_if_unreadable};
@@ -29,7 +28,7 @@ pub(super) fn activation_checkpoint<T: Tables>(
     leaf: LeafIndex,
     entry: &[u8],
 ) -> Result<Option<SignedCheckpoint>, Fault> {
-    if leaf.get() == 0 || LeafKind::limits(entry) != note::Limits::MANIFEST {
+    if leaf.get() == 0 || LeafKind::limits(entry) != tlog::Limits::MANIFEST {
         return Ok(None);
     }
     let previous = view.manifest_at(TreeSize::new(leaf.get()))?;

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 
 use caucus::{FindingCode, Ranking, Standing, UnitId, listed};
-use export::canvass::PaperStates;
-use export::{Announcement, Shown, Summary};
 use headquarters::{Headquarters, ItemKind, OpenItem};
 use ledger::{Fault, Tables, View};
 use proto::v1::Warning;
 use proto::warning::Code;
 use receipt::Leaf;
 use receipt::leaf::Scope;
+use results::canvass::PaperStates;
+use results::{Announcement, Shown, Summary};
 
 use super::warnings::{WarningList, warning};
 use super::{certified_totals, count, scope_name};

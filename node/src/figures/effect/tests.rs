@@ -84,8 +84,8 @@ impl PreviewedNight {
 
     /// An act as a client signs it: it names the leaf that the node asks for.
     fn with_last_seen(&self, leaf: Leaf) -> Leaf {
-        let seen = merkle::Hash::from_hex(&self.ask(&leaf, true, true).acts[0].leaf);
-        leaf.naming(&merkle::LeafHash::from_hash(seen.unwrap()))
+        let seen = tlog::Hash::from_hex(&self.ask(&leaf, true, true).acts[0].leaf);
+        leaf.naming(&tlog::LeafHash::from_hash(seen.unwrap()))
     }
 
     /// Signs and applies an act, and returns its preview.

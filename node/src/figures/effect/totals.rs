@@ -7,9 +7,9 @@
 use std::collections::BTreeMap;
 
 use caucus::{Basis, GroupId, Line, Ranking, Results, Rules, Sde, Seat, UnitId};
-use export::{Shown, Summary};
 use ledger::{Fault, Tables, View};
 use proto::v1::{ActEffect, LeadEffect, TotalEffect};
+use results::{Shown, Summary};
 
 use crate::figures::{DECIMALS, summary};
 

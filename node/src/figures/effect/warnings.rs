@@ -2,13 +2,13 @@
 //! codes. `open_work.rs` has the warnings about unfinished work.
 
 use caucus::{Basis, FindingCode, Refusal, listed};
-use export::{Moment, Official};
 use ledger::{Fault, Release, RuleLevel, Tables, View};
-use merkle::LeafIndex;
 use proto::v1::{ActEffect, NightState, Warning};
 use proto::warning::Code;
 use receipt::Leaf;
 use receipt::leaf::{Amendment, Answered, CertifiedTotals, Decision, Gate, Role, Scope};
+use results::{Moment, Official};
+use tlog::LeafIndex;
 
 use super::{NodeFacts, PreviewDetails, certified_totals, release_decision, scope_name};
 use crate::figures::{early_reports, trace};
@@ -192,7 +192,7 @@ impl<T: Tables> WarningList<'_, T> {
         };
         Ok(Warning {
             names,
-            time: time.map_or(0, note::UnixSeconds::get),
+            time: time.map_or(0, tlog::UnixSeconds::get),
             ..warning(code, text)
         })
     }

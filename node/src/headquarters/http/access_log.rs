@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
+use crate::telemetry::DeskAccess;
 use headquarters::{
     Act, Answer, Command, Headquarters, NewSession, PersonNumber, Refusal, SecretHash, SignInWith,
 };
 use ledger::{Fault, Tables};
-use telemetry::DeskAccess;
 
 use crate::Core;
 use crate::headquarters::work;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use crate::telemetry::{DeskAccess, Lane};
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::{Extensions, HeaderMap, StatusCode};
@@ -13,7 +14,6 @@ use headquarters::{
 };
 use receipt::VoucherCode;
 use serde::Serialize;
-use telemetry::{DeskAccess, Lane};
 
 use super::desk::{CallerKind, desk_response};
 use super::desk_cache::DeskCache;
@@ -135,7 +135,7 @@ async fn execute(core: &Arc<Core>, command: Command) -> Result<Answer, Problem> 
 
 /// Whether a card that is out of use has signed a note. The ledger still lists the keys of such cards.
 async fn has_retired_card(core: &Arc<Core>, note: &str) -> Result<bool, Problem> {
-    let Ok(note) = note::SignedNote::parse(note.as_bytes()) else {
+    let Ok(note) = tlog::SignedNote::parse(note.as_bytes()) else {
         return Ok(false);
     };
     Ok(work::read(core, move |hq| hq.refuses_signer(&note)).await?)

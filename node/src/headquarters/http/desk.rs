@@ -12,8 +12,8 @@ use headquarters::{
     Role, SecretHash, SecurityKeyView, Session,
 };
 use ledger::{Fault, RuleLevel, Tables, View};
-use note::b64;
 use receipt::leaf::Role as KeyRole;
+use tlog::b64;
 
 use super::desk_cache::DeskCache;
 use crate::cache_headers::CONFIRMED_AGO;

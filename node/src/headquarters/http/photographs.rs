@@ -6,8 +6,8 @@ use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use ledger::Reach;
-use note::{SignedNote, VerifierKey};
 use receipt::leaf::Role;
+use tlog::{SignedNote, VerifierKey};
 
 use super::desk_user::DeskUser;
 use crate::Core;

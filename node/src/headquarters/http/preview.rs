@@ -8,12 +8,12 @@ use axum::extract::{Query, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use caucus::{CountyId, UnitId};
-use export::Shown;
 use ledger::{Fault, Overlay, Release, Tables, View, as_if_decided};
-use note::b64;
 use proto::v1::GetEffectRequest;
 use receipt::leaf::Scope;
+use results::Shown;
 use serde::Serialize;
+use tlog::b64;
 
 use crate::consensus::barrier;
 use crate::figures::contest_query::ContestOrFirst;
@@ -48,7 +48,7 @@ pub(crate) async fn page(
     let proposal = ProposedRelease::from_query(&query)?;
     let reading = core.read_tables(ReadPriority::High, move |_, tables| {
         let overlay = proposal.apply(tables)?;
-        let mut totals = export::page::Totals::for_publishers(&View::new(&overlay))?;
+        let mut totals = results::page::Totals::for_publishers(&View::new(&overlay))?;
         if let Some(totals) = &mut totals {
             totals.paper = papers.read(&View::new(tables))?.counts();
         }
@@ -60,7 +60,7 @@ pub(crate) async fn page(
 /// `GET /v1/headquarters/published`: the totals of the results page, with the reasons that an embargo hides there.
 pub(crate) async fn published_totals(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
     let reading = core.read_with(ReadPriority::High, |_, view| {
-        let mut totals = export::page::Totals::for_publishers(view)?;
+        let mut totals = results::page::Totals::for_publishers(view)?;
         if let Some(totals) = &mut totals {
             totals.add_reasons(view)?;
         }

@@ -9,9 +9,8 @@ use axum::response::{IntoResponse as _, Response};
 use caucus::UnitId;
 use headquarters::{COPY_MEDIA_TYPES, Headquarters, ListedScan, ScanList};
 use ledger::{Fault, Release, Tables, View};
-use merkle::Hash;
-use note::b64;
 use serde::Serialize;
+use tlog::{Hash, b64};
 
 use super::desk_user::DeskUser;
 use super::images::check_viewer;

@@ -7,9 +7,9 @@ use headquarters::{
     Command, NewSession, Person, PersonNumber, Refusal, Role, SecretHash, SignInWith, Touch,
     is_trivial_pin, parse_signed_text,
 };
-use note::SignedNote;
 use receipt::VoucherCode;
 use serde::Serialize;
+use tlog::SignedNote;
 
 use crate::Core;
 use crate::consensus::barrier;

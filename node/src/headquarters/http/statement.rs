@@ -9,8 +9,8 @@ use axum::response::Response;
 use headquarters::Role;
 use jiff::tz::TimeZone;
 use ledger::{Tables, View};
-use pdf::Paper;
-use statement::{CoveredLog, Document};
+use print::pdf::Paper;
+use print::statement::{CoveredLog, Document};
 
 use super::desk_user::DeskUser;
 use crate::front::problem::Problem;

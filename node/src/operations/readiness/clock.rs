@@ -1,8 +1,8 @@
 //! Compares this node's clock with those of the nodes that it has heard lately.
 
-use note::UnixSeconds;
 use proto::health::Cause;
-use witness::gate::MAX_LEAD_SECONDS;
+use tlog::UnixSeconds;
+use tlog::witness::gate::MAX_LEAD_SECONDS;
 
 use super::Verdict;
 use crate::Core;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use ledger::View;
 use proto::health::Cause;
-use witness::gate::MAX_LEAD_SECONDS;
+use tlog::witness::gate::MAX_LEAD_SECONDS;
 
 use super::Verdict;
 use crate::Core;

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use bytes::Bytes;
-use client_core::clock::SystemClock;
-use client_core::random::{Random, SeededRandom};
-use client_core::retry::{Courier, Delivery, Schedule, SlowNodes, deliver};
+use cluster_client::clock::SystemClock;
+use cluster_client::random::{Random, SeededRandom};
+use cluster_client::retry::{Courier, Delivery, Schedule, SlowNodes, deliver};
 use futures::stream::{FuturesUnordered, TryStreamExt};
 use tokio::time::{Instant, sleep_until};
 

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use client_core::answer::{Answer, Effect, LeafRef, Outcome, Trouble};
-use client_core::retry::Courier;
-use merkle::{LeafIndex, leaf_hash};
+use cluster_client::answer::{Answer, Effect, LeafRef, Outcome, Trouble};
+use cluster_client::retry::Courier;
+use tlog::{LeafIndex, leaf_hash};
 use tonic::transport::Channel;
 
 use crate::etcd_api::{self, PutRequest};

@@ -13,9 +13,9 @@ use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
 use bytes::Bytes;
-use merkle::leaf_hash;
 use testkit::Scale;
 use tests::audit;
+use tlog::leaf_hash;
 use tokio::time::sleep;
 use tokio::try_join;
 
@@ -102,7 +102,7 @@ async fn run_tally(
     let (cluster, mut reports) = tally::prepare(setting, folder, &scale)?;
     let notes = reports.iter_mut().map(tally::UnitReport::next_note);
     let notes = notes.collect::<anyhow::Result<Vec<_>>>()?;
-    cluster.configure(&ceremony::raft_timeouts(ROUND_TRIP_MS))?;
+    cluster.configure(&setup::raft_timeouts(ROUND_TRIP_MS))?;
     for ordinal in cluster.ordinals() {
         cluster.start_behind(ordinal, &slow_disk.each_ref().map(String::as_str))?;
     }

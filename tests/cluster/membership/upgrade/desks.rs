@@ -4,14 +4,13 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use caucus::UnitId;
-use client_core::attested::AttestedSheet;
-use client_core::chair;
-use client_core::clock::Clock as _;
-use client_core::random::SystemRandom;
-use client_core::sheet::Sheet;
-use desk_client::Desks;
+use cluster_client::attested::AttestedSheet;
+use cluster_client::chair;
+use cluster_client::clock::Clock as _;
+use cluster_client::desks::Desks;
+use cluster_client::random::SystemRandom;
+use cluster_client::sheet::Sheet;
 use headquarters::{Act, Ending, ItemId, Queue, Role, Wish};
-use note::SignedNote;
 use receipt::Leaf;
 use receipt::leaf::{Attest, Channel};
 use tests::cluster::beside_this_program;
@@ -20,6 +19,7 @@ use tests::figures::Figures;
 use tests::load::{GOES_ON, NEVER, Tally};
 use tests::metrics::metric;
 use tests::stage::Stage;
+use tlog::SignedNote;
 
 use super::super::{controls, every_receipt_verifies, under_load};
 use crate::released_node;

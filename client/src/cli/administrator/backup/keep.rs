@@ -3,15 +3,15 @@
 //! The newest backups are those with the most leaves and, among equal ones, those that this run saved last. The time in
 //! a name is only for people, because a machine's clock may be wrong.
 
-use std::fs;
-use std::io;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
-use auditor::backup::{Inventory, read_inventory};
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock, timestamp};
-use note::UnixSeconds;
+use cluster_client::auditor::backup::{Inventory, read_inventory};
+use cluster_client::clock::{Clock as _, SystemClock};
+use files::dates::timestamp;
+use tlog::UnixSeconds;
 use tokio::sync::watch;
 
 use super::inventory_json;
@@ -173,12 +173,11 @@ fn encode_metrics(stats: &RunStats) -> String {
 #[cfg(test)]
 mod tests {
     use caucus::ElectionId;
-    use merkle::{TreeSize, sha256};
-    use note::Origin;
     use receipt::ElectionKind;
+    use tlog::{Origin, TreeSize, sha256};
 
     use super::*;
-    use auditor::backup::{INVENTORY, archive};
+    use cluster_client::auditor::backup::{INVENTORY, archive};
 
     /// The inventory of a backup with so many leaves.
     fn inventory(leaves: u64, origin: &str) -> Inventory {

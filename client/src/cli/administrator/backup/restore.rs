@@ -2,16 +2,16 @@
 
 use std::path::PathBuf;
 
-use auditor::backup::{Inventory, Keep};
 use clap::Args;
-use client_core::shell;
+use cluster_client::auditor::backup::{Inventory, Keep};
+use cluster_client::shell;
 use serde::Serialize;
 use serde_json::Value;
 
 use super::{describe, inventory_json, read_backup, verify_unpacked};
 use crate::cli::administrator::recover::{CopySummary, EvidenceFlags, open_copy};
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Outcome, Output, files};
+use crate::cli::shared::{Outcome, Output, file_io};
 
 /// Verify a backup, unpack it, and list the leaves that it lacks.
 #[derive(Debug, Args)]
@@ -47,7 +47,7 @@ struct RestoredBackup {
 impl RestoreBackup {
     pub(super) fn run(self, output: Output) -> Outcome {
         self.trust.warn_if_short_fingerprint(output);
-        let target = files::EmptyFolder::require(&self.out)?;
+        let target = file_io::EmptyFolder::require(&self.out)?;
         // Files that were not verified must not stay in the folder.
         let (inventory, summary) = self.restore(output).inspect_err(|_| target.clear())?;
         let restored = RestoredBackup {

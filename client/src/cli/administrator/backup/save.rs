@@ -4,15 +4,16 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use admin::members::{View, poll_until};
-use auditor::backup::{Facts, Inventory, WriteError, write};
-use auditor::log::hashes::Hashes;
-use auditor::log::source::Source;
-use auditor::log::verify::judge;
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock};
-use note::SignedCheckpoint;
+use cluster_client::auditor;
+use cluster_client::auditor::backup::{Facts, Inventory, WriteError, write};
+use cluster_client::auditor::log::hashes::Hashes;
+use cluster_client::auditor::log::source::Source;
+use cluster_client::auditor::log::verify::judge;
+use cluster_client::clock::{Clock as _, SystemClock};
 use proto::v1::NodeStatus;
 use receipt::Election;
+use tlog::SignedCheckpoint;
 
 use super::{describe, inventory_json};
 use crate::cli::auditor::log::source::ActivationProof;

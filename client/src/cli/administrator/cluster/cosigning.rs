@@ -109,8 +109,8 @@ impl CosigningSummary {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use client_core::answer::Trouble;
-    use client_core::connection::NodeAddress;
+    use cluster_client::answer::Trouble;
+    use cluster_client::connection::NodeAddress;
 
     #[test]
     fn a_stopped_node_is_shown_with_its_reason_and_what_to_do() {

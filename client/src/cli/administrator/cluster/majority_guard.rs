@@ -5,8 +5,8 @@ use std::time::Duration;
 use admin::members::majority::{Loss, Voters};
 use admin::members::{Controls, View, poll_until};
 use clap::Args;
-use client_core::clock::SystemClock;
-use client_core::connection::Connections;
+use cluster_client::clock::SystemClock;
+use cluster_client::connection::Connections;
 
 use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
 

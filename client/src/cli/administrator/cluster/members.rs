@@ -9,11 +9,11 @@ use admin::members::majority::{Loss, Voters};
 use admin::members::replace::{ReplaceStep, Replacement, Successor, succeed};
 use admin::members::{Controls, EMPTY_MEMBER_ADVICE, Error, View, poll_until};
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::connection::{Connections, NodeAddress};
-use note::{SignerKey, b64};
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::connection::{Connections, NodeAddress};
 use receipt::Election;
 use serde_json::json;
+use tlog::{SignerKey, b64};
 
 use super::majority_guard::{MajorityGuard, undo_drain_if_unsafe, voters_noun};
 use crate::cli::shared::args::NetworkAndBundleFlags;

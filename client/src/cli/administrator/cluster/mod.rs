@@ -11,8 +11,8 @@ mod status;
 
 use admin::cluster::Start;
 use clap::{Args, Subcommand};
-use client_core::clock::SystemClock;
-use client_core::connection::NodeAddress;
+use cluster_client::clock::SystemClock;
+use cluster_client::connection::NodeAddress;
 use receipt::Fingerprint;
 use serde_json::json;
 

@@ -6,7 +6,7 @@ use admin::members::View;
 use admin::members::majority::{Loss, Voters};
 use admin::members::restart::{self, OtherNodes, RestartStep};
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock};
+use cluster_client::clock::{Clock as _, SystemClock};
 use serde_json::json;
 
 use super::majority_guard::MajorityGuard;

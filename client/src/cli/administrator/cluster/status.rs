@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use ::health::Verdict;
-use admin::members::view;
-use admin::members::{View, health, links};
+use admin::health::Verdict;
+use admin::members::{View, health, links, view};
 use clap::Args;
 use proto::v1::{self, NodeStatus};
 use serde::Serialize;
@@ -301,8 +300,8 @@ fn membership_problems(view: &View, members: &[MemberRow]) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use client_core::answer::Trouble;
-    use client_core::connection::NodeAddress;
+    use cluster_client::answer::Trouble;
+    use cluster_client::connection::NodeAddress;
 
     fn address() -> NodeAddress {
         NodeAddress::parse("127.0.0.1:1").unwrap()

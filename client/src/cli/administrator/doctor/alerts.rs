@@ -1,14 +1,16 @@
 //! Whether alerts reach a person. The path from the nodes to Alertmanager is read from the two programs. Only a person
 //! can prove the rest: a test alert carries a code, which the person on call reads back.
 
+use admin::health;
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock, timestamp};
+use cluster_client::clock::{Clock as _, SystemClock};
+use files::dates::timestamp;
 use headquarters::readiness::{Check, Topic};
-use note::UnixSeconds;
 use proto::v1::NodeStatus;
 use reqwest::Url;
 use serde::Deserialize;
 use serde_json::{Value, json};
+use tlog::UnixSeconds;
 
 use super::monitoring::{ApiClient, parse_url, watched_nodes};
 use crate::cli::shared::Outcome;
@@ -209,7 +211,7 @@ fn check_codes(codes: &[u32], genesis: &[u8], sender: Option<&str>, now: u64) ->
 /// guard against mistakes, and are no secret.
 fn alert_code(genesis: &[u8], sender: Option<&str>, hour: u64) -> u32 {
     let sender = sender.unwrap_or_default().as_bytes();
-    let hash = merkle::sha256(&[genesis, &hour.to_be_bytes(), sender].concat());
+    let hash = tlog::sha256(&[genesis, &hour.to_be_bytes(), sender].concat());
     let prefix = hash.as_bytes().first_chunk().copied().unwrap_or_default();
     100_000 + u32::from_be_bytes(prefix) % 900_000
 }

@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use admin::members::view::RespondingNode;
-use auditor::backup::{Inventory, read_inventory};
-use client_core::answer::Trouble;
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::connection::Connections;
-use client_core::disk::TEMPORARY;
+use cluster_client::answer::Trouble;
+use cluster_client::auditor::backup::{Inventory, read_inventory};
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::connection::Connections;
+use cluster_client::disk::TEMPORARY;
 use headquarters::readiness::{Check, Topic, age_in_words};
-use merkle::Hash;
 use proto::v1::NodeStatus;
+use tlog::Hash;
 
 use super::monitoring::{ApiClient, watched_nodes};
 use crate::cli::administrator::backup::verify_file;

@@ -1,5 +1,6 @@
 //! Prints the checklist for people and as JSON.
 
+use files::printable;
 use headquarters::readiness::{
     Check, CountyChairs, Readiness, State, Topic, Verdict, age_in_words,
 };

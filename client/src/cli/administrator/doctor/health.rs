@@ -2,7 +2,7 @@
 
 use admin::members::View;
 use admin::members::checkup::{self, Verdict};
-use client_core::connection::NodeAddress;
+use cluster_client::connection::NodeAddress;
 use headquarters::readiness::{Check, Topic};
 
 use super::Checkup;

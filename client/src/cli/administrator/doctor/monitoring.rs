@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use health::Comparison;
+use admin::health::Comparison;
 use proto::v1::NodeStatus;
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Client, RequestBuilder, Url};
@@ -121,8 +121,9 @@ impl ApiClient {
 
     async fn send(&self, request: RequestBuilder) -> Result<String, String> {
         let text = async { request.send().await?.error_for_status()?.text().await };
-        text.await
-            .map_err(|error| self.error_text(&client_core::cause::root_cause(&error.without_url())))
+        text.await.map_err(|error| {
+            self.error_text(&cluster_client::cause::root_cause(&error.without_url()))
+        })
     }
 
     /// Names the server without a password that its address may have.

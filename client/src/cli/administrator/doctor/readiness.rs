@@ -4,11 +4,11 @@ use std::path::PathBuf;
 
 use admin::members::View;
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock};
-use desk_client::{Desks, NotDone};
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::desks::{Desks, NotDone};
 use headquarters::readiness::{Check, Findings, Readiness, Verdict};
-use note::{SignerKey, b64};
 use proto::v1::NodeStatus;
+use tlog::{SignerKey, b64};
 
 use super::alerts::AlertFlags;
 use super::{Checkup, Doctor, backups, checklist, health};

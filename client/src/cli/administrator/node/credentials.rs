@@ -2,15 +2,17 @@
 
 use std::path::{Path, PathBuf};
 
-use certificate::{Chain, NodeName, Unfit, peer_host, peer_uri};
-use keyfile::{KeyFile, Passphrase};
-use note::{UnixSeconds, VerifierKey};
+use admin::certificate;
+use admin::certificate::{Chain, NodeName, Unfit, peer_host, peer_uri};
+use files::keyfile;
+use files::keyfile::{KeyFile, Passphrase};
 use receipt::{Election, NodeId, NodeLine, Version};
+use tlog::{UnixSeconds, VerifierKey};
 
 use crate::cli::administrator::etc_folder::NewFile;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::{self, Passphrases};
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, files};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, file_io};
 
 const KEYGEN_HINT: &str = "`tally node keygen` writes it, on this machine";
 const ISSUE_HINT: &str = "`tally cert issue` writes it";
@@ -78,7 +80,7 @@ impl Credentials {
             let text = if path.extension().is_some_and(|it| it == "key") {
                 secrets::read_text(&path)?
             } else {
-                files::read_text(&path)?
+                file_io::read_text(&path)?
             };
             files.push(NodeFile { name, path, text });
         }

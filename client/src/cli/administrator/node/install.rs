@@ -5,7 +5,7 @@ use std::net::{IpAddr, Ipv6Addr};
 use std::path::PathBuf;
 
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock};
+use cluster_client::clock::{Clock as _, SystemClock};
 use receipt::{Election, NodeId};
 use serde_json::json;
 
@@ -145,12 +145,12 @@ impl InstallNode {
             listen = bracket_ipv6(&self.listen.to_string()),
             pages = toml::Value::from(self.pages.clone()),
             desks = self.desks_section(),
-            raft = ceremony::raft_timeouts(self.round_trip),
+            raft = setup::raft_timeouts(self.round_trip),
             peers = self.port.saturating_add(1),
             operations = self.port.saturating_add(2),
             host = bracket_ipv6(&self.host),
             passphrase = passphrase.unwrap_or_default(),
-            fingerprint = note::b64::encode_hash(election.genesis()),
+            fingerprint = tlog::b64::encode_hash(election.genesis()),
             proxies = proxies.join(", "),
             calendar = self.publisher_section(election),
             witnesses = witnesses,

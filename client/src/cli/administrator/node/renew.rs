@@ -2,14 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use certificate::{Chain, Unfit, peer_host};
+use admin::certificate::{Chain, Unfit, peer_host};
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock};
+use cluster_client::clock::{Clock as _, SystemClock};
+use files::keyfile;
 use receipt::NodeId;
 
 use super::parse_node_id;
 use crate::cli::administrator::etc_folder::EtcFolder;
-use crate::cli::shared::{Failure, OrFail, Outcome, Output, files, secrets};
+use crate::cli::shared::{Failure, OrFail, Outcome, Output, file_io, secrets};
 
 /// The names of certificate and key as programs write them, and the table of node.toml with their paths.
 const FILE_PAIRS: [(&str, &str, &str); 3] = [
@@ -53,7 +54,7 @@ impl NodeSettings {
     fn read(etc: &EtcFolder, id: &NodeId) -> Outcome<Self> {
         let folder = etc.path(id.as_str());
         let file = folder.join("node.toml");
-        let settings = files::read_text(&file)?.parse().or_unreadable(&file)?;
+        let settings = file_io::read_text(&file)?.parse().or_unreadable(&file)?;
         Ok(Self { folder, settings })
     }
 
@@ -107,7 +108,7 @@ impl RenewCertificates {
                 let passphrase = self.passphrases.text(output, installed.into_iter())?;
                 key_text = secrets::open_pem(&key, &key_text, &passphrase)?;
             }
-            let texts = [files::read_text(&certificate)?, key_text];
+            let texts = [file_io::read_text(&certificate)?, key_text];
             self.check(node, table, &texts).map_err(|error| {
                 let remedy = if table == "peers" {
                     "issue it with the authority of this node's ca.crt: `tally cert issue`"

@@ -8,7 +8,7 @@ use serde_json::json;
 use crate::cli::administrator::etc_folder::EtcFolder;
 use crate::cli::administrator::watch_flags::WatchFlags;
 use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{Failure, Outcome, Output, files, secrets, trust};
+use crate::cli::shared::{Failure, Outcome, Output, file_io, secrets, trust};
 
 /// Set up the canary or the backups on this machine, with their settings below /etc/tally.
 #[derive(Debug, Args)]
@@ -112,7 +112,7 @@ fn install_ca(etc: &EtcFolder, ca: &Path) -> Outcome<String> {
     if ca.starts_with("/etc") {
         return Ok(ca.display().to_string());
     }
-    let bytes = files::read(ca)?;
+    let bytes = file_io::read(ca)?;
     if !std::fs::read(etc.path(CA_FILE)).is_ok_and(|existing| existing == bytes) {
         etc.add(CA_FILE, &bytes)?;
     }

@@ -4,19 +4,18 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use auditor::log::folder::CHECKPOINT;
 use clap::Args;
-use client_core::text_repair::as_written;
-use client_core::verify_receipt;
-use merkle::leaf_hash;
-use note::{SignedCheckpoint, SignedNote};
+use cluster_client::auditor::log::folder::CHECKPOINT;
+use cluster_client::text_repair::as_written;
+use cluster_client::verify_receipt;
 use receipt::{Election, Leaf, Receipt, ShortCode, UnverifiedReceipt};
 use serde::Serialize;
+use tlog::{SignedCheckpoint, SignedNote, leaf_hash};
 use walkdir::WalkDir;
 
 use crate::cli::auditor::log;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Failure, OrFail, Outcome, Output, files, warn};
+use crate::cli::shared::{Failure, OrFail, Outcome, Output, file_io, warn};
 
 /// Show the size of a copy of the log, and its known missing leaves.
 #[derive(Debug, Args)]
@@ -151,7 +150,7 @@ impl EvidenceFlags {
         let identified = u64::try_from(missing.len()).unwrap_or(u64::MAX);
         Ok(CopySummary {
             leaves: size,
-            root: note::b64::encode_hash(&log::root_of(leaves)),
+            root: tlog::b64::encode_hash(&log::root_of(leaves)),
             receipts: receipts.len(),
             unaccounted: lost.saturating_sub(identified),
             waiting: waiting_notes_not_in_copy(&self.receipts, leaves)?,
@@ -253,7 +252,7 @@ fn witnessed_tree(
         path.to_owned()
     };
     let skip = |why: &str| output.say(&format!("skipped `{}`: {why}", file.display()));
-    let signed = match SignedCheckpoint::parse(&files::read(&file)?) {
+    let signed = match SignedCheckpoint::parse(&file_io::read(&file)?) {
         Ok(signed) => signed,
         Err(error) => {
             skip(&error.to_string());
@@ -320,7 +319,7 @@ pub(super) fn waiting_notes(paths: &[PathBuf]) -> Outcome<Vec<(PathBuf, SignedNo
                 continue;
             }
             // The outbox has only signed notes, so a file that cannot be parsed was never sent.
-            if let Ok(note) = SignedNote::parse(&as_written(&files::read(&file)?)) {
+            if let Ok(note) = SignedNote::parse(&as_written(&file_io::read(&file)?)) {
                 notes.push((file, note));
             }
         }
@@ -346,7 +345,7 @@ pub(super) fn read_receipts(
             warn(&format!("`{}` has no receipt", path.display()));
         }
         for file in receipt_files {
-            let parsed = UnverifiedReceipt::parse(&as_written(&files::read(&file)?))
+            let parsed = UnverifiedReceipt::parse(&as_written(&file_io::read(&file)?))
                 .map_err(|error| error.to_string())
                 .and_then(|receipt| verify_receipt(&receipt, election));
             match parsed {

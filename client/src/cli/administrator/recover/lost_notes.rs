@@ -6,12 +6,11 @@
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 
-use auditor::log::folder::Folder;
-use auditor::log::verify::judge;
 use clap::Args;
-use merkle::{LeafHash, leaf_hash};
-use note::{SignedNote, UnixSeconds};
+use cluster_client::auditor::log::folder::Folder;
+use cluster_client::auditor::log::verify::judge;
 use receipt::{Election, Leaf, Receipt};
+use tlog::{LeafHash, SignedNote, UnixSeconds, leaf_hash};
 
 use super::list;
 use crate::cli::auditor::log;

@@ -3,26 +3,25 @@
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
-use ceremony::{
-    Desk, NodeKeys, NodePlan, Recovering, make_log_key, make_node_of, recovering, write_node,
-};
-use certificate::{Authority, Pair};
+use admin::certificate::{Authority, Pair};
 use clap::Args;
-use client_core::bundle;
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::random::SystemRandom;
-use merkle::sha256;
-use note::{Origin, SignedNote};
+use cluster_client::bundle;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::random::SystemRandom;
 use receipt::leaf::Role;
 use receipt::{Election, Leaf, NodeLine, ShortCode};
 use serde_json::json;
+use setup::{
+    Desk, NodeKeys, NodePlan, Recovering, make_log_key, make_node_of, recovering, write_node,
+};
+use tlog::{Origin, SignedNote, sha256};
 
 use crate::cli::authority::manifest::write_unsigned;
 use crate::cli::authority::{parse_addresses, parse_origin, plan};
 use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::trust::VerifiedElection;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io};
 
 /// Write the manifest version that continues from a copy of the log, with a new log name and new nodes.
 #[derive(Debug, Args)]
@@ -87,7 +86,7 @@ impl WriteManifest {
             "cannot write a version that continues this log",
         )?;
         plan::warn_of_log_keys(&draft.manifest);
-        files::EmptyFolder::require(&self.out)?;
+        file_io::EmptyFolder::require(&self.out)?;
         write_unsigned(&self.out, &draft.manifest, &draft.policies)?;
         let node_configs = match &self.development {
             Some(development) => {
@@ -126,7 +125,7 @@ impl WriteManifest {
         new_nodes: &[(NodePlan, NodeKeys)],
     ) -> Outcome<Vec<String>> {
         let note = sign(output, &self.passphrases, development, draft)?;
-        files::write_new(&self.out.join("manifest.note"), note.bytes())?;
+        file_io::write_new(&self.out.join("manifest.note"), note.bytes())?;
         let mut full_bundle = opened.bundle.clone();
         full_bundle.manifests.push(receipt::BundledManifest {
             note,
@@ -168,7 +167,7 @@ impl WriteManifest {
             "version": version,
             "origin": origin.to_string(),
             "size": size.get(),
-            "root": note::b64::encode_hash(&recovered.root),
+            "root": tlog::b64::encode_hash(&recovered.root),
             "code": code.to_string(),
             "signed": is_signed,
             "node_configs": node_configs,
@@ -209,14 +208,14 @@ fn sign(
 
 fn open_ca(development: &Path) -> Outcome<Authority> {
     let pair = Pair {
-        certificate: files::read_text(&development.join("ca.crt"))?,
-        key: files::read_text(&development.join("ca.key"))?,
+        certificate: file_io::read_text(&development.join("ca.crt"))?,
+        key: file_io::read_text(&development.join("ca.key"))?,
     };
     Authority::open(pair).or_fail(Exit::Usage, "the certificate authority cannot be used")
 }
 
 fn read_line(file: &Path) -> Outcome<NodeLine> {
-    let text = files::read_text(file)?;
+    let text = file_io::read_text(file)?;
     let line = text.trim_end();
     let line = line.strip_prefix("node ").unwrap_or(line);
     // Unlike a plan, this file must have the ordinal in plain digits.

@@ -5,18 +5,17 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use auditor::log::archive::Archive;
-use auditor::log::folder::{CHECKPOINT, Folder};
-use auditor::log::hashes::Hashes;
 use clap::Args;
-use merkle::{EntryBundle, Tile, TreeSize, leaf_hash};
-use note::SignedCheckpoint;
+use cluster_client::auditor::log::archive::Archive;
+use cluster_client::auditor::log::folder::{CHECKPOINT, Folder};
+use cluster_client::auditor::log::hashes::Hashes;
 use receipt::Receipt;
 use serde_json::json;
+use tlog::{EntryBundle, SignedCheckpoint, Tile, TreeSize, leaf_hash};
 
 use super::list::read_receipts;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, trust};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io, trust};
 
 /// Rebuild a copy of the log from receipts, if no other copy is left.
 #[derive(Debug, Args)]
@@ -43,7 +42,7 @@ const MAX_GAPS: usize = 1_000;
 
 impl RebuildLog {
     pub(super) fn run(self, output: Output) -> Outcome {
-        files::EmptyFolder::require(&self.out)?;
+        file_io::EmptyFolder::require(&self.out)?;
         let opened = trust::open_bundle(&self.trust)?;
         let manifest_leaves = super::read_copy(None, &opened)?;
         let receipts = read_receipts(&self.receipts, &opened.election, output)?;

@@ -5,22 +5,22 @@ use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use auditor::log::fetch::fetch_log;
 use caucus::UnitId;
 use clap::Args;
-use client_core::Client;
-use client_core::answer::Effect;
-use client_core::connection::Connections;
-use client_core::retry::Delivery;
-use note::SignedNote;
+use cluster_client::Client;
+use cluster_client::answer::Effect;
+use cluster_client::auditor::log::fetch::fetch_log;
+use cluster_client::connection::Connections;
+use cluster_client::retry::Delivery;
 use receipt::{Election, Leaf};
 use serde::Serialize;
+use tlog::SignedNote;
 
 use super::blocking_acts;
 use super::lost_notes::{NoteSources, ParsedNote, is_canary};
 use crate::cli::shared::args::{NetworkAndBundleFlags, RetryFlag};
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, effect, files, trust,
+    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, effect, file_io, trust,
 };
 
 /// Send reports and acts again that the log has lost, in their original order.
@@ -56,7 +56,7 @@ pub(crate) struct ResendLost {
 
 impl ResendLost {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        files::make_folder(&self.out)?;
+        file_io::make_folder(&self.out)?;
         let (opened, connections, _) =
             trust::open_for_sending(output, &self.remote, &self.out).await?;
         let connections = connections

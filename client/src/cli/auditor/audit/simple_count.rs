@@ -4,9 +4,11 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use caucus::{Basis, Finding, Results, Severity, Standing, UnitId, findings};
-use client_core::disk::folder_of;
-use release::{CountSnapshot, Equivalents, NightCount, has_vote_files, is_vote_file};
+use cluster_client::disk::folder_of;
 use serde_json::{Value, json};
+use spreadsheet::past_results::{
+    CountSnapshot, Equivalents, NightCount, has_vote_files, is_vote_file,
+};
 
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, table, warn, without_nulls};
 
@@ -120,7 +122,7 @@ impl<'c> CountAudit<'c> {
             "{}: {units} of {} precincts\n  with an error  {errors} of {units} ({} %)",
             self.snapshot.name,
             roster.unit_count(),
-            export::percent_rounded_down(errors, units)
+            results::percent_rounded_down(errors, units)
         );
         let totals = super::totals_table(rules, &self.results, Equivalents::Present);
         let mut sections = vec![heading, totals];

@@ -2,17 +2,17 @@
 
 use std::path::{Path, PathBuf};
 
-use auditor::log::archive::{Archive as LogArchive, Followed};
-use auditor::log::folder::Folder;
-use auditor::log::source::Source;
 use clap::Args;
+use cluster_client::auditor::log::archive::{Archive as LogArchive, Followed};
+use cluster_client::auditor::log::folder::Folder;
+use cluster_client::auditor::log::source::Source;
 use serde_json::json;
 
 use super::source::{self, ActivationProof};
 use super::{results_page, time_zone};
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::output::warn;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, file_io};
 
 /// Write the log, its bundle and the results page to a folder, or continue one.
 #[derive(Debug, Args)]
@@ -49,7 +49,7 @@ impl Archive {
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
         let is_secret = self.reader.reads_embargoed(&self.remote.network).await;
         if is_secret {
-            files::restrict_folder(&self.folder)?;
+            file_io::restrict_folder(&self.folder)?;
         }
         let proof = ActivationProof::ByReceipt;
         let (archive, old_size) = download_log(&self.folder, &sources, fingerprint, proof).await?;
@@ -66,7 +66,7 @@ impl Archive {
                 "the archive has all figures, and they are under embargo: only you can open the folder; keep it off web servers, and run this again after the release",
             );
         } else {
-            files::unrestrict_folder(&self.folder)?;
+            file_io::unrestrict_folder(&self.folder)?;
         }
         let tree = archive.tree();
         let (folder, leaves) = (self.folder.display().to_string(), tree.size().get());

@@ -4,17 +4,20 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use auditor::log::archive::Archive;
-use auditor::log::folder::Folder;
-use auditor::log::monitor::{Event, Interest, Monitor as Watch, MonitorError, Watched};
 use caucus::{CountyId, UnitId};
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock};
+use cluster_client::auditor;
+use cluster_client::auditor::log::archive::Archive;
+use cluster_client::auditor::log::folder::Folder;
+use cluster_client::auditor::log::monitor::{
+    Event, Interest, Monitor as Watch, MonitorError, Watched,
+};
+use cluster_client::clock::{Clock as _, SystemClock};
 use serde_json::{Value, json};
 
 use super::source;
 use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, files, without_nulls};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, file_io, without_nulls};
 
 /// Monitor nodes and witnesses: they must all show the same log, and it must only grow.
 #[derive(Debug, Args)]
@@ -69,7 +72,7 @@ impl Monitor {
         let (bundle, election) =
             source::fetch_bundle(&sources, fingerprint, source::ActivationProof::ByReceipt).await?;
         if self.reader.reads_embargoed(&self.remote.network).await {
-            files::restrict_folder(&self.folder)?;
+            file_io::restrict_folder(&self.folder)?;
         }
         let archive =
             Archive::open(Folder::at(&self.folder)).map_err(|error| damaged_archive(&error))?;

@@ -12,19 +12,19 @@ use std::collections::{BTreeMap, HashSet};
 use std::io;
 use std::path::PathBuf;
 
-use auditor::log::folder::{Folder, RESULTS};
-use auditor::log::packed;
-use auditor::log::verify::{Verified, VerifyError, verify_and_read};
-use export::canvass::{PaperCounts, PaperStates};
-use export::page::{
+use assets::pages::{PageFiles, policy};
+use cluster_client::auditor::log::folder::{Folder, RESULTS};
+use cluster_client::auditor::log::packed;
+use cluster_client::auditor::log::verify::{Verified, VerifyError, verify_and_read};
+use ledger::{Fault, Tables, View, Worth};
+use receipt::{Fingerprint, Leaf, ShortCode};
+use results::canvass::{PaperCounts, PaperStates};
+use results::page::{
     Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals,
 };
-use export::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication, Shown};
-use ledger::{Fault, Tables, View, Worth};
-use merkle::LeafIndex;
-use pages::{PageFiles, policy};
-use receipt::{Fingerprint, Leaf, ShortCode};
+use results::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication, Shown};
 use serde::Serialize;
+use tlog::LeafIndex;
 use walkdir::WalkDir;
 
 use crate::cli::shared::page_files::uncompressed_files;
@@ -162,7 +162,7 @@ fn write_codes<T: Tables>(
         let leaf = Leaf::parse_entry(&entry).ok();
         let unit = leaf.and_then(|(leaf, _)| leaf.unit().map(ToString::to_string));
         if unit.is_some() || view.is_certification(LeafIndex::new(index))? {
-            let code = ShortCode::of_leaf(&merkle::leaf_hash(&entry)).to_string();
+            let code = ShortCode::of_leaf(&tlog::leaf_hash(&entry)).to_string();
             let file = files.entry(code.chars().take(1).collect()).or_default();
             file.insert(code.replace('-', ""), (unit.unwrap_or_default(), index));
         }

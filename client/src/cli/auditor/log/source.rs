@@ -2,15 +2,15 @@
 
 use std::path::Path;
 
-use auditor::log::archive::{ArchiveError, write_evidence_of};
-use auditor::log::folder::Folder;
-use auditor::log::source::{Source, Web};
-use client_core::answer::Trouble;
+use cluster_client::answer::Trouble;
+use cluster_client::auditor::log::archive::{ArchiveError, write_evidence_of};
+use cluster_client::auditor::log::folder::Folder;
+use cluster_client::auditor::log::source::{Source, Web};
 use receipt::{Bundle, Election, Fingerprint};
 use tempfile::TempDir;
 
 use crate::cli::shared::args::{BundleFlags, NetworkFlags};
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files, trust};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, file_io, trust};
 
 /// Whether `--from` names a web server.
 pub(super) fn is_web(from: &str) -> bool {
@@ -34,7 +34,7 @@ pub(in crate::cli) fn sources(
 
 /// Connects to the web servers at these addresses. If `--ca` is given, it verifies their certificates.
 pub(super) fn web_servers(addresses: &[String], network: &NetworkFlags) -> Outcome<Vec<Web>> {
-    let ca_pem = network.ca.as_deref().map(files::read).transpose()?;
+    let ca_pem = network.ca.as_deref().map(file_io::read).transpose()?;
     let open = |address: &String| {
         Web::open(address, ca_pem.as_deref()).or_fail(Exit::Usage, "cannot set up the connection")
     };

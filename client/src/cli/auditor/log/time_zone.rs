@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use auditor::log::folder::Folder;
-use auditor::log::source::Web;
-use client_core::clock::zone_name;
+use cluster_client::auditor::log::folder::Folder;
+use cluster_client::auditor::log::source::Web;
+use files::dates::zone_name;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 use serde_json::Value;
 

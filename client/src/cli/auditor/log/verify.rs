@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use auditor::log::folder::{FileError, Folder};
-use auditor::log::packed;
-use auditor::log::verify::{Verified, VerifyError, verify};
 use caucus::{ResultRow, Rules};
 use clap::Args;
+use cluster_client::auditor::log::folder::{FileError, Folder};
+use cluster_client::auditor::log::packed;
+use cluster_client::auditor::log::verify::{Verified, VerifyError, verify};
 use receipt::{Bundle, Election, Fingerprint, ReceiptLevel};
-use release::Equivalents;
 use serde_json::{Value, json};
+use spreadsheet::past_results::Equivalents;
 
 use super::archive;
 use super::source::{self, ActivationProof};

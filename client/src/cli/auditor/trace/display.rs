@@ -2,9 +2,9 @@
 
 use caucus::{Roster, Slot};
 use ledger::{PaperState, UnitEvent};
-use note::UnixSeconds;
 use proto::v1;
 use receipt::{Election, Leaf};
+use tlog::UnixSeconds;
 
 use super::{ReceiptState, TracedUnit, story};
 use crate::cli::auditor::results::has_figures;

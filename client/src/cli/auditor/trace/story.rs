@@ -1,7 +1,7 @@
 //! A precinct's story in sentences. The pages have the same ones in `shared/words/story.ts`.
 
-use note::UnixSeconds;
 use proto::v1;
+use tlog::UnixSeconds;
 
 use crate::cli::shared::{Wording, findings};
 

@@ -1,7 +1,7 @@
 //! The options for the title and the lines of the sheet, and their defaults.
 
 use clap::{Args, ValueEnum};
-use lists::import::{Ballot, Night};
+use import::election::{Ballot, Night};
 
 use super::questions;
 use crate::cli::shared::dialogue::Dialogue;

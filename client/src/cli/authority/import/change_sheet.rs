@@ -1,9 +1,9 @@
 //! Applies the options about the sheet to the rules of a rehearsal. Its precincts and their sheets stay.
 
 use caucus::{Roster, Rules};
-use lists::candidates::{CandidateList, rules_of_contests, rules_of_one_contest};
-use lists::contest_file::ContestFile;
-use lists::import::{Ballot, Contest, DelegateSettings, Night, Sheets, Winning};
+use import::candidates::{CandidateList, rules_of_contests, rules_of_one_contest};
+use import::contest_file::ContestFile;
+use import::election::{Ballot, Contest, DelegateSettings, Night, Sheets, Winning};
 
 use super::{ImportOptions, PrecinctOptions, delegates, questions, winning_rule};
 use crate::cli::shared::dialogue::Dialogue;
@@ -134,7 +134,7 @@ impl ImportOptions {
 /// The name of a count's write-ins, such as `Scattering`, if the ballot keeps them.
 fn write_ins_name(rules: &Rules, ballot: &Ballot) -> Option<String> {
     let line = rules.groups().iter().find(|it| it.id.is_write_ins())?;
-    (ballot.write_ins && lists::import::is_write_ins(&line.name)).then(|| line.name.clone())
+    (ballot.write_ins && import::election::is_write_ins(&line.name)).then(|| line.name.clone())
 }
 
 /// Leaves these contests on the sheets, in their order.

@@ -2,8 +2,8 @@
 
 use caucus::{DelegateRounding, DelegateRule, DistrictId, Method, Roster, Rules, Unit, counted};
 use clap::Args;
-use lists::import::{DelegateSettings, Reading, Threshold};
-use lists::table::named_lines;
+use import::election::{DelegateSettings, Reading, Threshold};
+use import::table::named_lines;
 
 use crate::cli::shared::delegate_plan::{delegate_plan, district_sizes};
 use crate::cli::shared::dialogue::Dialogue;

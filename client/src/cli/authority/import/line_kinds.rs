@@ -2,8 +2,9 @@
 
 use caucus::{LineKind, Rules};
 use clap::Args;
-use lists::candidates::LineKinds;
-use lists::import::{Night, is_write_ins, proposed_kind};
+use files::text;
+use import::candidates::LineKinds;
+use import::election::{Night, is_write_ins, proposed_kind};
 
 use crate::cli::shared::contests::line_meaning;
 use crate::cli::shared::dialogue::Dialogue;
@@ -70,7 +71,7 @@ fn confirm(name: &str, proposed: LineKind, dialogue: Dialogue) -> Outcome<LineKi
     let index = dialogue.select(&question, &meanings, default.unwrap_or(0))?;
     let kind = LineKind::ALL.get(index).copied().unwrap_or(proposed);
     if kind == proposed {
-        let option = client_core::shell::word(&format!("{name}=candidate"));
+        let option = cluster_client::shell::word(&format!("{name}=candidate"));
         warn(&format!(
             "`{name}` {}; if it can win like a candidate, give --line {option}",
             line_meaning(kind)

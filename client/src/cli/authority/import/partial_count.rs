@@ -2,7 +2,7 @@
 
 use caucus::Rules;
 use clap::Args;
-use lists::import::{DelegateSettings, Night};
+use import::election::{DelegateSettings, Night};
 
 use crate::cli::shared::dialogue::Dialogue;
 use crate::cli::shared::{Failure, Outcome};

@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 
 use caucus::{Roster, Rules};
 use clap::Args;
-use client_core::shell;
-use lists::contest_file::{ContestFile, ContestsAndSheets};
-use lists::file_kind::ExpectedFileKind;
-use lists::import::{Choice, JoinRows, Night, Reading};
-use lists::precinct_file::{PrecinctFile, warn_of_id_changes};
+use cluster_client::shell;
+use import::contest_file::{ContestFile, ContestsAndSheets};
+use import::election::{Choice, JoinRows, Night, Reading};
+use import::file_kind::ExpectedFileKind;
+use import::precinct_file::{PrecinctFile, warn_of_id_changes};
 
 use super::result::{ROSTER_FILE, RULES_FILE};
 use super::{ImportOptions, questions};

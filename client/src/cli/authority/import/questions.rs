@@ -2,8 +2,9 @@
 
 use caucus::{Roster, Rules, Telephone};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
-use lists::import::{HeadingUse, JoinRows, Night, Reading, SumLine};
-use lists::table::named_lines;
+use files::text;
+use import::election::{HeadingUse, JoinRows, Night, Reading, SumLine};
+use import::table::named_lines;
 
 use crate::cli::shared::contests::winning_rules;
 use crate::cli::shared::delegate_plan::delegate_plans;

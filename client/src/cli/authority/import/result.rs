@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use caucus::{Roster, Rules};
-use client_core::shell;
-use export::page::{Map, NoMap};
-use lists::import::{Night, Reading, staff};
+use cluster_client::shell;
+use import::election::{Night, Reading, staff};
+use results::page::{Map, NoMap};
 
 use crate::cli::authority::safeguards::Protections;
 use crate::cli::shared::contests::{sheets, with_contests};
-use crate::cli::shared::{Exit, Facts, Outcome, Output, files, warn};
+use crate::cli::shared::{Exit, Facts, Outcome, Output, file_io, warn};
 
 pub(crate) struct ImportResult {
     pub(crate) night: Night,
@@ -25,13 +25,13 @@ const STAFF_FILE: &str = "staff.csv";
 
 impl ImportResult {
     pub(crate) fn write(&self, folder: &Path) -> Outcome<()> {
-        files::make_folder(folder)?;
+        file_io::make_folder(folder)?;
         for (name, text) in [
             (ROSTER_FILE, self.roster.to_string()),
             (RULES_FILE, self.rules.to_string()),
             (STAFF_FILE, staff(self.reading.precincts.len())),
         ] {
-            files::write_new(&folder.join(name), text.as_bytes())?;
+            file_io::write_new(&folder.join(name), text.as_bytes())?;
         }
         Ok(())
     }

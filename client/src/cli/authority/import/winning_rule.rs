@@ -1,7 +1,7 @@
 //! The options for seats and thresholds, and the question about a threshold that was not stated.
 
 use clap::Args;
-use lists::import::{Contest, Threshold, Winning, other_method, seats_warning};
+use import::election::{Contest, Threshold, Winning, other_method, seats_warning};
 
 use crate::cli::shared::dialogue::Dialogue;
 use crate::cli::shared::{Failure, Outcome, warn};

@@ -3,15 +3,15 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use client_core::bundle;
-use client_core::disk::folder_of;
-use note::{SignatureLine, b64};
+use cluster_client::bundle;
+use cluster_client::disk::folder_of;
 use receipt::{Fingerprint, Manifest};
+use tlog::{SignatureLine, b64};
 
 use super::version_files::VersionFiles;
 use super::{check_signed, signed_note, signer_names};
 use crate::cli::authority::manifest::{ManifestFile, parse_manifest, read_manifest};
-use crate::cli::shared::{Exit, Facts, Failure, OrFail, Outcome, Output, files};
+use crate::cli::shared::{Exit, Facts, Failure, OrFail, Outcome, Output, file_io};
 
 /// Join separate signatures of a manifest; with enough of them, write the bundle.
 #[derive(Debug, Args)]
@@ -120,7 +120,7 @@ impl Assemble {
         }
         let default_out = folder.join("manifest.note");
         let out = self.out.clone().unwrap_or(default_out);
-        files::write_new(&out, note.bytes())?;
+        file_io::write_new(&out, note.bytes())?;
         let hash = note.text_hash();
         let fingerprint = (manifest.version == 1).then(|| Fingerprint::of(hash).to_string());
         let facts = Facts::default()

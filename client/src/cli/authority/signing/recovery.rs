@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use auditor::log::folder::Folder;
+use cluster_client::auditor::log::folder::Folder;
 use jiff::tz::TimeZone;
 use receipt::{Leaf, Manifest, Recovered};
 
@@ -18,7 +18,7 @@ pub(super) fn changes(
     bundles: &[PathBuf],
 ) -> Outcome<Vec<String>> {
     let Some(recovery) = &next.recovered else {
-        return Ok(ceremony::differences(previous, next));
+        return Ok(setup::differences(previous, next));
     };
     let read = |folder: PathBuf| recovered_leaves(&folder, recovery).map(|leaves| (folder, leaves));
     let copy = match copy_flag {
@@ -30,16 +30,16 @@ pub(super) fn changes(
         None => bundles.iter().find_map(|bundle| read(bundle.join(".."))),
     };
     let Some((folder, leaves)) = copy else {
-        let mut lines = ceremony::differences(previous, next);
+        let mut lines = setup::differences(previous, next);
         let warning = "WARNING: it is not checked whether the log has admitted the added keys; give its copy with --from";
         lines.extend((previous.keys != next.keys).then(|| warning.to_owned()));
         return Ok(lines);
     };
     let restored = Manifest {
-        keys: ceremony::restored_keys(previous, &leaves),
+        keys: setup::restored_keys(previous, &leaves),
         ..previous.clone()
     };
-    let mut lines = ceremony::differences(&restored, next);
+    let mut lines = setup::differences(&restored, next);
     let times = leaves
         .iter()
         .filter_map(|it| Some(Leaf::parse_entry(it).ok()?.0.header()?.time));

@@ -3,18 +3,18 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use client_core::disk::folder_of;
+use cluster_client::disk::folder_of;
 use jiff::tz::TimeZone;
-use note::{VerifierKey, b64};
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest};
+use tlog::{VerifierKey, b64};
 
 use super::version_files::VersionFiles;
 use super::{check_signed, proofread, recovery, signed_note, signer_names};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::authority::manifest::{ManifestFile, parse_manifest, read_manifest};
 use crate::cli::authority::{immutable_files, listed_roles, manifest_facts};
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, SessionKey, files};
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, SessionKey, file_io};
 
 /// Show a manifest and add one signature of the authority.
 #[derive(Debug, Args)]
@@ -111,7 +111,7 @@ impl SignManifest {
         let out = self.out.clone().unwrap_or_else(|| {
             folder_of(file).join(format!("manifest.{}.note", short_name.unwrap_or("signed")))
         });
-        files::write_new(&out, note.bytes())?;
+        file_io::write_new(&out, note.bytes())?;
         let facts = Facts::default()
             .with("version", manifest.version)
             .with("says", details)
@@ -135,7 +135,7 @@ fn check_key(governing_version: &Manifest, key: &VerifierKey, input: &ManifestFi
     let mut authority = governing_version.keys_of(Role::Authority);
     if !authority.any(|member| member.to_string() == key.to_string()) {
         let names = governing_version.authority.names.iter();
-        let names: Vec<&str> = names.map(note::KeyName::as_str).collect();
+        let names: Vec<&str> = names.map(tlog::KeyName::as_str).collect();
         let what = format!("`{}` is not a key of the authority", key.name());
         return Err(Failure::usage(what).why(format!("the authority is {}", names.join(", "))));
     }
@@ -148,7 +148,7 @@ fn check_key(governing_version: &Manifest, key: &VerifierKey, input: &ManifestFi
 
 /// What a manifest says, as shown to the person who signs it.
 fn manifest_lines(manifest: &Manifest, previous: Option<&Manifest>, text: &str) -> Vec<String> {
-    let hash = merkle::sha256(text.as_bytes());
+    let hash = tlog::sha256(text.as_bytes());
     let mut facts = manifest_facts(manifest, previous)
         .with("election", manifest.header.election.as_str())
         .with("kind", manifest.kind.to_string());

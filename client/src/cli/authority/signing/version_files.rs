@@ -4,11 +4,10 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use caucus::{Roster, Rules};
-use client_core::bundle;
-use client_core::disk::folder_of;
-use merkle::Hash;
-use note::SignedNote;
+use cluster_client::bundle;
+use cluster_client::disk::folder_of;
 use receipt::{Bundle, BundledManifest, Election, Leaf, Manifest};
+use tlog::{Hash, SignedNote};
 
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, trust};
 
@@ -59,7 +58,7 @@ impl VersionFiles {
 
     /// Checks that every file that a manifest names is here and has the named hash.
     pub(super) fn check_files(&self, manifest: &Manifest) -> Outcome<()> {
-        ceremony::check_files(manifest, &self.bundle.files)
+        setup::check_files(manifest, &self.bundle.files)
             .map_err(Failure::from)
             .advise("copy the manifest together with its files, unchanged")
     }

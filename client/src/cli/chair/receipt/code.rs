@@ -128,7 +128,7 @@ mod tests {
         compare(&code(), "g2hp yxpc v8i9 bhs9 fa").unwrap();
         let misread = compare(&code(), "G2HP-YXPC-V819-BHS9-FB").unwrap_err();
         assert_eq!(misread.exit, Exit::Usage);
-        let other = ShortCode::of(&merkle::sha256(b"another")).to_string();
+        let other = ShortCode::of(&tlog::sha256(b"another")).to_string();
         let refused = compare(&code(), &other).unwrap_err();
         assert_eq!(refused.exit, Exit::Invalid);
         assert!(refused.to_string().contains("group 1 is G2HP here"));

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use client_core::form::{self, Handed};
-use client_core::verify_receipt;
+use cluster_client::form::{self, Handed};
+use cluster_client::verify_receipt;
 use receipt::UnverifiedReceipt;
 
 use crate::cli::shared::args::BundleFlags;

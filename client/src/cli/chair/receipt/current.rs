@@ -4,11 +4,11 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use client_core::connection::Connections;
-use client_core::{bundle, leaf_index};
-use merkle::LeafHash;
+use cluster_client::connection::Connections;
+use cluster_client::{bundle, leaf_index};
 use receipt::{Election, LeafKind};
 use serde::Serialize;
+use tlog::LeafHash;
 
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::{

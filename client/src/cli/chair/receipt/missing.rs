@@ -3,12 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use auditor::log::fetch;
-use client_core::connection::Connections;
-use merkle::LeafIndex;
-use note::SignedCheckpoint;
+use cluster_client::auditor::log::fetch;
+use cluster_client::connection::Connections;
 use receipt::{Election, Manifest, Receipt, ReceiptLevel, Version};
 use serde::Serialize;
+use tlog::{LeafIndex, SignedCheckpoint};
 
 /// The signatures that a leaf lacks for a level.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -147,13 +146,12 @@ fn add_signers(
 #[cfg(test)]
 mod tests {
     use caucus::{ElectionId, Rules};
-    use merkle::{Hash, TreeSize};
-    use note::{Checkpoint, CosignerKey, KeyName, Origin, UnixSeconds};
     use receipt::{ElectionKind, NodeId, WitnessLine};
+    use tlog::{Checkpoint, CosignerKey, Hash, KeyName, Origin, TreeSize, UnixSeconds};
 
     use super::*;
-    use ceremony::{Made, NodePlan, Plan, WitnessPlan, make, small_roster};
-    use client_core::random::SeededRandom;
+    use cluster_client::random::SeededRandom;
+    use setup::{Made, NodePlan, Plan, WitnessPlan, make, small_roster};
 
     fn witness(id: &str, seed: u8) -> WitnessPlan {
         let name = KeyName::parse(&format!("campaign.example/{id}")).unwrap();

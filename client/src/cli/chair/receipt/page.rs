@@ -6,12 +6,13 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use files::printable;
 use receipt::{Check, Election, ElectionKind, Receipt, ReceiptLevel};
 use serde_json::json;
 
 use super::{figures_text, qr};
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Outcome, Output, files, trust};
+use crate::cli::shared::{Outcome, Output, file_io, trust};
 
 /// Verify a receipt and write it as a page to print.
 #[derive(Debug, Args)]
@@ -40,7 +41,7 @@ impl Page {
         let (_, qr_code) = qr::encode(&unverified, election)?;
         let checks = unverified.verify(election).checks;
         let html = html(election, &receipt, &checks, &qr::to_svg(&qr_code));
-        files::write_new(&self.out, html.as_bytes())?;
+        file_io::write_new(&self.out, html.as_bytes())?;
         if election.latest().rules().has_embargo() {
             output.say("this election has an embargo; show the page only after its end");
         }

@@ -10,7 +10,7 @@ use serde_json::json;
 
 use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, files, trust, without_nulls,
+    Advise, Exit, Failure, OrFail, Outcome, Output, file_io, trust, without_nulls,
 };
 
 /// Print a receipt as a QR code, on the terminal or as an SVG file.
@@ -52,7 +52,7 @@ impl Qr {
         let receipt = super::read_whole_receipt(&self.file)?;
         let (text, qr) = encode(&receipt, &opened.election)?;
         if let Some(file) = &self.svg {
-            files::write_new(file, to_svg(&qr).as_bytes())?;
+            file_io::write_new(file, to_svg(&qr).as_bytes())?;
         }
         let will_draw = self.svg.is_none() && !self.text && !output.json;
         let qr = match terminal_columns().filter(|_| will_draw) {

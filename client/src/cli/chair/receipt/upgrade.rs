@@ -5,19 +5,19 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use client_core::connection::Connections;
-use client_core::disk::{Directory, folder_of, write_durably};
-use client_core::verify_receipt;
-use merkle::LeafIndex;
+use cluster_client::connection::Connections;
+use cluster_client::disk::{Directory, folder_of, write_durably};
+use cluster_client::verify_receipt;
 use proto::v1;
 use receipt::{Election, Receipt, ReceiptLevel, ShortCode};
 use serde::Serialize;
 use serde_json::json;
+use tlog::LeafIndex;
 
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, parse_hash, selector_for_hash};
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files, trust,
+    Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, file_io, trust,
 };
 
 use super::missing::MissingSignatures;
@@ -148,7 +148,7 @@ impl Fetch {
         if self.level == Level::Final && receipt.level() != ReceiptLevel::Final {
             return Err(Failure::invalid("a node sent a receipt that is not final"));
         }
-        files::write_new(&self.out, &receipt.to_bytes())?;
+        file_io::write_new(&self.out, &receipt.to_bytes())?;
         let file = self.out.display().to_string();
         let value = json!({
             "receipt": file,

@@ -3,16 +3,16 @@
 use std::error::Error as _;
 use std::path::Path;
 
-use drill_client::{Drill, FolderError, PLAN_FILE, SavedPlan};
 use receipt::Fingerprint;
+use rehearsal::{Drill, FolderError, PLAN_FILE, SavedPlan};
 
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, causes, files};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, causes, file_io};
 
 /// Fails if the plan is for another election.
 pub(in crate::cli::guided) fn open_drill(folder: &Path, election: Fingerprint) -> Outcome<Drill> {
     let path = folder.join(PLAN_FILE);
     let parsed =
-        files::read(&path).and_then(|bytes| serde_json::from_slice(&bytes).or_unreadable(&path));
+        file_io::read(&path).and_then(|bytes| serde_json::from_slice(&bytes).or_unreadable(&path));
     let saved: SavedPlan = parsed.advise("give a folder that `tally drill plan` wrote")?;
     if saved.fingerprint != election.to_string() {
         let why = format!(

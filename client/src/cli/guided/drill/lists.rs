@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use caucus::{Roster, Rules, UnitId, Worksheet};
-use comparison::{Headings, PLACE_KINDS};
 use drill::Player;
-use drill_client::tables;
-use lists::import::{ColumnKind, Columns};
-use lists::table::{check_table, read_list};
+use import::comparison::{Headings, PLACE_KINDS};
+use import::election::{ColumnKind, Columns};
+use import::table::{check_table, read_list};
+use rehearsal::tables;
 use spreadsheet::Table;
 
-use crate::cli::shared::{Advise, Failure, Outcome, files, warn};
+use crate::cli::shared::{Advise, Failure, Outcome, file_io, warn};
 
 /// So many problems of a file are shown.
 const MAX_PROBLEMS: usize = 10;
@@ -25,7 +25,7 @@ pub(super) fn read_players(file: &Path) -> Outcome<Vec<Player>> {
 
 /// The precincts in a list with their ids, or with county and name.
 pub(super) fn read_precincts(file: &Path, roster: &Roster) -> Outcome<BTreeSet<UnitId>> {
-    let text = files::read_text(file).unwrap_or_default();
+    let text = file_io::read_text(file).unwrap_or_default();
     if let Some(ids) = tables::parse_bare_ids(&text, roster) {
         return Ok(ids);
     }

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use auditor::log::folder::Folder;
-use auditor::log::verify::{State, verify_and_read};
+use cluster_client::auditor::log::folder::Folder;
+use cluster_client::auditor::log::verify::{State, verify_and_read};
 use ledger::{Fault, View};
 use receipt::{Bundle, Election, ElectionKind, Fingerprint};
 

@@ -6,9 +6,9 @@ use std::time::Duration;
 use admin::members::View;
 use admin::members::checkup::restartable;
 use drill::{Event, Step};
-use drill_client::words::format_clock;
-use drill_client::{Chairs, Drill, JournalWriter};
 use headquarters::Queue;
+use rehearsal::words::format_clock;
+use rehearsal::{Chairs, Drill, JournalWriter};
 
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Outcome, Output, warn};

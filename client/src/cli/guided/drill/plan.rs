@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use clap::Args;
-use client_core::random::{Random as _, SystemRandom};
+use cluster_client::random::{Random as _, SystemRandom};
 use drill::{Channel, Planner, Player, UnitPlan, Workload};
-use drill_client::{
+use receipt::{Election, Fingerprint};
+use rehearsal::{
     CALLERS_PDF, DRILL_LEADER_PDF, Drill, Handouts, PlanFormat, SavedPlan, can_photograph,
 };
-use receipt::{Election, Fingerprint};
 use serde_json::json;
 
 use super::lists;
@@ -21,7 +21,7 @@ use crate::cli::shared::output::counted;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Advise, Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Progress, ReadKeyFlag,
-    files, warn,
+    file_io, warn,
 };
 
 /// Invent a night with mistakes, and write what the drill's leader and the players need.
@@ -79,7 +79,7 @@ impl PlanDrill {
     pub(super) fn run(self, output: Output) -> Outcome {
         log::expect_rehearsal(&self.remote.trust)?;
         let target =
-            files::EmptyFolder::require(&self.out).advise("give a new folder with --out DIR")?;
+            file_io::EmptyFolder::require(&self.out).advise("give a new folder with --out DIR")?;
         let players = match &self.players {
             Some(file) => lists::read_players(file)?,
             // Numbers with 555-01 are reserved for fiction.

@@ -8,18 +8,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Args;
-use client_core::Client;
-use client_core::clock::SystemClock;
+use cluster_client::Client;
+use cluster_client::clock::SystemClock;
 use drill::{Event, Journal, Step};
-use drill_client::words::{first_few, format_clock};
-use drill_client::{
-    Answer, CHAIRS_LIST, Chairs, Drill, Error, JournalWriter, Pace, UnitsOfRun, check_receipts,
-    mark_played,
-};
 use futures::TryStreamExt as _;
 use ledger::Release;
 use receipt::Election;
 use receipt::leaf::Scope;
+use rehearsal::words::{first_few, format_clock};
+use rehearsal::{
+    Answer, CHAIRS_LIST, Chairs, Drill, Error, JournalWriter, Pace, UnitsOfRun, check_receipts,
+    mark_played,
+};
 use serde_json::json;
 
 use super::folder::open_drill;

@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use clap::Args;
 use drill::score::{Records, Score, Verdict};
-use drill_client::{Drill, ScoreInputs, ScorePage, read_records};
-use export::{Download, Format};
 use ledger::View;
 use proto::v1;
+use rehearsal::{Drill, ScoreInputs, ScorePage, read_records};
+use results::{Download, Format};
 
 use super::folder::open_drill;
 use super::log::{self, READ_ERROR, VerifiedLog, require_some};

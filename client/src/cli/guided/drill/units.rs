@@ -6,8 +6,8 @@ use caucus::{Roster, Rules, Unit, Worksheet};
 use clap::Args;
 use drill::Random;
 use drill::sheets::{first_error, generate};
-use drill_client::words::first_few;
-use drill_client::{PLAYED_FILE, TelephoneCodes, playable_units};
+use rehearsal::words::first_few;
+use rehearsal::{PLAYED_FILE, TelephoneCodes, playable_units};
 
 use super::lists;
 use super::log::{READ_ERROR, VerifiedLog};

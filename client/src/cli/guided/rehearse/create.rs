@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use caucus::Rules;
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::shell;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::shell;
 use jiff::tz::TimeZone;
-use note::UnixSeconds;
+use tlog::UnixSeconds;
 
 use super::ports::Ports;
 use super::rehearsal::{Rehearsal, SETTINGS_FILE, Settings};
@@ -17,7 +17,7 @@ use crate::cli::authority::safeguards::at_newest_level;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, input_files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io, input_files};
 
 /// Files are made in this inner folder first, so that an interrupted run leaves nothing else behind.
 const STAGING: &str = ".unfinished";
@@ -25,7 +25,7 @@ const STAGING: &str = ".unfinished";
 impl Rehearse {
     pub(super) fn create(&self, output: Output, folder: &Folder) -> Outcome<()> {
         folder.remove(STAGING)?;
-        let target = files::EmptyFolder::require(folder.root())
+        let target = file_io::EmptyFolder::require(folder.root())
             .map_err(|failure| failure.advise("give a new folder with --out DIR"))?;
         folder.expect_private()?;
         let ports = self.base_port.map_or_else(Ports::first_free, Ports::from);
@@ -58,7 +58,7 @@ impl Rehearse {
             .options("--opens", opens.map(|opens| opens.get().to_string()))
             .run(output)?;
         let settings = Settings {
-            list_hash: self.list_file().map(files::hash).transpose()?,
+            list_hash: self.list_file().map(file_io::hash).transpose()?,
             ports,
             paper: PaperSize::Letter,
             kept_acts: Vec::new(),
@@ -79,7 +79,7 @@ impl Rehearse {
         rehearsal: &Rehearsal,
     ) -> Outcome<()> {
         let first_version = rehearsal.election.first();
-        let list_hash = self.list_file().map(files::hash).transpose()?;
+        let list_hash = self.list_file().map(file_io::hash).transpose()?;
         let is_same_list = list_hash.is_none() || list_hash == rehearsal.settings.list_hash;
         let old_rules = input_files::read_rules(&rehearsal.folder.path("rules.txt"))?;
         let old_opens = first_version.manifest().opens;
@@ -140,7 +140,7 @@ impl Rehearse {
 fn read_sample(options: &ImportOptions, output: Output) -> Outcome<ImportResult> {
     let folder = tempfile::tempdir().or_fail(Exit::Failed, "cannot write the sample")?;
     let list = folder.path().join("sample.csv");
-    files::write_new(&list, include_bytes!("sample.csv"))?;
+    file_io::write_new(&list, include_bytes!("sample.csv"))?;
     let quiet = Output {
         quiet: true,
         ..output

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use axum::Router;
 use axum::response::Html;
 use axum::routing::get;
-use client_core::random::{Random as _, SystemRandom};
+use cluster_client::random::{Random as _, SystemRandom};
 use tower_http::services::ServeDir;
 
 use super::rehearsal::Rehearsal;

@@ -2,8 +2,9 @@
 
 use ::drill::{Mistake, Workload};
 use caucus::UnitId;
-use client_core::shell;
-use drill_client::{CHAIRS_LIST, PLAN_FILE};
+use cluster_client::shell;
+use print::pdf;
+use rehearsal::{CHAIRS_LIST, PLAN_FILE};
 
 use super::rehearsal::Rehearsal;
 use crate::cli::auditor::log::verify::LogSource;
@@ -72,7 +73,7 @@ impl Rehearsal {
         let mistake_count = (unreported / 2).min(Mistake::ALL.len());
         let photographs = default_workload
             .photographs
-            .min(drill_client::can_photograph().into());
+            .min(rehearsal::can_photograph().into());
         self.folder.remove(DRILL_FOLDER)?;
         self.folder.write(EXCLUDED_FILE, user_unit.as_str())?;
         cluster

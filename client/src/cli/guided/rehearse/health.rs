@@ -1,12 +1,12 @@
 //! The health page of a rehearsal. It sends no test reports, so the log has only what people and drills have sent.
 
+use admin::health::{Monitor, Targets};
 use axum::Router;
-use health::{Monitor, Targets};
 
 use super::proxy::Proxy;
 use super::rehearsal::Rehearsal;
 use crate::cli::administrator::log_monitor::LogMonitor;
-use crate::cli::shared::{Exit, OrFail, Outcome, files, listener};
+use crate::cli::shared::{Exit, OrFail, Outcome, file_io, listener};
 
 /// Watches the rehearsal and serves the page, with the documents, until the runtime ends.
 pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy, documents: Router) -> Outcome<()> {
@@ -15,7 +15,7 @@ pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy, documents: Route
     let addresses = proxy.addresses_on_cards();
     let site = |address: Option<String>| address?.parse().ok();
     let monitor = Monitor::new(Targets {
-        ca_pem: files::read(network.ca_file()?)?,
+        ca_pem: file_io::read(network.ca_file()?)?,
         nodes: network.nodes.clone(),
         card_sites: [Some(addresses.first), addresses.second].map(site),
         results_site: site(addresses.readers),

@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Duration;
 
-use ceremony::NodePlan;
-use client_core::clock::timestamp;
+use files::dates::timestamp;
 use futures::future::{join_all, select_all};
 use jiff::tz::TimeZone;
 use rustix::process::{Pid, Signal, kill_process};
+use setup::NodePlan;
 use tokio::process::{Child, Command};
 
 use super::ports::pages_address;
@@ -183,7 +183,7 @@ fn node_toml(rehearsal: &Rehearsal, readers: &str, plan: &NodePlan) -> String {
     let opens = timestamp(rehearsal.election.first().manifest().opens);
     format!(
         "{}\n[pages]\nlisten = \"{}\"\n\n[publisher]\nday = \"{}\"\ntime_zone = \"{}\"\nreaders = \"{readers}\"\n\n{TIMERS}",
-        ceremony::node_config(plan, rehearsal.election.genesis(), &[]),
+        setup::node_config(plan, rehearsal.election.genesis(), &[]),
         pages_address(plan),
         zone.to_datetime(opens).date(),
         zone.iana_name().unwrap_or("UTC"),

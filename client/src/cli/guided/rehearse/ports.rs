@@ -2,8 +2,8 @@
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 
-use ceremony::NodePlan;
 use serde::{Deserialize, Serialize};
+use setup::NodePlan;
 
 use crate::cli::shared::{Failure, Outcome};
 

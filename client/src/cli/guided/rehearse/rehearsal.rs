@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use client_core::shell;
+use cluster_client::shell;
 use headquarters::{PersonNumber, Role};
 use receipt::{Election, ElectionKind, Fingerprint};
 use serde::{Deserialize, Serialize};

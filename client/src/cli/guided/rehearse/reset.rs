@@ -1,7 +1,7 @@
 //! Empties the log of a rehearsal, and keeps every printed card valid.
 
-use client_core::disk::files_ending;
-use drill_client::PLAYED_FILE;
+use cluster_client::disk::files_ending;
+use rehearsal::PLAYED_FILE;
 
 use super::drill::DRILL_FOLDER;
 use super::rehearsal::{Rehearsal, START_STEP};

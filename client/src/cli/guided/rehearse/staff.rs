@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use desk_client::{Card, notes_with_keys};
+use cluster_client::desks::{Card, notes_with_keys};
 use receipt::VoucherCode;
 
 use super::rehearsal::{Rehearsal, SavedCard};

@@ -1,7 +1,7 @@
 //! What a rehearsal prints when it is ready: its addresses, and what to try first.
 
 use caucus::{Slot, Unit};
-use client_core::{chair, shell};
+use cluster_client::{chair, shell};
 use headquarters::Role;
 use serde::Serialize;
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::str::FromStr;
 
+use files::text;
 use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
 

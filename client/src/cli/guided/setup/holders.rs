@@ -2,17 +2,18 @@
 
 use std::path::PathBuf;
 
-use client_core::random::{Random as _, SystemRandom};
-use keyfile::SecretKey;
-use note::{KeyName, SignerKey, VerifierKey};
+use cluster_client::random::{Random as _, SystemRandom};
+use files::keyfile;
+use files::keyfile::SecretKey;
 use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
+use tlog::{KeyName, SignerKey, VerifierKey};
 
 use super::answers::Holder;
 use super::next_step::{NextStep, Stage, THIS_OR_OWN_COMPUTER};
 use super::{Setup, SetupRun};
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, input_files, secrets};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io, input_files, secrets};
 
 /// The file that marks a holder's folder.
 pub(super) const MARKER_FILE: &str = "holder.toml";
@@ -130,7 +131,7 @@ impl SetupRun<'_> {
     /// Takes the public lines of `--hand-in`. Signatures are taken when the manifest is drafted.
     fn import_public_keys(&self) -> Outcome<()> {
         for file in &self.options.hand_in {
-            let text = files::read_text(file)?;
+            let text = file_io::read_text(file)?;
             if signature_lines(&text).next().is_some() {
                 continue;
             }
@@ -214,7 +215,7 @@ impl SetupRun<'_> {
     }
 
     pub(super) fn public_key(&self, holder: &Holder, role: Role) -> Outcome<VerifierKey> {
-        files::read_verifier(&self.folder.path(&public_file(holder, role)))
+        file_io::read_verifier(&self.folder.path(&public_file(holder, role)))
     }
 
     fn folder_of(&self, holder: &Holder) -> Folder {

@@ -3,15 +3,16 @@
 use std::path::Path;
 use std::process::Command;
 
+use admin::certificate::{Authority, NodeName, Pair};
 use caucus::ElectionId;
-use certificate::{Authority, NodeName, Pair};
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::random::{Random as _, SystemRandom};
-use client_core::shell;
-use keyfile::{Passphrase, SecretKey};
-use note::{CosignerKey, Origin, VerifierKey};
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::random::{Random as _, SystemRandom};
+use cluster_client::shell;
+use files::keyfile;
+use files::keyfile::{Passphrase, SecretKey};
 use receipt::Fingerprint;
 use serde::{Deserialize, Serialize};
+use tlog::{CosignerKey, Origin, VerifierKey};
 
 use super::answers::{ANSWERS_FILE, Answers, MACHINES};
 use super::next_step::{NextStep, SETUP_COMPUTER, Stage};
@@ -73,7 +74,7 @@ pub(super) struct LogKey {
 
 impl LogKey {
     pub(super) fn new(origin: &Origin, passphrase: &Passphrase) -> Outcome<Self> {
-        let key = SecretKey::Signer(ceremony::make_log_key(origin, &mut SystemRandom));
+        let key = SecretKey::Signer(setup::make_log_key(origin, &mut SystemRandom));
         Ok(Self {
             sealed: secrets::seal(&key, passphrase)?,
             public: key.verifier().clone(),

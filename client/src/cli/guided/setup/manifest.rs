@@ -1,7 +1,7 @@
 //! Drafts the manifest and the versions in which the spare replaces a node, and collects their signatures.
 
-use note::{Limits, SignedNote};
 use receipt::leaf::Role;
+use tlog::{Limits, SignedNote};
 
 use super::answers::{Answers, Holder, MIN_SIGNERS};
 use super::holders::{LocalKey, join_names, signature_lines};
@@ -10,7 +10,7 @@ use super::{Setup, SetupRun, questions};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, input_files, warn};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io, input_files, warn};
 
 pub(super) const CEREMONY_DIR: &str = "ceremony";
 
@@ -174,7 +174,7 @@ impl SetupRun<'_> {
     /// Takes the signature lines of `--hand-in`.
     fn import_signatures(&self) -> Outcome<()> {
         for file in &self.options.hand_in {
-            for line in signature_lines(&files::read_text(file)?) {
+            for line in signature_lines(&file_io::read_text(file)?) {
                 if !self.import_signature(line)? {
                     let what = format!(
                         "`{}` has a signature of another text or key",

@@ -20,9 +20,9 @@ mod start;
 use std::path::PathBuf;
 
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::shell;
-use keyfile::Passphrase;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::shell;
+use files::keyfile::Passphrase;
 
 pub(super) use self::answers::ANSWERS_FILE;
 use self::answers::Answers;

@@ -2,9 +2,11 @@
 
 use caucus::ElectionId;
 use clap::Args;
-use client_core::clock::{Clock as _, SystemClock, timestamp};
+use cluster_client::clock::{Clock as _, SystemClock};
+use files::dates::timestamp;
+use files::text;
 use jiff::tz::TimeZone;
-use note::UnixSeconds;
+use tlog::UnixSeconds;
 
 use super::answers::{
     Answers, Holder, check_holders, check_machines, free_address, host_of, is_address_of,

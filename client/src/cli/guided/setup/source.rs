@@ -9,7 +9,7 @@ use crate::cli::authority::embargo::{self, OpeningTime};
 use crate::cli::authority::safeguards::at_newest_level;
 use crate::cli::guided::changes;
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Advise, Failure, Outcome, Output, container, files, input_files, warn};
+use crate::cli::shared::{Advise, Failure, Outcome, Output, container, file_io, input_files, warn};
 
 /// The hash of the list that was read last. The same list is not read again, so its questions are not repeated.
 const LIST_HASH_FILE: &str = ".list";
@@ -22,7 +22,7 @@ fn previous_answers(folder: &Folder) -> Outcome<Option<Answers>> {
     if folder.has(ANSWERS_FILE) {
         return folder.read_toml(ANSWERS_FILE).map(Some);
     }
-    files::EmptyFolder::require(folder.root()).advise("give a new folder with --out DIR")?;
+    file_io::EmptyFolder::require(folder.root()).advise("give a new folder with --out DIR")?;
     folder.expect_private()?;
     Ok(None)
 }
@@ -104,7 +104,7 @@ impl Setup {
     /// The roster and rules that the command line names; nothing if they are those in the folder.
     fn read_source(&self, output: Output, folder: &Folder) -> Outcome<Option<(Roster, Rules)>> {
         if !self.source.is_dir() {
-            let hash = files::hash(&self.source)?;
+            let hash = file_io::hash(&self.source)?;
             if self.import.is_empty() && folder.read(LIST_HASH_FILE) == Ok(hash) {
                 return Ok(None);
             }
@@ -149,7 +149,7 @@ impl Setup {
     fn write_source(&self, folder: &Folder, roster: &Roster, rules: &Rules) -> Outcome<()> {
         let old_rules = folder.read("rules.txt").unwrap_or_default();
         let old_roster = input_files::read_roster(&folder.path("roster.txt")).ok();
-        lists::precinct_file::warn_of_id_changes(
+        import::precinct_file::warn_of_id_changes(
             old_roster.filter(|_| !self.source.is_dir()).as_ref(),
             roster,
             &[],
@@ -163,12 +163,12 @@ impl Setup {
         }
         warn_of_lost_lines(&old_rules, &folder.read("rules.txt")?);
         if !folder.has("staff.csv") {
-            folder.write("staff.csv", lists::import::staff(roster.unit_count()))?;
+            folder.write("staff.csv", import::election::staff(roster.unit_count()))?;
         }
         if self.source.is_dir() {
             folder.remove(LIST_HASH_FILE)
         } else {
-            folder.write(LIST_HASH_FILE, files::hash(&self.source)?)
+            folder.write(LIST_HASH_FILE, file_io::hash(&self.source)?)
         }
     }
 }

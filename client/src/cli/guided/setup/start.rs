@@ -1,7 +1,8 @@
 //! The steps after the signatures: waits for the machines, starts the cluster, and makes headquarters' cards.
 
 use admin::members::View;
-use client_core::shell;
+use cluster_client::shell;
+use print::pdf;
 use receipt::Fingerprint;
 use receipt::leaf::Role;
 

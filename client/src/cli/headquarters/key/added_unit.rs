@@ -7,16 +7,16 @@ use std::path::{Path, PathBuf};
 
 use caucus::{Slot, Unit};
 use clap::Args;
-use client_core::random::{Random as _, SystemRandom};
-use client_core::shell;
-use note::{SignedNote, SignerKey};
-use pdf::Card;
+use cluster_client::random::{Random as _, SystemRandom};
+use cluster_client::shell;
+use print::pdf::Card;
 use receipt::leaf::{Amendment, Enrol, Place, RosterChange, StatedReason, Vouchers};
 use receipt::{Leaf, VoucherCode};
+use tlog::{SignedNote, SignerKey};
 
 use super::cards::CardLayout;
 use super::{card_text, lookup};
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, SigningSession, amendments, files};
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, SigningSession, amendments, file_io};
 
 const SCHEMA: &str = "tally.unit-added/v1";
 const SLOTS: [Slot; 3] = [Slot::A, Slot::B, Slot::S];
@@ -58,7 +58,7 @@ impl AddedUnitCards {
         let note_files: Vec<PathBuf> = (1..=leaves.len()).map(note_file).collect();
         for file in note_files.iter().map(PathBuf::as_path).chain([pdf]) {
             let advice = "choose another file; cards and notes are never overwritten";
-            files::expect_absent(file, advice)?;
+            file_io::expect_absent(file, advice)?;
         }
         show_acts(session, &leaves).await?;
         if let Some(first) = leaves.first() {
@@ -72,9 +72,9 @@ impl AddedUnitCards {
         let notes = leaves.iter().map(|leaf| session.sign(leaf, Vec::new()));
         let notes = notes.collect::<Outcome<Vec<_>>>()?;
         // The PDF is the only copy of the secrets, so it is written before any note that names them.
-        files::write_private(pdf, &self.layout.draw(&cards)?)?;
+        file_io::write_private(pdf, &self.layout.draw(&cards)?)?;
         for (file, note) in note_files.iter().zip(&notes) {
-            files::write_new(file, note.bytes())?;
+            file_io::write_new(file, note.bytes())?;
         }
         let facts = Facts::default()
             .with("unit", unit.id.as_str())

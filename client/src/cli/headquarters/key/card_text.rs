@@ -2,11 +2,13 @@
 //! `pdf` draws them.
 
 use caucus::{Roster, Slot, Unit};
-use client_core::chair;
-use note::SignerKey;
-use pdf::{Card, Notice, NoticeKind, banner, split_in_threes};
+use cluster_client::chair;
+use files::keyfile;
+use print::pdf;
+use print::pdf::{Card, Notice, NoticeKind, banner, split_in_threes};
 use receipt::leaf::Role;
 use receipt::{Election, Fingerprint};
+use tlog::SignerKey;
 
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::signers;

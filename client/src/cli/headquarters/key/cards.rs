@@ -5,10 +5,11 @@ use std::path::{Path, PathBuf};
 
 use caucus::{Slot, Unit, UnitId};
 use clap::Args;
-use keyfile::SecretKey;
-use note::{KeyId, KeyName, SignerKey, VerifierKey};
-use pdf::Card;
+use files::keyfile::SecretKey;
+use print::pdf;
+use print::pdf::Card;
 use receipt::Election;
+use tlog::{KeyId, KeyName, SignerKey, VerifierKey};
 
 use super::card_text;
 use crate::cli::shared::card_addresses::{
@@ -16,7 +17,7 @@ use crate::cli::shared::card_addresses::{
 };
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    BundleFlags, Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, files,
+    BundleFlags, Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, file_io,
     key_card, secrets, trust, unit_name, warn,
 };
 
@@ -119,7 +120,7 @@ impl KeyCards {
             cards.extend(self.unit_cards(output, election, unit, pages.as_ref())?);
         }
         let progress = Progress::start(output, "drawing", cards.len(), "cards");
-        files::write_private(&self.out, &self.layout.draw(&cards)?)?;
+        file_io::write_private(&self.out, &self.layout.draw(&cards)?)?;
         drop(progress);
         let facts = Facts::default()
             .with("election", election.id().as_str())
@@ -174,7 +175,7 @@ impl KeyCards {
                 (pages, telephone),
             ));
         }
-        let codes = files::read_text(&file("vouchers"))?;
+        let codes = file_io::read_text(&file("vouchers"))?;
         cards.push(card_text::voucher_card(
             election,
             unit,

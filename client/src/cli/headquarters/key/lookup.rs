@@ -3,7 +3,7 @@
 //! valid, because its predecessor would be replaced.
 
 use caucus::Slot;
-use client_core::connection::Connections;
+use cluster_client::connection::Connections;
 use receipt::leaf::{Earlier, KeyReference, Place, Role};
 use receipt::{Election, Leaf};
 

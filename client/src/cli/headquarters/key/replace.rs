@@ -8,12 +8,12 @@ use std::path::{Path, PathBuf};
 
 use caucus::{ElectionId, Slot, UnitId};
 use clap::Args;
-use client_core::random::{Random as _, SystemRandom};
-use client_core::shell;
-use keyfile::SecretKey;
-use note::{KeyName, SignedNote, SignerKey, VerifierKey};
+use cluster_client::random::{Random as _, SystemRandom};
+use cluster_client::shell;
+use files::keyfile::SecretKey;
 use receipt::Leaf;
 use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Revoke, Role, StatedReason};
+use tlog::{KeyName, SignedNote, SignerKey, VerifierKey};
 
 use super::cards::CardLayout;
 use super::{card_text, lookup};
@@ -21,7 +21,7 @@ use crate::cli::block_on;
 use crate::cli::chair::sheet::unknown_unit;
 use crate::cli::shared::{
     Exit, Facts, Failure, Outcome, Output, Passphrases, ReasonFlag, SignerFlags, SigningSession,
-    files, key_flags, secrets, send, warn,
+    file_io, key_flags, secrets, send, warn,
 };
 
 const SCHEMA: &str = "tally.key-replaced/v1";
@@ -110,7 +110,7 @@ impl ReplaceKey {
         ];
         for file in paths.into_iter().flatten() {
             let advice = "choose another file; keys and notes are never overwritten";
-            files::expect_absent(file, advice)?;
+            file_io::expect_absent(file, advice)?;
         }
         block_on(self.replace(output))
     }
@@ -130,11 +130,11 @@ impl ReplaceKey {
         let owner = Self::owner(unit, self.slot, self.role)?;
         let name = key_name(session.election.id(), &owner, self.person.as_deref())?;
         let old_key = match &self.replaces {
-            Some(file) => Some(KeyReference::from(&files::read_verifier(file)?)),
+            Some(file) => Some(KeyReference::from(&file_io::read_verifier(file)?)),
             None => current_key(&session, &owner, &name, self.stolen).await?,
         };
         let (new_key, verifier) = if let Some(file) = &self.verifier {
-            (None, check_name(files::read_verifier(file)?, &name)?)
+            (None, check_name(file_io::read_verifier(file)?, &name)?)
         } else {
             let key = SignerKey::from_seed(name, SystemRandom.card_seed());
             let verifier = key.verifier().clone();
@@ -228,7 +228,7 @@ impl NewKeyFiles {
             secrets::write_key(out, &SecretKey::Signer(key), passphrase.as_ref())?;
         }
         if let Some((file, card)) = self.print_card.as_ref().zip(card) {
-            files::write_private(file, &card)?;
+            file_io::write_private(file, &card)?;
             output.say("print the card, seal it, and delete its file");
         }
         Ok(facts
@@ -292,7 +292,7 @@ fn save_half_signed(
     let files = [file.to_owned(), file.with_extension("revoke.note")];
     let mut paths = Vec::new();
     for (note, path) in notes.iter().zip(&files) {
-        files::write_new(path, note.bytes())?;
+        file_io::write_new(path, note.bytes())?;
         paths.push(shell::path(path));
     }
     let keys = session.keys.iter();

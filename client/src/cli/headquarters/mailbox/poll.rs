@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use desk_client::NotDone;
+use cluster_client::desks::NotDone;
 use headquarters::{Act, Mail};
 use mailbox::imap::{Mailbox, MailboxError};
 use mailbox::mail::unreadable;

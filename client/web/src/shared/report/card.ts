@@ -1,6 +1,6 @@
 /**
  * Reads a unit's card. Its square code opens this page with the key after the `#`; people can also type its groups.
- * `card.rs` in crate `keyfile` describes the format: 7 groups, or 13 on cards of earlier releases.
+ * `card.rs` in module `files::keyfile` describes the format: 7 groups, or 13 on cards of earlier releases.
  */
 import { fromBase64, utf8 } from "../../../../verifier/src/bytes.ts";
 import { parseCode } from "../../../../verifier/src/code.ts";

@@ -1,5 +1,5 @@
 /**
- * The text of the square code on a printed sheet: `TALLY1 <election> <grid> <unit>`. Crate `pdf` writes it. It has no
+ * The text of the square code on a printed sheet: `TALLY1 <election> <grid> <unit>`. `print::pdf` writes it. It has no
  * secret and proves nothing. A sheet with contests begins with `TALLY2`.
  */
 import { fromHash } from "../../../../verifier/src/bytes.ts";

@@ -1,5 +1,5 @@
 /**
- * Where crate `pdf` prints the parts of a sheet. Lengths are points, from the centre of the upper left mark to the
+ * Where `print::pdf` prints the parts of a sheet. Lengths are points, from the centre of the upper left mark to the
  * right and down. They are the same on every size of paper.
  */
 import { sha256, utf8 } from "../../../../verifier/src/bytes.ts";

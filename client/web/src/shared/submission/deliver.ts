@@ -1,6 +1,6 @@
 /**
  * Sends one signed note to the nodes until a receipt verifies or a majority of the nodes refuses it. The rules are
- * those of `crates/client-core/src/submission/retry.rs`. The same bytes may go to every node: if a note is already on record, the
+ * those of `crates/cluster-client/src/submission/retry.rs`. The same bytes may go to every node: if a note is already on record, the
  * node answers with its leaf. One valid receipt is enough; one refusal proves nothing.
  */
 import { SLOW_MS } from "../in-turn.ts";

@@ -2,14 +2,13 @@
 
 use caucus::{Cell, ColumnId, CountyId, Delegates, GroupId, Unit, UnitId, Worksheet};
 use ledger::View;
-use merkle::{LeafHash, LeafIndex};
-use note::SignedNote;
 use receipt::leaf::{
     Activate, Amendment, Answer, Answered, Attest, AttestedFigures, CertifiedTotals, ClaimedCell,
     Close, CountAgain, Decision, Dispute, Earlier, Enrol, Figures, FindingName, Gate, KeyReference,
     Place, Review, Revoke, Role, RosterChange, Scope, StatedReason, Submission, Void,
 };
 use receipt::{Header, Leaf};
+use tlog::{LeafHash, LeafIndex, SignedNote};
 
 use super::super::election;
 use super::{ScriptStage, Words};
@@ -38,7 +37,7 @@ impl ScriptStage {
             let newest = view.tree_size().unwrap().get() - 1;
             let seen = words.option("saw").map_or(newest, |it| it.parse().unwrap());
             let seen = view.leaf(LeafIndex::new(seen)).unwrap().unwrap();
-            leaf = leaf.naming(&merkle::leaf_hash(&seen));
+            leaf = leaf.naming(&tlog::leaf_hash(&seen));
         }
         let signers = words.signers(&default);
         let signers: Vec<&str> = signers.iter().map(String::as_str).collect();
@@ -177,7 +176,7 @@ impl ScriptStage {
                 let reason = words.option("certify").map_or_else(reason, |leaf| {
                     let index = LeafIndex::new(leaf.parse().unwrap());
                     let leaf = View::new(&self.night.state).leaf(index).unwrap().unwrap();
-                    let hash = merkle::leaf_hash(&leaf);
+                    let hash = tlog::leaf_hash(&leaf);
                     CertifiedTotals { index, hash }.reason()
                 });
                 (Leaf::Close(Close { header, reason }), two("publisher"))
@@ -185,7 +184,7 @@ impl ScriptStage {
             "activate" => {
                 let activate = Activate {
                     header,
-                    manifest: merkle::sha256(words.id.as_bytes()),
+                    manifest: tlog::sha256(words.id.as_bytes()),
                     reason: reason(),
                 };
                 (Leaf::Activate(activate), two("admin"))

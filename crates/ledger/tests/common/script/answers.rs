@@ -123,7 +123,7 @@ impl ScriptStage {
     pub(super) fn unit_owns(&self, unit: &str) -> String {
         let (unit, view) = (UnitId::parse(unit).unwrap(), View::new(&self.night.state));
         let own = view
-            .recent_own_trail(&unit, merkle::LeafIndex::new(u64::MAX), usize::MAX)
+            .recent_own_trail(&unit, tlog::LeafIndex::new(u64::MAX), usize::MAX)
             .unwrap();
         let leaves = own.iter().map(|change| change.leaf.index.to_string());
         let entered = view.entered_report(&unit).unwrap();

@@ -8,7 +8,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 
 use caucus::LineError;
-use note::{MAX_SIGNATURES, VerifierKey};
+use tlog::{MAX_SIGNATURES, VerifierKey};
 
 use super::{Effect, Manifest, NodeId, NodeLine};
 use crate::leaf::header::Role;

@@ -4,13 +4,11 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use caucus::{LineError, parse_number};
-use merkle::{Hash, TreeSize};
-use note::{Algorithm, KeyName, Origin, UnixSeconds, VerifierKey, b64};
+use tlog::{Algorithm, Hash, KeyName, Origin, TreeSize, UnixSeconds, VerifierKey, b64};
 
-use super::check;
 use super::{
     Authority, CountedFile, Effect, ElectionKind, MAX_ORDINAL, Manifest, NodeId, NodeLine,
-    PersonKey, Recovered, WitnessLine,
+    PersonKey, Recovered, WitnessLine, check,
 };
 use crate::leaf::header::{Header, Role};
 use crate::leaf::keys::parse_ed25519_key;

@@ -10,8 +10,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use merkle::{Hash, TreeSize};
-use note::{KeyName, Origin, SignedNote, UnixSeconds, VerifierKey};
+use tlog::{Hash, KeyName, Origin, SignedNote, TreeSize, UnixSeconds, VerifierKey};
 
 use super::Leaf;
 use super::header::{Header, Role};
@@ -199,7 +198,7 @@ impl Manifest {
     pub fn genesis(&self) -> Hash {
         self.header
             .genesis
-            .unwrap_or_else(|| merkle::sha256(self.text().as_bytes()))
+            .unwrap_or_else(|| tlog::sha256(self.text().as_bytes()))
     }
 
     /// The files that belong to this version, by their hashes: rules, roster, roll, and the policies

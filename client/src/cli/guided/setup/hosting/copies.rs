@@ -1,8 +1,8 @@
 //! Keeps on this computer what the loss of the machines would take: the log, the photographs and the journals.
 
-use auditor::backup::{Inventory, Keep};
-use client_core::clock::{Clock as _, SystemClock};
-use client_core::shell;
+use cluster_client::auditor::backup::{Inventory, Keep};
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::{auditor, shell};
 
 use super::Installer;
 use super::inspection::Inspection;
@@ -11,7 +11,7 @@ use super::ssh::Ssh;
 use crate::cli::administrator::backup::{unused_name, verify_file};
 use crate::cli::guided::setup::holders::READ_KEY;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Exit, OrFail, Outcome, files, warn};
+use crate::cli::shared::{Exit, OrFail, Outcome, file_io, warn};
 
 /// Has only verified backups, each with more of the log than those before it. So a recovery takes the last.
 const BACKUPS: &str = "backups";
@@ -112,7 +112,7 @@ impl Installer<'_> {
             return Ok(());
         }
         let name = unused_name(&folder.path(BACKUPS), SystemClock::start().unix());
-        let bytes = files::read(&folder.path(CANDIDATE))?;
+        let bytes = file_io::read(&folder.path(CANDIDATE))?;
         folder.write(&format!("{BACKUPS}/{name}"), bytes)
     }
 
@@ -149,7 +149,7 @@ impl Installer<'_> {
             let mut rest = answer.as_slice();
             for (name, size) in batch {
                 match rest.split_off(..*size) {
-                    Some(image) if merkle::sha256(image).to_hex() == *name => {
+                    Some(image) if tlog::sha256(image).to_hex() == *name => {
                         folder.write(&format!("{IMAGES}/{name}"), image)?;
                     }
                     Some(_) | None => warn(&format!("the photograph {name} is damaged on {id}")),

@@ -1,6 +1,6 @@
 //! Looks at all machines, and lists all their faults at once. It changes nothing.
 
-use client_core::clock::{Clock as _, SystemClock};
+use cluster_client::clock::{Clock as _, SystemClock};
 
 use super::Installer;
 use super::dns::{DnsName, PageServer, card_name_faults};

@@ -1,6 +1,6 @@
 //! Gives each machine its files and settings, and runs `prepare-machine` with them.
 
-use client_core::shell;
+use cluster_client::shell;
 
 use super::Installer;
 use super::inspection::Inspection;
@@ -11,7 +11,7 @@ use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup::answers::MACHINES;
 use crate::cli::guided::setup::holders::READ_KEY;
 use crate::cli::guided::setup::machines::with_own_passphrase;
-use crate::cli::shared::{Exit, Failure, Outcome, files};
+use crate::cli::shared::{Exit, Failure, Outcome, file_io};
 
 const TERMS_URL: &str = "https://letsencrypt.org/repository/";
 
@@ -174,7 +174,10 @@ impl Installer<'_> {
     }
 
     fn read_file(&self, name: &str, path: &str) -> Outcome<SentFile> {
-        Ok((name.to_owned(), files::read(&self.setup.folder.path(path))?))
+        Ok((
+            name.to_owned(),
+            file_io::read(&self.setup.folder.path(path))?,
+        ))
     }
 
     fn common_files(&self, server: &Server, inspection: &Inspection) -> Outcome<Vec<SentFile>> {

@@ -50,7 +50,7 @@ pub(super) struct MachineFacts {
 /// What a machine must fit.
 pub(super) struct Requirements<'e> {
     pub(super) package: &'e Package,
-    pub(super) genesis: merkle::Hash,
+    pub(super) genesis: tlog::Hash,
     pub(super) node: Option<&'e str>,
     /// This computer's time when the facts came, in Unix seconds.
     pub(super) time: u64,
@@ -102,7 +102,7 @@ impl MachineFacts {
         faults
     }
 
-    pub(super) fn has_other_election(&self, genesis: &merkle::Hash) -> bool {
+    pub(super) fn has_other_election(&self, genesis: &tlog::Hash) -> bool {
         let mut fingerprints = self.fingerprints.iter().chain(self.election.first());
         fingerprints.any(|it| !Fingerprint::parse(it).is_ok_and(|it| it.matches(genesis)))
     }
@@ -153,7 +153,7 @@ mod tests {
             architecture: "amd64".to_owned(),
             depends: String::new(),
         };
-        let genesis = merkle::sha256(b"ours");
+        let genesis = tlog::sha256(b"ours");
         let expected = Requirements {
             package: &package,
             genesis,
@@ -168,7 +168,7 @@ mod tests {
             memory_mib: 1_900,
             free_mib: 8_000,
             time: 1_003,
-            fingerprints: vec![note::b64::encode_hash(&genesis)],
+            fingerprints: vec![tlog::b64::encode_hash(&genesis)],
             enabled_nodes: vec!["n5".to_owned()],
             ..MachineFacts::default()
         };

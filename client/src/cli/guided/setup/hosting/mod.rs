@@ -19,10 +19,10 @@ mod ssh;
 
 use std::collections::BTreeSet;
 
+use admin::health::Comparison;
 use admin::members::View;
 use admin::members::view::RespondingNode;
-use client_core::shell;
-use health::Comparison;
+use cluster_client::shell;
 use receipt::Fingerprint;
 
 use self::dns::DnsName;
@@ -39,7 +39,7 @@ use crate::cli::administrator::log_monitor::LogMonitor;
 use crate::cli::block_on;
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::shared::args::system_ca_file;
-use crate::cli::shared::{Exit, Failure, Outcome, files, warn};
+use crate::cli::shared::{Exit, Failure, Outcome, file_io, warn};
 
 /// The private authority and the system's, so that programs reach a node before and after it has a public certificate.
 const TRUSTED_CA_FILE: &str = "ca/trusted.crt";
@@ -52,7 +52,7 @@ struct Installer<'r> {
     setup: &'r SetupRun<'r>,
     hosting: HostingSettings,
     cluster: Cluster,
-    genesis: merkle::Hash,
+    genesis: tlog::Hash,
 }
 
 impl HostingOptions {
@@ -143,7 +143,7 @@ impl SetupRun<'_> {
         &self,
         hosting: HostingSettings,
         cluster: Cluster,
-        genesis: &merkle::Hash,
+        genesis: &tlog::Hash,
     ) -> Outcome<NextStep> {
         self.folder
             .run_if_changed("pack", "", || self.pack_machines(Fingerprint::of(*genesis)))?;
@@ -151,7 +151,10 @@ impl SetupRun<'_> {
             Failure::new(Exit::Failed, "this computer knows no public authorities")
                 .advise("install the package `ca-certificates`")
         })?;
-        let trusted = [files::read(&cluster.ca)?, files::read(system_cas.as_ref())?];
+        let trusted = [
+            file_io::read(&cluster.ca)?,
+            file_io::read(system_cas.as_ref())?,
+        ];
         self.folder.write(TRUSTED_CA_FILE, trusted.concat())?;
         let cluster = Cluster {
             ca: self.folder.path(TRUSTED_CA_FILE),

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use admin::members::View;
-use note::Origin;
+use tlog::Origin;
 
 use super::Installer;
 use crate::cli::auditor::log::read_leaves;

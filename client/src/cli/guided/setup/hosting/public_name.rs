@@ -1,6 +1,7 @@
 //! Checks the address for the public. Its faults stop nothing, because chairs do not need it.
 
-use health::{FileResponse, Site};
+use admin::health;
+use admin::health::{FileResponse, Site};
 
 use super::Installer;
 use super::dns::{DnsName, public_name_faults};

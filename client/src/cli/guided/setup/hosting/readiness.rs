@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use client_core::clock::{Clock as _, SystemClock};
+use cluster_client::clock::{Clock as _, SystemClock};
 use headquarters::readiness::{Check, Readiness, State, Topic, Verdict};
 use receipt::leaf::Role;
 

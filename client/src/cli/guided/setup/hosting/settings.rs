@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use clap::Args;
-use client_core::random::{Random as _, SystemRandom};
+use cluster_client::random::{Random as _, SystemRandom};
 use serde::{Deserialize, Serialize};
 
 use crate::cli::administrator::node::install::{parse_host, parse_network};
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io};
 
 pub(in crate::cli::guided::setup) const HOSTING_FILE: &str = "hosting.toml";
 
@@ -82,7 +82,7 @@ pub(in crate::cli::guided::setup) struct HostingSettings {
 
 impl HostingSettings {
     pub(super) fn new(ssh_user: String, nodes: Vec<String>) -> Self {
-        let mut topic = merkle::sha256(&SystemRandom.seed()).to_hex();
+        let mut topic = tlog::sha256(&SystemRandom.seed()).to_hex();
         topic.truncate(16);
         Self {
             ssh_user,
@@ -170,7 +170,9 @@ impl Package {
                     package.version,
                     file.display()
                 ));
-                folder.write(PACKAGE, files::read(file)?).map(|()| package)
+                folder
+                    .write(PACKAGE, file_io::read(file)?)
+                    .map(|()| package)
             }
             None if folder.has(PACKAGE) => Self::read(&folder.path(PACKAGE)),
             None => Err(Failure::usage("Tally's Debian package is missing")

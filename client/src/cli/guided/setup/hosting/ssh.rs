@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::Duration;
 
-use client_core::shell;
+use cluster_client::shell;
 use tempfile::TempDir;
 
 /// The exit code of `ssh` for its own errors.

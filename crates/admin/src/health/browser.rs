@@ -1,0 +1,232 @@
+//! Loads the chairs' page from every machine behind an address, and reads the age of the readers' results.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use crate::members::View;
+use crate::members::phones::{CertificateReader, machines_behind};
+use assets::runbooks::limits;
+use cluster_client::cause;
+use cluster_client::clock::{Clock as _, SystemClock};
+use futures::future::join_all;
+use parking_lot::Mutex;
+use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
+use reqwest::{Certificate, Client, ClientBuilder, Response};
+use tokio::time::timeout;
+
+use crate::health::observation::{MachineProbe, SiteProbe};
+use crate::health::site::Site;
+use crate::health::wording;
+
+/// How long a machine may take to send a page.
+const PAGE_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// Checks that readers get current results at this address. The error says what they get instead.
+pub async fn check_results(site: &Site, ca_pem: &[u8]) -> Result<(), String> {
+    match Browser::new(ca_pem).results_age(site).await {
+        Ok(age) if age > limits::RESULTS_AGE_SECONDS => Err(format!(
+            "the results are {} old",
+            wording::duration_text(age)
+        )),
+        other => other.map(drop),
+    }
+}
+
+/// A browser without a cache, which opens a new connection each time.
+#[derive(Debug)]
+pub(crate) struct Browser {
+    /// Trusted beside this machine's authorities.
+    ca_certificates: Vec<Certificate>,
+    certificate_reader: CertificateReader,
+    /// By the name and the machine that they call. Making one reads all authorities from the disk.
+    clients: Mutex<BTreeMap<(String, SocketAddr), Client>>,
+    /// The node that last answered on each machine.
+    nodes: Mutex<BTreeMap<SocketAddr, String>>,
+    /// The election that the pages must belong to, in base64, once the nodes have named it.
+    genesis: Option<String>,
+}
+
+impl Browser {
+    pub(crate) fn new(ca_pem: &[u8]) -> Self {
+        Self {
+            ca_certificates: Certificate::from_pem_bundle(ca_pem).unwrap_or_default(),
+            certificate_reader: CertificateReader::new(ca_pem),
+            clients: Mutex::default(),
+            nodes: Mutex::default(),
+            genesis: None,
+        }
+    }
+
+    /// From now on it refuses the pages of other elections. In a live election it also refuses the nodes' private
+    /// certificates, as phones do.
+    pub(crate) fn expect_election_of(&mut self, view: &View) {
+        let is_live = view.statuses().any(|it| it.tree_size > 0 && !it.rehearsal);
+        if is_live && !std::mem::take(&mut self.ca_certificates).is_empty() {
+            self.clients = Mutex::default();
+        }
+        if let Some(genesis) = view.genesis() {
+            self.genesis = Some(tlog::b64::encode(&genesis));
+        }
+    }
+
+    pub(crate) async fn probe_site(&self, site: &Site) -> SiteProbe {
+        probe_each(site, |address| self.probe_machine(site, address)).await
+    }
+
+    /// Reads only the certificates of the machines behind an address.
+    pub(crate) async fn certificates_at(&self, site: &Site) -> SiteProbe {
+        let probe = async |address| MachineProbe {
+            address,
+            node: None,
+            fault: None,
+            expiry: self.expiry_at(site, address).await,
+        };
+        probe_each(site, probe).await
+    }
+
+    async fn expiry_at(&self, site: &Site, address: SocketAddr) -> Option<u64> {
+        let host = site.0.host_str().filter(|_| site.0.scheme() == "https")?;
+        Some(self.certificate_reader.expiry(host, address).await?.get())
+    }
+
+    async fn probe_machine(&self, site: &Site, address: SocketAddr) -> MachineProbe {
+        let page = with_retry(|| self.load_page(site, address));
+        let expiry = self.expiry_at(site, address);
+        let (load_result, node, expiry) =
+            futures::join!(page, with_retry(|| self.node_at(site, address)), expiry);
+        let mut nodes = self.nodes.lock();
+        nodes.extend(node.map(|node| (address, node)));
+        MachineProbe {
+            address,
+            node: nodes.get(&address).cloned(),
+            fault: load_result.err(),
+            expiry,
+        }
+    }
+
+    async fn load_page(&self, site: &Site, machine: SocketAddr) -> Result<(), String> {
+        let page = self.get(site, machine, "/report").await?;
+        if let Some(served) = page.headers().get("tally-genesis")
+            && self.genesis.as_ref().is_some_and(|own| served != own)
+        {
+            return Err(crate::members::view::OTHER_ELECTION.to_owned());
+        }
+        let html = page.text().await.map_err(describe_error)?;
+        let script = between(&html, "<script type=\"module\" src=\"", '"');
+        let script = script.ok_or("it serves another page than the chairs'")?;
+        self.text(site, machine, script).await.map(drop)
+    }
+
+    /// A web server with exported pages has no status.
+    async fn node_at(&self, site: &Site, machine: SocketAddr) -> Result<String, String> {
+        let status = self.text(site, machine, "/v1/status").await?;
+        let node = between(&status, "\"node\":\"", '"').ok_or("no node")?;
+        Ok(node.to_owned())
+    }
+
+    /// The age of the oldest results. A reader may meet any machine behind the address, and some browsers try no other.
+    pub(crate) async fn results_age(&self, site: &Site) -> Result<u64, String> {
+        let machines = resolve(site).await?;
+        let ages = join_all(machines.iter().map(|it| self.results_age_at(site, *it))).await;
+        let mut oldest = 0;
+        for (machine, age) in machines.iter().zip(ages) {
+            oldest = oldest.max(age.map_err(|cause| format!("at {}, {cause}", machine.ip()))?);
+        }
+        Ok(oldest)
+    }
+
+    /// A cache keeps the header with the time at which a leader last confirmed the results.
+    async fn results_age_at(&self, site: &Site, machine: SocketAddr) -> Result<u64, String> {
+        let answer = with_retry(|| self.get(site, machine, "/v1/page/totals")).await?;
+        let as_of = answer.headers().get("tally-as-of");
+        let as_of = as_of.and_then(|it| it.to_str().ok()?.parse().ok());
+        let as_of = as_of.ok_or("the answer lacks the header `tally-as-of`")?;
+        Ok(SystemClock::start().unix().get().saturating_sub(as_of))
+    }
+
+    async fn text(&self, site: &Site, machine: SocketAddr, path: &str) -> Result<String, String> {
+        let answer = self.get(site, machine, path).await?;
+        answer.text().await.map_err(describe_error)
+    }
+
+    async fn get(&self, site: &Site, machine: SocketAddr, path: &str) -> Result<Response, String> {
+        let request = self.client(site, machine)?.get(format!("{site}{path}"));
+        let answer = request.send().await.map_err(describe_error)?;
+        if answer.status().is_success() {
+            return Ok(answer);
+        }
+        Err(format!("it answers {}", answer.status()))
+    }
+
+    fn client(&self, site: &Site, machine: SocketAddr) -> Result<Client, String> {
+        let host = site.0.host_str().unwrap_or_default();
+        let mut clients = self.clients.lock();
+        let key = (host.to_owned(), machine);
+        if let Some(client) = clients.get(&key) {
+            return Ok(client.clone());
+        }
+        let builder = self.builder(site, machine).pool_max_idle_per_host(0);
+        let client = builder.build().map_err(describe_error)?;
+        Ok(clients.entry(key).or_insert(client).clone())
+    }
+
+    /// The settings for one machine behind a site.
+    pub(crate) fn builder(&self, site: &Site, machine: SocketAddr) -> ClientBuilder {
+        let host = site.0.host_str().unwrap_or_default();
+        // A node that is empty or behind redirects only a visitor, so it cannot pass for the node that it names.
+        let mode = HeaderValue::from_static("no-cors");
+        let headers = HeaderMap::from_iter([(HeaderName::from_static("sec-fetch-mode"), mode)]);
+        let builder = Client::builder().no_proxy().resolve(host, machine);
+        let builder = builder.default_headers(headers);
+        match site.0.scheme() {
+            "http" => builder.tls_certs_only([]),
+            _ => builder.tls_certs_merge(self.ca_certificates.clone()),
+        }
+    }
+}
+
+async fn probe_each<F>(site: &Site, probe: impl Fn(SocketAddr) -> F) -> SiteProbe
+where
+    F: Future<Output = MachineProbe>,
+{
+    let machines = match resolve(site).await {
+        Ok(addresses) => Ok(join_all(addresses.into_iter().map(probe)).await),
+        Err(cause) => Err(cause),
+    };
+    let site = site.clone();
+    SiteProbe { site, machines }
+}
+
+pub(crate) async fn resolve(site: &Site) -> Result<Vec<SocketAddr>, String> {
+    let host = site.0.host_str().unwrap_or_default();
+    let port = site.0.port_or_known_default().unwrap_or_default();
+    let machines = machines_behind(&format!("{host}:{port}")).await;
+    if machines.is_empty() {
+        return Err(format!("the DNS gives no machine for {host}"));
+    }
+    Ok(machines)
+}
+
+/// Repeats a failed request once, as browsers do. A proxy ends its connections when it turns to another node.
+pub(crate) async fn with_retry<T, F>(request: impl Fn() -> F) -> Result<T, String>
+where
+    F: Future<Output = Result<T, String>>,
+{
+    let tries = async {
+        match request().await {
+            Err(_) => request().await,
+            answer => answer,
+        }
+    };
+    let answer = timeout(PAGE_TIMEOUT, tries).await;
+    answer.map_err(|_| "it does not answer in time")?
+}
+
+pub(crate) fn describe_error(error: reqwest::Error) -> String {
+    wording::plain_cause(&cause::root_cause(&error.without_url()))
+}
+
+fn between<'t>(text: &'t str, start: &str, end: char) -> Option<&'t str> {
+    Some(text.split_once(start)?.1.split_once(end)?.0)
+}

@@ -1,0 +1,98 @@
+//! Judges the two addresses on the cards.
+
+use assets::runbooks::limits;
+
+use super::{Diagnosis, Impact};
+use crate::health::health::{Badge, Row};
+use crate::health::observation::{ExternalChecks, MachineProbe, Observation, SiteProbe};
+use crate::health::verdict::State;
+use crate::health::wording::duration_text;
+
+const RUNBOOK: &str = "TallyAddressUnreachable";
+
+pub(super) fn diagnose(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Vec<Row> {
+    let rows = ["first", "second"].into_iter().zip(&external.card_sites);
+    let rows = rows.map(|(position, site_probe)| {
+        let name = format!("Cards' {position} address");
+        match site_probe {
+            Some(site_probe) => row(name, position, site_probe, diagnosis),
+            None => Badge::NOT_CHECKED.row(name, "none was given"),
+        }
+    });
+    let rows = rows.collect();
+    let configured = || external.card_sites.iter().flatten();
+    if configured().count() > 0 && !configured().any(SiteProbe::serves_page) {
+        diagnosis.raise_impact(Impact::NoPage);
+    }
+    if let [Some(first), Some(second)] = &external.card_sites {
+        let is_shared =
+            |it: &&MachineProbe| machines(second).any(|other| other.address == it.address);
+        for shared in machines(first).filter(is_shared) {
+            let message = format!(
+                "both addresses of the cards lead to {}, so its failure would block both",
+                machine_name(shared)
+            );
+            diagnosis.add(RUNBOOK, &message);
+        }
+    }
+    rows
+}
+
+pub(super) fn check_expiry(observation: &Observation, diagnosis: &mut Diagnosis) {
+    for site_probe in observation.external.card_and_results_sites() {
+        for machine in machines(site_probe) {
+            let remaining = machine.expiry.map(|it| it.saturating_sub(observation.now));
+            if let Some(remaining @ ..limits::CERTIFICATE_SECONDS) = remaining {
+                let (site, machine) = (&site_probe.site, machine_name(machine));
+                let remaining = duration_text(remaining);
+                let message =
+                    format!("the certificate of {site} on {machine} expires in {remaining}");
+                diagnosis.add("TallyCertificateExpiring", &message);
+            }
+        }
+    }
+}
+
+fn row(name: String, position: &str, site_probe: &SiteProbe, diagnosis: &mut Diagnosis) -> Row {
+    let subject = format!("the cards' {position} address, {},", site_probe.site);
+    if let Err(cause) = &site_probe.machines {
+        diagnosis.raise_impact(Impact::SomeCannotOpen);
+        diagnosis.add(RUNBOOK, &format!("{subject} does not open: {cause}"));
+        return State::Failed
+            .badge("Fix the DNS")
+            .row(name, "leads to no machine");
+    }
+    let (total, mut up_count) = (machines(site_probe).count(), 0);
+    for machine in machines(site_probe) {
+        let Some(fault) = &machine.fault else {
+            up_count += 1;
+            continue;
+        };
+        diagnosis.raise_impact(Impact::SomeCannotOpen);
+        let machine = machine_name(machine);
+        let message = format!("{subject} does not open on {machine}: {fault}");
+        diagnosis.add(RUNBOOK, &message);
+    }
+    match up_count {
+        0 => State::Failed
+            .badge("Does not open")
+            .row(name, "no machine serves the page"),
+        1 if total == 1 => Badge::GOOD.row(name, "answers"),
+        _ if up_count == total => {
+            Badge::GOOD.row(name, format!("{up_count} of {total} machines answer"))
+        }
+        _ => State::Warning
+            .badge("Partly down")
+            .row(name, format!("answers on {up_count} of {total} machines")),
+    }
+}
+
+fn machines(site_probe: &SiteProbe) -> impl Iterator<Item = &MachineProbe> {
+    site_probe.machines.iter().flatten()
+}
+
+fn machine_name(machine: &MachineProbe) -> String {
+    let ip = machine.address.ip();
+    let node = machine.node.as_ref();
+    node.map_or_else(|| ip.to_string(), |node| format!("{node} ({ip})"))
+}

@@ -1,0 +1,90 @@
+//! Which nodes to ask. The list follows the cluster's voters, so that a replacement needs no new setting.
+
+use std::collections::BTreeMap;
+
+use crate::members::view::{STATUS_TIMEOUT, View};
+use cluster_client::connection::{Connections, Error, NodeAddress};
+use proto::v1::activity_client::ActivityClient;
+use proto::v1::{GetActivityRequest, NodeStatus};
+
+use crate::health::observation::Observation;
+
+/// How often a node that is healthy tests the path of a report. Each test costs an entry of the Raft log.
+const MAX_SELF_TEST_AGE_SECONDS: u64 = 10;
+
+#[derive(Debug)]
+pub(crate) struct Members {
+    configured: Vec<NodeAddress>,
+    ca_pem: Vec<u8>,
+    connections: Connections,
+    /// The id of the node at each address.
+    names: BTreeMap<String, String>,
+}
+
+impl Members {
+    pub(crate) fn new(configured: Vec<NodeAddress>, ca_pem: Vec<u8>) -> Result<Self, Error> {
+        Ok(Self {
+            connections: Connections::open(&configured, &ca_pem)?,
+            configured,
+            ca_pem,
+            names: BTreeMap::new(),
+        })
+    }
+
+    /// Asks every node, and once more if the answers name other voters.
+    pub(crate) async fn fetch(&mut self) -> Observation {
+        let observation = self.fetch_known(MAX_SELF_TEST_AGE_SECONDS).await;
+        let voters = self.update_voters(&observation.view);
+        if self.connections.addresses().eq(&voters) {
+            return observation;
+        }
+        let Ok(connections) = Connections::open(&voters, &self.ca_pem) else {
+            return observation;
+        };
+        self.connections = connections;
+        self.fetch_known(MAX_SELF_TEST_AGE_SECONDS).await
+    }
+
+    pub(crate) async fn fetch_known(&self, test_age_seconds: u64) -> Observation {
+        let request = GetActivityRequest {};
+        let activity =
+            |channel| async move { ActivityClient::new(channel).get_activity(request).await };
+        let (view, activities) = futures::join!(
+            View::fetch_with_recent_self_test(&self.connections, test_age_seconds),
+            self.connections.all(STATUS_TIMEOUT, activity)
+        );
+        let activities = activities.into_iter().map(|(_, it)| it.ok());
+        let mut observation = Observation::of_nodes(view, activities.collect());
+        // A node that only has its address as a name may have told its id earlier.
+        for node in &mut observation.nodes {
+            if let Some(name) = self.names.get(&node.name) {
+                node.name.clone_from(name);
+            }
+        }
+        observation
+    }
+
+    /// The addresses of the voters; empty if no node knows them. A given address is preferred to the one in the member
+    /// list, unless there are too few: then it is a name for several nodes.
+    fn update_voters(&mut self, view: &View) -> Vec<NodeAddress> {
+        for node in view.responding() {
+            let name = node.status.node.clone();
+            self.names.insert(node.address.to_string(), name);
+        }
+        let started = view.statuses().filter(|it| it.tree_size > 0);
+        let newest = started.max_by_key(|status: &&NodeStatus| status.membership_index);
+        let voters = newest.iter().flat_map(|status| &status.members);
+        let voters: Vec<_> = voters.filter(|member| member.voter).collect();
+        let is_complete = self.configured.len() >= voters.len();
+        let addresses = voters.into_iter().filter_map(|voter| {
+            self.names
+                .insert(voter.api_address.clone(), voter.name.clone());
+            let is_its_address =
+                |it: &&NodeAddress| self.names.get(it.as_str()) == Some(&voter.name);
+            let configured = self.configured.iter().find(is_its_address);
+            let configured = configured.filter(|_| is_complete).cloned();
+            configured.or_else(|| voter.api_address.parse().ok())
+        });
+        addresses.collect()
+    }
+}

@@ -1,0 +1,195 @@
+//! The facts of one poll, before they are judged.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+
+use crate::members::View;
+use crate::members::links::name_at;
+use cluster_client::clock::{Clock as _, SystemClock};
+use proto::v1::{NodeActivity, NodeStatus};
+
+use crate::health::site::Site;
+
+/// All answers at one time.
+#[derive(Debug)]
+pub(crate) struct Observation {
+    /// In Unix seconds, by this machine's clock.
+    pub(crate) now: u64,
+    pub(crate) view: View,
+    /// In the order of the view.
+    pub(crate) nodes: Vec<NodeObservation>,
+    pub(crate) external: ExternalChecks,
+    pub(crate) canary: Option<CanaryState>,
+    pub(crate) comparisons: Comparisons,
+}
+
+/// The results of checks that the monitor's caller makes. Each is `None` if it makes no such check.
+#[derive(Debug, Clone, Default)]
+pub struct Comparisons {
+    /// Whether the log still begins with every checkpoint that the caller has seen.
+    pub log: Option<Comparison>,
+    /// Whether the addresses on the cards serve the caller's own scripts.
+    pub scripts: Option<Comparison>,
+    /// Whether all nodes publish the same totals.
+    pub totals: Option<Comparison>,
+    /// Whether every machine that should send alerts can do so.
+    pub watchers: Option<Comparison>,
+}
+
+/// The result of one check, with its sentence.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Comparison {
+    /// It has found no difference.
+    Same(String),
+    /// It could not be made.
+    Unknown(String),
+    /// It has found a difference.
+    Differs(String),
+}
+
+impl Comparison {
+    /// Whether it has found a difference.
+    pub const fn differs(&self) -> bool {
+        matches!(self, Self::Differs(_))
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct NodeObservation {
+    /// Its id, or its address if no node has told the id.
+    pub(crate) name: String,
+    pub(crate) activity: Option<NodeActivity>,
+}
+
+/// The answers from outside the nodes. Each is `None` if it was not asked for.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct ExternalChecks {
+    /// The first and the second address on the cards.
+    pub(crate) card_sites: [Option<SiteProbe>; 2],
+    pub(crate) results_url: String,
+    /// The certificates behind the readers' address.
+    pub(crate) results_probe: Option<SiteProbe>,
+    /// The age of the results at the readers' address in seconds, or why there are none.
+    pub(crate) results_age: Option<Result<u64, String>>,
+    pub(crate) backup: Option<BackupState>,
+}
+
+impl ExternalChecks {
+    /// The addresses whose certificates are watched.
+    pub(crate) fn card_and_results_sites(&self) -> impl Iterator<Item = &SiteProbe> {
+        self.card_sites
+            .iter()
+            .chain([&self.results_probe])
+            .flatten()
+    }
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct SiteProbe {
+    pub(crate) site: Site,
+    /// The machines behind its name, or why the name leads to none.
+    pub(crate) machines: Result<Vec<MachineProbe>, String>,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct MachineProbe {
+    pub(crate) address: SocketAddr,
+    /// The node that last served the page there.
+    pub(crate) node: Option<String>,
+    /// Why the chairs' page does not load.
+    pub(crate) fault: Option<String>,
+    /// The last second in which its certificate is valid; `None` if it has shown no valid one.
+    pub(crate) expiry: Option<u64>,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum BackupState {
+    Unreadable,
+    Missing,
+    AgeSeconds(u64),
+}
+
+/// What a canary knows of its own reports.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct CanaryState {
+    /// The number of seconds between two of them.
+    pub every_seconds: u64,
+    /// When the last receipt came, in Unix seconds.
+    pub last_receipt: Option<u64>,
+    /// How many have failed since.
+    pub failure_streak: u64,
+}
+
+impl Observation {
+    /// The nodes' answers, and nothing from around them. `activities` are in the order of the view, and may be missing.
+    pub(crate) fn of_nodes(view: View, activities: Vec<Option<NodeActivity>>) -> Self {
+        let mut activities = activities.into_iter();
+        let nodes = view.nodes.iter().map(|(address, status)| {
+            let name = status.as_ref().ok().map(|status| status.node.as_str());
+            let name = name.or_else(|| name_at(&view, address));
+            NodeObservation {
+                name: name.unwrap_or(address.as_str()).to_owned(),
+                activity: activities.next().flatten(),
+            }
+        });
+        Self {
+            now: SystemClock::start().unix().get(),
+            nodes: nodes.collect(),
+            view,
+            external: ExternalChecks::default(),
+            canary: None,
+            comparisons: Comparisons::default(),
+        }
+    }
+
+    /// The nodes that have sent both their status and their activity.
+    pub(crate) fn activities(&self) -> impl Iterator<Item = (&NodeStatus, &NodeActivity)> {
+        let nodes = self.view.responding();
+        nodes.filter_map(|node| {
+            let activity = self.nodes.get(node.index)?.activity.as_ref()?;
+            Some((node.status, activity))
+        })
+    }
+
+    /// The activity of the node with the newest state. The leader is preferred, because only it calls the witnesses.
+    pub(crate) fn newest_activity(&self) -> Option<&NodeActivity> {
+        let started = self.activities().filter(|(status, _)| status.tree_size > 0);
+        let newest =
+            started.max_by_key(|(it, _)| (it.ready, it.role == "leader", it.applied_index));
+        newest.map(|(_, activity)| activity)
+    }
+
+    /// The answers of all nodes in the last minute, if any node has told them.
+    pub(crate) fn answer_counts(&self) -> Option<AnswerCounts> {
+        let minutes = self.activities();
+        let minutes = minutes.filter_map(|(_, activity)| activity.last_minute.as_ref());
+        minutes.fold(None, |sum: Option<AnswerCounts>, minute| {
+            let mut sum = sum.unwrap_or_default();
+            sum.receipts = sum.receipts.saturating_add(minute.receipts);
+            sum.unanswered = sum.unanswered.saturating_add(minute.unanswered);
+            sum.longest_wait_ms = sum.longest_wait_ms.max(minute.longest_wait_ms);
+            for refusals in &minute.refusals {
+                let count = sum.refusals.entry(refusals.code.clone()).or_default();
+                *count = count.saturating_add(refusals.count);
+            }
+            Some(sum)
+        })
+    }
+}
+
+/// The nodes' answers to signed notes.
+#[derive(Debug, Default)]
+pub(crate) struct AnswerCounts {
+    pub(crate) receipts: u64,
+    pub(crate) longest_wait_ms: u64,
+    pub(crate) unanswered: u64,
+    /// By the code of the refusal.
+    pub(crate) refusals: BTreeMap<String, u64>,
+}
+
+impl SiteProbe {
+    /// Whether the page loads from at least one machine.
+    pub(crate) fn serves_page(&self) -> bool {
+        self.machines.iter().flatten().any(|it| it.fault.is_none())
+    }
+}

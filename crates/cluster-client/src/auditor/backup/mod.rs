@@ -1,0 +1,59 @@
+//! A backup of a running cluster: one file with the public log in the form of an archive. It begins with
+//! an inventory of its contents.
+//!
+//! ```text
+//! tar        the ustar format with fixed settings: every byte follows from name and size
+//! inventory  the first file in it: which log, up to which leaf, every other file with its hash
+//! write      packs a folder into one file, durably
+//! read       checks one file byte by byte, and can unpack it into a folder
+//! ```
+//!
+//! The file is a `tar` that any `tar` unpacks:
+//!
+//! ```text
+//! inventory                text; its last line is the hash of the lines above it
+//! README.txt, index.html   for people
+//! bundle/…                 manifests, their receipts, roster, rules, roll, policies
+//! checkpoint               the newest checkpoint that enough nodes cosigned
+//! tile/…                   the tree and the leaves
+//! ```
+//!
+//! The file is not compressed. Signatures and hashes, which are most of it, do not shrink, and a damaged
+//! byte spoils one named file instead of everything after it. Gzip-compressed backups can be read
+//! directly. The file contains no secrets: every node publishes the same data. [`crate::auditor::log::verify`]
+//! checks whether the log in it is valid.
+
+mod inventory;
+mod read;
+mod tar;
+mod write;
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+pub use inventory::{INVENTORY, Inventory, Item};
+pub use read::{Damage, Keep, ReadError, read, read_inventory};
+pub use write::{Facts, WriteError, write};
+
+pub use tar::archive;
+
+/// An operation on a file or a folder failed.
+#[derive(Debug, thiserror::Error)]
+#[error("{action} `{}`", path.display())]
+pub struct DiskError {
+    pub action: &'static str,
+    /// The file or folder.
+    pub path: PathBuf,
+    /// The error of the operating system.
+    #[source]
+    pub source: io::Error,
+}
+
+/// Adds the operation and the path to an error.
+fn with_path<T>(action: &'static str, path: &Path, result: io::Result<T>) -> Result<T, DiskError> {
+    result.map_err(|source| DiskError {
+        action,
+        path: path.to_owned(),
+        source,
+    })
+}

@@ -1,0 +1,221 @@
+//! Reads a backup from its first byte to its last. Each file is checked against its hash in the
+//! inventory, and each byte between the files against the only value that it can have. Errors name the
+//! damaged part. Gzip-compressed backups can be read directly.
+
+use std::fs::File;
+use std::io::{self, BufRead as _, BufReader, Read, Write as _};
+use std::path::Path;
+
+use crate::bundle::LARGEST_FILE;
+use crate::disk::Directory;
+use flate2::bufread::MultiGzDecoder;
+use tlog::sha256;
+
+use super::inventory::{INVENTORY, Inventory, Item};
+use super::tar::{self, BLOCK};
+use super::{DiskError, with_path};
+
+/// The largest inventory: that of a hundred million leaves.
+const MAX_INVENTORY_BYTES: u64 = 128 << 20;
+
+/// What to do with the files while they are read.
+#[derive(Debug, Clone, Copy)]
+pub enum Keep<'p> {
+    /// They are only checked.
+    Nothing,
+    /// They are written into this folder, but not synced: for use while this program runs.
+    Passing(&'p Path),
+    /// They are written into this folder and survive a power cut.
+    Durably(&'p Path),
+}
+
+/// Why a backup cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum ReadError {
+    /// Reading the backup, or writing a file from it, failed.
+    #[error(transparent)]
+    Disk(#[from] DiskError),
+    /// It differs from what was written.
+    #[error("{part}: {damage}")]
+    Damaged {
+        /// The part of the backup.
+        part: String,
+        /// What is wrong with it.
+        damage: Damage,
+    },
+}
+
+/// What can be wrong with a part of a backup.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum Damage {
+    /// The backup ends within this part.
+    #[error("the backup is cut off here")]
+    Cut,
+    /// The header before its contents is not the expected one.
+    #[error("the bytes before its contents are damaged")]
+    Header,
+    /// Its contents do not have the hash that is in the inventory.
+    #[error("its contents differ from those that were saved")]
+    Contents,
+    /// The rest of its last block is not empty.
+    #[error("the bytes after its contents are damaged")]
+    Padding,
+    /// It is not an inventory, or not the one that was written.
+    #[error("it is damaged, or this is not a backup of this version")]
+    Inventory,
+    #[error("there are more bytes after the end of the backup")]
+    Longer,
+}
+
+/// Reads all of a backup. If it fails, the files that were written must not be used.
+pub fn read(file: &Path, keep: Keep<'_>) -> Result<Inventory, ReadError> {
+    let mut reader = Reader::open(file)?;
+    let inventory = reader.inventory()?;
+    for item in &inventory.files {
+        let bytes = reader.item(item)?;
+        match keep {
+            Keep::Nothing => {}
+            Keep::Passing(folder) => drop(write_item(folder, item, &bytes)?),
+            Keep::Durably(folder) => {
+                let written = write_item(folder, item, &bytes)?;
+                with_path("sync", folder, written.sync_all())?;
+            }
+        }
+    }
+    let trailer = reader.read_bytes(TRAILER_NAME, tar::TRAILER.len())?;
+    if trailer != tar::TRAILER {
+        return Err(damaged(TRAILER_NAME, Damage::Contents));
+    }
+    let extra = reader.input.take(1).read_to_end(&mut Vec::new());
+    if with_path("read", file, extra)? > 0 {
+        return Err(damaged(TRAILER_NAME, Damage::Longer));
+    }
+    if let Keep::Durably(folder) = keep {
+        sync_folders(folder)?;
+    }
+    Ok(inventory)
+}
+
+/// Reads a backup's inventory, and none of the files after it.
+pub fn read_inventory(file: &Path) -> Result<Inventory, ReadError> {
+    Reader::open(file)?.inventory()
+}
+
+/// The name of the last two blocks in errors.
+const TRAILER_NAME: &str = "end";
+
+/// The first bytes of a file that was compressed with gzip.
+const GZIP_MAGIC: &[u8] = &[0x1f, 0x8b];
+
+/// The bytes that were saved, decompressed if necessary.
+fn decompress(file: File) -> io::Result<Box<dyn Read>> {
+    let mut input = BufReader::with_capacity(1 << 20, file);
+    if input.fill_buf()?.starts_with(GZIP_MAGIC) {
+        let decoder = MultiGzDecoder::new(input);
+        return Ok(Box::new(BufReader::with_capacity(1 << 20, decoder)));
+    }
+    Ok(Box::new(input))
+}
+
+struct Reader<'p> {
+    input: Box<dyn Read>,
+    file: &'p Path,
+}
+
+impl<'p> Reader<'p> {
+    fn open(file: &'p Path) -> Result<Self, ReadError> {
+        let opened = with_path("open", file, File::open(file))?;
+        let input = with_path("read", file, decompress(opened))?;
+        Ok(Self { input, file })
+    }
+
+    fn inventory(&mut self) -> Result<Inventory, ReadError> {
+        let size = self.header(INVENTORY, None)?;
+        if size > MAX_INVENTORY_BYTES {
+            return Err(damaged(INVENTORY, Damage::Inventory));
+        }
+        let text = self.contents(INVENTORY, size)?;
+        String::from_utf8(text)
+            .ok()
+            .and_then(|text| Inventory::parse(&text))
+            .ok_or_else(|| damaged(INVENTORY, Damage::Inventory))
+    }
+
+    fn item(&mut self, item: &Item) -> Result<Vec<u8>, ReadError> {
+        if item.bytes > LARGEST_FILE {
+            return Err(damaged(&item.path, Damage::Contents));
+        }
+        self.header(&item.path, Some(item.bytes))?;
+        let bytes = self.contents(&item.path, item.bytes)?;
+        if sha256(&bytes) != item.hash {
+            return Err(damaged(&item.path, Damage::Contents));
+        }
+        Ok(bytes)
+    }
+
+    /// The size in the next header, which must be the header of this part.
+    fn header(&mut self, name: &str, size: Option<u64>) -> Result<u64, ReadError> {
+        let block = self.read_bytes(name, BLOCK)?;
+        tar::parse_size(&block, name)
+            .filter(|stored| size.is_none_or(|size| size == *stored))
+            .ok_or_else(|| damaged(name, Damage::Header))
+    }
+
+    fn contents(&mut self, name: &str, size: u64) -> Result<Vec<u8>, ReadError> {
+        let bytes = self.read_bytes(name, usize::try_from(size).unwrap_or(usize::MAX))?;
+        let padding = self.read_bytes(name, tar::padding(size))?;
+        if padding.iter().any(|byte| *byte != 0) {
+            return Err(damaged(name, Damage::Padding));
+        }
+        Ok(bytes)
+    }
+
+    fn read_bytes(&mut self, name: &str, length: usize) -> Result<Vec<u8>, ReadError> {
+        let mut bytes = Vec::new();
+        let limit = u64::try_from(length).unwrap_or(u64::MAX);
+        let length_read = (&mut self.input).take(limit).read_to_end(&mut bytes);
+        // In a compressed backup, the decoder reports damage and an early end.
+        match length_read.as_ref().map_err(io::Error::kind) {
+            Err(io::ErrorKind::UnexpectedEof) => return Err(damaged(name, Damage::Cut)),
+            Err(io::ErrorKind::InvalidInput | io::ErrorKind::InvalidData) => {
+                return Err(damaged(name, Damage::Contents));
+            }
+            Ok(_) | Err(_) => {}
+        }
+        if with_path("read", self.file, length_read)? < length {
+            return Err(damaged(name, Damage::Cut));
+        }
+        Ok(bytes)
+    }
+}
+
+fn write_item(folder: &Path, item: &Item, bytes: &[u8]) -> Result<File, ReadError> {
+    let path = folder.join(&item.path);
+    if let Some(parent) = path.parent() {
+        with_path("make", parent, std::fs::create_dir_all(parent))?;
+    }
+    let mut file = with_path("make", &path, File::create(&path))?;
+    with_path("write", &path, file.write_all(bytes))?;
+    Ok(file)
+}
+
+/// Makes the names in a folder and in all folders below it durable.
+fn sync_folders(folder: &Path) -> Result<(), ReadError> {
+    with_path("sync", folder, Directory::open(folder))?;
+    let synced = File::open(folder).and_then(|it| it.sync_all());
+    with_path("sync", folder, synced)?;
+    for entry in with_path("list", folder, std::fs::read_dir(folder))? {
+        let path = with_path("list", folder, entry)?.path();
+        if path.is_dir() {
+            sync_folders(&path)?;
+        }
+    }
+    Ok(())
+}
+
+fn damaged(name: &str, damage: Damage) -> ReadError {
+    ReadError::Damaged {
+        part: format!("`{name}`"),
+        damage,
+    }
+}

@@ -1,0 +1,144 @@
+//! Packs a folder with a log into one file. The file gets its name after all of it was synced to disk and
+//! read back.
+
+use std::fs::{File, OpenOptions};
+use std::io::{self, BufWriter, Write as _};
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::{Path, PathBuf};
+
+use crate::disk::{TEMPORARY, folder_of};
+use receipt::Election;
+use tlog::{UnixSeconds, sha256};
+
+use super::inventory::{INVENTORY, Inventory, Item, is_safe_path};
+use super::read::{Keep, ReadError, read};
+use super::{DiskError, tar, with_path};
+use crate::auditor::log::verify::Endorsed;
+
+/// The facts about the folder's checkpoint.
+#[derive(Debug)]
+pub struct Facts<'f> {
+    pub election: &'f Election,
+    pub checkpoint: &'f tlog::Checkpoint,
+    /// The level and the signers of its cosignatures.
+    pub endorsed: &'f Endorsed,
+    /// The time of the backup.
+    pub taken: UnixSeconds,
+}
+
+/// Why no backup was made.
+#[derive(Debug, thiserror::Error)]
+pub enum WriteError {
+    /// A file of this name exists. It is not overwritten.
+    #[error("`{}` already exists", .0.display())]
+    Exists(PathBuf),
+    /// An operation on the disk failed.
+    #[error(transparent)]
+    Disk(#[from] DiskError),
+    /// A file in the folder has a name or a size that no file of a log has.
+    #[error("`{0}` is not a file of a log")]
+    Foreign(String),
+    /// The file that was written is damaged when it is read back.
+    #[error("what was written cannot be read back")]
+    ReadBack(#[source] ReadError),
+}
+
+/// Packs the folder into `file`, which must not exist.
+pub fn write(folder: &Path, file: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteError> {
+    if file.exists() {
+        return Err(WriteError::Exists(file.to_owned()));
+    }
+    let inventory = build_inventory(folder, facts)?;
+    let mut temp_file = file.to_owned().into_os_string();
+    temp_file.push(TEMPORARY);
+    let temp_file = PathBuf::from(temp_file);
+    let has_embargo = facts.election.latest().rules().has_embargo();
+    let mode = if has_embargo { 0o640 } else { 0o666 };
+    let result = pack(folder, &temp_file, mode, &inventory).and_then(|()| {
+        read(&temp_file, Keep::Nothing).map_err(WriteError::ReadBack)?;
+        // The file is complete, synced and read back, so it can get its name.
+        with_path("rename", &temp_file, std::fs::rename(&temp_file, file))?;
+        let parent = folder_of(file);
+        let synced = File::open(parent).and_then(|it| it.sync_all());
+        Ok(with_path("sync", parent, synced)?)
+    });
+    if result.is_err() {
+        let _ = std::fs::remove_file(&temp_file);
+    }
+    result.map(|()| inventory)
+}
+
+fn build_inventory(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteError> {
+    let mut paths = Vec::new();
+    list_files(folder, "", &mut paths)?;
+    paths.sort();
+    let mut files = Vec::with_capacity(paths.len());
+    for path in paths {
+        let source = folder.join(&path);
+        let bytes = with_path("read", &source, std::fs::read(&source))?;
+        files.push(Item {
+            bytes: u64::try_from(bytes.len()).unwrap_or(u64::MAX),
+            hash: sha256(&bytes),
+            path,
+        });
+    }
+    let (election, checkpoint, endorsed) = (facts.election, facts.checkpoint, facts.endorsed);
+    Ok(Inventory {
+        election: election.id().clone(),
+        kind: election.kind(),
+        genesis: *election.genesis(),
+        origin: checkpoint.origin.clone(),
+        manifest: endorsed.manifest,
+        taken: facts.taken,
+        size: checkpoint.size,
+        root: checkpoint.root,
+        level: endorsed.level,
+        files,
+    })
+}
+
+/// The paths of all files below a folder.
+fn list_files(root: &Path, prefix: &str, paths: &mut Vec<String>) -> Result<(), WriteError> {
+    let folder = root.join(prefix);
+    for entry in with_path("list", &folder, std::fs::read_dir(&folder))? {
+        let entry = with_path("list", &folder, entry)?;
+        let name = entry.file_name().to_string_lossy().into_owned();
+        let path = match prefix {
+            "" => name,
+            prefix => format!("{prefix}/{name}"),
+        };
+        if !is_safe_path(&path) {
+            return Err(WriteError::Foreign(path));
+        }
+        if with_path("look at", &folder, entry.file_type())?.is_dir() {
+            list_files(root, &path, paths)?;
+        } else {
+            paths.push(path);
+        }
+    }
+    Ok(())
+}
+
+fn pack(folder: &Path, target: &Path, mode: u32, inventory: &Inventory) -> Result<(), WriteError> {
+    let opened = OpenOptions::new()
+        .write(true)
+        .create(true)
+        .truncate(true)
+        .mode(mode)
+        .open(target);
+    let mut writer = BufWriter::new(with_path("make", target, opened)?);
+    let mut append = |path: &str, bytes: &[u8]| -> Result<(), WriteError> {
+        let frame = tar::frame(path, bytes).ok_or_else(|| WriteError::Foreign(path.into()))?;
+        Ok(with_path("write", target, writer.write_all(&frame))?)
+    };
+    append(INVENTORY, inventory.text().as_bytes())?;
+    for item in &inventory.files {
+        let source = folder.join(&item.path);
+        let bytes = with_path("read", &source, std::fs::read(&source))?;
+        append(&item.path, &bytes)?;
+    }
+    with_path("write", target, writer.write_all(&tar::TRAILER))?;
+    let file = writer.into_inner().map_err(io::IntoInnerError::into_error);
+    let file = with_path("write", target, file)?;
+    Ok(with_path("sync", target, file.sync_all())?)
+}

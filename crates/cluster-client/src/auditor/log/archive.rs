@@ -1,0 +1,412 @@
+//! Writes a log and its bundle into a folder, or continues a log there.
+//!
+//! The folder's checkpoint is written last. Until then it covers the leaves that were there before. A
+//! copy that was interrupted continues from the files of leaves that it has. If these do not belong to
+//! the log, they are fetched again before a fork is reported. Files are not synced to disk: `verify`
+//! names those that a crash damaged.
+
+use std::io;
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use crate::answer::Trouble;
+use crate::bundle;
+use receipt::leaf::Amend;
+use receipt::{Bundle, Election, UnverifiedReceipt};
+use tlog::{
+    EntryBundle, Hash, LeafIndex, Origin, SignedCheckpoint, TILE_WIDTH, Tile, TreeSize, leaf_hash,
+    prove_inclusion,
+};
+
+use super::folder::{BUNDLE, CHECKPOINT, FileError, Folder, RESULTS};
+use super::hashes::Hashes;
+use super::source::Source;
+use super::verify::{VerifyError, judge};
+
+/// A folder with a log in it, and the tree over the leaves that its checkpoint covers.
+#[derive(Debug)]
+pub struct Archive {
+    folder: Folder,
+    /// How many leaves were searched for amendments. A monitor writes the bundle whenever the log grows.
+    searched_leaves: AtomicU64,
+    tree: Hashes,
+    checkpoint: Option<SignedCheckpoint>,
+}
+
+/// The result of following a source.
+#[derive(Debug)]
+pub enum Followed {
+    /// Leaves were added: those from `from` to the tree's new size.
+    Grown {
+        /// How many there were before.
+        from: TreeSize,
+    },
+    /// The source has the same leaves as the folder, or fewer.
+    Same {
+        /// How many leaves the source's checkpoint covers.
+        size: TreeSize,
+    },
+    /// The source has published no checkpoint yet.
+    Nothing,
+}
+
+/// Why a log was not archived.
+#[derive(Debug, thiserror::Error)]
+pub enum ArchiveError {
+    /// The source gave no usable answer; another source may.
+    #[error("{0}")]
+    Source(Trouble),
+    /// A file in the folder is damaged.
+    #[error(transparent)]
+    File(#[from] FileError),
+    #[error("its checkpoint is not valid")]
+    Checkpoint(#[source] VerifyError),
+    /// The source's checkpoint is not of the log in the folder: both trees are cosigned, but neither of
+    /// them grew from the other.
+    #[error("{0}")]
+    Forked(Box<Fork>),
+    /// The log was recovered under another name.
+    #[error(
+        "the folder has the log `{ours}`; the source has `{theirs}`, which needs its own folder"
+    )]
+    Recovered { ours: Origin, theirs: Origin },
+    /// The folder cannot be written.
+    #[error("write the archive")]
+    Disk(#[from] io::Error),
+    /// The bundle cannot be packed with its receipts.
+    #[error("pack the bundle: {0}")]
+    Bundle(String),
+}
+
+/// Two checkpoints, each with enough signatures, that cannot both be of one growing log.
+#[derive(Debug, Clone, derive_more::Display)]
+#[display(
+    "two checkpoints of `{}`, at {} and at {} leaves, are not of one log",
+    ours.checkpoint().origin,
+    ours.checkpoint().size,
+    theirs.checkpoint().size
+)]
+pub struct Fork {
+    pub ours: SignedCheckpoint,
+    pub theirs: SignedCheckpoint,
+    /// The root of the folder's leaves at the size of the other checkpoint, if the folder has that many.
+    pub root: Option<Hash>,
+}
+
+impl Archive {
+    /// Opens a folder, which may be empty or missing. Reads the tree from its tiles and checks it against
+    /// its checkpoint; does not read the leaves.
+    pub fn open(folder: Folder) -> Result<Self, FileError> {
+        let mut tree = Hashes::new();
+        let checkpoint = folder.checkpoint()?;
+        if let Some(signed) = &checkpoint {
+            let head = signed.checkpoint();
+            tree = folder.tree(head.size)?;
+            if tree.root_at(head.size) != Some(head.root) {
+                let what =
+                    "the tiles do not lead to its root; `tally log verify` names the damaged file";
+                return Err(FileError::invalid(CHECKPOINT, what));
+            }
+        }
+        Ok(Self {
+            folder,
+            searched_leaves: AtomicU64::new(0),
+            tree,
+            checkpoint,
+        })
+    }
+
+    pub const fn folder(&self) -> &Folder {
+        &self.folder
+    }
+
+    /// The tree over the leaves that the checkpoint covers.
+    pub const fn tree(&self) -> &Hashes {
+        &self.tree
+    }
+
+    pub const fn checkpoint(&self) -> Option<&SignedCheckpoint> {
+        self.checkpoint.as_ref()
+    }
+
+    /// Fetches the leaves that the folder lacks. The source's checkpoint must satisfy the election's
+    /// policy, and the leaves must lead to its root.
+    pub async fn follow(
+        &mut self,
+        source: &Source,
+        election: &Election,
+    ) -> Result<Followed, ArchiveError> {
+        let Some((bytes, signed)) = valid_checkpoint(source, election).await? else {
+            return Ok(Followed::Nothing);
+        };
+        let checkpoint = signed.checkpoint().clone();
+        self.check_origin(&checkpoint.origin)?;
+        let from = self.tree.size();
+        if checkpoint.size <= from {
+            self.compare(&signed)?;
+            return Ok(Followed::Same {
+                size: checkpoint.size,
+            });
+        }
+        for leftovers in [Leftovers::Reuse, Leftovers::Refetch] {
+            let tree = self.fetch(source, checkpoint.size, leftovers).await?;
+            if tree.root_at(checkpoint.size) == Some(checkpoint.root) {
+                self.write_tiles(&tree, from)?;
+                self.folder.write(CHECKPOINT, &bytes)?;
+                self.remove_partial_files(from, checkpoint.size);
+                self.tree = tree;
+                self.checkpoint = Some(signed);
+                return Ok(Followed::Grown { from });
+            }
+        }
+        Err(self.mismatch_error(signed))
+    }
+
+    /// Compares a checkpoint with the tree, which must be at least as large.
+    pub fn compare(&self, theirs: &SignedCheckpoint) -> Result<(), ArchiveError> {
+        let checkpoint = theirs.checkpoint();
+        match self.tree.root_at(checkpoint.size) {
+            Some(root) if root == checkpoint.root => Ok(()),
+            Some(_) | None => Err(self.mismatch_error(theirs.clone())),
+        }
+    }
+
+    /// Checks that the source has the folder's log. A recovery ends one log and begins another; each
+    /// needs its own folder.
+    fn check_origin(&self, theirs: &Origin) -> Result<(), ArchiveError> {
+        match &self.checkpoint {
+            Some(ours) if ours.checkpoint().origin != *theirs => Err(ArchiveError::Recovered {
+                ours: ours.checkpoint().origin.clone(),
+                theirs: theirs.clone(),
+            }),
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    fn mismatch_error(&self, theirs: SignedCheckpoint) -> ArchiveError {
+        match &self.checkpoint {
+            Some(ours) => ArchiveError::Forked(Box::new(Fork {
+                root: self.tree.root_at(theirs.checkpoint().size),
+                ours: ours.clone(),
+                theirs,
+            })),
+            None => ArchiveError::Source(Trouble::Misbehaved(
+                "its leaves do not lead to the root of its checkpoint".to_owned(),
+            )),
+        }
+    }
+
+    /// Fetches the leaves up to `size`, writes them into the folder and returns their tree.
+    async fn fetch(
+        &self,
+        source: &Source,
+        size: TreeSize,
+        leftovers: Leftovers,
+    ) -> Result<Hashes, ArchiveError> {
+        let mut tree = self.tree.clone();
+        let known_leaves = tree.size().get();
+        let full_entry_bundles = known_leaves / u64::from(TILE_WIDTH);
+        for entry_bundle in EntryBundle::all_of(size) {
+            if entry_bundle.index < full_entry_bundles {
+                continue;
+            }
+            let entries = self.entries(source, &entry_bundle, leftovers).await?;
+            for (index, entry) in entry_bundle.leaves().zip(entries) {
+                let hash = leaf_hash(&entry);
+                // The folder's last file of leaves may be partial, so the new one begins with known
+                // leaves. Their hashes in the tree are ours, so the root would not show a difference.
+                if index >= known_leaves {
+                    tree.push(hash);
+                } else if tree.leaf(index) != Some(*hash.as_hash()) {
+                    return Ok(Hashes::new());
+                }
+            }
+        }
+        Ok(tree)
+    }
+
+    /// The leaves of one file: those that an interrupted run has written, or else the source's, which are written.
+    async fn entries(
+        &self,
+        source: &Source,
+        entry_bundle: &EntryBundle,
+        leftovers: Leftovers,
+    ) -> Result<Vec<Vec<u8>>, ArchiveError> {
+        if leftovers == Leftovers::Reuse
+            && entry_bundle.width == TILE_WIDTH
+            && self.folder.has(&entry_bundle.path())
+            && let Ok(entries) = self.folder.entries(entry_bundle)
+        {
+            return Ok(entries);
+        }
+        let entries = source
+            .entries(entry_bundle)
+            .await
+            .map_err(ArchiveError::Source)?;
+        let bytes = EntryBundle::encode(entries.iter().map(Vec::as_slice)).ok_or_else(|| {
+            ArchiveError::Source(Trouble::Misbehaved("a leaf that is too long".to_owned()))
+        })?;
+        self.folder.write(&entry_bundle.path(), &bytes)?;
+        Ok(entries)
+    }
+
+    fn write_tiles(&self, tree: &Hashes, old_size: TreeSize) -> io::Result<()> {
+        for tile in Tile::all_of(tree.size()) {
+            if tile.fits(old_size) && self.folder.has(&tile.path()) {
+                continue;
+            }
+            let hashes = tree.tile(&tile).unwrap_or_default();
+            self.folder.write(&tile.path(), &Tile::encode(hashes))?;
+        }
+        Ok(())
+    }
+
+    /// Removes partial files that were replaced by full ones since the tree had `old_size` leaves. Until then,
+    /// readers with an earlier checkpoint fetch them. If removing fails, they do no harm.
+    fn remove_partial_files(&self, old_size: TreeSize, new_size: TreeSize) {
+        let tiles = Tile::all_of(new_size)
+            .into_iter()
+            .filter(|tile| tile.width == TILE_WIDTH && !tile.fits(old_size))
+            .map(|tile| tile.path());
+        let entry_bundles = EntryBundle::all_of(new_size)
+            .into_iter()
+            .filter(|entry_bundle| entry_bundle.width == TILE_WIDTH && !entry_bundle.fits(old_size))
+            .map(|entry_bundle| entry_bundle.path());
+        for full_path in tiles.chain(entry_bundles) {
+            let partial = self.folder.path().join(format!("{full_path}.p"));
+            let _ = std::fs::remove_dir_all(partial);
+        }
+    }
+
+    /// Whether a later version came with a receipt of this log. That receipt has signatures of earlier
+    /// nodes, which show that the version is in force. The newest checkpoint may have none of them.
+    fn has_receipt_of_log(&self, receipt: Option<&[u8]>) -> bool {
+        let receipt = receipt.and_then(|bytes| UnverifiedReceipt::parse(bytes).ok());
+        receipt.is_some_and(|receipt| {
+            let checkpoint = receipt.checkpoint().checkpoint();
+            self.tree.root_at(checkpoint.size) == Some(checkpoint.root)
+        })
+    }
+
+    /// Writes the bundle, with a receipt for every version and amendment in the tree, and the two files that describe
+    /// the folder for people.
+    pub fn write_bundle(&self, bundle: &Bundle, election: &Election) -> Result<(), ArchiveError> {
+        let Some(signed) = &self.checkpoint else {
+            return Ok(());
+        };
+        let mut copy = bundle.clone();
+        for bundled in &mut copy.manifests {
+            let version = election.version_of(&bundled.note.text_hash());
+            let leaf = version.and_then(receipt::Version::leaf);
+            let Some(leaf) = leaf.filter(|leaf| leaf.get() < self.tree.size().get()) else {
+                continue;
+            };
+            if leaf.get() > 0 && self.has_receipt_of_log(bundled.receipt.as_deref()) {
+                continue;
+            }
+            let note = bundled.note.bytes().to_vec();
+            bundled.receipt = Some(self.receipt(note, leaf, signed)?);
+        }
+        copy.files
+            .retain(|_, file| Bundle::amendment_in(file).is_none());
+        bundle::write_folder(&copy, &self.folder.bundle())?;
+        self.write_amendments(signed)?;
+        let readme = super::readme::Readme::new(election, signed.checkpoint());
+        self.folder.write("README.txt", readme.text().as_bytes())?;
+        // With documents, this file is the results page, and a web server may be serving it.
+        if !self.folder.path().join(RESULTS).is_dir() {
+            self.folder.write("index.html", readme.page().as_bytes())?;
+        }
+        Ok(())
+    }
+
+    /// Writes the receipts of amendments from the leaves. A source's bundle may have fewer or more than this tree.
+    fn write_amendments(&self, signed: &SignedCheckpoint) -> Result<(), ArchiveError> {
+        let from = self.searched_leaves.load(Ordering::Relaxed);
+        let size = self.tree.size();
+        let files = EntryBundle::all_of(size).into_iter();
+        for file in files.filter(|file| file.leaves().end > from) {
+            // `verify` names a damaged file. It must not keep the archive from growing.
+            let entries = self.folder.entries(&file).unwrap_or_default();
+            let entries = file.leaves().zip(entries);
+            for (index, entry) in entries.filter(|(_, entry)| Amend::begins(entry)) {
+                let leaf = LeafIndex::new(index);
+                let name = format!("{BUNDLE}/{}", bundle::amendment_name(leaf));
+                self.folder
+                    .write(&name, &self.receipt(entry, leaf, signed)?)?;
+            }
+        }
+        self.searched_leaves.store(size.get(), Ordering::Relaxed);
+        Ok(())
+    }
+
+    fn receipt(
+        &self,
+        entry: Vec<u8>,
+        leaf: LeafIndex,
+        signed: &SignedCheckpoint,
+    ) -> Result<Vec<u8>, ArchiveError> {
+        let proof = prove_inclusion(&self.tree, leaf, self.tree.size())
+            .map_err(|error| ArchiveError::Bundle(error.to_string()))?;
+        Ok(UnverifiedReceipt::build(entry, leaf, proof, signed.clone()).to_bytes())
+    }
+}
+
+/// A source's newest checkpoint with its bytes. It satisfies the election's policy.
+pub(super) async fn valid_checkpoint(
+    source: &Source,
+    election: &Election,
+) -> Result<Option<(Vec<u8>, SignedCheckpoint)>, ArchiveError> {
+    let Some(bytes) = source.checkpoint().await.map_err(ArchiveError::Source)? else {
+        return Ok(None);
+    };
+    let signed = SignedCheckpoint::parse(&bytes).map_err(|error| {
+        ArchiveError::Source(Trouble::Misbehaved(format!("a checkpoint: {error}")))
+    })?;
+    judge(&signed, election).map_err(ArchiveError::Checkpoint)?;
+    Ok(Some((bytes, signed)))
+}
+
+/// What to do with leaves that were written without a checkpoint.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Leftovers {
+    Reuse,
+    Refetch,
+}
+
+/// Writes both checkpoints of a fork into a file and returns its path. Anyone who has the bundle
+/// can then verify that they contradict each other.
+pub fn write_evidence_of(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> {
+    let (ours, theirs) = (fork.ours.checkpoint(), fork.theirs.checkpoint());
+    let (our_size, their_size, their_root) = (ours.size, theirs.size, theirs.root.to_hex());
+    let name = format!("fork-{our_size}-{their_size}-{their_root:.8}.txt");
+    let finding = match fork.root.map(|root| root.to_hex()) {
+        Some(root) if our_size == their_size => {
+            format!("Both cover {our_size} leaves but have different roots; ours is {root}.")
+        }
+        Some(root) => format!(
+            "The leaves that lead to the first have the root {root} at {their_size} leaves, not the second's."
+        ),
+        None => {
+            "The leaves that lead to the second are not those that lead to the first.".to_owned()
+        }
+    };
+    let heading = format!(
+        "Two checkpoints of one log, each with enough signatures, that contradict each other.\n{finding}"
+    );
+    write_evidence(folder, &name, &heading, [&fork.ours, &fork.theirs])
+}
+
+/// Writes a text and two checkpoints into the folder `evidence`. Returns the path of the file.
+pub(super) fn write_evidence(
+    folder: &Folder,
+    name: &str,
+    heading: &str,
+    [ours, theirs]: [&SignedCheckpoint; 2],
+) -> io::Result<PathBuf> {
+    let file = format!("evidence/{name}");
+    let heading = format!("{heading}\n").into_bytes();
+    let chunks = [heading, ours.to_bytes(), theirs.to_bytes()];
+    folder.write(&file, &chunks.join(&b'\n'))?;
+    Ok(folder.path().join(file))
+}

@@ -1,0 +1,112 @@
+//! Follows a log whose leaves are under embargo, by checkpoints and consistency proofs. The newest checkpoint stays in
+//! the folder. It covers all earlier ones, and the leaves are compared with it when they are released.
+
+use crate::answer::Trouble;
+use receipt::Election;
+use tlog::{Checkpoint, ConsistencyProof, Hash, SignedCheckpoint, TreeSize, node_hash};
+
+use super::archive::{Archive, ArchiveError, Followed, Fork, valid_checkpoint, write_evidence};
+use super::folder::{FileError, Folder};
+use super::source::Source;
+
+/// The file with the newest checkpoint whose leaves could not be read.
+pub(super) const FILE: &str = "checkpoint-under-embargo";
+
+/// What the monitor says of two checkpoints that no proof connects.
+pub(super) const UNPROVEN: &str = "cannot be shown to be one log";
+
+/// The largest checkpoint in the folder, with or without its leaves.
+pub(super) fn newest(archive: &Archive) -> Result<Option<SignedCheckpoint>, FileError> {
+    let saved = archive.folder().checkpoint_in(FILE)?;
+    let checkpoints = saved.into_iter().chain(archive.checkpoint().cloned());
+    Ok(checkpoints.max_by_key(|signed| signed.checkpoint().size))
+}
+
+/// Compares the checkpoint of `source` with the folder's, and keeps the larger one.
+pub(super) async fn follow(
+    archive: &Archive,
+    source: &Source,
+    sources: &[Source],
+    election: &Election,
+) -> Result<Followed, ArchiveError> {
+    let Some((bytes, theirs)) = valid_checkpoint(source, election).await? else {
+        return Ok(Followed::Nothing);
+    };
+    let (ours, size) = (newest(archive)?, theirs.checkpoint().size);
+    if let Some(ours) = &ours {
+        compare(archive.folder(), ours, &theirs, sources).await?;
+    }
+    if ours.is_none_or(|ours| ours.checkpoint().size < size) {
+        archive.folder().write(FILE, &bytes)?;
+    }
+    Ok(Followed::Same { size })
+}
+
+/// Checks that two checkpoints are of one log. One proof that leads to the larger checkpoint decides. Anybody can
+/// make up another, so that is no evidence of a fork.
+pub(super) async fn compare(
+    folder: &Folder,
+    ours: &SignedCheckpoint,
+    theirs: &SignedCheckpoint,
+    sources: &[Source],
+) -> Result<(), ArchiveError> {
+    let mut checkpoints = [ours.checkpoint(), theirs.checkpoint()];
+    let origins = checkpoints.map(|it| it.origin.clone());
+    checkpoints.sort_by_key(|it| it.size);
+    let [old, new] = checkpoints;
+    if old.origin != new.origin {
+        let [ours, theirs] = origins;
+        return Err(ArchiveError::Recovered { ours, theirs });
+    }
+    let fork = |root| {
+        let (ours, theirs) = (ours.clone(), theirs.clone());
+        ArchiveError::Forked(Box::new(Fork { ours, theirs, root }))
+    };
+    if old.size == new.size {
+        return (old.root == new.root)
+            .then_some(())
+            .ok_or_else(|| fork(Some(ours.checkpoint().root)));
+    }
+    for source in sources {
+        if let Some(root) = proven_root(source, old, new).await {
+            return (root == old.root).then_some(()).ok_or_else(|| fork(None));
+        }
+    }
+    // There is one file for each checkpoint of the folder, so a source that never sends a proof cannot fill the disk.
+    let name = format!("unproven-{}.txt", ours.checkpoint().size);
+    let heading = format!("Two checkpoints, each with enough signatures, that {UNPROVEN}.");
+    let file = write_evidence(folder, &name, &heading, [ours, theirs])?;
+    Err(ArchiveError::Source(Trouble::Unavailable(format!(
+        "checkpoints of {} and {} leaves {UNPROVEN}: no source sends a valid consistency proof; both are in `{}`",
+        old.size,
+        new.size,
+        file.display()
+    ))))
+}
+
+/// The root that the tree of `new` had at the size of `old`, if the source proves it.
+async fn proven_root(source: &Source, old: &Checkpoint, new: &Checkpoint) -> Option<Hash> {
+    let old_root_of =
+        |proof: &ConsistencyProof, root| proof.old_root(old.size, new.size, root, &new.root);
+    let answer = source.consistency(old.size, new.size).await;
+    if let Some(root) = answer.ok().and_then(|it| old_root_of(&it, &old.root).ok()) {
+        return Some(root);
+    }
+    // At a power of two the proof leaves that root out, so the true proof of another log looks like a bad one. The
+    // proof for one leaf less begins with the nodes that make up the root: two leaves, then their left siblings.
+    let size = Some(old.size.get()).filter(|size| size.is_power_of_two() && *size > 2)?;
+    let smaller_size = TreeSize::new(size.saturating_sub(1));
+    let proof = source.consistency(smaller_size, new.size).await.ok()?;
+    let levels = usize::try_from(size.ilog2()).ok()?;
+    let ([left, right, siblings @ ..], upper_hashes) =
+        proof.hashes.split_at_checked(levels.checked_add(1)?)?
+    else {
+        return None;
+    };
+    let siblings = siblings.iter();
+    let root = siblings.fold(node_hash(left, right), |subtree, it| {
+        node_hash(it, &subtree)
+    });
+    let hashes = upper_hashes.to_vec();
+    old_root_of(&ConsistencyProof { hashes }, &root).ok()
+}

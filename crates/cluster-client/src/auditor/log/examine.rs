@@ -1,0 +1,92 @@
+//! Reads the files of a log, checks them against the tree and examines their leaves, on all cores.
+//!
+//! The contents, hashes and signatures of a leaf can be checked without the state. So the next files are
+//! examined while the rules are applied to the leaves of the previous ones.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use ledger::{Examined, KnownKeys};
+use rayon::iter::{IntoParallelIterator as _, IntoParallelRefIterator as _, ParallelIterator as _};
+use rayon::slice::ParallelSlice as _;
+use receipt::Election;
+use tlog::EntryBundle;
+
+use super::folder::{FileError, Folder};
+use super::hashes::Hashes;
+
+/// Files for each thread that are examined together. Twice as many are in memory.
+const FILES_PER_THREAD: usize = 4;
+
+/// Keys that one thread examines at a time.
+const KEYS_PER_BATCH: usize = 64;
+
+/// Examines all files of the tree, and passes the leaves of each file to `apply`, in order.
+pub(super) fn examine_in_order<E: From<FileError> + Send>(
+    folder: &Folder,
+    tree: &Hashes,
+    keys: &KnownKeys,
+    mut apply: impl FnMut(Vec<Examined>) -> Result<(), E> + Send,
+) -> Result<(), E> {
+    let files: Vec<_> = EntryBundle::all_of(tree.size()).into_iter().collect();
+    let mut batches = files.chunks(rayon::current_num_threads().saturating_mul(FILES_PER_THREAD));
+    let examine = |batch: Option<&[EntryBundle]>| -> Vec<Result<Vec<Examined>, FileError>> {
+        let files = batch.unwrap_or_default().par_iter();
+        files
+            .map(|file| examine_file(file, folder, tree, keys))
+            .collect()
+    };
+    let mut examined = examine(batches.next());
+    while !examined.is_empty() {
+        let batch = batches.next();
+        let (result, next) = rayon::join(
+            || examined.into_iter().try_for_each(|leaves| apply(leaves?)),
+            || examine(batch),
+        );
+        result?;
+        examined = next;
+    }
+    Ok(())
+}
+
+fn examine_file(
+    file: &EntryBundle,
+    folder: &Folder,
+    tree: &Hashes,
+    keys: &KnownKeys,
+) -> Result<Vec<Examined>, FileError> {
+    let bytes = folder.read(&file.path())?;
+    let entries = file
+        .decode(&bytes)
+        .ok_or_else(|| FileError::wrong_entry_count(file))?;
+    // A thread that is done with its own files helps with this one.
+    let examined = entries.into_par_iter().map(|it| Examined::of(it, keys));
+    let examined: Vec<Examined> = examined.collect();
+    let check = |(index, leaf): (u64, Examined)| {
+        if tree.leaf(index) == Some(*leaf.leaf_hash().as_hash()) {
+            return Ok(leaf);
+        }
+        let what = format!("leaf {index} is not the one that the checkpoint covers");
+        Err(FileError::invalid(file.path(), what))
+    };
+    file.leaves().zip(examined).map(check).collect()
+}
+
+/// The keys of every version, people's and the roll's, examined on all threads.
+pub(super) fn known_keys(election: &Election) -> Arc<KnownKeys> {
+    let mut people_keys = Vec::new();
+    let mut key_texts = BTreeSet::new();
+    for version in election.versions() {
+        let keys = version.manifest().keys.iter();
+        people_keys.extend(keys.map(|person| person.key.to_string()));
+        key_texts.extend(version.roll().keys().map(|(_, _, vkey)| vkey));
+    }
+    key_texts.extend(people_keys.iter().map(String::as_str));
+    let key_texts: Vec<_> = key_texts.into_iter().collect();
+    let batches = key_texts.par_chunks(KEYS_PER_BATCH);
+    let examined = batches.map(KnownKeys::examined);
+    Arc::new(examined.reduce(KnownKeys::none, |mut known, batch_keys| {
+        known.join(&batch_keys);
+        known
+    }))
+}

@@ -1,0 +1,364 @@
+//! Compares the checkpoints of many nodes and witnesses with one tree.
+//!
+//! The monitor stores the log in an archive. It continues the archive from any node that is ahead, and
+//! compares every other checkpoint with the tree over the archive's leaves. Two checkpoints of this tree
+//! are consistent with each other, so no consistency proof is fetched. The archive stays on disk, so the
+//! monitor detects a rewrite between two runs as well as a difference between two nodes.
+//! While an embargo closes the leaves, `embargo.rs` compares checkpoints instead.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::path::PathBuf;
+
+use crate::answer::Trouble;
+use crate::cause::causes;
+use caucus::{CountyId, UnitId};
+use receipt::{Bundle, Election, Leaf, LeafKind};
+use tlog::{EntryBundle, SignedCheckpoint, TreeSize, UnixSeconds, sha256};
+
+use super::archive::{Archive, ArchiveError, Followed, write_evidence_of};
+use super::embargo;
+use super::folder::{CHECKPOINT, FileError};
+use super::source::{Source, Web};
+use super::verify::judge;
+
+/// While the caucuses are open a checkpoint's newest cosignature is at most this old.
+pub const FRESH_SECONDS: u64 = 60;
+
+/// What the monitor watches.
+#[derive(Debug)]
+pub struct Watched {
+    /// Nodes, or web servers with a log's files.
+    pub sources: Vec<Source>,
+    /// Witnesses, by the address before `/<hex of the origin's hash>/checkpoint`.
+    pub witnesses: Vec<Web>,
+    /// The units whose new leaves are shown.
+    pub interest: Interest,
+}
+
+/// The units whose new leaves are shown. If both sets are empty, those of every unit are.
+#[derive(Debug, Default)]
+pub struct Interest {
+    pub units: BTreeSet<UnitId>,
+    /// Counties, for all their precincts.
+    pub counties: BTreeSet<CountyId>,
+}
+
+/// An observation of the monitor.
+#[derive(Debug)]
+pub enum Event {
+    /// A new leaf.
+    Entry {
+        index: u64,
+        /// What it is.
+        kind: LeafKind,
+        /// The unit it is about, if it is about one.
+        unit: Option<UnitId>,
+    },
+    /// The checkpoint of a source or a witness is of the same log.
+    Agrees {
+        /// The source or witness.
+        source: String,
+        /// How many leaves it covers.
+        size: TreeSize,
+    },
+    /// A source's newest checkpoint is old although the caucuses are open.
+    Stale {
+        source: String,
+        /// How many leaves its checkpoint covers.
+        size: TreeSize,
+        /// How old its newest cosignature is.
+        age_seconds: u64,
+    },
+    /// A witness has a checkpoint with more leaves than any node shows.
+    Withheld {
+        source: String,
+        /// How many leaves it has seen.
+        size: TreeSize,
+    },
+    /// Two signed checkpoints cannot both be of one log.
+    Forked {
+        /// The source of the second checkpoint.
+        source: String,
+        /// How many leaves the first and the second cover.
+        sizes: (TreeSize, TreeSize),
+        /// The file with both checkpoints.
+        evidence: PathBuf,
+    },
+    /// A source or witness gives no usable answer.
+    Trouble {
+        /// The source or witness.
+        source: String,
+        what: String,
+    },
+}
+
+impl Event {
+    /// Whether this is the [trouble](Self::Trouble) that no proof connects two valid checkpoints. That is no evidence of
+    /// a fork, but the source may be hiding one.
+    pub fn is_unproven(&self) -> bool {
+        matches!(self, Self::Trouble { what, .. } if what.contains(embargo::UNPROVEN))
+    }
+}
+
+/// Why the monitor cannot continue.
+#[derive(Debug, thiserror::Error)]
+pub enum MonitorError {
+    /// A file of the archive is damaged.
+    #[error(transparent)]
+    File(#[from] FileError),
+    /// The archive cannot be written.
+    #[error("write the archive")]
+    Disk(#[from] io::Error),
+}
+
+#[derive(Debug)]
+pub struct Monitor {
+    archive: Archive,
+    bundle: Bundle,
+    election: Election,
+    watched: Watched,
+    night: NightPhase,
+    /// Whether a source has refused its leaves in the last round.
+    is_embargoed: bool,
+}
+
+/// Whether the log has the leaf that closes the night.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum NightPhase {
+    Running,
+    Closed,
+}
+
+impl Monitor {
+    /// Opens a monitor that continues from the archive.
+    pub fn open(
+        archive: Archive,
+        bundle: Bundle,
+        election: Election,
+        watched: Watched,
+    ) -> Result<Self, FileError> {
+        let mut monitor = Self {
+            archive,
+            bundle,
+            election,
+            watched,
+            night: NightPhase::Running,
+            is_embargoed: false,
+        };
+        monitor.read_new_leaves(TreeSize::new(0))?;
+        Ok(monitor)
+    }
+
+    /// Polls every source and witness once. `now` decides which checkpoints are stale.
+    pub async fn poll(&mut self, now: UnixSeconds) -> Result<Vec<Event>, MonitorError> {
+        let mut events = Vec::new();
+        self.is_embargoed = false;
+        for source in self.watched.sources.clone() {
+            let event = self.poll_source(&source, now, &mut events).await?;
+            events.push(event);
+        }
+        for witness in &self.watched.witnesses {
+            events.extend(self.poll_witness(witness).await?);
+        }
+        events.extend(self.compare_with_embargoed()?);
+        Ok(events)
+    }
+
+    /// Whether the last round could check only checkpoints, because the leaves are under embargo.
+    pub const fn is_embargoed(&self) -> bool {
+        self.is_embargoed
+    }
+
+    /// Checks that the released leaves are those that were cosigned during the embargo.
+    fn compare_with_embargoed(&self) -> Result<Option<Event>, MonitorError> {
+        let saved = self.archive.folder().checkpoint_in(embargo::FILE)?;
+        let (Some(saved), Some(ours)) = (saved, self.archive.checkpoint()) else {
+            return Ok(None);
+        };
+        let source = embargo::FILE.to_owned();
+        let size = saved.checkpoint().size;
+        if size > ours.checkpoint().size {
+            return Ok((!self.is_embargoed).then_some(Event::Withheld { source, size }));
+        }
+        let error = self.archive.compare(&saved).err();
+        error.map(|it| self.error_event(source, it)).transpose()
+    }
+
+    /// The archive, which grows with every poll.
+    pub const fn archive(&self) -> &Archive {
+        &self.archive
+    }
+
+    /// Returns the event about the source, and adds those about its new leaves.
+    async fn poll_source(
+        &mut self,
+        source: &Source,
+        now: UnixSeconds,
+        events: &mut Vec<Event>,
+    ) -> Result<Event, MonitorError> {
+        let name = source.name();
+        let mut outcome = self.archive.follow(source, &self.election).await;
+        if matches!(&outcome, Err(ArchiveError::Source(trouble)) if trouble.embargo().is_some()) {
+            self.is_embargoed = true;
+            outcome =
+                embargo::follow(&self.archive, source, &self.watched.sources, &self.election).await;
+        }
+        let size = match outcome {
+            Ok(Followed::Grown { from }) => {
+                if let Err(error) = self.archive.write_bundle(&self.bundle, &self.election) {
+                    return self.error_event(name, error);
+                }
+                events.extend(self.read_new_leaves(from)?);
+                self.archive.tree().size()
+            }
+            Ok(Followed::Same { size }) => size,
+            Ok(Followed::Nothing) => {
+                let what = "it has published no checkpoint".to_owned();
+                return Ok(Event::Trouble { source: name, what });
+            }
+            Err(error) => return self.error_event(name, error),
+        };
+        Ok(self.agreement_event(source, size, now).await)
+    }
+
+    /// The source agrees, or it agrees but its checkpoint is old.
+    async fn agreement_event(&self, source: &Source, size: TreeSize, now: UnixSeconds) -> Event {
+        let name = source.name();
+        let bytes = source.checkpoint().await.ok().flatten();
+        let signed = bytes.and_then(|bytes| SignedCheckpoint::parse(&bytes).ok());
+        let cosignatures = signed.and_then(|signed| judge(&signed, &self.election).ok());
+        let newest =
+            cosignatures.and_then(|it| it.signers.into_iter().map(|(_, at)| at.get()).max());
+        let age_seconds = now.get().saturating_sub(newest.unwrap_or(0));
+        if self.is_open(now) && age_seconds > FRESH_SECONDS {
+            Event::Stale {
+                source: name,
+                size,
+                age_seconds,
+            }
+        } else {
+            Event::Agrees { source: name, size }
+        }
+    }
+
+    fn is_open(&self, now: UnixSeconds) -> bool {
+        let manifest = self.election.latest().manifest();
+        let open_hours = manifest.opens..manifest.closes;
+        open_hours.contains(&now) && self.night == NightPhase::Running
+    }
+
+    async fn poll_witness(&self, witness: &Web) -> Result<Option<Event>, MonitorError> {
+        let Some(ours) = embargo::newest(&self.archive)? else {
+            return Ok(None);
+        };
+        let source = witness.address().to_owned();
+        let origin_hash = sha256(ours.checkpoint().origin.as_str().as_bytes());
+        let file = format!("{}/{CHECKPOINT}", origin_hash.to_hex());
+        let answer = match witness.get(&file).await {
+            Ok(Some(bytes)) => SignedCheckpoint::parse(&bytes).map_err(|error| error.to_string()),
+            Ok(None) => Err("it has seen no checkpoint of this log".to_owned()),
+            Err(node_error) => Err(node_error.to_string()),
+        };
+        let signed = match answer {
+            Ok(signed) if self.is_signed_by_log(&signed) => signed,
+            unusable => {
+                let unsigned = || "no node of this log has signed its checkpoint".to_owned();
+                let what = unusable.err().unwrap_or_else(unsigned);
+                return Ok(Some(Event::Trouble { source, what }));
+            }
+        };
+        let size = signed.checkpoint().size;
+        if size > ours.checkpoint().size {
+            return Ok(Some(Event::Withheld { source, size }));
+        }
+        let result = if size > self.archive.tree().size() {
+            embargo::compare(self.archive.folder(), &ours, &signed, &self.watched.sources).await
+        } else {
+            self.archive.compare(&signed)
+        };
+        match result {
+            Ok(()) => Ok(Some(Event::Agrees { source, size })),
+            Err(error) => self.error_event(source, error).map(Some),
+        }
+    }
+
+    /// Whether a log key of the version in force signed the checkpoint. Witnesses require this too.
+    fn is_signed_by_log(&self, signed: &SignedCheckpoint) -> bool {
+        let checkpoint = signed.checkpoint();
+        let version = self.election.in_force(&checkpoint.origin, checkpoint.size);
+        version.is_some_and(|version| {
+            let evaluation = version.receipt_policy().evaluate(signed);
+            !evaluation.logs.is_empty()
+        })
+    }
+
+    /// Turns an archive's error into an event, or returns it if the monitor cannot continue.
+    fn error_event(&self, source: String, error: ArchiveError) -> Result<Event, MonitorError> {
+        Ok(match error {
+            ArchiveError::Forked(fork) => Event::Forked {
+                source,
+                sizes: (fork.ours.checkpoint().size, fork.theirs.checkpoint().size),
+                evidence: write_evidence_of(self.archive.folder(), &fork)?,
+            },
+            ArchiveError::File(error) => return Err(error.into()),
+            ArchiveError::Disk(error) => return Err(error.into()),
+            ArchiveError::Source(Trouble::Unavailable(what))
+                if what.contains(embargo::UNPROVEN) =>
+            {
+                Event::Trouble { source, what }
+            }
+            error @ (ArchiveError::Source(_)
+            | ArchiveError::Checkpoint(_)
+            | ArchiveError::Recovered { .. }
+            | ArchiveError::Bundle(_)) => Event::Trouble {
+                source,
+                what: causes(&error).join(": "),
+            },
+        })
+    }
+
+    /// Reads the new leaves and returns an event for each that is of interest.
+    fn read_new_leaves(&mut self, from: TreeSize) -> Result<Vec<Event>, FileError> {
+        let size = self.archive.tree().size();
+        let mut events = Vec::new();
+        let files = EntryBundle::all_of(size).into_iter();
+        for file in files.filter(|it| it.leaves().end > from.get()) {
+            let entries = file.leaves().zip(self.archive.folder().entries(&file)?);
+            for (index, entry) in entries.filter(|(index, _)| *index >= from.get()) {
+                events.extend(self.read_leaf(index, &entry));
+            }
+        }
+        Ok(events)
+    }
+
+    fn read_leaf(&mut self, index: u64, entry: &[u8]) -> Option<Event> {
+        let (leaf, _) = Leaf::parse_entry(entry).ok()?;
+        if leaf.kind() == LeafKind::Close {
+            self.night = NightPhase::Closed;
+        }
+        let unit = leaf.unit().cloned();
+        self.is_of_interest(unit.as_ref()).then(|| Event::Entry {
+            index,
+            kind: leaf.kind(),
+            unit,
+        })
+    }
+
+    fn is_of_interest(&self, unit: Option<&UnitId>) -> bool {
+        let Interest { units, counties } = &self.watched.interest;
+        if units.is_empty() && counties.is_empty() {
+            return true;
+        }
+        let Some(id) = unit else {
+            return false;
+        };
+        let roster = self.election.latest().roster();
+        let is_in = |county| {
+            roster
+                .unit(id)
+                .is_some_and(|it| roster.is_in_county(it, county))
+        };
+        units.contains(id) || counties.iter().any(is_in)
+    }
+}

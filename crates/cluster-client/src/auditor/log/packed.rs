@@ -1,0 +1,175 @@
+//! Reads the bundle in an archive. It checks each file against the log, so that an error names the
+//! damaged file and not only the version.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::bundle;
+use receipt::leaf::{Amend, UnknownKind};
+use receipt::{Bundle, BundledManifest, Election, Fingerprint, Leaf, Manifest, UnverifiedReceipt};
+use tlog::{Hash, LeafIndex, SignedNote, sha256};
+
+use super::folder::{BUNDLE, FileError, Folder};
+use super::hashes::Hashes;
+use super::verify::{VerifyError, judge, read_tree};
+
+/// Opens the bundle of an archive. Without a fingerprint, the bundle's own fingerprint is used, which
+/// does not prove whose election it is.
+pub fn open(
+    folder: &Folder,
+    fingerprint: Option<Fingerprint>,
+) -> Result<(Bundle, Election), VerifyError> {
+    let tree = read_checkpoint_tree(folder)?;
+    let files = read_files(folder)?;
+    let manifests = manifests(&files)?;
+    let receipts = receipts(&files, &manifests, &tree)?;
+    let named_hashes: BTreeSet<Hash> = manifests
+        .iter()
+        .flat_map(|(_, manifest)| bundle::places(manifest))
+        .map(|(_, hash)| hash)
+        .collect();
+    for (name, bytes) in &files {
+        let is_data_file = !name.ends_with(NOTE) && !name.ends_with(RECEIPT);
+        if is_data_file && !named_hashes.contains(&sha256(bytes)) {
+            let what = "no manifest names a file with this content";
+            return Err(bundle_file_error(name, what).into());
+        }
+    }
+    let first_note = first_manifest(&manifests)
+        .ok_or_else(|| bundle_file_error("manifest-1.note", "there is no first manifest"))?;
+    let expected = fingerprint.unwrap_or_else(|| Fingerprint::of(first_note.text_hash()));
+    let bundle = Bundle::from_files(files.into_values());
+    let election = Election::open(&with_leaf_indices(&bundle, &tree), expected)?;
+    for (name, receipt) in &receipts {
+        judge(receipt.checkpoint(), &election).map_err(|error| {
+            bundle_file_error(name, format!("its checkpoint is not valid: {error}"))
+        })?;
+    }
+    Ok((bundle, election))
+}
+
+/// Opens a separate bundle for the log in a folder that has none.
+pub fn open_with(
+    folder: &Folder,
+    bundle: &Bundle,
+    fingerprint: Fingerprint,
+) -> Result<Election, VerifyError> {
+    let tree = read_checkpoint_tree(folder)?;
+    let bundle = with_leaf_indices(bundle, &tree);
+    Ok(Election::open(&bundle, fingerprint)?)
+}
+
+/// The tree that the folder's checkpoint covers.
+fn read_checkpoint_tree(folder: &Folder) -> Result<Hashes, VerifyError> {
+    let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
+    read_tree(folder, signed.checkpoint().size, &signed.checkpoint().root)
+}
+
+/// Gives each manifest of the bundle the leaf index at which this tree has it. Receipts are not needed
+/// here to show that a version is in force: the folder is opened to replay its leaves, and the replay
+/// shows whether the version was activated.
+fn with_leaf_indices(bundle: &Bundle, tree: &Hashes) -> Bundle {
+    let mut copy = bundle.clone();
+    let mut by_leaf_hash: BTreeMap<Hash, &mut BundledManifest> = copy
+        .manifests
+        .iter_mut()
+        .map(|bundled| (*bundled.note.leaf_hash().as_hash(), bundled))
+        .collect();
+    for index in 0..tree.size().get() {
+        if by_leaf_hash.is_empty() {
+            break;
+        }
+        if let Some(bundled) = tree.leaf(index).and_then(|leaf| by_leaf_hash.remove(&leaf)) {
+            bundled.leaf = Some(LeafIndex::new(index));
+            bundled.receipt = None;
+        }
+    }
+    copy
+}
+
+/// The ending of the names of manifests.
+const NOTE: &str = ".note";
+
+/// The ending of the names of their receipts.
+const RECEIPT: &str = ".receipt";
+
+fn read_files(folder: &Folder) -> Result<BTreeMap<String, Vec<u8>>, FileError> {
+    let unreadable = |source| FileError::Unreadable {
+        file: BUNDLE.to_owned(),
+        source,
+    };
+    let mut files = BTreeMap::new();
+    for entry in std::fs::read_dir(folder.bundle()).map_err(unreadable)? {
+        let entry = entry.map_err(unreadable)?;
+        let name = entry.file_name().to_string_lossy().into_owned();
+        let bytes = std::fs::read(entry.path()).map_err(unreadable)?;
+        files.insert(name, bytes);
+    }
+    Ok(files)
+}
+
+/// The manifests. Two can have the same number: a version that was lost, and the one that replaced it.
+fn manifests(files: &BTreeMap<String, Vec<u8>>) -> Result<Vec<(SignedNote, Manifest)>, FileError> {
+    let mut parsed = Vec::new();
+    for (name, bytes) in files.iter().filter(|(name, _)| name.ends_with(NOTE)) {
+        let note = SignedNote::parse_within(bytes, tlog::Limits::MANIFEST)
+            .map_err(|error| bundle_file_error(name, error.to_string()))?;
+        let Ok(Leaf::Manifest(manifest)) = Leaf::parse(&note) else {
+            return Err(bundle_file_error(name, "it is not a manifest"));
+        };
+        parsed.push((note, *manifest));
+    }
+    Ok(parsed)
+}
+
+fn first_manifest(manifests: &[(SignedNote, Manifest)]) -> Option<&SignedNote> {
+    let first = manifests.iter().find(|(_, it)| it.version == 1);
+    first.map(|(note, _)| note)
+}
+
+/// The receipts of the bundle. Each must be for a leaf of the tree: the manifest with the same name, an amendment,
+/// or a leaf of a kind that a later release has added.
+fn receipts(
+    files: &BTreeMap<String, Vec<u8>>,
+    manifests: &[(SignedNote, Manifest)],
+    tree: &Hashes,
+) -> Result<Vec<(String, UnverifiedReceipt)>, FileError> {
+    let mut parsed = Vec::new();
+    for (name, bytes) in files.iter().filter(|(name, _)| name.ends_with(RECEIPT)) {
+        let receipt = UnverifiedReceipt::parse(bytes)
+            .map_err(|error| bundle_file_error(name, error.to_string()))?;
+        let checkpoint = receipt.checkpoint().checkpoint();
+        let (index, hash, proof) = (receipt.index(), receipt.leaf_hash(), receipt.proof());
+        let (size, root) = (checkpoint.size, checkpoint.root);
+        let is_of_this_log = tree.leaf(index.get()) == Some(*hash.as_hash())
+            && tree.root_at(size) == Some(root)
+            && proof.verify(index, size, hash, &root).is_ok();
+        if !is_of_this_log {
+            let what = "it is not a receipt of a leaf of this log";
+            return Err(bundle_file_error(name, what));
+        }
+        let note = name.replace(RECEIPT, NOTE);
+        let is_of_later_kind = manifests.iter().any(|(manifest_note, manifest)| {
+            let election = &manifest.header.election;
+            UnknownKind::of(receipt.entry(), election, &manifest_note.text_hash()).is_some()
+        });
+        let is_of_manifest = !is_of_later_kind && !Amend::begins(receipt.entry());
+        if is_of_manifest && files.get(&note).map(Vec::as_slice) != Some(receipt.entry()) {
+            let what = format!("it is not leaf {index} of the log");
+            return Err(bundle_file_error(&note, what));
+        }
+        parsed.push((name.clone(), receipt));
+    }
+    // The first version must be leaf 0, with or without a receipt.
+    let first_leaf_hash = first_manifest(manifests).map(|note| *note.leaf_hash().as_hash());
+    if first_leaf_hash.is_some() && first_leaf_hash != tree.leaf(0) {
+        return Err(bundle_file_error(
+            "manifest-1.note",
+            "it is not leaf 0 of the log",
+        ));
+    }
+    Ok(parsed)
+}
+
+fn bundle_file_error(name: &str, what: impl Into<String>) -> FileError {
+    FileError::invalid(format!("{BUNDLE}/{name}"), what)
+}

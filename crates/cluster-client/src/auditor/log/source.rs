@@ -1,0 +1,328 @@
+//! Reads a log from a node over gRPC, or from a web server that has the log's files, such as a node.
+//! Nothing is verified here.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use crate::answer::Trouble;
+use crate::bundle::{self, LARGEST_FILE};
+use crate::cause;
+use crate::connection::{self, Connections};
+use proto::embargo::EmbargoNotice;
+use proto::v1;
+use receipt::{Bundle, BundledManifest, Election, Leaf, UnverifiedReceipt};
+use serde::Deserialize;
+use tlog::witness::AddCheckpoint;
+use tlog::{ConsistencyProof, EntryBundle, Hash, SignedNote, TreeSize, sha256};
+
+use super::fetch;
+use super::folder::{BUNDLE, CHECKPOINT, decode};
+
+/// How long one file or one page of leaves may take.
+const PAGE_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// How long it may take to open a connection.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The highest manifest version that is looked up in a folder.
+const MAX_VERSIONS: u64 = 1_000;
+
+/// A place that has a log.
+#[derive(Debug, Clone)]
+pub enum Source {
+    /// A node's API.
+    Node {
+        connections: Connections,
+        /// The node's place in the list.
+        node: usize,
+    },
+    Web(Web),
+}
+
+/// A web server that has the files of a log below one address.
+#[derive(Debug, Clone)]
+pub struct Web {
+    base: String,
+    client: reqwest::Client,
+}
+
+/// Why a source cannot be set up.
+#[derive(Debug, thiserror::Error)]
+pub enum BadWeb {
+    #[error("`{0}` is not an address: write http://host/path or https://host:port")]
+    Address(String),
+    /// The certificate or the address cannot be used.
+    #[error("set up the connection to `{address}`")]
+    SetUp {
+        address: String,
+        /// The error of the HTTP library.
+        #[source]
+        source: reqwest::Error,
+    },
+}
+
+/// A version in the list `v1/manifests`.
+#[derive(Deserialize)]
+struct ListedVersion {
+    version: u64,
+}
+
+impl Source {
+    /// One source for each node.
+    pub fn nodes(connections: &Connections) -> Vec<Source> {
+        let source = |node| Self::Node {
+            connections: connections.clone(),
+            node,
+        };
+        (0..connections.addresses().count()).map(source).collect()
+    }
+
+    /// Its name in messages.
+    pub fn name(&self) -> String {
+        match self {
+            Self::Node { connections, node } => connections
+                .address(*node)
+                .map_or_else(String::new, ToString::to_string),
+            Self::Web(web) => web.base.clone(),
+        }
+    }
+
+    /// The newest checkpoint; `None` if none was published yet.
+    pub async fn checkpoint(&self) -> Result<Option<Vec<u8>>, Trouble> {
+        match self {
+            Self::Node { connections, node } => {
+                let (bytes, _, _) = fetch::fetch_checkpoint(connections, *node).await?;
+                Ok(Some(bytes).filter(|bytes| !bytes.is_empty()))
+            }
+            Self::Web(web) => web.get(CHECKPOINT).await,
+        }
+    }
+
+    pub async fn entries(&self, entry_bundle: &EntryBundle) -> Result<Vec<Vec<u8>>, Trouble> {
+        match self {
+            Self::Node { connections, node } => fetch_pages(connections, *node, entry_bundle).await,
+            Self::Web(web) => {
+                let bytes = web.require(&entry_bundle.path()).await?;
+                decode(entry_bundle, &bytes).map_err(|error| Trouble::Misbehaved(error.to_string()))
+            }
+        }
+    }
+
+    /// The proof that the tree of `to` leaves begins with that of `from`. Only nodes have it.
+    pub async fn consistency(
+        &self,
+        from: TreeSize,
+        to: TreeSize,
+    ) -> Result<ConsistencyProof, Trouble> {
+        let proof = match self {
+            Self::Node { connections, node } => {
+                let (from, to) = (from.get(), to.get());
+                let answer = connections.one(*node, PAGE_TIMEOUT, |channel| async move {
+                    let mut client = v1::transparency_client::TransparencyClient::new(channel);
+                    client
+                        .get_consistency_proof(v1::GetConsistencyProofRequest { from, to })
+                        .await
+                });
+                let hashes = answer.await?.hashes;
+                let hashes: Option<_> = hashes.iter().map(|hash| Hash::from_slice(hash)).collect();
+                hashes.map(|hashes| ConsistencyProof { hashes })
+            }
+            Self::Web(web) => {
+                let path = format!("v1/consistency?from={from}&to={to}");
+                let body = web.require(&path).await?;
+                AddCheckpoint::parse(&body).ok().map(|body| body.proof)
+            }
+        };
+        proof.ok_or_else(|| Trouble::Misbehaved("a proof that cannot be read".to_owned()))
+    }
+
+    /// The election's bundle, not yet verified against a fingerprint.
+    pub async fn bundle(&self) -> Result<Bundle, Trouble> {
+        match self {
+            Self::Node { connections, node } => {
+                let wire = connections
+                    .one(*node, PAGE_TIMEOUT, connection::get_bundle)
+                    .await?;
+                bundle::from_wire(wire).ok_or_else(|| {
+                    Trouble::Misbehaved("a manifest that is not a signed note".to_owned())
+                })
+            }
+            Self::Web(web) => match web.get("v1/manifests").await? {
+                Some(list) => web.fetch_node_bundle(&list).await,
+                None => web.fetch_folder_bundle().await,
+            },
+        }
+    }
+
+    /// Adds the receipts that show that the bundle's versions are in force, as far as this source has
+    /// them.
+    pub async fn shown(&self, bundle: Bundle, election: Election) -> (Bundle, Election) {
+        match self {
+            Self::Node { connections, .. } => bundle::shown(connections, bundle, election).await,
+            Self::Web(_) => (bundle, election),
+        }
+    }
+}
+
+/// The leaves of a bundle, page after page.
+async fn fetch_pages(
+    connections: &Connections,
+    node: usize,
+    entry_bundle: &EntryBundle,
+) -> Result<Vec<Vec<u8>>, Trouble> {
+    let leaves = entry_bundle.leaves();
+    let mut entries = Vec::with_capacity(usize::from(entry_bundle.width));
+    let mut from = leaves.start;
+    while from < leaves.end {
+        let limit = leaves.end.saturating_sub(from);
+        let page = fetch::fetch_entries(connections, node, from, limit).await?;
+        let count = u64::try_from(page.entries.len()).unwrap_or(u64::MAX);
+        if page.from != from || count == 0 || count > limit {
+            let what = "other leaves than were requested";
+            return Err(Trouble::Misbehaved(what.to_owned()));
+        }
+        entries.extend(page.entries.iter().map(|entry| entry.to_vec()));
+        from = from.saturating_add(count);
+    }
+    Ok(entries)
+}
+
+impl Web {
+    /// A web server at this address. With `ca_pem`, a PEM certificate, only servers whose certificate
+    /// it signed are accepted. Without it, this machine's trusted authorities decide.
+    pub fn open(address: &str, ca_pem: Option<&[u8]>) -> Result<Web, BadWeb> {
+        let base = address.trim_end_matches('/').to_owned();
+        if !base.starts_with("http://") && !base.starts_with("https://") {
+            return Err(BadWeb::Address(address.to_owned()));
+        }
+        let setup_error = |source| BadWeb::SetUp {
+            address: base.clone(),
+            source,
+        };
+        let mut builder = reqwest::Client::builder()
+            .connect_timeout(CONNECT_TIMEOUT)
+            .timeout(PAGE_TIMEOUT)
+            .redirect(reqwest::redirect::Policy::none())
+            .no_proxy();
+        if let Some(pem) = ca_pem {
+            let certificate = reqwest::Certificate::from_pem(pem).map_err(setup_error)?;
+            builder = builder.tls_certs_only([certificate]);
+        }
+        let client = builder.build().map_err(setup_error)?;
+        Ok(Web { base, client })
+    }
+
+    /// The address below which its files are.
+    pub fn address(&self) -> &str {
+        &self.base
+    }
+
+    /// A file; none if the server does not have it.
+    pub async fn get(&self, file: &str) -> Result<Option<Vec<u8>>, Trouble> {
+        let url = format!("{}/{file}", self.base);
+        let trouble = |error: reqwest::Error| classify_error(&error);
+        let mut answer = self.client.get(url).send().await.map_err(trouble)?;
+        if let Some(notice) = EmbargoNotice::from_headers(answer.headers()) {
+            return Err(Trouble::Unavailable(notice.to_string()));
+        }
+        match answer.status() {
+            reqwest::StatusCode::OK => {}
+            reqwest::StatusCode::NOT_FOUND => return Ok(None),
+            reqwest::StatusCode::TOO_MANY_REQUESTS | reqwest::StatusCode::SERVICE_UNAVAILABLE => {
+                return Err(Trouble::Unavailable(format!("`{file}`: it is busy")));
+            }
+            status => return Err(Trouble::Misbehaved(format!("`{file}`: {status}"))),
+        }
+        let mut bytes = Vec::new();
+        while let Some(chunk) = answer.chunk().await.map_err(trouble)? {
+            bytes.extend_from_slice(&chunk);
+            if u64::try_from(bytes.len()).unwrap_or(u64::MAX) > LARGEST_FILE {
+                return Err(Trouble::Misbehaved(format!("`{file}` is too large")));
+            }
+        }
+        Ok(Some(bytes))
+    }
+
+    async fn require(&self, file: &str) -> Result<Vec<u8>, Trouble> {
+        let bytes = self.get(file).await?;
+        bytes.ok_or_else(|| Trouble::Misbehaved(format!("it does not have `{file}`")))
+    }
+
+    /// The bundle as a node serves it: versions by number, files by hash.
+    async fn fetch_node_bundle(&self, list: &[u8]) -> Result<Bundle, Trouble> {
+        let listed: Vec<ListedVersion> = serde_json::from_slice(list)
+            .map_err(|error| Trouble::Misbehaved(format!("`v1/manifests`: {error}")))?;
+        let mut bundle = Bundle::default();
+        for ListedVersion { version } in listed {
+            let note = self.require(&format!("v1/manifests/{version}")).await?;
+            let note = manifest_note(&note)?;
+            for (_, hash) in named_files(&note) {
+                if !bundle.files.contains_key(&hash) {
+                    let file = self.require(&format!("v1/files/{}", hash.to_hex())).await?;
+                    bundle.files.insert(sha256(&file), file);
+                }
+            }
+            // A later version's place in the log comes from its receipt, which proves it.
+            let receipt = if version > 1 {
+                let leaf_hash = note.leaf_hash().as_hash().to_hex();
+                let receipt = self.get(&format!("v1/receipts/{leaf_hash}")).await;
+                receipt.ok().flatten()
+            } else {
+                None
+            };
+            let proof = receipt.and_then(|bytes| {
+                let index = UnverifiedReceipt::parse(&bytes).ok()?.index();
+                Some((index, bytes))
+            });
+            let (leaf, receipt) = proof.unzip();
+            bundle.manifests.push(BundledManifest {
+                note,
+                leaf,
+                receipt,
+            });
+        }
+        Ok(bundle)
+    }
+
+    /// The bundle as an archive has it: files by the names that [`bundle::write_folder`] gives.
+    async fn fetch_folder_bundle(&self) -> Result<Bundle, Trouble> {
+        let mut files = Vec::new();
+        let mut fetched_hashes = BTreeSet::new();
+        for version in 1..=MAX_VERSIONS {
+            let name = format!("{BUNDLE}/manifest-{version}.note");
+            let Some(bytes) = self.get(&name).await? else {
+                break;
+            };
+            for (file_kind, hash) in named_files(&manifest_note(&bytes)?) {
+                if fetched_hashes.insert(hash) {
+                    let file = bundle::file_name(file_kind, version);
+                    files.push(self.require(&format!("{BUNDLE}/{file}")).await?);
+                }
+            }
+            files.push(bytes);
+            let receipt = format!("{BUNDLE}/manifest-{version}.receipt");
+            files.extend(self.get(&receipt).await?);
+        }
+        Ok(Bundle::from_files(files))
+    }
+}
+
+fn manifest_note(bytes: &[u8]) -> Result<SignedNote, Trouble> {
+    SignedNote::parse_within(bytes, tlog::Limits::MANIFEST)
+        .map_err(|error| Trouble::Misbehaved(format!("a manifest: {error}")))
+}
+
+/// The files that a manifest names; none if the note is not a manifest.
+fn named_files(note: &SignedNote) -> Vec<(&'static str, Hash)> {
+    match Leaf::parse(note) {
+        Ok(Leaf::Manifest(manifest)) => bundle::places(&manifest).to_vec(),
+        Ok(_) | Err(_) => Vec::new(),
+    }
+}
+
+fn classify_error(error: &reqwest::Error) -> Trouble {
+    if error.is_timeout() {
+        return Trouble::TimedOut;
+    }
+    Trouble::Unreachable(cause::root_cause(error))
+}

@@ -1,0 +1,344 @@
+//! Verifies a folder with nothing but its files and the pinned fingerprint. It checks the checkpoint
+//! against the election's policy, every tile against the checkpoint's root, every leaf against its tile,
+//! every signature, every rule and every sum. An error names the file that is not valid.
+//!
+//! Every core reads files, hashes leaves and verifies signatures; one of them applies the rules. A few
+//! files of leaves are in memory at a time. What remains of a leaf is its hashes, its position and the
+//! record that its signer used its id: less than a KiB.
+
+use caucus::{AppliedEdit, Basis, ResultRow};
+use ledger::{Fault, Replay, ReplayError, View};
+use receipt::leaf::UnknownKind;
+use receipt::{Bundle, Election, Leaf, LeafKind, ReceiptLevel};
+use tlog::{EntryBundle, Hash, SignedCheckpoint, Tile, TreeSize, UnixSeconds, leaf_hash};
+
+use super::examine;
+use super::folder::{CHECKPOINT, FileError, Folder};
+use super::hashes::Hashes;
+pub use super::state::State;
+use super::state::{History, entry_bundle_of};
+
+/// A valid log.
+#[derive(Debug, Clone)]
+pub struct Verified {
+    /// How many leaves the checkpoint covers.
+    pub size: TreeSize,
+    pub root: Hash,
+    /// The level that its cosignatures reach.
+    pub level: ReceiptLevel,
+    /// The nodes and witnesses that cosigned it, by the policy's names, and when.
+    pub signers: Vec<(String, UnixSeconds)>,
+    /// The manifest version whose policy it satisfies.
+    pub manifest: u64,
+    /// Units with a current report.
+    pub reported: u64,
+    /// Units under review.
+    pub held: u64,
+    /// The sums of the contest, as reported.
+    pub statewide: Vec<ResultRow>,
+    /// The authority's changes of names and candidates, the oldest first.
+    pub edits: Vec<AppliedEdit>,
+}
+
+/// Why a log is not valid, or cannot be verified.
+#[derive(Debug, thiserror::Error)]
+pub enum VerifyError {
+    /// A file is missing, damaged or not what the checkpoint covers.
+    #[error(transparent)]
+    File(#[from] FileError),
+    /// No checkpoint was published yet, so there is nothing signed to verify the log with.
+    #[error("there is no checkpoint to compare with")]
+    NoCheckpoint,
+    /// A newer bundle is needed. Either the log has a manifest version that the bundle lacks, or too few
+    /// known keys cosigned the checkpoint and unknown keys did as well.
+    #[error("the log uses a manifest version that this bundle lacks; a newer bundle is needed")]
+    NewerBundle,
+    /// A leaf is of a kind that a later release has added. All leaves before it are valid.
+    #[error(
+        "leaf {index} is of the kind `{kind}`, which this program does not know; the leaves before it are valid"
+    )]
+    NewerProgram {
+        /// The first such leaf.
+        index: u64,
+        kind: UnknownKind,
+    },
+    /// The leaves are those that were cosigned, but they break the rules.
+    #[error("`{file}` breaks the rules")]
+    Rules {
+        /// The file with the leaf.
+        file: String,
+        /// Which leaf, and which rule.
+        #[source]
+        source: ReplayError,
+    },
+    /// The bundle is not valid for the pinned fingerprint.
+    #[error("the bundle is not valid")]
+    Bundle(#[from] receipt::BundleError),
+    #[error("the recomputed state cannot be read")]
+    Fault(#[from] Fault),
+}
+
+pub fn verify(
+    folder: &Folder,
+    bundle: &Bundle,
+    election: &Election,
+) -> Result<Verified, VerifyError> {
+    let history = if election.latest().rules().has_safeguards() {
+        History::Kept
+    } else {
+        History::Dropped
+    };
+    verify_with(folder, bundle, election, history, |verified, _| verified)
+}
+
+/// Verifies the folder, and lets `read` look at the state that its leaves give. That state has the histories of all
+/// units, so it needs more memory than [`verify`].
+pub fn verify_and_read<R>(
+    folder: &Folder,
+    bundle: &Bundle,
+    election: &Election,
+    read: impl FnOnce(Verified, &State<'_>) -> R,
+) -> Result<R, VerifyError> {
+    verify_with(folder, bundle, election, History::Kept, read)
+}
+
+fn verify_with<R>(
+    folder: &Folder,
+    bundle: &Bundle,
+    election: &Election,
+    history: History,
+    read: impl FnOnce(Verified, &State<'_>) -> R,
+) -> Result<R, VerifyError> {
+    let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
+    let checkpoint = signed.checkpoint();
+    let cosignatures = judge(&signed, election).map_err(|error| {
+        // Under a version that the bundle lacks, other nodes may count.
+        let mut files = EntryBundle::all_of(checkpoint.size).into_iter();
+        let is_outdated = files.any(|file| {
+            let entries = folder.entries(&file).unwrap_or_default();
+            entries
+                .iter()
+                .any(|entry| is_unknown_version(election, entry))
+        });
+        if is_outdated {
+            VerifyError::NewerBundle
+        } else {
+            error
+        }
+    })?;
+    let tree = read_tree(folder, checkpoint.size, &checkpoint.root)?;
+    check_manifest_positions(bundle, election, &tree)?;
+    let state = replay(folder, bundle, election, &tree, history)?;
+    let view = View::new(&state);
+    if view.tree_size()? != checkpoint.size || view.root()? != checkpoint.root {
+        let what = "the state recomputed from the leaves is not the one that it covers";
+        return Err(FileError::invalid(CHECKPOINT, what).into());
+    }
+    let counts = view.counts()?;
+    let results = view.counted_results(Basis::Reported)?;
+    let verified = Verified {
+        size: checkpoint.size,
+        root: checkpoint.root,
+        level: cosignatures.level,
+        signers: cosignatures.signers,
+        manifest: cosignatures.manifest,
+        reported: counts.reported,
+        held: counts.held,
+        edits: view.edits()?,
+        statewide: results.map_or_default(|results| results.statewide),
+    };
+    Ok(read(verified, &state))
+}
+
+/// A checkpoint that enough nodes cosigned.
+#[derive(Debug)]
+pub struct Endorsed {
+    /// The level that its cosignatures reach.
+    pub level: ReceiptLevel,
+    /// The nodes and witnesses that cosigned it, by the policy's names, and when.
+    pub signers: Vec<(String, UnixSeconds)>,
+    /// The manifest version whose policy it satisfies.
+    pub manifest: u64,
+}
+
+/// Checks a checkpoint against the policies of the version that is in force at its size.
+pub fn judge(signed: &SignedCheckpoint, election: &Election) -> Result<Endorsed, VerifyError> {
+    let checkpoint = signed.checkpoint();
+    let invalid = |what: String| VerifyError::from(FileError::invalid(CHECKPOINT, what));
+    let origin = &checkpoint.origin;
+    let version = election
+        .in_force(origin, checkpoint.size)
+        .ok_or_else(|| invalid(format!("`{origin}` is not a log of this election")))?;
+    let receipt_check = version.receipt_policy().evaluate(signed);
+    let final_policy = version.final_policy();
+    let final_check = final_policy.map(|policy| policy.evaluate(signed));
+    let failing = final_check.iter().flat_map(|it| &it.failing);
+    if let Some(line) = receipt_check.failing.iter().chain(failing).next() {
+        let what = format!("the signature of `{}` does not verify", line.name);
+        return Err(invalid(what));
+    }
+    if !receipt_check.met && !receipt_check.unknown.is_empty() {
+        return Err(VerifyError::NewerBundle);
+    }
+    if !receipt_check.met {
+        let count = receipt_check.witnesses.len();
+        return Err(invalid(format!(
+            "only {count} of this election's nodes cosigned it, which is not a majority"
+        )));
+    }
+    let level = match &final_check {
+        Some(check) if check.met => ReceiptLevel::Final,
+        Some(_) | None => ReceiptLevel::Receipt,
+    };
+    let mut signers = receipt_check.witnesses;
+    signers.extend(final_check.into_iter().flat_map(|it| it.witnesses));
+    Ok(Endorsed {
+        level,
+        signers: signers.into_iter().collect(),
+        manifest: version.manifest().version,
+    })
+}
+
+/// Reads the tree from the folder's tiles and checks that its root is the one that was cosigned.
+pub(super) fn read_tree(
+    folder: &Folder,
+    size: TreeSize,
+    root: &Hash,
+) -> Result<Hashes, VerifyError> {
+    let tree = folder.tree(size)?;
+    if tree.root_at(size) != Some(*root) {
+        return Err(find_damaged_file(folder, size, root, &tree)?);
+    }
+    for tile in Tile::all_of(size).into_iter().filter(|it| it.level > 0) {
+        if tree.tile(&tile) != Some(folder.tile(&tile)?.as_slice()) {
+            let what = "its hashes do not match the tiles below it";
+            return Err(FileError::invalid(tile.path(), what).into());
+        }
+    }
+    Ok(tree)
+}
+
+/// Finds the wrong file if the tiles do not lead to the root, by comparing them with the leaves.
+fn find_damaged_file(
+    folder: &Folder,
+    size: TreeSize,
+    root: &Hash,
+    tiles: &Hashes,
+) -> Result<VerifyError, VerifyError> {
+    let mut entries = Hashes::new();
+    let mut bad_entry_bundle = None;
+    for entry_bundle in EntryBundle::all_of(size) {
+        for (index, entry) in entry_bundle.leaves().zip(folder.entries(&entry_bundle)?) {
+            let hash = leaf_hash(&entry);
+            entries.push(hash);
+            if bad_entry_bundle.is_none() && tiles.leaf(index) != Some(*hash.as_hash()) {
+                bad_entry_bundle = Some(entry_bundle);
+            }
+        }
+    }
+    let file = match bad_entry_bundle {
+        Some(entry_bundle) => Tile {
+            level: 0,
+            index: entry_bundle.index,
+            width: entry_bundle.width,
+        }
+        .path(),
+        None => CHECKPOINT.to_owned(),
+    };
+    let what = match (entries.root_at(size) == Some(*root), bad_entry_bundle) {
+        (true, _) => "its hashes do not match the leaves, which the checkpoint covers".into(),
+        (false, Some(entry_bundle)) => format!(
+            "its hashes match neither `{}` nor the checkpoint",
+            entry_bundle.path()
+        ),
+        (false, None) => "leaves and tiles agree, but it covers another tree: \
+                          the log was rewritten, or this is another log's checkpoint"
+            .into(),
+    };
+    Ok(FileError::invalid(file, what).into())
+}
+
+/// Checks that every manifest is the leaf at the position that the bundle gives for it.
+fn check_manifest_positions(
+    bundle: &Bundle,
+    election: &Election,
+    tree: &Hashes,
+) -> Result<(), VerifyError> {
+    for version in election.versions() {
+        let Some(leaf) = version.leaf().filter(|leaf| leaf.get() < tree.size().get()) else {
+            continue;
+        };
+        let mut notes = bundle.manifests.iter().map(|bundled| &bundled.note);
+        let note = notes.find(|note| note.text_hash() == *version.hash());
+        if note.map(|note| *note.leaf_hash().as_hash()) != tree.leaf(leaf.get()) {
+            let file = format!("bundle/manifest-{}.note", version.manifest().version);
+            let entries = entry_bundle_of(leaf.get(), tree.size()).path();
+            let what = format!("it is not leaf {leaf}, which is in `{entries}`");
+            return Err(FileError::invalid(file, what).into());
+        }
+    }
+    Ok(())
+}
+
+/// Replays the leaves and returns the state that they lead to. Every core reads and examines leaves, and
+/// one core applies them.
+fn replay<'f>(
+    folder: &'f Folder,
+    bundle: &Bundle,
+    election: &Election,
+    tree: &'f Hashes,
+    history: History,
+) -> Result<State<'f>, VerifyError> {
+    let rule_error = |source: ReplayError| match source {
+        ReplayError::Fault(fault) => VerifyError::Fault(fault),
+        ReplayError::Leaf { index, .. } => {
+            let file = entry_bundle_of(index, tree.size()).path();
+            let outdated = outdated_error(folder, election, tree, index);
+            outdated.unwrap_or(VerifyError::Rules { file, source })
+        }
+    };
+    let keys = examine::known_keys(election);
+    let state = State::new(folder, tree, history);
+    let mut replay = Replay::new(&bundle.files, state);
+    examine::examine_in_order(folder, tree, &keys, |leaves| {
+        let lengths: Vec<usize> = leaves.iter().map(|leaf| leaf.bytes().len()).collect();
+        for leaf in leaves {
+            replay.push_examined(leaf).map_err(rule_error)?;
+        }
+        replay.state_mut().finish_file(&lengths);
+        Ok::<_, VerifyError>(())
+    })?;
+    replay.finish().map_err(rule_error)
+}
+
+/// The error if a leaf was refused only because the bundle or this program is out of date. A bundle that lacks a
+/// manifest lacks its files too, so no rule could be applied to it.
+fn outdated_error(
+    folder: &Folder,
+    election: &Election,
+    tree: &Hashes,
+    index: u64,
+) -> Option<VerifyError> {
+    let file = entry_bundle_of(index, tree.size());
+    let entries = folder.entries(&file).unwrap_or_default();
+    let (_, entry) = file.leaves().zip(entries).find(|(it, _)| *it == index)?;
+    if is_unknown_version(election, &entry) {
+        return Some(VerifyError::NewerBundle);
+    }
+    let kind = UnknownKind::of(&entry, election.id(), election.genesis())?;
+    Some(VerifyError::NewerProgram { index, kind })
+}
+
+/// Whether an entry is a version that the election does not know, that follows a known version, and that
+/// the authority signed. Without the signature, anyone could make a log look newer than a bundle.
+fn is_unknown_version(election: &Election, entry: &[u8]) -> bool {
+    if LeafKind::limits(entry) != tlog::Limits::MANIFEST {
+        return false;
+    }
+    let Ok((Leaf::Manifest(manifest), Some(note))) = Leaf::parse_entry(entry) else {
+        return false;
+    };
+    let previous = manifest.previous.and_then(|it| election.version_of(&it));
+    election.version_of(&note.text_hash()).is_none()
+        && previous.is_some_and(|previous| previous.manifest().endorses(&note).is_ok())
+}

@@ -1,0 +1,259 @@
+//! The election bundle: read from a folder, converted for the wire, and fetched from a node.
+//!
+//! The files of a bundle name each other by hash, so file names and order do not matter when a folder is
+//! read. `write_folder` names manifests `manifest-<version>.note`; if two have the same number, the
+//! second name also has a code. The other files are named for their role in version 1. Files that a later
+//! version adds have its number in the name. The receipt of an amendment is `amend-<leaf>.receipt`.
+//!
+//! `receipt::Election::open` verifies the whole chain against the pinned fingerprint.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::Path;
+use std::time::Duration;
+
+pub use proto::convert::bundle::{from_wire, to_wire};
+use proto::v1;
+use receipt::{
+    Bundle, BundleError, BundledManifest, Election, Fingerprint, Leaf, Manifest, ShortCode,
+    UnverifiedReceipt,
+};
+use tlog::{Hash, LeafIndex, UnixSeconds};
+
+use crate::answer::Trouble;
+use crate::connection::{self, Connections};
+use crate::disk::replace;
+use crate::text_repair::as_written;
+
+/// The largest file that is read as part of a bundle; the roll of the largest contest fits.
+pub const LARGEST_FILE: u64 = 256 * 1024 * 1024;
+
+/// Reads every file of a folder as part of a bundle. Restores the line endings that git and mail programs
+/// changed, because a hash names the file as it was written.
+pub fn read_folder(folder: &Path) -> io::Result<Bundle> {
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(folder)? {
+        let entry = entry?;
+        if entry.metadata()?.is_file() && entry.metadata()?.len() <= LARGEST_FILE {
+            let repaired = as_written(&std::fs::read(entry.path())?).into_owned();
+            files.push(repaired);
+        }
+    }
+    Ok(Bundle::from_files(files))
+}
+
+/// Writes a bundle into a folder and creates the folder if it is missing.
+pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
+    std::fs::create_dir_all(folder)?;
+    let mut names: BTreeMap<Hash, String> = BTreeMap::new();
+    let mut versions = BTreeSet::new();
+    for (bundled, manifest) in manifests(bundle) {
+        // Successors that are not in force yet, and a version that was lost, can have the number of
+        // another version.
+        let code_suffix =
+            (!versions.insert(manifest.version)).then(|| ShortCode::of(&bundled.note.text_hash()));
+        let name = match &code_suffix {
+            None => format!("manifest-{}", manifest.version),
+            Some(code) => format!("manifest-{}-{code}", manifest.version),
+        };
+        replace(&folder.join(format!("{name}.note")), bundled.note.bytes())?;
+        if let Some(receipt) = &bundled.receipt {
+            replace(&folder.join(format!("{name}.receipt")), receipt)?;
+        }
+        for (file_kind, hash) in places(&manifest) {
+            names.entry(hash).or_insert_with(|| match &code_suffix {
+                None => file_name(file_kind, manifest.version),
+                Some(code) => format!("{file_kind}-{}-{code}.txt", manifest.version),
+            });
+        }
+    }
+    for (hash, bytes) in &bundle.files {
+        let name = names
+            .get(hash)
+            .cloned()
+            .or_else(|| Some(amendment_name(Bundle::amendment_in(bytes)?.index())))
+            .unwrap_or_else(|| format!("{}.txt", hash.to_hex()));
+        replace(&folder.join(name), bytes)?;
+    }
+    Ok(())
+}
+
+/// The manifests of a bundle, ascending by version. Other notes are left out.
+fn manifests(bundle: &Bundle) -> Vec<(&BundledManifest, Manifest)> {
+    let read = |bundled: &BundledManifest| match Leaf::parse(&bundled.note) {
+        Ok(Leaf::Manifest(manifest)) => Some(*manifest),
+        Ok(_) | Err(_) => None,
+    };
+    let mut parsed: Vec<_> = bundle
+        .manifests
+        .iter()
+        .filter_map(|bundled| Some((bundled, read(bundled)?)))
+        .collect();
+    parsed.sort_by_key(|(_, manifest)| manifest.version);
+    parsed
+}
+
+/// The name for a file that this version is the first to use.
+pub fn file_name(file_kind: &str, version: u64) -> String {
+    match version {
+        1 => format!("{file_kind}.txt"),
+        later => format!("{file_kind}-{later}.txt"),
+    }
+}
+
+/// The name for the receipt of the amendment at this leaf.
+pub fn amendment_name(leaf: LeafIndex) -> String {
+    format!("amend-{leaf}.receipt")
+}
+
+/// The files that a manifest names, each with the name of its role.
+pub fn places(manifest: &Manifest) -> [(&'static str, Hash); 5] {
+    [
+        ("roster", manifest.roster.hash),
+        ("rules", manifest.rules),
+        ("roll", manifest.roll.hash),
+        ("policy.receipt", manifest.receipt_policy),
+        ("policy.final", manifest.final_policy),
+    ]
+}
+
+/// Why no bundle could be fetched.
+#[derive(Debug, thiserror::Error)]
+pub enum FetchError {
+    #[error("fetch the bundle")]
+    NoAnswer(#[from] connection::Error),
+    /// A node sent something that is not a bundle.
+    #[error("a node sent a manifest that is not a signed note")]
+    Malformed,
+    /// A node's bundle is not valid for the pinned fingerprint.
+    #[error("the bundle that a node sent is not valid")]
+    Untrusted(#[from] BundleError),
+}
+
+/// When the election closes, according to the first node that answers. This is not verified: use it for
+/// advice only.
+pub async fn closes(connections: &Connections) -> Option<UnixSeconds> {
+    let answer = connections.any(connection::get_bundle);
+    let bundle = from_wire(answer.await.ok()?)?;
+    let versions = manifests(&bundle).into_iter();
+    versions.map(|(_, manifest)| manifest.closes).max()
+}
+
+/// How long nodes may take to look up a receipt.
+const RECEIPT_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Fetches the bundle from the first node whose bundle is valid for the fingerprint. If a node sends
+/// another one, the next node is asked.
+pub async fn fetch(
+    connections: &Connections,
+    fingerprint: Fingerprint,
+) -> Result<(Bundle, Election), FetchError> {
+    fetch_matching(connections, fingerprint, |_| true).await
+}
+
+/// Fetches a bundle in which more versions are in force than in `known`, if any node has one. The first
+/// node's bundle is not enough: that node may be behind, or withhold the newest version.
+pub async fn fetch_newer(
+    connections: &Connections,
+    known: &Election,
+) -> Result<Option<(Bundle, Election)>, FetchError> {
+    let is_newer = |election: &Election| election.in_force_count() > known.in_force_count();
+    let fingerprint = Fingerprint::of(*known.genesis());
+    let fetched = fetch_matching(connections, fingerprint, is_newer).await?;
+    Ok(Some(fetched).filter(|(_, election)| is_newer(election)))
+}
+
+/// The first valid bundle that satisfies `is_enough`. If there is none, the valid one with the most
+/// versions.
+async fn fetch_matching(
+    connections: &Connections,
+    fingerprint: Fingerprint,
+    is_enough: impl Fn(&Election) -> bool,
+) -> Result<(Bundle, Election), FetchError> {
+    let mut best: Option<(Bundle, Election)> = None;
+    let mut rejection = None;
+    let accept = |wire| match open(wire, fingerprint) {
+        Ok(fetched) if is_enough(&fetched.1) => Ok(fetched),
+        Ok(fetched) => {
+            let versions = fetched.1.versions().len();
+            let best_versions = best.as_ref().map(|(_, best)| best.versions().len());
+            if best_versions.is_none_or(|best| best < versions) {
+                best = Some(fetched);
+            }
+            Err(Trouble::Misbehaved("its bundle is not newer".to_owned()))
+        }
+        Err(error) => {
+            let what = error.to_string();
+            rejection.get_or_insert(error);
+            Err(Trouble::Misbehaved(what))
+        }
+    };
+    let fetched = connections.any_that(connection::get_bundle, accept).await;
+    match (fetched.or_else(|error| best.ok_or(error)), rejection) {
+        (Ok((bundle, election)), _) => {
+            connections.expect_election(election.genesis());
+            Ok(shown(connections, bundle, election).await)
+        }
+        (Err(_), Some(rejection)) => Err(rejection),
+        (Err(error), None) => Err(error.into()),
+    }
+}
+
+fn open(wire: v1::Bundle, fingerprint: Fingerprint) -> Result<(Bundle, Election), FetchError> {
+    let bundle = from_wire(wire).ok_or(FetchError::Malformed)?;
+    let election = Election::open(&bundle, fingerprint)?;
+    Ok((bundle, election))
+}
+
+/// Adds receipts for the versions that the bundle does not show to be in force. A node sends only
+/// versions that are in its log. But it may have joined too late to know the signatures that show it.
+pub async fn shown(
+    connections: &Connections,
+    mut bundle: Bundle,
+    mut election: Election,
+) -> (Bundle, Election) {
+    let fingerprint = Fingerprint::of(*election.genesis());
+    let unproven = election.versions().iter();
+    let unproven = unproven.filter(|version| version.leaf().is_none());
+    let unproven: Vec<Hash> = unproven.map(|version| *version.hash()).collect();
+    for hash in unproven {
+        for (index, receipt) in fetch_receipts(connections, hash).await {
+            let mut extended = bundle.clone();
+            let mut manifests = extended.manifests.iter_mut();
+            if let Some(bundled) = manifests.find(|it| it.note.text_hash() == hash) {
+                bundled.leaf = Some(index);
+                bundled.receipt = Some(receipt);
+            }
+            if let Ok(newer) = Election::open(&extended, fingerprint)
+                && newer.in_force_count() > election.in_force_count()
+            {
+                (bundle, election) = (extended, newer);
+                break;
+            }
+        }
+    }
+    (bundle, election)
+}
+
+/// The nodes' receipts for a manifest version, found by the hash of its text.
+async fn fetch_receipts(connections: &Connections, text_hash: Hash) -> Vec<(LeafIndex, Vec<u8>)> {
+    let request = v1::GetReceiptRequest {
+        leaf: Some(v1::get_receipt_request::Leaf::TextHash(
+            text_hash.as_bytes().to_vec().into(),
+        )),
+        level: v1::Level::Receipt.into(),
+    };
+    let answers = connections.all(RECEIPT_TIMEOUT, |channel| async {
+        v1::receipts_client::ReceiptsClient::new(channel)
+            .get_receipt(request.clone())
+            .await
+    });
+    let receipts = answers.await.into_iter().filter_map(|(_, answer)| {
+        let v1::get_receipt_response::Result::Receipt(bytes) = answer.ok()?.result? else {
+            return None;
+        };
+        let index = UnverifiedReceipt::parse(&bytes).ok()?.index();
+        Some((index, bytes.to_vec()))
+    });
+    receipts.collect()
+}

@@ -1,0 +1,27 @@
+//! The checklist before the night, as each node has it.
+
+use headquarters::readiness::{Findings, Readiness};
+use reqwest::Method;
+use tlog::{NoteError, SignerKey};
+
+use crate::desks::{Desks, NotDone, sign_note};
+
+impl Desks {
+    /// Each node's own checks, in the order of the nodes.
+    pub async fn readiness(&self) -> Vec<Result<Readiness, NotDone>> {
+        let path = "/v1/headquarters/readiness";
+        self.ask_all(Method::GET, path, |it| it).await
+    }
+
+    /// Sends an administrator's findings to every node. Each answers with the list that supervisors now see.
+    pub async fn share_findings(
+        &self,
+        findings: &Findings,
+        key: &SignerKey,
+    ) -> Result<Vec<Result<Readiness, NotDone>>, NoteError> {
+        let note = sign_note(findings, key)?;
+        let path = "/v1/headquarters/findings";
+        let answers = self.ask_all(Method::POST, path, |it| it.body(note.clone()));
+        Ok(answers.await)
+    }
+}

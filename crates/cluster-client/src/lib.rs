@@ -1,0 +1,34 @@
+//! Sends reports and verifies their receipts. Every program outside the cluster builds on this crate.
+//!
+//! ```text
+//! submission   from a sheet to a receipt: read, sign, store, send, verify
+//! auditor      the public log and backups: fetched, archived, verified, monitored
+//! desks        headquarters over HTTPS: desks, staff cards, chairs' requests
+//! bundle       the files that verify a receipt: read from a folder or fetched from a node
+//! form         a receipt as a file, as JSON, and as the text of a QR code
+//! leaf_index   where the current log has a leaf, or whether it has lost it
+//! text_repair  undo what mail programs and git do to text files
+//! cause        why a connection failed, in words for people
+//! shell        quoting for commands that people copy from the screen
+//! ```
+//!
+//! `clock`, `disk` and `random` have the traits that tests replace.
+//!
+//! The client trusts no answer of a node until it has verified a receipt for it. It keeps no state
+//! besides the outbox's directory.
+
+pub mod auditor;
+pub mod bundle;
+pub mod cause;
+pub mod clock;
+pub mod desks;
+pub mod disk;
+pub mod form;
+pub mod leaf_index;
+pub mod random;
+pub mod shell;
+pub mod submission;
+pub mod text_repair;
+
+pub use submission::client::{Client, check_receipt, verify_receipt};
+pub use submission::{answer, attested, chair, connection, outbox, retry, sheet, typed};

@@ -1,0 +1,112 @@
+//! Where randomness comes from: the operating system, or a seed.
+//!
+//! Every key, submission id and voucher is drawn through [`Random`], so that a rehearsal of the
+//! tooling can be repeated from a seed, byte for byte. No signature needs randomness: Ed25519 is
+//! deterministic.
+
+use files::keyfile;
+use tlog::sha256;
+
+/// A source of random bytes.
+pub trait Random {
+    fn fill(&mut self, bytes: &mut [u8]);
+
+    /// Thirty-two fresh bytes: the seed of a key.
+    fn seed(&mut self) -> [u8; 32] {
+        let mut bytes = [0; 32];
+        self.fill(&mut bytes);
+        bytes
+    }
+
+    /// The seed of a key that people may have to type from a card.
+    fn card_seed(&mut self) -> [u8; 32] {
+        let mut secret = [0; 16];
+        self.fill(&mut secret);
+        keyfile::card_seed(secret)
+    }
+
+    /// Sixteen fresh bytes: the id of a submission.
+    fn id(&mut self) -> [u8; 16] {
+        let mut bytes = [0; 16];
+        self.fill(&mut bytes);
+        bytes
+    }
+}
+
+/// The operating system's generator. Real keys must come from it.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct SystemRandom;
+
+impl Random for SystemRandom {
+    #[expect(
+        clippy::expect_used,
+        reason = "a machine whose kernel gives no randomness must not make keys, and there is nothing to fall back on"
+    )]
+    fn fill(&mut self, bytes: &mut [u8]) {
+        getrandom::fill(bytes).expect("the operating system gives random bytes");
+    }
+}
+
+/// SHA-256 in counter mode over a seed: the same seed gives the same bytes on every machine.
+///
+/// Anyone who knows the seed can make every key again, so this is for tests and demonstrations.
+#[derive(Clone, derive_more::Debug)]
+#[debug("SeededRandom({counter})")]
+pub struct SeededRandom {
+    seed: [u8; 32],
+    counter: u64,
+}
+
+impl SeededRandom {
+    /// A generator that gives the same bytes for the same number.
+    pub fn new(seed: u64) -> SeededRandom {
+        let mut text = b"precinct-tally/seed\0".to_vec();
+        text.extend_from_slice(&seed.to_be_bytes());
+        SeededRandom {
+            seed: *sha256(&text).as_bytes(),
+            counter: 0,
+        }
+    }
+}
+
+impl Random for SeededRandom {
+    fn fill(&mut self, bytes: &mut [u8]) {
+        for chunk in bytes.chunks_mut(32) {
+            let mut block = self.seed.to_vec();
+            block.extend_from_slice(&self.counter.to_be_bytes());
+            self.counter = self.counter.wrapping_add(1);
+            for (byte, random_byte) in chunk.iter_mut().zip(sha256(&block).as_bytes()) {
+                *byte = *random_byte;
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_same_seed_repeats_and_another_does_not() {
+        let (mut one, mut again, mut other) = (
+            SeededRandom::new(7),
+            SeededRandom::new(7),
+            SeededRandom::new(8),
+        );
+        let first = one.seed();
+        assert_eq!(first, again.seed());
+        assert_ne!(first, other.seed());
+        assert_ne!(first, one.seed(), "a generator never repeats within itself");
+    }
+
+    #[test]
+    fn every_byte_of_a_long_request_is_filled() {
+        let mut bytes = [0_u8; 100];
+        SeededRandom::new(1).fill(&mut bytes);
+        assert!(
+            bytes
+                .chunks(10)
+                .all(|chunk| chunk.iter().any(|byte| *byte != 0))
+        );
+    }
+}

@@ -1,0 +1,134 @@
+//! A client of one election. It sends signed notes and accepts only receipts that verify.
+//!
+//! When a node is replaced, the keys that may sign receipts change. If a receipt does not verify, the
+//! client therefore fetches the bundle again and checks it against the same first manifest. Meanwhile it
+//! continues to send the note.
+
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::RwLock;
+use receipt::{Election, Receipt, UnverifiedReceipt};
+use tlog::SignedNote;
+use tokio::sync::Notify;
+
+use crate::bundle;
+use crate::clock::{Clock as _, SystemClock};
+use crate::connection::Connections;
+use crate::retry::{Delivery, Schedule, SlowNodes, deliver};
+
+/// Connections, and the election that verifies receipts. Clones share both, and what is known of slow
+/// nodes. Any number of notes may be sent at the same time.
+#[derive(Debug, Clone)]
+pub struct Client {
+    connections: Connections,
+    election: Arc<Election>,
+    /// The same election with the newest versions that were fetched.
+    newest: Arc<RwLock<Arc<Election>>>,
+    schedule: Schedule,
+    clock: SystemClock,
+    slow_nodes: Arc<SlowNodes>,
+}
+
+/// Pause between two fetches of the bundle.
+const REFETCH_PAUSE: Duration = Duration::from_millis(500);
+
+impl Client {
+    /// A client with the default schedule, which suits a person at a keyboard.
+    pub fn new(connections: Connections, election: Arc<Election>) -> Client {
+        connections.expect_election(election.genesis());
+        Client {
+            connections,
+            newest: Arc::new(RwLock::new(Arc::clone(&election))),
+            election,
+            schedule: Schedule::default(),
+            clock: SystemClock::start(),
+            slow_nodes: Arc::default(),
+        }
+    }
+
+    /// The same client with another schedule.
+    #[must_use]
+    pub fn with_schedule(mut self, schedule: Schedule) -> Client {
+        self.schedule = schedule;
+        self
+    }
+
+    /// The connections to the nodes.
+    pub fn connections(&self) -> &Connections {
+        &self.connections
+    }
+
+    pub fn election(&self) -> &Election {
+        &self.election
+    }
+
+    /// Sends a signed note until a receipt for it verifies, the nodes refuse it, or the time is over.
+    /// Store the note durably before this call.
+    pub async fn submit_signed(&self, note: &SignedNote) -> Delivery<Receipt> {
+        let bad_receipt = Notify::new();
+        let delivering = deliver(
+            &self.connections,
+            &self.clock,
+            &self.schedule,
+            &self.slow_nodes,
+            note.bytes(),
+            |receipt| {
+                check_receipt(&self.newest(), note, receipt)
+                    .inspect_err(|_| bad_receipt.notify_one())
+            },
+        );
+        tokio::select! {
+            delivery = delivering => delivery,
+            never = self.refresh_bundle(&bad_receipt) => match never {},
+        }
+    }
+
+    /// The election with the newest versions that this client knows.
+    fn newest(&self) -> Arc<Election> {
+        let newest = self.newest.read();
+        Arc::clone(&newest)
+    }
+
+    /// Fetches the bundle whenever a receipt has not verified. A bundle that is older, or of another
+    /// election, is ignored.
+    async fn refresh_bundle(&self, bad_receipt: &Notify) -> Infallible {
+        loop {
+            bad_receipt.notified().await;
+            let known = self.newest();
+            if let Ok(Some((_, fetched))) = bundle::fetch_newer(&self.connections, &known).await {
+                let mut newest = self.newest.write();
+                if fetched.in_force_count() > newest.in_force_count() {
+                    *newest = Arc::new(fetched);
+                }
+            }
+            self.clock.sleep(REFETCH_PAUSE).await;
+        }
+    }
+}
+
+/// Verifies a receipt and checks that it is for this note. It compares texts, not bytes, because the same
+/// text signed twice is one leaf.
+pub fn check_receipt(
+    election: &Election,
+    note: &SignedNote,
+    bytes: &[u8],
+) -> Result<Receipt, String> {
+    let unverified = UnverifiedReceipt::parse(bytes).map_err(|error| error.to_string())?;
+    let receipt = verify_receipt(&unverified, election)?;
+    match SignedNote::parse(receipt.entry()) {
+        Ok(recorded) if recorded.text_hash() == note.text_hash() => Ok(receipt),
+        Ok(_) | Err(_) => Err("it is a receipt for another note".to_owned()),
+    }
+}
+
+/// The receipt if it is valid in this election, or the reason why it is not.
+pub fn verify_receipt(
+    unverified: &UnverifiedReceipt,
+    election: &Election,
+) -> Result<Receipt, String> {
+    let verification = unverified.verify(election);
+    let receipt = verification.receipt().cloned();
+    receipt.ok_or_else(|| verification.summary())
+}

@@ -1,0 +1,17 @@
+//! The phone calls of caucus night: their order, their waiting times and the number of stations that they need.
+//!
+//! [`Queue`] decides the order. [`simulate`] simulates a night of calls with it, and [`Plan`] forecasts the waiting times
+//! before the night, when stations can still be added. [`MissingReports`] estimates when the last report arrives. This
+//! module has no clock. The caller passes all times, as the time since a fixed moment such as the opening of the lines.
+
+mod missing_reports;
+mod plan;
+mod queue;
+mod simulation;
+mod staffing;
+
+pub use missing_reports::MissingReports;
+pub use plan::{Forecast, Plan};
+pub use queue::{CallId, CallStatistics, Lane, Queue};
+pub use simulation::{Call, ServedCall, simulate};
+pub use staffing::Staffing;

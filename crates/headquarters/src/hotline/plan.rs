@@ -1,0 +1,148 @@
+//! Forecasts before the night how a number of stations copes with the expected calls.
+
+use std::num::NonZeroU32;
+use std::time::Duration;
+use std::vec::Vec;
+
+use crate::hotline::queue::Lane;
+use crate::hotline::simulation::{Call, ServedCall, simulate};
+
+/// The most stations that a plan considers.
+const MAX_STATIONS: u32 = 10_000;
+
+/// The expected calls, and the stations that answer them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Plan {
+    /// How many calls there are.
+    pub calls: u32,
+    /// The period in which they come. Most come in its middle.
+    pub within: Duration,
+    /// How long one call takes.
+    pub length: Duration,
+    /// How many calls can be answered at the same time.
+    pub stations: NonZeroU32,
+}
+
+/// The result of a plan.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Forecast {
+    /// When the last call ends.
+    pub cleared: Duration,
+    pub median_wait: Duration,
+    pub longest_wait: Duration,
+}
+
+impl Plan {
+    /// Simulates the plan with the real queue.
+    pub fn forecast(&self) -> Forecast {
+        let served = simulate(&self.arrivals(), self.stations, |_, _, _| ());
+        let end_times = served.iter().map(|ServedCall { call, waited, .. }| {
+            call.at.saturating_add(*waited).saturating_add(call.length)
+        });
+        let cleared = end_times.max().unwrap_or_default();
+        let mut waits: Vec<Duration> = served.iter().map(|call| call.waited).collect();
+        waits.sort_unstable();
+        let middle = waits.len() / 2;
+        Forecast {
+            cleared,
+            median_wait: waits.get(middle).copied().unwrap_or_default(),
+            longest_wait: waits.last().copied().unwrap_or_default(),
+        }
+    }
+
+    /// The fewest stations at which no caller waits longer than `max_wait`. None if even 10,000 are too few.
+    pub fn stations_for(&self, max_wait: Duration) -> Option<NonZeroU32> {
+        let try_stations = |stations: u32| {
+            let stations = NonZeroU32::new(stations)?;
+            let plan = Self { stations, ..*self };
+            (plan.forecast().longest_wait <= max_wait).then_some(stations)
+        };
+        let (mut too_few, mut enough) = (0_u32, MAX_STATIONS);
+        try_stations(enough)?;
+        while enough.saturating_sub(too_few) > 1 {
+            let middle = too_few.midpoint(enough);
+            match try_stations(middle) {
+                Some(_) => enough = middle,
+                None => too_few = middle,
+            }
+        }
+        NonZeroU32::new(enough)
+    }
+
+    /// The calls of the plan. Their rate rises until the middle of the period and falls after it.
+    fn arrivals(&self) -> Vec<Call> {
+        let period_ms = self.within.as_millis();
+        let call_count = u128::from(self.calls).max(1);
+        let offset_from_edge = |number: u128| {
+            // Half of them come before the middle, and their number grows with the square of the time.
+            let square = period_ms.saturating_mul(period_ms).saturating_mul(number)
+                / call_count.saturating_mul(2);
+            Duration::from_millis(u64::try_from(square.isqrt()).unwrap_or(u64::MAX))
+        };
+        let calls = (0..self.calls).map(u128::from).map(|number| {
+            let at = if number.saturating_mul(2) < call_count {
+                offset_from_edge(number)
+            } else {
+                self.within
+                    .saturating_sub(offset_from_edge(call_count.saturating_sub(number)))
+            };
+            Call {
+                at,
+                lane: Lane::Chair,
+                length: self.length,
+            }
+        });
+        calls.collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn plan(stations: u32) -> Plan {
+        Plan {
+            calls: 1_765,
+            within: Duration::from_hours(1),
+            length: Duration::from_mins(8),
+            stations: NonZeroU32::new(stations).unwrap(),
+        }
+    }
+
+    /// 1,765 calls of eight minutes are 235 hours of talk, shared by all stations. The night takes a little longer,
+    /// because some stations are idle before the first call and after the rush.
+    #[test]
+    fn the_queue_clears_as_fast_as_people_can_talk() {
+        for stations in [24, 50, 90] {
+            let plan = plan(stations);
+            let talk = plan.length * plan.calls / stations;
+            let cleared = plan.forecast().cleared;
+            assert!(
+                talk <= cleared && cleared < talk + talk / 10,
+                "{stations} stations: {talk:?}, {cleared:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn it_says_how_many_stations_a_short_wait_takes() {
+        let max_wait = Duration::from_mins(15);
+        let enough = plan(1).stations_for(max_wait).unwrap().get();
+        assert!(plan(enough).forecast().longest_wait <= max_wait);
+        assert!(plan(enough - 1).forecast().longest_wait > max_wait);
+    }
+
+    #[test]
+    fn calls_come_within_their_time_and_most_in_its_middle() {
+        let plan = plan(50);
+        let arrivals = plan.arrivals();
+        assert!(arrivals.is_sorted_by_key(|call| call.at));
+        assert!(arrivals.iter().all(|call| call.at <= plan.within));
+        let middle = Duration::from_mins(15)..Duration::from_mins(45);
+        let within = arrivals.iter().filter(|call| middle.contains(&call.at));
+        // Three quarters of the area under the triangle.
+        assert!(within.count().abs_diff(1_324) < 5);
+        let no_calls = Plan { calls: 0, ..plan };
+        assert_eq!(no_calls.forecast().cleared, Duration::ZERO);
+    }
+}

@@ -1,0 +1,301 @@
+//! The order of calls. There are two lanes, so that callers without a precinct's code do not delay chairs.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+use std::vec::Vec;
+
+/// One of this many turns is for callers without a code, even while chairs wait. A chair who has lost her code
+/// therefore gets through.
+const TURN_CYCLE: u32 = 10;
+
+/// How many calls the planned length counts for in the average. The first calls to end are the short ones, so their
+/// average alone would be too low.
+const PLANNED_WEIGHT: u32 = 100;
+
+/// The id of a call, which the user of the queue assigns.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct CallId(pub u64);
+
+/// The kinds of callers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Lane {
+    /// A caller with the code of a precinct.
+    Chair,
+    /// Any other caller.
+    Other,
+}
+
+/// A place in a lane. Calls are sorted by the time of their first request.
+type Position = (Duration, CallId);
+
+/// The waiting calls of a lane, and how long its ended calls took.
+#[derive(Debug, Clone, Default)]
+struct LaneState {
+    /// The waiting calls, each with the earliest time at which it can be taken.
+    calls: BTreeMap<Position, Duration>,
+    ended_calls: u32,
+    total_time: Duration,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct TakenCall {
+    lane: Lane,
+    since: Duration,
+}
+
+/// Statistics over earlier calls, for restoring a queue.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct CallStatistics {
+    /// How many calls were taken.
+    pub turns: u32,
+    /// How many calls of chairs have ended, and how long they took in total.
+    pub chairs: (u32, Duration),
+    /// The same for other callers.
+    pub others: (u32, Duration),
+}
+
+/// All calls that wait or are being answered.
+#[derive(Debug, Clone, Default)]
+pub struct Queue {
+    chairs: LaneState,
+    others: LaneState,
+    waiting: BTreeMap<CallId, (Lane, Position)>,
+    taken: BTreeMap<CallId, TakenCall>,
+    turns: u32,
+}
+
+impl Queue {
+    /// An empty queue that continues after earlier calls.
+    pub fn restore(history: CallStatistics) -> Self {
+        let mut queue = Self {
+            turns: history.turns,
+            ..Self::default()
+        };
+        (queue.chairs.ended_calls, queue.chairs.total_time) = history.chairs;
+        (queue.others.ended_calls, queue.others.total_time) = history.others;
+        queue
+    }
+
+    /// Adds a new call that waits, and that cannot be taken before `not_before`.
+    pub fn add_waiting(&mut self, call: CallId, lane: Lane, since: Duration, not_before: Duration) {
+        self.waiting.insert(call, (lane, (since, call)));
+        self.lane_mut(lane).calls.insert((since, call), not_before);
+    }
+
+    /// Adds a new call that a station has taken.
+    pub fn add_taken(&mut self, call: CallId, lane: Lane, since: Duration) {
+        self.taken.insert(call, TakenCall { lane, since });
+    }
+
+    /// Adds a call. If it already waits, it moves to `lane` and keeps the place of its first request.
+    pub fn request(&mut self, call: CallId, lane: Lane, at: Duration) {
+        if self.taken.contains_key(&call) {
+            return;
+        }
+        let requested_at = self.remove(call).unwrap_or(at);
+        self.add_waiting(call, lane, requested_at, at);
+    }
+
+    /// Takes the next call for a free station. No other station gets it.
+    pub fn take(&mut self, at: Duration) -> Option<CallId> {
+        let is_others_turn = self.turns % TURN_CYCLE == TURN_CYCLE - 1;
+        let lanes = if is_others_turn {
+            [Lane::Other, Lane::Chair]
+        } else {
+            [Lane::Chair, Lane::Other]
+        };
+        let (lane, position) = lanes
+            .into_iter()
+            .find_map(|lane| Some((lane, self.lane(lane).first_due(at)?)))?;
+        self.remove(position.1);
+        self.turns = self.turns.wrapping_add(1);
+        self.add_taken(position.1, lane, at);
+        Some(position.1)
+    }
+
+    /// Ends a call that is settled.
+    pub fn finish(&mut self, call: CallId, at: Duration) {
+        if let Some(TakenCall { lane, since }) = self.taken.remove(&call) {
+            let lane = self.lane_mut(lane);
+            lane.ended_calls = lane.ended_calls.saturating_add(1);
+            lane.total_time = lane.total_time.saturating_add(at.saturating_sub(since));
+        }
+    }
+
+    /// Removes a waiting call. Returns the time of its first request.
+    pub fn remove(&mut self, call: CallId) -> Option<Duration> {
+        let (lane, position) = self.waiting.remove(&call)?;
+        self.lane_mut(lane).calls.remove(&position);
+        Some(position.0)
+    }
+
+    /// How many calls of the same lane come before this one.
+    pub fn calls_ahead(&self, call: CallId) -> Option<usize> {
+        let (lane, position) = *self.waiting.get(&call)?;
+        Some(self.lane(lane).calls.range(..position).count())
+    }
+
+    /// The expected wait of a call, if the number of busy stations stays the same. `planned` is the planned length of
+    /// a call.
+    pub fn expected_wait(&self, call: CallId, at: Duration, planned: Duration) -> Option<Duration> {
+        let (lane, _) = *self.waiting.get(&call)?;
+        let (own_lane, opposite_lane) = match lane {
+            Lane::Chair => (&self.chairs, &self.others),
+            Lane::Other => (&self.others, &self.chairs),
+        };
+        let calls_ahead = u32::try_from(self.calls_ahead(call)?).unwrap_or(u32::MAX);
+        // Of ten turns, nine go to chairs and one to another caller.
+        let opposite_calls = match lane {
+            Lane::Chair => calls_ahead / (TURN_CYCLE - 1),
+            Lane::Other => calls_ahead.saturating_add(1).saturating_mul(TURN_CYCLE - 1),
+        };
+        let opposite_calls =
+            opposite_calls.min(u32::try_from(opposite_lane.calls.len()).unwrap_or(u32::MAX));
+        let own_time = own_lane.average_length(planned).saturating_mul(calls_ahead);
+        let opposite_length = opposite_lane.average_length(planned);
+        let total_time = own_time.saturating_add(opposite_length.saturating_mul(opposite_calls));
+        let turns = calls_ahead.saturating_add(opposite_calls);
+        let length = total_time.checked_div(turns).unwrap_or_default();
+
+        // The stations become free one after the other, and again after each call that they take meanwhile.
+        let time_left = |taken| self.time_left(taken, at, planned);
+        let mut free_in: Vec<Duration> = self.taken.values().map(time_left).collect();
+        free_in.sort_unstable();
+        let stations = u32::try_from(free_in.len()).unwrap_or(u32::MAX);
+        let rounds = turns.checked_div(stations)?;
+        let first_free = free_in.get(usize::try_from(turns.checked_rem(stations)?).ok()?)?;
+        Some(first_free.saturating_add(length.saturating_mul(rounds)))
+    }
+
+    /// How much longer a call will take. A call that has exceeded the average length may end at any moment.
+    fn time_left(&self, taken: &TakenCall, at: Duration, planned: Duration) -> Duration {
+        let length = self.lane(taken.lane).average_length(planned);
+        length.saturating_sub(at.saturating_sub(taken.since))
+    }
+
+    fn lane(&self, lane: Lane) -> &LaneState {
+        match lane {
+            Lane::Chair => &self.chairs,
+            Lane::Other => &self.others,
+        }
+    }
+
+    fn lane_mut(&mut self, lane: Lane) -> &mut LaneState {
+        match lane {
+            Lane::Chair => &mut self.chairs,
+            Lane::Other => &mut self.others,
+        }
+    }
+}
+
+impl LaneState {
+    /// The first call that can be taken now.
+    fn first_due(&self, at: Duration) -> Option<Position> {
+        let mut calls = self.calls.iter();
+        let (position, _) = calls.find(|(_, not_before)| **not_before <= at)?;
+        Some(*position)
+    }
+
+    /// The average length of its calls. Until many have ended, it is close to the planned length.
+    fn average_length(&self, planned: Duration) -> Duration {
+        let planned = planned.saturating_mul(PLANNED_WEIGHT);
+        let calls = self.ended_calls.saturating_add(PLANNED_WEIGHT);
+        let total = self.total_time.saturating_add(planned);
+        total.checked_div(calls).unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const fn at(seconds: u64) -> Duration {
+        Duration::from_secs(seconds)
+    }
+
+    fn queue(calls: impl IntoIterator<Item = (u64, Lane)>) -> Queue {
+        let mut queue = Queue::default();
+        for (number, lane) in calls {
+            queue.request(CallId(number), lane, at(number));
+        }
+        queue
+    }
+
+    #[test]
+    fn a_call_is_given_to_one_station() {
+        let mut queue = queue((0..5).map(|number| (number, Lane::Chair)));
+        let taken: Vec<_> = (0..7).map(|_| queue.take(at(9))).collect();
+        let each = (0..5).map(|number| Some(CallId(number)));
+        assert_eq!(taken, each.chain([None, None]).collect::<Vec<_>>());
+    }
+
+    #[test]
+    fn a_caller_who_is_called_back_keeps_the_place() {
+        let mut queue = Queue::default();
+        let first = CallId(0);
+        queue.add_waiting(first, Lane::Chair, at(0), at(60));
+        queue.add_waiting(CallId(1), Lane::Chair, at(1), at(1));
+        assert_eq!(queue.take(at(20)), Some(CallId(1)));
+        assert_eq!(queue.calls_ahead(first), Some(0));
+        assert_eq!(queue.take(at(60)), Some(first));
+    }
+
+    /// A chair who has lost her code waits longer, but not forever. With her code, she gets the place of her first
+    /// request.
+    #[test]
+    fn callers_without_a_code_get_one_turn_in_ten() {
+        let chairs = (0..40).map(|number| (number, Lane::Chair));
+        let others = (100..140).map(|number| (number, Lane::Other));
+        let mut queue = queue(chairs.chain(others));
+        let taken = (0..20).filter_map(|_| queue.take(at(200)));
+        let others: Vec<_> = taken.filter(|call| call.0 >= 100).collect();
+        assert_eq!(others, [CallId(100), CallId(101)]);
+
+        let waits = CallId(130);
+        assert_eq!(queue.calls_ahead(waits), Some(28));
+        queue.request(waits, Lane::Chair, at(210));
+        // Eighteen of the forty chairs were taken.
+        assert_eq!(queue.calls_ahead(waits), Some(22));
+    }
+
+    /// A restored queue returns the same calls in the same order, and forecasts the same waits.
+    #[test]
+    fn a_queue_goes_on_where_it_stood() {
+        let lanes = [Lane::Other, Lane::Chair, Lane::Chair];
+        let calls = (0..30).zip(lanes.into_iter().cycle());
+        let mut original = queue(calls.clone());
+        let taken: Vec<_> = (0..12).map(|_| original.take(at(50)).unwrap()).collect();
+        let history = CallStatistics {
+            turns: 12,
+            ..CallStatistics::default()
+        };
+        let mut after = Queue::restore(history);
+        for (number, lane) in calls {
+            if taken.contains(&CallId(number)) {
+                after.add_taken(CallId(number), lane, at(50));
+            } else {
+                after.add_waiting(CallId(number), lane, at(number), at(number));
+            }
+        }
+        let last = CallId(29);
+        let planned = Duration::from_mins(8);
+        assert!(original.expected_wait(last, at(60), planned).is_some());
+        assert_eq!(
+            original.expected_wait(last, at(60), planned),
+            after.expected_wait(last, at(60), planned)
+        );
+        for _ in 0..18 {
+            assert_eq!(original.take(at(60)), after.take(at(60)));
+        }
+    }
+
+    #[test]
+    fn a_caller_who_hangs_up_is_not_called() {
+        let mut queue = queue([(0, Lane::Chair), (1, Lane::Chair)]);
+        assert_eq!(queue.remove(CallId(0)), Some(at(0)));
+        assert_eq!(queue.take(at(5)), Some(CallId(1)));
+        assert_eq!(queue.remove(CallId(1)), None);
+        queue.finish(CallId(1), at(6));
+        assert_eq!(queue.take(at(7)), None);
+    }
+}

@@ -1,0 +1,156 @@
+//! Simulates a night of calls with the real queue.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::num::NonZeroU32;
+use std::time::Duration;
+use std::vec::Vec;
+
+use crate::hotline::queue::{CallId, Lane, Queue};
+
+/// A call that will come.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Call {
+    /// When it comes.
+    pub at: Duration,
+    pub lane: Lane,
+    /// How long it will take.
+    pub length: Duration,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ServedCall {
+    /// Its id, which is its index in the simulated calls.
+    pub id: CallId,
+    pub call: Call,
+    /// How long it waited.
+    pub waited: Duration,
+}
+
+/// Simulates `calls` with this many stations until all have ended. Returns them in the order in which they were
+/// taken. For each call that has to wait, `on_wait` gets the queue at the moment when the call comes.
+pub fn simulate(
+    calls: &[Call],
+    stations: NonZeroU32,
+    mut on_wait: impl FnMut(&Queue, CallId, Duration),
+) -> Vec<ServedCall> {
+    let mut upcoming: Vec<(CallId, Call)> = (0..).map(CallId).zip(calls.iter().copied()).collect();
+    upcoming.sort_by_key(|(_, call)| call.at);
+    let mut upcoming = upcoming.into_iter().peekable();
+    let stations = usize::try_from(stations.get()).unwrap_or(usize::MAX);
+    let mut queue = Queue::default();
+    let mut active_calls: BTreeSet<(Duration, CallId)> = BTreeSet::new();
+    let mut waiting = BTreeMap::new();
+    let mut served = Vec::with_capacity(calls.len());
+    loop {
+        let next_end = active_calls.first().map(|(end, _)| *end);
+        let next_arrival = upcoming.peek().map(|(_, call)| call.at);
+        let Some(now) = next_end.into_iter().chain(next_arrival).min() else {
+            return served;
+        };
+        while let Some((end, call)) = active_calls.first().copied().filter(|(end, _)| *end <= now) {
+            active_calls.remove(&(end, call));
+            queue.finish(call, end);
+        }
+        let mut arrived = Vec::new();
+        while let Some((id, call)) = upcoming.next_if(|(_, call)| call.at <= now) {
+            queue.request(id, call.lane, now);
+            waiting.insert(id, call);
+            arrived.push(id);
+        }
+        while active_calls.len() < stations
+            && let Some(id) = queue.take(now)
+            && let Some(call) = waiting.remove(&id)
+        {
+            active_calls.insert((now.saturating_add(call.length), id));
+            let waited = now.saturating_sub(call.at);
+            served.push(ServedCall { id, call, waited });
+        }
+        for id in arrived.into_iter().filter(|id| waiting.contains_key(id)) {
+            on_wait(&queue, id, now);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const fn minutes(number: u64) -> Duration {
+        Duration::from_mins(number)
+    }
+
+    /// Calls of four to twelve minutes that come within an hour, most of them in its middle.
+    fn peaked_hour(number: u32) -> Vec<Call> {
+        let mut state = 88_172_645_463_325_252_u64;
+        let mut random = |below: u64| {
+            state ^= state << 13;
+            state ^= state >> 7;
+            state ^= state << 17;
+            state % below
+        };
+        let calls = (0..number).map(|_| Call {
+            at: Duration::from_secs(random(1_800) + random(1_800)),
+            lane: Lane::Chair,
+            length: Duration::from_secs(240 + random(480)),
+        });
+        calls.collect()
+    }
+
+    fn stations(number: u32) -> NonZeroU32 {
+        NonZeroU32::new(number).unwrap()
+    }
+
+    fn ninety_fifth(served: &[ServedCall]) -> Duration {
+        let chairs = served.iter().filter(|one| one.call.lane == Lane::Chair);
+        let mut waits: Vec<Duration> = chairs.map(|one| one.waited).collect();
+        waits.sort_unstable();
+        waits[waits.len() * 95 / 100]
+    }
+
+    /// 1,765 calls within one hour. The forecast of each caller's wait is off by at most a fifth, or by half a call.
+    #[test]
+    fn callers_are_told_the_truth() {
+        for number in [24, 50, 90] {
+            let mut told = BTreeMap::new();
+            let served = simulate(&peaked_hour(1_765), stations(number), |queue, id, at| {
+                told.insert(id, queue.expected_wait(id, at, minutes(8)).unwrap());
+            });
+            assert_eq!(served.len(), 1_765);
+            let mut off_by = 0;
+            for one in &served {
+                let told = told.get(&one.id).copied().unwrap_or_default();
+                let off = told.abs_diff(one.waited);
+                assert!(
+                    off <= minutes(4).max(one.waited / 5),
+                    "{number}: told {told:?}, {one:?}"
+                );
+                if one.waited >= minutes(20) {
+                    off_by = off_by.max(off.as_secs() * 100 / one.waited.as_secs());
+                }
+            }
+            println!(
+                "figures {{\"calls\":1765,\"stations\":{number},\"told_off_by_percent\":{off_by}}}"
+            );
+        }
+    }
+
+    /// For each chair there are ten junk callers. Operators recognise each of them within twenty seconds.
+    #[test]
+    fn junk_keeps_no_chair_waiting() {
+        let chairs = peaked_hour(600);
+        let junk = peaked_hour(6_000).into_iter().map(|call| Call {
+            lane: Lane::Other,
+            length: Duration::from_secs(20),
+            ..call
+        });
+        let clogged: Vec<Call> = chairs.iter().copied().chain(junk).collect();
+        let quiet = ninety_fifth(&simulate(&chairs, stations(17), |_, _, _| ()));
+        let loud = ninety_fifth(&simulate(&clogged, stations(17), |_, _, _| ()));
+        assert!(loud < quiet + quiet / 5, "{quiet:?}, with junk {loud:?}");
+        println!(
+            "figures {{\"junk_for_each_call\":10,\"waited_seconds\":{},\"with_junk\":{}}}",
+            quiet.as_secs(),
+            loud.as_secs()
+        );
+    }
+}

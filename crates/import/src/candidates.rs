@@ -1,0 +1,236 @@
+//! Reads the candidates' names, and makes the rules with them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use caucus::{LineKind, Rules};
+use cluster_client::cause::causes;
+use files::text;
+use files::text::NotText;
+use spreadsheet::{Likeness, Table};
+
+use crate::election::{
+    Ballot, CandidateColumns, Contest, ContestColumns, DelegateSettings, Night, Sheets, Winning,
+    doubtful_line_warnings, heading, is_no_candidate, is_question, proposed_kind,
+};
+use crate::error::{ListError, Result};
+use crate::{Warn, names};
+
+/// How many lines are searched for a table's column names; titles may come before them.
+const MAX_HEADER_LINES: usize = 30;
+
+/// Tidies the names, and splits `Yes/No` into its answers. At least one must remain.
+pub fn clean_names(names: &[String]) -> Result<Vec<String>> {
+    let names = names.iter().flat_map(|name| {
+        let answers: Vec<String> = name.split('/').map(text::normalize_name).collect();
+        if is_question(&answers) {
+            answers
+        } else {
+            vec![text::normalize_name(name)]
+        }
+    });
+    let names: Vec<String> = names.filter(|name| !name.is_empty()).collect();
+    if names.is_empty() {
+        return Err(ListError::new("no candidate was given")
+            .advise("give --candidate NAME, once for each, or --candidates FILE"));
+    }
+    Ok(names)
+}
+
+/// The rules of an election with several contests.
+pub fn rules_of_contests(
+    night: Night,
+    contests: &[Contest],
+    sheets: &Sheets,
+    (ballot, kinds): (&Ballot, &LineKinds),
+    warn: Warn,
+) -> Result<Rules> {
+    let name_lists: Vec<&[String]> = contests.iter().map(|it| it.candidates.as_slice()).collect();
+    warn_of_non_candidates(&name_lists, kinds, warn);
+    let rules = night.rules_of_contests(contests, sheets, ballot);
+    rules.map(|it| with_kinds(it, kinds)).map_err(|why| {
+        let mentions_threshold = why.contains("threshold");
+        let failure = ListError::new("cannot make a rule file").why([why]);
+        if mentions_threshold {
+            return failure;
+        }
+        failure.advise(
+            "give each precinct only its own contests in a column `contests`, or save lines with \
+                 --no-write-ins and --no-blank-ballots",
+        )
+    })
+}
+
+/// The rules of an election with one list of candidates.
+pub fn rules_of_one_contest(
+    night: Night,
+    names: &[String],
+    (ballot, kinds): (&Ballot, &LineKinds),
+    winning: Winning,
+    warn: Warn,
+) -> Result<Rules> {
+    warn_of_non_candidates(&[names], kinds, warn);
+    let rules_error = |why| ListError::new("cannot make a rule file").why([why]);
+    let rules = night.rules(names, ballot, winning);
+    let rules = rules.map_err(rules_error)?;
+    names::parse_rules(&rules.to_string()).map_err(|error| rules_error(error.what))?;
+    Ok(with_kinds(rules, kinds))
+}
+
+/// What the organiser has said about lines, by their names.
+pub type LineKinds = BTreeMap<String, LineKind>;
+
+fn with_kinds(rules: Rules, kinds: &LineKinds) -> Rules {
+    rules.with_line_kinds(|line| {
+        let stated = kinds.get(&line.name).copied();
+        stated.unwrap_or_else(|| proposed_kind(&line.name))
+    })
+}
+
+/// Names the lines that do not become candidates, and those that perhaps should not.
+fn warn_of_non_candidates(contests: &[&[String]], kinds: &LineKinds, warn: Warn) {
+    let unsettled = contests.iter().map(|names| {
+        let names = names.iter().filter(|it| !kinds.contains_key(*it));
+        names.cloned().collect()
+    });
+    let unsettled: Vec<Vec<String>> = unsettled.collect();
+    for warning in doubtful_line_warnings(&unsettled) {
+        warn(&warning);
+    }
+    let names = contests.iter().copied().flatten().map(String::as_str);
+    let non_candidates: BTreeSet<&str> = names.filter(|name| is_no_candidate(name)).collect();
+    if !non_candidates.is_empty() {
+        warn(&format!(
+            "these are no candidates, and are left out: {}; chairs report a ballot without a valid vote as blank or rejected",
+            Vec::from_iter(non_candidates).join(", ")
+        ));
+    }
+}
+
+/// The candidates of one contest, and what their file says about how it is won.
+#[derive(Debug, Default)]
+pub struct CandidateList {
+    /// In the order of the file.
+    pub names: Vec<String>,
+    /// Seats, marks and threshold.
+    pub winning: Winning,
+    /// National delegates.
+    pub delegates: DelegateSettings,
+    /// Why the file may mean several seats, although it states none.
+    pub seats_doubt: Option<String>,
+}
+
+impl CandidateList {
+    pub fn from_names(names: Vec<String>) -> Self {
+        Self {
+            names,
+            ..Self::default()
+        }
+    }
+}
+
+/// Reads the column of candidates if the file has one with a known name; otherwise every line is a candidate.
+pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
+    let cell_likeness = |cell: &str| match heading(cell.trim_matches('"')) {
+        Some(_) => Some(Likeness::Exact),
+        None => CandidateColumns::is_heading(cell).then_some(Likeness::Partial),
+    };
+    // A line with only `Family` or `First` is a choice, and no heading.
+    let is_header = |line: &str| {
+        let may_be_partial =
+            line.contains([',', ';', '\t']) || line.to_lowercase().contains("name");
+        let mut cells = line.split([',', ';', '\t']).filter_map(cell_likeness);
+        cells.any(|it| it == Likeness::Exact || may_be_partial)
+    };
+    let text = text::decode(bytes);
+    if text != Err(NotText::Workbook) {
+        let text = text.map_err(|error| {
+            ListError::new(format!("cannot read `{}`", file.display())).why(causes(&error))
+        })?;
+        let mut first_lines = text.lines().take(MAX_HEADER_LINES);
+        if !first_lines.any(is_header) {
+            let names = text.lines().map(str::to_owned).collect();
+            return Ok(CandidateList::from_names(names));
+        }
+    }
+    let read_error = ListError::new("the list of candidates cannot be read");
+    let table = Table::read_any(file, None, cell_likeness)
+        .map_err(|error| read_error.clone().why(causes(&error)))?;
+    if !table.has_header() && table.header().len() > 1 {
+        return Err(no_names_error());
+    }
+    if let Some(contest_column) = ContestColumns::dividing(&table) {
+        let what =
+            format!("the column `{contest_column}` puts the candidates into several contests");
+        return Err(ListError::new(what).advise(
+            "give this file with --contests instead of --candidates; if all run against each other, delete the column",
+        ));
+    }
+    let columns = table.header().iter().enumerate();
+    let best_column = columns
+        .filter_map(|(index, name)| Some((heading(name)?, index, name)))
+        .min();
+    let exact_column = best_column.filter(|(.., name)| name.to_lowercase().contains("candidat"));
+    let only_column = (table.header().len() == 1).then_some(0);
+    let vague_column = best_column.map(|it| it.1).or(only_column);
+    let name_columns = CandidateColumns::find(&table, exact_column.map(|it| it.1), vague_column)
+        .ok_or_else(no_names_error)?;
+    let names = table.rows().map(|row| name_columns.name(row)).collect();
+    let settings =
+        ContestColumns::of_one_contest(&table, name_columns).single_contest_settings(&table);
+    let (winning, delegates, doubts) = settings.map_err(|why| read_error.why([why]))?;
+    for warning in doubts.warnings {
+        warn(&warning);
+    }
+    Ok(CandidateList {
+        names,
+        winning,
+        delegates,
+        seats_doubt: doubts.seats,
+    })
+}
+
+fn no_names_error() -> ListError {
+    ListError::new("no column looks like the names of the candidates")
+        .advise("write `Candidate` above them")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_of_candidates_is_a_list_or_a_table() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("candidates.txt");
+        for text in [
+            "Ana Ruiz\nO’Malley, Jo\n",
+            "\u{feff}Ana Ruiz\r\n\r\n O’Malley, Jo \r\n",
+            "Party;Candidate\nX;Ana Ruiz\nY;O’Malley, Jo\n",
+            "Ballot of 2028\n\"Candidates\"\nAna Ruiz\n\"O’Malley, Jo\"\n",
+        ] {
+            std::fs::write(&file, text).unwrap();
+            let names = read(&file, text.as_bytes(), |_| ()).unwrap().names;
+            let names = clean_names(&names).unwrap();
+            assert_eq!(names, ["Ana Ruiz", "O’Malley, Jo"], "{text}");
+        }
+    }
+
+    #[test]
+    fn read_refuses_candidates_for_different_offices() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("candidates.csv");
+        for (office, is_read) in [("Clerk", false), ("mayor", true), ("", true)] {
+            std::fs::write(
+                &file,
+                format!("Office,Candidate\nMayor,Ash\n{office},Elm\n"),
+            )
+            .unwrap();
+            assert_eq!(
+                read(&file, &std::fs::read(&file).unwrap(), |_| ()).is_ok(),
+                is_read,
+                "{office}"
+            );
+        }
+    }
+}

@@ -1,0 +1,309 @@
+//! Decides what each column of a campaign's table means.
+
+use std::collections::BTreeSet;
+
+use crate::election::{Choice, ColumnKind, Columns};
+use caucus::{ColumnId, Rules};
+use files::text;
+use spreadsheet::{Row, Table};
+
+use super::headings::{Heading, Headings, PLACE_KINDS, cell_name, is_contest_heading};
+use super::splits::{SplitColumns, is_split_heading};
+
+/// Tally's own tables: headings that only they have, and their columns for [`PLACE_KINDS`].
+const EXPORT_LAYOUTS: [([&str; 2], [&str; 3]); 3] = [
+    (["log_size", "place"], ["place", "", ""]),
+    (["log_size", "unit"], ["unit", "", ""]),
+    (["Level", "Precincts included"], ["", "County", "Precinct"]),
+];
+
+/// The names of a column that completes the name of the row's contest.
+const DISTRICT_NAMES: [&str; 4] = ["district", "district number", "dist", "distrito"];
+
+/// What a person has said about the columns.
+#[derive(Debug, Default)]
+pub struct Choices {
+    /// The columns that name a precinct.
+    pub places: Vec<Choice>,
+    /// The sheet's column for figures that have only a candidate's name.
+    pub figures: Option<String>,
+}
+
+/// The meaning of a table's columns.
+#[derive(Debug)]
+pub struct Layout<'a> {
+    pub(super) table: &'a Table,
+    pub(super) headings: &'a Headings,
+    pub(super) precinct_columns: Columns,
+    /// The columns with figures, each with its index.
+    pub(super) figures: Vec<(usize, &'a Heading)>,
+    pub(super) group_column: Option<usize>,
+    /// Its cells name a column of the sheet, such as `final`.
+    pub(super) column_name_column: Option<usize>,
+    pub(super) contest_column: Option<usize>,
+    /// The same column, which a table may also have if the election has no contests.
+    pub(super) any_contest_column: Option<usize>,
+    pub(super) district_column: Option<usize>,
+    pub(super) splits: SplitColumns,
+    /// The sheet's column if neither heading nor row names one.
+    pub(super) default_sheet_column: Option<ColumnId>,
+    /// Whether the sheet has one figure for each candidate.
+    pub(super) form_has_one_column: bool,
+    is_export: bool,
+    /// What messages call each column.
+    labels: Vec<String>,
+}
+
+impl<'a> Layout<'a> {
+    /// Finds the columns. The error has the cause and the remedy.
+    pub fn of(
+        table: &'a Table,
+        headings: &'a Headings,
+        rules: &Rules,
+        choices: &Choices,
+    ) -> Result<Self, String> {
+        let has_heading = |name: &&str| table.header().iter().any(|heading| heading == name);
+        let export = EXPORT_LAYOUTS
+            .iter()
+            .find(|(own_headings, _)| own_headings.iter().all(has_heading));
+        let export_columns = export
+            .iter()
+            .flat_map(|(_, columns)| PLACE_KINDS.iter().zip(columns));
+        let export_choices = export_columns.map(|(kind, header)| Choice::new(*kind, header));
+        let chosen: Vec<Choice> = export_choices.chain(choices.places.clone()).collect();
+        let precinct_columns = guess_precinct_columns(table, headings, &chosen)?;
+        let key_column = precinct_columns.place(precinct_columns.key());
+        if key_column.is_none() {
+            return Err("no column names the precincts; give `--column name=HEADER` or `--column id=HEADER`".to_owned());
+        }
+        let column_headings = known_columns(table, headings, &precinct_columns);
+        let index_of = |heading_kind: Heading| {
+            let column = column_headings.iter().find(|(_, it)| **it == heading_kind);
+            column.map(|(index, _)| *index)
+        };
+        let mut layout = Self {
+            table,
+            headings,
+            precinct_columns,
+            figures: Vec::new(),
+            group_column: index_of(Heading::GroupNames),
+            column_name_column: index_of(Heading::ColumnNames),
+            contest_column: index_of(Heading::ContestNames),
+            any_contest_column: None,
+            district_column: None,
+            splits: SplitColumns::default(),
+            default_sheet_column: default_sheet_column(headings, rules, choices)?,
+            form_has_one_column: rules.form().columns().len() == 1,
+            is_export: export.is_some(),
+            labels: labels(table),
+        };
+        let figures = column_headings
+            .iter()
+            .filter(|(_, it)| layout.can_name_cell(it));
+        layout.figures = figures.copied().collect();
+        layout.check_figures(rules, &column_headings)?;
+        layout.find_other_columns();
+        Ok(layout)
+    }
+
+    /// Finds the columns that tell rows apart and name no precinct, candidate or figure.
+    fn find_other_columns(&mut self) {
+        let header = self.table.header();
+        let other = self.other_columns();
+        let find_heading = |fits: fn(&str) -> bool| {
+            let mut indexes = other.iter().copied();
+            indexes.find(|index| header.get(*index).is_some_and(|name| fits(name)))
+        };
+        let contest_column = self.contest_column;
+        self.any_contest_column = contest_column.or_else(|| find_heading(is_contest_heading));
+        self.district_column = contest_column.and_then(|_| find_heading(is_district_heading));
+        if !self.is_export {
+            self.splits = SplitColumns::new(self.table, self.other_columns().into_iter());
+        }
+    }
+
+    /// The indexes of the columns that have values and no known meaning.
+    fn other_columns(&self) -> Vec<usize> {
+        let label_columns = [
+            self.group_column,
+            self.column_name_column,
+            self.contest_column,
+            self.district_column,
+        ];
+        let mut read_indexes: BTreeSet<usize> = label_columns.into_iter().flatten().collect();
+        read_indexes.extend(self.figures.iter().map(|(index, _)| *index));
+        read_indexes.extend(self.splits.columns());
+        let is_read =
+            |index: usize| self.precinct_columns.uses(index) || read_indexes.contains(&index);
+        let has_values = |index: usize| self.table.rows().any(|row| !row.cell(index).is_empty());
+        let unread = (0..self.table.header().len()).filter(|index| !is_read(*index));
+        unread.filter(|index| has_values(*index)).collect()
+    }
+
+    /// Whether a unit is expected to have several rows, which then repeat the numbers of the room or of a contest.
+    pub(super) fn has_several_rows_for_unit(&self) -> bool {
+        let label_columns = [
+            self.group_column,
+            self.column_name_column,
+            self.contest_column,
+        ];
+        label_columns.iter().any(Option::is_some) || !self.splits.modes.is_empty()
+    }
+
+    /// Whether rows supply what this heading lacks to name a cell.
+    fn can_name_cell(&self, heading: &Heading) -> bool {
+        let has_sheet_column =
+            self.column_name_column.is_some() || self.default_sheet_column.is_some();
+        match heading {
+            Heading::Cell(_) => true,
+            Heading::Group(_) => has_sheet_column,
+            Heading::Column(_) => self.group_column.is_some(),
+            Heading::UnnamedFigure => has_sheet_column && self.group_column.is_some(),
+            Heading::GroupNames | Heading::ColumnNames | Heading::ContestNames => false,
+        }
+    }
+
+    fn check_figures(
+        &self,
+        rules: &Rules,
+        column_headings: &[(usize, &Heading)],
+    ) -> Result<(), String> {
+        let lacks_column = |heading: &Heading| {
+            let has_group = matches!(heading, Heading::Group(_))
+                || *heading == Heading::UnnamedFigure && self.group_column.is_some();
+            has_group && !self.can_name_cell(heading)
+        };
+        let is_shared = |it: &Heading| matches!(it, Heading::Cell(cell) if cell.group.is_none());
+        let has_only_shared = self.figures.iter().all(|(_, it)| is_shared(it));
+        if has_only_shared
+            && let Some((index, _)) = column_headings.iter().find(|(_, it)| lacks_column(it))
+        {
+            let label = self.label(*index);
+            return Err(format!(
+                "`{label}` does not say which column of the sheet it has; {}",
+                figures_advice(rules)
+            ));
+        }
+        match rules.cells().find(|cell| cell.group.is_some()) {
+            Some(cell) if self.figures.is_empty() => Err(format!(
+                "no heading names figures of this election; write headings such as `{}`",
+                cell_name(rules, &cell)
+            )),
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// Whether a row of one of Tally's own tables has a sum, or a figure that is on no sheet.
+    pub(super) fn is_computed_row(&self, row: Row<'_>) -> bool {
+        self.is_export
+            && (!["", "precinct", "Precinct", "satellite"].contains(&row.text("level"))
+                || !matches!(row.text("basis"), "" | "reported")
+                || row.text("set") == ColumnId::SDE.as_str())
+    }
+
+    pub(super) fn label(&self, index: usize) -> String {
+        self.labels.get(index).cloned().unwrap_or_default()
+    }
+
+    /// The names of the columns by which precincts are found.
+    pub fn place_columns(&self) -> Vec<String> {
+        let kinds = PLACE_KINDS.iter();
+        let indexes = kinds.flat_map(|kind| self.precinct_columns.places(*kind));
+        indexes.map(|index| self.label(*index)).collect()
+    }
+
+    /// The names of the columns that have values and no known meaning.
+    pub fn unread_columns(&self) -> Vec<String> {
+        let unread_indexes = self.other_columns().into_iter();
+        unread_indexes.map(|index| self.label(index)).collect()
+    }
+}
+
+/// The headings of the columns that name no precinct, each with its index.
+fn known_columns<'a>(
+    table: &Table,
+    headings: &'a Headings,
+    precinct_columns: &Columns,
+) -> Vec<(usize, &'a Heading)> {
+    let column_headings = table.header().iter().enumerate();
+    let column_headings = column_headings.filter(|(index, _)| !precinct_columns.uses(*index));
+    let mut meanings = column_headings
+        .clone()
+        .filter_map(|(_, name)| headings.find(name));
+    let has_contests = meanings.any(|it| *it == Heading::ContestNames);
+    // If each row names its contest, a heading that several contests have is clear.
+    let in_any_contest = |name: &str| headings.find_in_any_contest(name).filter(|_| has_contests);
+    column_headings
+        .filter_map(|(index, name)| {
+            Some((index, headings.find(name).or_else(|| in_any_contest(name))?))
+        })
+        .collect()
+}
+
+fn is_district_heading(name: &str) -> bool {
+    DISTRICT_NAMES.contains(&text::words(name).join(" ").as_str())
+}
+
+/// [`Columns::label`] of each column, without comparing each name with all before it.
+fn labels(table: &Table) -> Vec<String> {
+    let mut names_seen = BTreeSet::new();
+    let mut labels = Vec::new();
+    for (index, name) in table.header().iter().enumerate() {
+        labels.push(if !name.is_empty() && names_seen.insert(name) {
+            name.clone()
+        } else {
+            Columns::label(table, index)
+        });
+    }
+    labels
+}
+
+/// Guesses the columns that name a precinct. A candidate's column is none of them, even if she is called `Ward` or `No`.
+fn guess_precinct_columns(
+    table: &Table,
+    headings: &Headings,
+    chosen: &[Choice],
+) -> Result<Columns, String> {
+    let guess = Columns::among(PLACE_KINDS, table, chosen)?;
+    let has_figures = |index: &usize| {
+        table.header().get(*index).is_some_and(|name| {
+            headings.find(name).is_some() || headings.find_in_any_contest(name).is_some()
+        })
+    };
+    // In a table that is sorted by way of voting, that column has blocks as counties do.
+    let county = guess.place(ColumnKind::County);
+    let county = county.and_then(|index| table.header().get(index));
+    let has_splits = county.is_some_and(|name| is_split_heading(name));
+    let misread_kinds = PLACE_KINDS.iter().filter(|kind| {
+        guess.places(**kind).iter().any(has_figures) || (has_splits && **kind == ColumnKind::County)
+    });
+    let opt_outs: Vec<Choice> = misread_kinds.map(|kind| Choice::new(*kind, "")).collect();
+    if opt_outs.is_empty() {
+        return Ok(guess);
+    }
+    Columns::among(PLACE_KINDS, table, &[&opt_outs, chosen].concat())
+}
+
+fn default_sheet_column(
+    headings: &Headings,
+    rules: &Rules,
+    choices: &Choices,
+) -> Result<Option<ColumnId>, String> {
+    match (&choices.figures, rules.form().columns()) {
+        (Some(name), _) => match headings.find(name) {
+            Some(Heading::Column(id)) => Ok(Some(*id)),
+            _ => Err(format!(
+                "the sheet has no column `{name}`; {}",
+                figures_advice(rules)
+            )),
+        },
+        (None, [only]) => Ok(Some(only.id)),
+        (None, _) => Ok(None),
+    }
+}
+
+fn figures_advice(rules: &Rules) -> String {
+    let columns = rules.form().columns();
+    let ids: Vec<&str> = columns.iter().map(|it| it.id.as_str()).collect();
+    format!("give --figures with one of {}", ids.join(", "))
+}

@@ -1,0 +1,358 @@
+//! A comparison as text and as JSON. The text shortens long lists of what was not compared; the JSON has all.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::num::NonZeroUsize;
+
+use caucus::{Difference, GroupId, Ranking, Rules, Sde, Unit, UnitId, counted};
+use results::page::area_name;
+use serde::ser::{Serialize, SerializeMap as _, Serializer};
+use serde_json::{Value, json};
+
+use crate::comparison::comparison::{Comparison, DifferingUnit};
+use crate::comparison::counts::LeftOut;
+use crate::comparison::effect::{Effect, Shift};
+use crate::comparison::headings::cell_name;
+use crate::comparison::layout::Layout;
+use crate::comparison::occurrences::AddedRows;
+use crate::comparison::published::PublishedSheets;
+
+/// How many causes or precincts the text names in one list, and how many lines for one cause.
+const MAX_LISTED: usize = 30;
+const MAX_LINES: usize = 5;
+
+/// Everything that `tally compare` shows.
+#[derive(Debug)]
+pub struct Listing<'a> {
+    /// The size of the log that the published figures are from.
+    pub tree_size: u64,
+    /// How the campaign's table was read.
+    pub layout: &'a Layout<'a>,
+    /// The rows and cells that were not compared.
+    pub left_out: &'a [LeftOut],
+    /// The rows that were added up.
+    pub added: &'a [AddedRows],
+    /// One for each contest that the file has; only one in an election without contests.
+    pub contests: Vec<ContestListing<'a>>,
+}
+
+/// The comparison of one count.
+#[derive(Debug)]
+pub struct ContestListing<'a> {
+    published: &'a PublishedSheets,
+    comparison: &'a Comparison<'a>,
+    listed_units: &'a [DifferingUnit<'a>],
+}
+
+/// The facts of a single comparison stand at the top level. Those of contests are also in `contests`.
+impl Serialize for Listing<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("tree_size", &self.tree_size)?;
+        if let [only] = self.contests.as_slice() {
+            for (name, value) in only.json_fields() {
+                map.serialize_entry(name, &value)?;
+            }
+        }
+        if self
+            .contests
+            .iter()
+            .any(|it| it.rules().contest().is_some())
+        {
+            map.serialize_entry("contests", &self.contests)?;
+        }
+        map.serialize_entry("unread_columns", &self.layout.unread_columns())?;
+        // `json!` sorts the fields by name, as the released format has them.
+        map.serialize_entry("left_out", &json!(self.left_out))?;
+        map.serialize_entry("added", &json!(self.added))?;
+        map.end()
+    }
+}
+
+impl Serialize for ContestListing<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.json_fields())
+    }
+}
+
+impl<'a> Listing<'a> {
+    /// The listed differences of each unit in all its contests, with the cells of its report.
+    pub fn differences(&self) -> Vec<(&'a Unit, Vec<Difference>)> {
+        let mut units: Vec<(&Unit, Vec<Difference>)> = Vec::new();
+        let mut indexes: BTreeMap<&UnitId, usize> = BTreeMap::new();
+        for contest in &self.contests {
+            for DifferingUnit { unit, cells, .. } in contest.listed_units {
+                let cells = cells.iter().map(|it| Difference {
+                    cell: contest.rules().whole_cell(&it.cell),
+                    ..*it
+                });
+                let index = *indexes.entry(&unit.id).or_insert(units.len());
+                match units.get_mut(index) {
+                    Some((_, unit_cells)) => unit_cells.extend(cells),
+                    None => units.push((unit, cells.collect())),
+                }
+            }
+        }
+        units
+    }
+
+    /// The text, and how to dispute the differences.
+    pub fn text_with_next_step(&self) -> String {
+        let text = self.text();
+        if self.contests.iter().all(|it| it.listed_units.is_empty()) {
+            return text;
+        }
+        let next_step = "To dispute them, add `--dispute REASON --key FILE`.";
+        format!("{text}\n{next_step} --top and --unit choose precincts.")
+    }
+
+    /// The summary is last, where it stays on the screen.
+    pub fn text(&self) -> String {
+        let units = self.contests.iter();
+        let units =
+            units.flat_map(|contest| contest.listed_units.iter().map(|it| contest.unit_lines(it)));
+        let key_columns = self.layout.place_columns().join("`, `");
+        let sections = units
+            .chain([self.added_lines(), self.not_compared_lines()])
+            .chain(
+                self.contests
+                    .iter()
+                    .map(|contest| contest.summary(&key_columns)),
+            )
+            .filter(|lines| !lines.is_empty());
+        let paragraphs: Vec<String> = sections.map(|lines| lines.join("\n")).collect();
+        paragraphs.join("\n\n")
+    }
+
+    fn added_lines(&self) -> Vec<String> {
+        let mut lines = Vec::from_iter(self.added.first().map(|_| "Added up:".to_owned()));
+        for added in self.added {
+            let (numbers, column) = (line_numbers(&added.lines), &added.column);
+            lines.push(format!("  {numbers}: rows that differ in `{column}`"));
+            if !added.totals.is_empty() {
+                let totals = line_numbers(&added.totals);
+                lines.push(format!("  {totals}: their totals, not counted again"));
+            }
+        }
+        lines
+    }
+
+    fn not_compared_lines(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        for (state, units) in [
+            ("not published", self.units(|it| &it.withheld)),
+            ("not reported", self.units(|it| &it.unreported)),
+        ] {
+            if !units.is_empty() {
+                let names = units.iter().map(|it| format!("{} ({})", it.name, it.id));
+                let names = truncate_list(names, MAX_LISTED).join(", ");
+                let count = counted(units.len(), "precinct");
+                lines.push(format!("{count} {state}: {names}"));
+            }
+        }
+        let columns = self.layout.unread_columns();
+        if !columns.is_empty() {
+            let (count, names) = (counted(columns.len(), "column"), columns.join("`, `"));
+            lines.push(format!("{count} that no cell of the sheet fits: `{names}`"));
+        }
+        lines.extend(left_out_lines(self.left_out));
+        let heading = lines.first().map(|_| "Not compared:".to_owned());
+        let indented = lines.iter().map(|line| format!("  {line}"));
+        heading.into_iter().chain(indented).collect()
+    }
+
+    /// The units that any comparison has in one of its lists, ascending by id.
+    fn units(&self, list: for<'c> fn(&'c Comparison<'a>) -> &'c Vec<&'a Unit>) -> Vec<&'a Unit> {
+        let units = self
+            .contests
+            .iter()
+            .flat_map(|contest| list(contest.comparison));
+        let units: BTreeMap<_, _> = units.map(|unit| (&unit.id, *unit)).collect();
+        units.into_values().collect()
+    }
+}
+
+impl<'a> ContestListing<'a> {
+    /// Lists the first `top` units that differ, or all.
+    pub fn new(
+        published: &'a PublishedSheets,
+        comparison: &'a Comparison<'a>,
+        top: Option<NonZeroUsize>,
+    ) -> Self {
+        let top = top.and_then(|top| comparison.differing.get(..top.get()));
+        Self {
+            published,
+            comparison,
+            listed_units: top.unwrap_or(&comparison.differing),
+        }
+    }
+
+    fn json_fields(&self) -> impl Iterator<Item = (&'static str, Value)> {
+        let contest = self.rules().contest().into_iter();
+        let contest = contest.flat_map(|it| {
+            [
+                ("contest", json!(it.id.as_str())),
+                ("contest_name", json!(it.name)),
+            ]
+        });
+        let comparison = self.comparison;
+        let ids = |units: &[&Unit]| units.iter().map(|it| it.id.as_str()).collect::<Value>();
+        let [lead, claimed_lead] = comparison.rankings.each_ref().map(|ranking| {
+            let (top_lines, margin) = ranking.as_ref().map_or_default(Ranking::first);
+            let leaders: Vec<&str> = top_lines.iter().map(|line| line.group.as_str()).collect();
+            json!({ "leaders": leaders, "margin": self.amount_text(&margin) })
+        });
+        let differences = self.listed_units.iter().map(|it| self.unit_json(it));
+        contest.chain([
+            ("units_compared", json!(comparison.units)),
+            ("cells_compared", json!(comparison.cells)),
+            ("units_differing", json!(comparison.differing.len())),
+            ("measure", json!(self.measure_name())),
+            ("lead", lead),
+            ("claimed_lead", claimed_lead),
+            ("delegate_moves", json!(comparison.delegate_moves())),
+            ("differences", differences.collect()),
+            ("withheld", ids(&comparison.withheld)),
+            ("unreported", ids(&comparison.unreported)),
+        ])
+    }
+
+    fn unit_json(&self, differing: &DifferingUnit<'_>) -> Value {
+        let (unit, effect) = (differing.unit, &differing.effect);
+        let cells = differing.cells.iter().map(|Difference { cell, head, other }| {
+            let group = cell.group.as_ref().map(GroupId::as_str);
+            json!({ "group": group, "column": cell.column.as_str(), "published": head, "claimed": other })
+        });
+        let shifts = effect.shifts.iter();
+        let shifts = shifts.map(|(group, shift)| (group.as_str(), self.shift_text(shift)));
+        json!({
+            "unit": unit.id.as_str(),
+            "name": unit.name,
+            "county": area_name(&self.published.roster, self.rules(), unit),
+            "effect": self.amount_text(&effect.size),
+            "shifts": shifts.collect::<Value>(),
+            "delegate_sums": effect.delegate_sums,
+            "undecided": effect.undecided,
+            "cells": cells.collect::<Value>(),
+        })
+    }
+
+    fn unit_lines(&self, differing: &DifferingUnit<'_>) -> Vec<String> {
+        let (unit, effect) = (differing.unit, &differing.effect);
+        let area = area_name(&self.published.roster, self.rules(), unit);
+        let contest = self.rules().contest().map(|it| format!(": {}", it.name));
+        let contest = contest.unwrap_or_default();
+        let area = if area == unit.name {
+            String::new()
+        } else {
+            format!(", {area}")
+        };
+        let mut lines = vec![format!("{}{area} ({}){contest}", unit.name, unit.id)];
+        for Difference { cell, head, other } in &differing.cells {
+            let name = cell_name(self.rules(), cell);
+            lines.push(format!("  {name}: published {head}, yours {other}"));
+        }
+        let (measure, change) = (self.measure_name(), self.effect_text(effect));
+        lines.push(format!("  effect on {measure}: {change}"));
+        lines.extend(effect.delegate_sums.map(|(published, claimed)| {
+            format!("  check your row: with it the delegates add up to {claimed}, not {published}")
+        }));
+        lines
+    }
+
+    fn effect_text(&self, effect: &Effect) -> String {
+        let shifts = effect.shifts.iter().map(|(group, shift)| {
+            let known_group = self.rules().group(group);
+            let name = known_group.map_or_else(|| group.as_str(), |it| &it.name);
+            format!("{name} {}", self.shift_text(shift))
+        });
+        let undecided = (effect.undecided > 0)
+            .then(|| counted(effect.undecided, "delegate") + " left to chance or to the room");
+        let phrases: Vec<String> = shifts.chain(undecided).collect();
+        if phrases.is_empty() {
+            "none".to_owned()
+        } else {
+            phrases.join(", ")
+        }
+    }
+
+    /// `key_columns` names the columns by which precincts were found.
+    fn summary(&self, key_columns: &str) -> Vec<String> {
+        let contest = self.rules().contest();
+        let mut lines = Vec::from_iter(contest.map(|it| format!("{} ({})", it.name, it.id)));
+        lines.extend(self.summary_lines(key_columns));
+        lines
+    }
+
+    fn summary_lines(&self, key_columns: &str) -> Vec<String> {
+        let (comparison, differing) = (self.comparison, &self.comparison.differing);
+        if comparison.units == 0 {
+            return vec!["Nothing was compared: none of your precincts is published.".to_owned()];
+        }
+        let figures_text = |cells: usize, units: usize| {
+            let (cells, units) = (counted(cells, "figure"), counted(units, "precinct"));
+            format!("{cells} in {units}")
+        };
+        let compared = figures_text(comparison.cells, comparison.units);
+        let compared_line = format!("Compared: {compared}, found by `{key_columns}`.");
+        if differing.is_empty() {
+            return vec![compared_line, "None of them differs.".to_owned()];
+        }
+        let differing_cells = differing.iter().map(|it| it.cells.len()).sum();
+        let different = figures_text(differing_cells, differing.len());
+        let top_remark = (self.listed_units.len() < differing.len())
+            .then(|| format!("; --top lists {}", self.listed_units.len()));
+        let [published, claimed] = comparison
+            .rankings
+            .each_ref()
+            .map(|ranking| ranking.as_ref().map_or_default(Ranking::headline_text));
+        let mut lines = vec![
+            compared_line,
+            format!("Different: {different}{}.", top_remark.unwrap_or_default()),
+            format!("Published: {published}"),
+            format!("With your figures: {claimed}"),
+        ];
+        let moves = comparison.delegate_moves();
+        lines.extend(moves.map(|it| format!("With them, {it}.")));
+        lines
+    }
+
+    fn shift_text(&self, shift: &Shift) -> String {
+        match shift {
+            Shift::Gain(increase) => format!("+{}", self.amount_text(increase)),
+            Shift::Loss(decrease) => format!("-{}", self.amount_text(decrease)),
+        }
+    }
+
+    fn amount_text(&self, amount: &Sde) -> String {
+        amount.decimal(self.rules().award().map_or(0, |_| 4))
+    }
+
+    fn measure_name(&self) -> &'static str {
+        self.rules()
+            .award()
+            .map_or("votes", |_| "delegate equivalents")
+    }
+
+    const fn rules(&self) -> &Rules {
+        &self.published.rules
+    }
+}
+
+/// One line for each cause.
+fn left_out_lines(causes: &[LeftOut]) -> Vec<String> {
+    let line = |LeftOut { lines, why }: &LeftOut| format!("{}: {why}", line_numbers(lines));
+    truncate_list(causes.iter().map(line), MAX_LISTED)
+}
+
+fn line_numbers(lines: &BTreeSet<u64>) -> String {
+    let noun = if lines.len() == 1 { "line" } else { "lines" };
+    let numbers = truncate_list(lines.iter().map(u64::to_string), MAX_LINES);
+    format!("{noun} {}", numbers.join(", "))
+}
+
+fn truncate_list(all: impl ExactSizeIterator<Item = String>, max: usize) -> Vec<String> {
+    let more = all.len().saturating_sub(max);
+    all.take(max)
+        .chain((more > 0).then(|| format!("and {more} more (see --json)")))
+        .collect()
+}

@@ -1,0 +1,37 @@
+//! Compares a campaign's own figures with the published ones. This module uses no network and signs nothing.
+//!
+//! ```text
+//! file ─► Headings::open ─► Table ─► Layout ─► Counts ─┐
+//! a node's results ─► PublishedSheets ─────────────────┴─► Comparison, with an Effect for each unit
+//! ```
+//!
+//! With contests, headings and counts have the cells of whole reports. [`Counts::part`] gives one contest's share, and
+//! each contest has its own published sheets and its own comparison.
+//!
+//! An empty cell is no figure. Every other row, column or cell that is not compared is named, and so are the rows that
+//! are added up.
+
+mod blank;
+mod cells;
+mod comparison;
+mod contest_name;
+mod counts;
+mod effect;
+mod headings;
+mod layout;
+mod listing;
+mod names;
+mod occurrences;
+mod published;
+mod splits;
+mod template;
+
+pub use comparison::{Comparison, DifferingUnit};
+pub use counts::{Counts, LeftOut};
+pub use effect::{Effect, Shift};
+pub use headings::{Headings, PLACE_KINDS, cell_name};
+pub use layout::{Choices, Layout};
+pub use listing::{ContestListing, Listing};
+pub use occurrences::AddedRows;
+pub use published::PublishedSheets;
+pub use template::{template, template_of};

@@ -1,0 +1,43 @@
+//! An empty table for a campaign's figures.
+
+use caucus::{Cell, Roster, Rules};
+use results::page::area_name;
+use results::{as_name, as_text};
+
+use super::headings::cell_name;
+
+/// A CSV file with one row for each unit and one column for each cell, in the order of the paper sheet. It begins with
+/// a byte order mark, without which Excel misreads accents.
+pub fn template(rules: &Rules, roster: &Roster) -> Result<Vec<u8>, csv::Error> {
+    write_csv(rules, roster, &rules.cells().collect::<Vec<_>>())
+}
+
+/// As [`template`], with only the units and cells of one contest. Its headings name the contest.
+pub fn template_of(rules: &Rules, roster: &Roster, contest: &Rules) -> Result<Vec<u8>, csv::Error> {
+    let cells: Vec<Cell> = contest.cells().map(|it| contest.whole_cell(&it)).collect();
+    write_csv(rules, &roster.part(rules, contest), &cells)
+}
+
+/// A cell that is not on a unit's sheet has `n/a`.
+fn write_csv(rules: &Rules, roster: &Roster, cells: &[Cell]) -> Result<Vec<u8>, csv::Error> {
+    let mut table = csv::Writer::from_writer(Vec::from("\u{feff}"));
+    let names = cells.iter().map(|cell| as_text(&cell_name(rules, cell)));
+    let labels = ["Precinct ID", "County", "Precinct name"].map(str::to_owned);
+    table.write_record(labels.into_iter().chain(names))?;
+    let mut units: Vec<_> = roster.precincts().collect();
+    units.sort_by_key(|unit| area_name(roster, rules, unit));
+    for unit in units {
+        let labels = [
+            as_text(unit.id.as_str()),
+            as_name("County", area_name(roster, rules, unit)),
+            as_name("Precinct", &unit.name),
+        ];
+        let unit_rules = rules.of_unit(unit);
+        let figures = cells.iter().map(|cell| match &cell.group {
+            Some(group) if unit_rules.row_name(group).is_none() => "n/a".to_owned(),
+            Some(_) | None => String::new(),
+        });
+        table.write_record(labels.into_iter().chain(figures))?;
+    }
+    table.into_inner().map_err(|it| it.into_error().into())
+}

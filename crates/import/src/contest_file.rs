@@ -1,0 +1,129 @@
+//! Reads the file of `--contests`, and gives the precincts their sheets.
+
+use std::path::Path;
+
+use spreadsheet::Table;
+
+use crate::Warn;
+use crate::election::{
+    self, Choice, ColumnKind, Columns, Contest, ContestColumns, ContestMarks, Precinct, Problem,
+    SheetProblems, Sheets,
+};
+use crate::error::{ListError, Result};
+use crate::table::{check_table, has_several_tabs, problems_error};
+
+pub type ContestsAndSheets = (Vec<Contest>, Sheets);
+
+/// The contests, and the file that lists them.
+#[derive(Debug)]
+pub struct ContestFile<'f> {
+    file: &'f Path,
+    /// In the order of the paper.
+    pub contests: Vec<Contest>,
+}
+
+impl<'f> ContestFile<'f> {
+    /// Reads a table with a row for each candidate.
+    pub fn read(file: &'f Path, tab: Option<&str>, warn: Warn) -> Result<Self> {
+        let opened = Table::read_any(file, tab, ContestColumns::likeness);
+        let is_ambiguous = opened.as_ref().is_err_and(has_several_tabs);
+        let table = check_table(opened, file, "contests", warn).map_err(|failure| {
+            if is_ambiguous {
+                // --sheet chooses the sheet with the precincts.
+                failure.advise("save the sheet with the contests as a file of its own")
+            } else {
+                failure
+            }
+        })?;
+        let columns = ContestColumns::find(&table).map_err(|what| {
+            ListError::new(format!("in `{}`, {what}", file.display())).advise(
+                "write `Contest` and `Candidate` above the columns, and give each candidate a row; if all run for one office, give the file with --candidates instead",
+            )
+        })?;
+        let contests = election::contests(&table, &columns)
+            .map_err(|problems| lines_error(file, &problems))?;
+        let unused = columns.unused(&table);
+        if !unused.is_empty() {
+            let (file, unused) = (file.display(), unused.join(", "));
+            warn(&format!("`{file}`: these columns are not used: {unused}"));
+        }
+        let doubts = columns.doubts(&table, &contests);
+        if let Some(doubt) = doubts.seats {
+            return Err(ListError::new("the number of seats is not clear; nothing was written")
+                .why([doubt])
+                .advise("write how many people each contest elects into a column `seats`, also if it is 1"));
+        }
+        for warning in doubts.warnings {
+            warn(&warning);
+        }
+        Ok(Self { file, contests })
+    }
+
+    /// Finds the columns of a list of precincts that mark contests. Refuses a further column that names contests.
+    pub(crate) fn find_marks(
+        &self,
+        table: &Table,
+        columns: &mut Columns,
+        overrides: &[Choice],
+    ) -> Result<ContestMarks> {
+        let is_chosen = overrides.iter().any(|it| it.kind == ColumnKind::Contests);
+        if is_chosen && columns.place(ColumnKind::Contests).is_none() {
+            return Ok(ContestMarks::default());
+        }
+        let marks = ContestMarks::find(table, columns, &self.contests);
+        let missed_column = election::overlooked_contests(table, columns, &self.contests);
+        let Some(column) = missed_column.filter(|_| !is_chosen) else {
+            return Ok(marks);
+        };
+        let what = format!(
+            "the column `{column}` seems to say which contests a precinct has; nothing was written"
+        );
+        Err(ListError::new(what).advise(format!(
+            "if its cells name contests, give --column 'contests={column}'; join several columns with `+`\n\
+             if it is one contest's column, write only `x` or `yes` where a precinct has that contest\n\
+             otherwise list each precinct's contests in one column `contests`, and give --column contests=contests\n\
+             if every precinct has every contest, give --column contests="
+        )))
+    }
+
+    pub(crate) fn assign_sheets(
+        &self,
+        list_file: &Path,
+        precincts: &mut [Precinct],
+        columns: &Columns,
+        marks: &ContestMarks,
+    ) -> Result<ContestsAndSheets> {
+        let mut contests = self.contests.clone();
+        match election::assign_sheets(precincts, columns, marks, &mut contests) {
+            Ok(sheets) => Ok((contests, sheets)),
+            Err(SheetProblems::OfPrecincts(problems)) => Err(lines_error(list_file, &problems)),
+            Err(SheetProblems::OfContests(problems)) => Err(lines_error(self.file, &problems)),
+        }
+    }
+}
+
+/// The names of the sheets with the precincts and with the contests, if a workbook has both.
+pub fn find_list_tabs(workbook: &Path) -> Option<[String; 2]> {
+    let precinct_likeness = |cell: &str| Columns::likeness(ColumnKind::OF_PRECINCTS, cell, &[]);
+    let precincts = Table::read_any(workbook, None, precinct_likeness).ok()?;
+    let precincts = precincts.sheet()?.to_owned();
+    let contests = Table::read_any(workbook, None, ContestColumns::likeness).ok()?;
+    ContestColumns::find(&contests).ok()?;
+    let contests = contests.sheet().filter(|it| *it != precincts)?.to_owned();
+    Some([precincts, contests])
+}
+
+/// Warns if every voter gets the contests of two districts.
+pub fn warn_of_unassigned_districts(contests: &[Contest], sheets: &Sheets, warn: Warn) {
+    if let Some([one, other]) = election::unassigned_districts(contests, sheets) {
+        warn(&format!(
+            "every voter gets both `{one}` and `{other}`; if that is wrong, give the list of precincts a column with each \
+             precinct's district, named like the office, or a column `contests`"
+        ));
+    }
+}
+
+fn lines_error(file: &Path, problems: &[Problem]) -> ListError {
+    problems_error(file, problems, "nothing was written")
+        .advise("correct the file and run the command again")
+}

@@ -1,0 +1,169 @@
+//! Reads what cells and options say about the national delegates of a contest.
+
+use caucus::{DelegateRounding, DelegateRule, DistrictId};
+use files::text;
+use files::text::{has_listed_word, is_listed_word, words};
+
+use super::winning::Threshold;
+
+const CONDITION_WORDS: &str = "if unless";
+
+/// What was stated about a contest's national delegates.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct DelegateSettings {
+    /// The delegates, as `40`, `25 at large, 3 in each district` or `none`.
+    pub parts: Option<String>,
+    /// The share that a candidate needs for any delegate.
+    pub threshold: Option<Threshold>,
+    /// The share that takes all delegates.
+    pub takes_all: Option<Threshold>,
+    /// How shares become whole delegates.
+    pub rounding: Option<DelegateRounding>,
+}
+
+impl DelegateSettings {
+    /// Reads the cells of one row, which may be empty.
+    pub fn from_cells(cells: [&str; 4]) -> Result<Self, String> {
+        let [parts, threshold, takes_all, rounding] =
+            cells.map(|it| Some(it).filter(|it| !it.is_empty()));
+        let others = Self {
+            parts: parts.map(|it| text::without_exponent(it).unwrap_or_else(|| it.to_owned())),
+            threshold: threshold.map(Self::parse_share).transpose()?,
+            takes_all: None,
+            rounding: rounding.map(Self::parse_rounding).transpose()?,
+        };
+        let from_takes_all = takes_all.map(Self::parse_takes_all).transpose()?;
+        Ok(from_takes_all.unwrap_or_default().or(others))
+    }
+
+    /// Reads who takes all delegates: a share, `never`, `most votes` or `most votes in each district`.
+    pub fn parse_takes_all(text: &str) -> Result<Self, String> {
+        let mut words = words(text);
+        words.retain(|it| !is_listed_word(it, "the a simple with candidate winner takes take all wins and in by per each every for of whole vote votes congressional"));
+        let (by_part, by_state) = ("district districts cd part", "state statewide");
+        let is_by_part = has_listed_word(&words, by_part);
+        words.retain(|it| !is_listed_word(it, by_part) && !is_listed_word(it, by_state));
+        let rounding = if is_by_part {
+            DelegateRounding::MostVotesByPart
+        } else {
+            DelegateRounding::MostVotes
+        };
+        let rounding = is_listed_word(&words.concat(), "plurality most highest firstplace")
+            .then_some(rounding);
+        let takes_all = match Self::parse_share(text) {
+            _ if rounding.is_some() => Threshold::Plurality,
+            Ok(Threshold::Share(share)) if share.of(2) < 2 => {
+                return Err(format!(
+                    "two candidates could reach `{text}`; the share that takes all must be more than half"
+                ));
+            }
+            Ok(share) => share,
+            Err(why) if has_listed_word(&words, CONDITION_WORDS) => return Err(why),
+            Err(_) => {
+                return Err(format!(
+                    "`{text}` does not say who takes all; write `most votes`, `most votes in each district`, a share of the whole state's \
+                 votes such as `majority` or `60%`, or `never`"
+                ));
+            }
+        };
+        Ok(Self {
+            takes_all: Some(takes_all),
+            rounding,
+            ..Self::default()
+        })
+    }
+
+    /// Reads a share of the votes. The error has the forms that are understood.
+    pub fn parse_share(text: &str) -> Result<Threshold, String> {
+        match Threshold::parse(text) {
+            _ if ["never", "no", "0", "00", "na"].contains(&words(text).concat().as_str()) => {
+                Ok(Threshold::Plurality)
+            }
+            Ok(share) if share.is_of_votes() => Ok(share),
+            _ if has_listed_word(&words(text), CONDITION_WORDS) => Err(format!(
+                "`{text}` has a condition, and Tally cannot apply one; without it the delegates may be wrong, \
+                 so read \"What Tally cannot apply\" in the manual's page on delegates"
+            )),
+            Ok(_) | Err(_) => Err(format!(
+                "`{text}` is not a share of the votes; write `15%`, `more than 12.5%`, `1/3`, `majority` or `none`"
+            )),
+        }
+    }
+
+    /// The error has the words that are understood.
+    pub fn parse_rounding(text: &str) -> Result<DelegateRounding, String> {
+        DelegateRounding::parse(&words(text).join("-")).ok_or_else(|| {
+            format!("`{text}` is not a way of rounding; write `largest-fraction` or `up-from-top`")
+        })
+    }
+
+    /// These settings, and the `other` ones where these have none.
+    #[must_use]
+    pub fn or(self, other: Self) -> Self {
+        Self {
+            parts: self.parts.or(other.parts),
+            threshold: self.threshold.or(other.threshold),
+            takes_all: self.takes_all.or(other.takes_all),
+            rounding: self.rounding.or(other.rounding),
+        }
+    }
+
+    /// Both statements together, unless they contradict each other.
+    pub(super) fn and(self, other: Self) -> Result<Self, String> {
+        let merged = self.clone().or(other.clone());
+        if merged != other.or(self) {
+            return Err("the rows differ about the national delegates; write the same in all rows, or rename the \
+                        column if it means something else"
+                .to_owned());
+        }
+        Ok(merged)
+    }
+
+    /// In a contest with delegates, a column that is only called `threshold` has theirs.
+    pub(super) fn move_threshold_from(&mut self, threshold: &mut Option<Threshold>) {
+        if self.parts.is_some() && self.threshold.is_none() {
+            self.threshold = threshold.take_if(|it| it.is_of_votes());
+        }
+    }
+
+    /// The `old_rule` rule with these settings. `districts` are those of the contest's precincts.
+    pub fn delegation(
+        &self,
+        old_rule: Option<&DelegateRule>,
+        districts: &[&DistrictId],
+    ) -> Result<Option<DelegateRule>, String> {
+        let is_none = |text: &str| ["", "none", "0"].contains(&words(text).concat().as_str());
+        let mut rule = match (self.parts.as_deref(), old_rule.cloned()) {
+            (Some(text), _) if is_none(text) => return Ok(None),
+            (Some(text), rule) => rule
+                .unwrap_or_default()
+                .with_parsed_seats(text, districts)
+                .map_err(|why| {
+                    format!(
+                        "{why}. All parts follow one rule, so leave out officers who follow another"
+                    )
+                })?,
+            (None, Some(rule)) => rule,
+            (None, None) if *self == Self::default() => return Ok(None),
+            (None, None) => {
+                return Err("a rule for delegates lacks their number; give --delegates, or a column `delegates`".to_owned());
+            }
+        };
+        rule.threshold = self
+            .threshold
+            .map_or(rule.threshold, Threshold::required_share);
+        rule.takes_all = self
+            .takes_all
+            .map_or(rule.takes_all, Threshold::required_share);
+        // Another answer about who takes all replaces `most votes`.
+        let old_rounding =
+            Some(rule.rounding).filter(|it| it.is_proportional() || self.takes_all.is_none());
+        rule.rounding = self.rounding.or(old_rounding).unwrap_or_default();
+        if rule.rounding == DelegateRounding::MostVotesByPart
+            && rule.districts.iter().all(|(id, _)| id.is_state())
+        {
+            return Err("no district has delegates of its own; give them as `3 in each district`, or write `most votes` for the whole state".to_owned());
+        }
+        Ok(Some(rule))
+    }
+}

@@ -1,0 +1,109 @@
+//! Makes the files of an election from a party's list of precincts. This module reads no files and asks
+//! no questions.
+//!
+//! ```text
+//! Table ─► Columns::guess ─► list ─► roster ─► Roster
+//! names, Ballot ─► Night::rules ─► Rules            each kind of night has its template in nights/
+//! Table ─► contests ─► assign_sheets ─► Night::rules_of_contests
+//! Roster ─► staff                                   the people whom headquarters needs
+//! Table, Roster ─► chairs                           whom headquarters can call
+//! ```
+//!
+//! A list may have any columns in any order. Uncertain results are shown before anything is written. A
+//! line that cannot be used is a [`Problem`], so nothing is left out silently.
+
+mod candidate_columns;
+mod candidates;
+mod chairs;
+mod column_kind;
+mod columns;
+mod contest;
+mod contest_columns;
+mod contest_counties;
+mod contest_ids;
+mod contest_marks;
+mod contest_row;
+mod contest_warnings;
+mod contests;
+mod delegates;
+mod districts;
+mod guess;
+mod heading_style;
+mod ids;
+mod joined_rows;
+mod list;
+mod mangled_cells;
+mod night;
+mod phone;
+mod precinct;
+mod precinct_reader;
+mod previous_ids;
+mod profile;
+mod rival_columns;
+mod roster;
+mod row_kinds;
+mod separation;
+mod sheets;
+mod staff;
+mod sums;
+mod unit_finder;
+mod unit_index;
+mod winning;
+
+pub use candidate_columns::CandidateColumns;
+pub use candidates::{
+    added_id, fitted, groups, heading, is_no_candidate, is_question, is_write_ins, proposed_kind,
+};
+pub use chairs::{ChairReading, Clock, read_chairs};
+pub use column_kind::ColumnKind;
+pub use columns::{Choice, Columns};
+pub use contest::{Contest, Sheets};
+pub use contest_columns::{ContestColumns, TableDoubts};
+pub use contest_marks::ContestMarks;
+pub use contest_warnings::{doubtful_line_warnings, seats_warning};
+pub use contests::contests;
+pub use delegates::DelegateSettings;
+pub use ids::unusable_code;
+pub use joined_rows::JoinRows;
+pub use list::{HeadingUse, Reading, read_precincts};
+pub use night::{Ballot, Night};
+pub use phone::numbers as phone_numbers;
+pub use precinct::{NamedLine, Precinct};
+pub use rival_columns::{Doubt, RivalColumn};
+pub use roster::{roster, with_canary};
+pub use separation::{Separation, separations};
+pub use sheets::{
+    SheetProblems, assign_sheets, overlooked_contests, unassigned_districts, with_canary_sheet,
+};
+pub use staff::staff;
+pub use sums::SumLine;
+pub use unit_finder::{RowSubject, UnitFinder};
+pub use winning::{Threshold, Winning, other_method};
+
+/// A line of the list that cannot be used: the cause and the remedy.
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[display("line {line}: {what}")]
+pub struct Problem {
+    /// The line number in an editor.
+    pub(crate) line: u64,
+    /// What is wrong there, and what to do.
+    pub(crate) what: String,
+}
+
+impl Problem {
+    fn new(line: u64, what: impl Into<String>) -> Self {
+        let what = what.into();
+        Self { line, what }
+    }
+}
+
+/// Reads a text as a list with columns of these kinds.
+#[cfg(test)]
+fn table_of(text: &str, kinds: &[ColumnKind]) -> spreadsheet::Table {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, text).unwrap();
+    spreadsheet::Table::read_any(file.path(), None, |cell| {
+        Columns::likeness(kinds, cell, &[])
+    })
+    .unwrap()
+}

@@ -1,0 +1,151 @@
+//! Detects a file of the wrong kind, and says what it is and how to get the right one.
+
+use std::path::Path;
+
+use cluster_client::{disk, shell};
+use files::text;
+use files::text::NotText;
+
+use crate::error::{ListError, Result};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ExpectedFileKind {
+    /// Counties and units.
+    Roster,
+    Rules,
+    /// The public keys that may report for each unit.
+    Roll,
+    /// The people at headquarters.
+    People,
+    /// A folder with published releases.
+    Releases,
+    /// A party's list of precincts.
+    Precincts,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum FoundFileKind {
+    Roster,
+    Rules,
+    Table,
+    Workbook,
+    Releases,
+    Folder,
+}
+
+impl ExpectedFileKind {
+    /// Refuses a file of another kind.
+    pub fn check(self, path: &Path) -> Result<()> {
+        let Some(found) = FoundFileKind::detect(path).filter(|found| !self.accepts(*found)) else {
+            return Ok(());
+        };
+        let (actual, expected) = (found.description(), self.description());
+        let what = format!("`{}` is {actual}, not {expected}", path.display());
+        Err(ListError::new(what).advise(self.remedy(found, path)))
+    }
+
+    /// Returns an error that names the wrong kind of file, if it is one; else the given error.
+    pub fn wrong_kind_or<E: From<ListError>>(self, path: &Path, error: E) -> E {
+        self.check(path).err().map_or(error, E::from)
+    }
+
+    const fn accepts(self, found: FoundFileKind) -> bool {
+        match found {
+            FoundFileKind::Roster => matches!(self, Self::Roster),
+            FoundFileKind::Rules => matches!(self, Self::Rules),
+            FoundFileKind::Table | FoundFileKind::Workbook => {
+                matches!(self, Self::People | Self::Precincts)
+            }
+            FoundFileKind::Releases => matches!(self, Self::Releases),
+            FoundFileKind::Folder => false,
+        }
+    }
+
+    const fn description(self) -> &'static str {
+        match self {
+            Self::Roster => "a roster",
+            Self::Rules => "a rule file",
+            Self::Roll => "a roll",
+            Self::People => "a list of people",
+            Self::Releases => "published releases",
+            Self::Precincts => "a list of precincts",
+        }
+    }
+
+    /// How to get the right file.
+    fn remedy(self, found: FoundFileKind, path: &Path) -> String {
+        let file = shell::path(path);
+        let text = match (self, found) {
+            (Self::Roster | Self::Releases, FoundFileKind::Table | FoundFileKind::Workbook) => {
+                return format!(
+                    "`tally election import {file}` makes a roster from a list of precincts"
+                );
+            }
+            (Self::Precincts, FoundFileKind::Roster) => {
+                return format!(
+                    "`tally election new --development DIR --roster {file}` makes an election from it"
+                );
+            }
+            (Self::Roster, _) => {
+                "a roster begins with `precinct-tally/roster/v1`; `tally election import` makes one from a list of precincts"
+            }
+            (Self::Rules, _) => {
+                "a rule file begins with `precinct-tally/rules/v1`; `tally election import` writes one for each kind of night"
+            }
+            (Self::Roll, _) => "`tally election chairs` makes the roll with the chairs' keys",
+            (Self::People, _) => {
+                "give a CSV file with the columns `name` and `role`; `tally election import` writes one to fill in"
+            }
+            (Self::Releases, _) => {
+                "give a folder with precincts.csv, counties.csv and snapshots/, as `tally audit --help` describes it; if you \
+                 only have a list of precincts, use `tally election import`"
+            }
+            (Self::Precincts, _) => "give a workbook or a CSV file with a row for each precinct",
+        };
+        text.to_owned()
+    }
+}
+
+impl FoundFileKind {
+    /// Guesses the kind of a file from its first lines; `None` if it cannot be read or is of an unknown kind.
+    fn detect(path: &Path) -> Option<Self> {
+        // Standard input can be read only once.
+        if path == Path::new("-") {
+            return None;
+        }
+        if path.is_dir() {
+            let has_file = |name: &str| path.join(name).exists();
+            let is_release = has_file("precincts.csv") && has_file("counties.csv");
+            return Some(if is_release {
+                Self::Releases
+            } else {
+                Self::Folder
+            });
+        }
+        let text = match text::decode(&disk::read_input(path).ok()??) {
+            Ok(text) => text,
+            Err(NotText::Workbook) => return Some(Self::Workbook),
+            Err(NotText::Encoding { .. } | NotText::Zero { .. }) => return None,
+        };
+        let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+        let first_line = lines.next()?;
+        if first_line.starts_with("precinct-tally/roster/") {
+            Some(Self::Roster)
+        } else if first_line.starts_with("precinct-tally/rules/") {
+            Some(Self::Rules)
+        } else {
+            let is_row = |line: &str| line.contains([',', ';', '\t']);
+            (is_row(first_line) || lines.take(3).any(is_row)).then_some(Self::Table)
+        }
+    }
+
+    const fn description(self) -> &'static str {
+        match self {
+            Self::Roster => "a roster",
+            Self::Rules => "a rule file",
+            Self::Table => "a table",
+            Self::Workbook => "a workbook of a spreadsheet program",
+            Self::Releases | Self::Folder => "a folder",
+        }
+    }
+}

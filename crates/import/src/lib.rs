@@ -1,0 +1,21 @@
+//! Reads the lists that people make: precincts, candidates, contests, chairs and staff. `comparison` compares a
+//! campaign's figures with the published ones. This crate asks no questions and prints nothing.
+
+pub mod candidates;
+pub mod card_numbers;
+pub mod chair_file;
+pub mod comparison;
+pub mod contest_file;
+mod duplicate_advice;
+pub mod election;
+mod error;
+pub mod file_kind;
+pub mod names;
+pub mod people;
+pub mod precinct_file;
+pub mod table;
+
+pub use error::ListError;
+
+/// Takes a warning as soon as it is found, because it may explain an error that follows.
+pub type Warn = fn(&str);

@@ -1,0 +1,224 @@
+//! Reads a list of precincts as a roster.
+
+use std::path::Path;
+
+use caucus::Roster;
+use cluster_client::cause::causes;
+use files::text;
+use spreadsheet::Table;
+
+use crate::contest_file::{ContestFile, ContestsAndSheets};
+use crate::election::{
+    self, Choice, ColumnKind, Columns, ContestMarks, Doubt, JoinRows, Night, Precinct, Problem,
+    Reading,
+};
+use crate::error::{ListError, Result};
+use crate::table::{
+    GuessedColumns, describe_columns, problems_error, read_list, with_tabs_as_counties,
+};
+use crate::{Warn, names};
+
+/// How many precincts or lines a message names.
+const MAX_LISTED: usize = 8;
+
+/// A list of precincts whose columns are guessed.
+#[derive(Debug)]
+pub struct PrecinctFile<'a> {
+    file: &'a Path,
+    pub(crate) table: Table,
+    pub(crate) night: Night,
+    pub(crate) choices: Vec<Choice>,
+    pub(crate) columns: Columns,
+    contests: Option<(&'a ContestFile<'a>, ContestMarks)>,
+}
+
+impl<'a> PrecinctFile<'a> {
+    /// Guesses the columns that are not `overrides`. No column with contests is left out without a word.
+    pub fn open(
+        file: &'a Path,
+        (tab, overrides): (Option<&str>, &[Choice]),
+        night: Night,
+        contests: Option<&'a ContestFile<'a>>,
+        warn: Warn,
+    ) -> Result<Self> {
+        let kinds = ("precincts", ColumnKind::OF_PRECINCTS);
+        let table = read_list(file, tab, kinds, overrides, warn)?;
+        let choices = with_tabs_as_counties(&table, tab, overrides);
+        let mut columns = guess_columns(&table, night, &choices)?;
+        let contests = contests.map(|it| Ok((it, it.find_marks(&table, &mut columns, overrides)?)));
+        let contests = contests.transpose()?;
+        if contests.is_none()
+            && let Some(index) = columns.remove(ColumnKind::Contests).first()
+        {
+            warn(&format!(
+                "the column `{}` is not used, so every precinct gets the same candidates; to use it, give --contests FILE",
+                Columns::label(&table, *index)
+            ));
+        }
+        Ok(Self {
+            file,
+            table,
+            night,
+            choices,
+            columns,
+            contests,
+        })
+    }
+
+    /// A guess that would change an outcome if it were wrong. [`Self::settle`] ends it.
+    pub fn doubt(&self) -> Option<Doubt> {
+        use ColumnKind::{Convention, Delegates, StateDelegates, Voters};
+        let kinds = [Voters, StateDelegates, Convention, Delegates].into_iter();
+        kinds
+            .filter(|kind| !self.is_chosen(*kind))
+            .find_map(|kind| self.columns.doubt(&self.table, self.night, kind))
+    }
+
+    /// Reads this kind from the column that a person has chosen, or from none.
+    pub fn settle(&mut self, kind: ColumnKind, index: Option<usize>) {
+        self.columns.set(kind, Vec::from_iter(index));
+        let header = index.map(|index| Columns::label(&self.table, index));
+        self.choices
+            .push(Choice::new(kind, &header.unwrap_or_default()));
+    }
+
+    fn is_chosen(&self, kind: ColumnKind) -> bool {
+        self.choices.iter().any(|it| it.kind == kind)
+    }
+
+    /// Finds the congressional districts under a heading such as `CONGDIST`. They divide counties, so they are read only
+    /// if `are_needed`; otherwise the column's name is returned.
+    pub fn find_districts(&mut self, are_needed: bool) -> Option<String> {
+        let is_chosen = self.is_chosen(ColumnKind::District);
+        let index = Columns::congressional_column(&self.table).filter(|_| !is_chosen)?;
+        if are_needed {
+            self.columns.set(ColumnKind::District, vec![index]);
+        }
+        (!self.columns.uses(index)).then(|| Columns::label(&self.table, index))
+    }
+
+    /// The guess, for a person to confirm.
+    pub fn guessed_columns(&self) -> GuessedColumns {
+        let mut kinds = self.night.columns().to_vec();
+        kinds.extend(self.contests.as_ref().map(|_| ColumnKind::Contests));
+        GuessedColumns::new(&self.table, &self.columns, &kinds)
+    }
+
+    /// Makes the roster and gives the precincts their sheets. Precincts of an `previous` roster keep their ids.
+    pub fn read(
+        &self,
+        join: Option<JoinRows>,
+        previous: Option<&Roster>,
+    ) -> Result<(Reading, Roster, ContestsAndSheets)> {
+        let (file, columns, night) = (self.file, &self.columns, self.night);
+        let mut reading =
+            election::read_precincts(&self.table, columns, night, join, names::find_fault)
+                .map_err(|problems| lines_error(file, &problems))?;
+        if !self.is_chosen(ColumnKind::District) {
+            reading.district_columns = Columns::district_rivals(&self.table);
+        }
+        let sheets = match &self.contests {
+            Some((it, marks)) => it.assign_sheets(file, &mut reading.precincts, columns, marks)?,
+            None => ContestsAndSheets::default(),
+        };
+        let precincts = &reading.precincts;
+        let roster = election::roster(precincts, night, previous)
+            .map_err(|problems| self.roster_error(join, precincts, &problems))?;
+        // Checks the names as `tally election new` will.
+        names::parse_roster(&roster.to_string()).map_err(|error| {
+            ListError::new("cannot make a roster from this list").why(causes(&error))
+        })?;
+        Ok((reading, roster, sheets))
+    }
+
+    /// The error for precincts that give no roster, with the options that help if names repeat.
+    fn roster_error(
+        &self,
+        join: Option<JoinRows>,
+        precincts: &[Precinct],
+        problems: &[Problem],
+    ) -> ListError {
+        let (table, columns) = (&self.table, &self.columns);
+        let failure = if problems.len() > MAX_LISTED && columns.repeats_too_often(table) {
+            repeated_key_error(table, columns, problems)
+        } else {
+            lines_error(self.file, problems)
+        };
+        match self.duplicate_advice(join, precincts) {
+            Some(advice) => failure.advise(advice),
+            None => failure,
+        }
+    }
+
+    /// Whether a column has telephone numbers. They are private, so they are in no roster.
+    pub fn has_telephones(&self) -> bool {
+        let mut words = self.table.header().iter().flat_map(|it| text::words(it));
+        words.any(|word| word.ends_with("phone") || word == "telefono")
+    }
+}
+
+fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Result<Columns> {
+    let column_error = |what: &str, remedy: &str| {
+        let advice = format!("{remedy}; `tally election import --help` lists every WHAT");
+        ListError::new(what)
+            .why([describe_columns(table)])
+            .advise(advice)
+    };
+    let columns = Columns::guess(table, night, choices)
+        .map_err(|what| column_error(&what, "correct --column WHAT=HEADER or leave it out"))?;
+    let remedy = if table.sheet().is_some() {
+        "if another sheet has the list, give --sheet NAME; otherwise add the column, or name it with --column WHAT=HEADER"
+    } else {
+        "add the column to the list, or name it with --column WHAT=HEADER"
+    };
+    match columns.missing(night) {
+        Some(what) => Err(column_error(what, remedy)),
+        None => Ok(columns),
+    }
+}
+
+/// Warns of precincts that only one of the rosters has, or of codes that cannot be ids.
+pub fn warn_of_id_changes(
+    previous: Option<&Roster>,
+    roster: &Roster,
+    precincts: &[Precinct],
+    warn: Warn,
+) {
+    if let Some(previous) = previous {
+        warn_of_missing(previous, roster, "no longer in the list", warn);
+        warn_of_missing(roster, previous, "new in the list", warn);
+    } else if let Some(cause) = election::unusable_code(precincts) {
+        warn(&format!(
+            "the codes alone are not used as ids ({cause}); if this list corrects an earlier one, give --keep-ids with \
+             that import's folder"
+        ));
+    }
+}
+
+/// Names the precincts of `roster` that `other` lacks.
+fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
+    let mut missing: Vec<_> = roster.precincts().collect();
+    missing.retain(|unit| other.unit(&unit.id).is_none());
+    let listed = missing.iter().take(MAX_LISTED);
+    let labels = listed.map(|unit| format!("{} (`{}`)", unit.name, unit.id));
+    let labels = labels.collect::<Vec<_>>().join(", ");
+    match missing.len() {
+        0 => {}
+        1..=MAX_LISTED => warn(&format!("{what}: {labels}")),
+        count => warn(&format!("{what}: {count} precincts, such as {labels}")),
+    }
+}
+
+fn lines_error(file: &Path, problems: &[Problem]) -> ListError {
+    problems_error(file, problems, "nothing was written").advise(
+        "correct the list and run the command again; if a column was guessed wrongly, name the right one with --column",
+    )
+}
+
+fn repeated_key_error(table: &Table, columns: &Columns, problems: &[Problem]) -> ListError {
+    let (key, repeats) = (columns.key(), columns.repeats(table));
+    ListError::new(format!("{repeats} lines repeat the county and {key} of another line; nothing was written"))
+        .why(problems.first())
+        .why([describe_columns(table)])
+        .advise("name the columns that tell precincts apart, such as --column county=Town --column id=Ward+Precinct")
+}

@@ -1,0 +1,449 @@
+//! Makes the printed sheets as PDF. Cards have a code to scan, the same secret to type, and instructions. Guides and
+//! reporting sheets contain no secret. This module uses no files, clocks or random numbers, so the same cards always give
+//! the same bytes.
+//!
+//! Names can have Latin, Greek, Cyrillic and Vietnamese letters (see `fonts`). A card with other letters is refused,
+//! and the error lists them. No card therefore has a misspelt name. Codes are drawn as filled squares.
+
+mod card_sides;
+mod fonts;
+mod guide;
+mod page;
+mod sheet;
+pub mod statement;
+
+use pdf_writer::{Name, Pdf, Rect, Ref};
+use qrcode::types::QrResult;
+
+use self::fonts::{Fonts, OBJECTS_PER_FONT, Typeface};
+
+pub use guide::{Guide, Section};
+pub use sheet::{PrintedSheets, ReportingSheet, banner, sheets, sheets_with_spare_kinds};
+
+/// The size of the sheets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Paper {
+    /// 210 by 297 mm.
+    A4,
+    /// 8.5 by 11 inches.
+    Letter,
+}
+
+impl Paper {
+    /// Its name as `--paper` takes it.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::A4 => "a4",
+            Self::Letter => "letter",
+        }
+    }
+
+    /// Width and height in points.
+    fn size(self) -> (f32, f32) {
+        match self {
+            Self::A4 => (595.0, 842.0),
+            Self::Letter => (612.0, 792.0),
+        }
+    }
+}
+
+/// A telephone code in groups of three, as it is printed for reading aloud.
+pub fn split_in_threes(code: &str) -> String {
+    let symbols: Vec<char> = code.chars().filter(|symbol| *symbol != '-').collect();
+    let chunks = symbols.chunks(3).map(String::from_iter);
+    chunks.collect::<Vec<_>>().join(" ")
+}
+
+/// One card, which is printed on one sheet.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Card {
+    /// Text in the largest type at the top, such as `REHEARSAL`. Empty for the real night.
+    pub banner: String,
+    /// The kind of card, for example `Chair's key card`.
+    pub title: String,
+    /// How to handle the card, in large type.
+    pub notice: Option<Notice>,
+    /// Names and values under the title.
+    pub details: Vec<(String, String)>,
+    /// The content of the code to scan. If it is missing, no code is drawn.
+    pub qr_text: Option<String>,
+    /// A code for the same secret at another address.
+    pub second_qr: Option<SecondQr>,
+    /// The text to type, in groups. Several groups are numbered. A single one is not, because people would type the
+    /// number too.
+    pub secret_chunks: Vec<String>,
+    /// Instructions, with a paragraph for each language.
+    pub advice: Vec<String>,
+    /// The names that programs use, in small type below the details.
+    pub small_print: String,
+}
+
+/// The smaller code at the foot of a card. It is far from the first, so that a camera sees one at a time.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SecondQr {
+    pub qr_text: String,
+    /// When to use it, with a sentence for each language.
+    pub advice: Vec<String>,
+    /// The address to type instead.
+    pub address: String,
+}
+
+/// A rule that people must see before anything else on a sheet. The two kinds look different from afar.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Notice {
+    /// Whether people may say the secret or the codes below aloud.
+    pub kind: NoticeKind,
+    /// The rule, a line for each language.
+    pub lines: Vec<String>,
+}
+
+/// Whether people may say the text of a sheet aloud.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NoticeKind {
+    /// Never. The rule is printed white on black.
+    Secret,
+    /// It is meant to be read aloud. The rule is printed in a frame.
+    ReadAloud,
+}
+
+trait PageContent {
+    /// The texts that are refused if no font has their letters.
+    fn texts_to_check(&self) -> Vec<&str>;
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>>;
+}
+
+impl PageContent for Card {
+    fn texts_to_check(&self) -> Vec<&str> {
+        let details = self.details.iter().flat_map(|(name, value)| [name, value]);
+        let texts = [&self.banner, &self.title, &self.small_print]
+            .into_iter()
+            .chain(details);
+        let notice = self.notice.iter().flat_map(|notice| &notice.lines);
+        let second_qr = self.second_qr.iter();
+        texts
+            .chain(second_qr.flat_map(|it| it.advice.iter().chain([&it.address])))
+            .chain(notice)
+            .chain(&self.secret_chunks)
+            .chain(&self.advice)
+            .map(String::as_str)
+            .collect()
+    }
+
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>> {
+        page::draw(self, paper, fonts)
+    }
+}
+
+/// Why cards cannot be drawn.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum Error {
+    /// The text of a code is too long for the largest code.
+    #[error("the code on page {page} would be too large to scan")]
+    QrTooLarge {
+        /// From 1.
+        page: usize,
+    },
+    #[error(
+        "`{text}` cannot be printed: there are no letters for {}; cards have those of Latin, Greek, Cyrillic and \
+         Vietnamese",
+        quoted_list(characters)
+    )]
+    Unprintable {
+        text: String,
+        /// The letters, each once.
+        characters: Vec<char>,
+    },
+    #[error("the fonts in this program cannot be used")]
+    Font,
+    /// There are more sheets than one file can have.
+    #[error("too many cards for one file")]
+    TooMany,
+}
+
+fn quoted_list(characters: &[char]) -> String {
+    let quoted = characters.iter().map(|character| format!("`{character}`"));
+    quoted.collect::<Vec<_>>().join(", ")
+}
+
+/// The letters of a text that cannot be printed, each once.
+pub fn unprintable_chars(text: &str) -> Vec<char> {
+    Fonts::new().missing_letters(text)
+}
+
+const CATALOG_ID: Ref = Ref::new(1);
+const PAGE_TREE_ID: Ref = Ref::new(2);
+const STANDARD_FONTS: [(Ref, Typeface, &str); 3] = [
+    (Ref::new(3), Typeface::Plain, "Helvetica"),
+    (Ref::new(4), Typeface::Bold, "Helvetica-Bold"),
+    (Ref::new(5), Typeface::Monospace, "Courier-Bold"),
+];
+/// From here on, each page has two objects: itself and its content.
+const FIRST_PAGE_ID: i32 = 6;
+
+/// Returns the cards as one PDF that is safe on a printer that prints on both sides: no sheet has two people's secrets.
+pub fn cards(paper: Paper, cards: &[Card]) -> Result<Vec<u8>, Error> {
+    document(paper, &card_sides::pages(cards))
+}
+
+/// Returns the guides as one PDF, with one sheet for each guide.
+pub fn guides(paper: Paper, guides: &[Guide]) -> Result<Vec<u8>, Error> {
+    document(paper, guides)
+}
+
+fn document(paper: Paper, pages: &[impl PageContent]) -> Result<Vec<u8>, Error> {
+    let count = i32::try_from(pages.len()).map_err(|_| Error::TooMany)?;
+    let mut fonts = Fonts::new();
+    let contents = draw_pages(paper, pages, &mut fonts)?;
+    // The embedded fonts come after all pages, so that the pages' object numbers do not depend on them.
+    let first_font_id = count
+        .checked_mul(2)
+        .and_then(|ids| ids.checked_add(FIRST_PAGE_ID));
+    let first_font_id = first_font_id.ok_or(Error::TooMany)?;
+    let page_ids = (FIRST_PAGE_ID..first_font_id).step_by(2);
+    let embedded: Vec<_> = (first_font_id..)
+        .step_by(OBJECTS_PER_FONT)
+        .zip(fonts.used_fonts())
+        .collect();
+    let mut pdf = Pdf::new();
+    pdf.catalog(CATALOG_ID).pages(PAGE_TREE_ID);
+    pdf.pages(PAGE_TREE_ID)
+        .kids(page_ids.clone().map(Ref::new))
+        .count(count);
+    for (id, _, base) in STANDARD_FONTS {
+        pdf.type1_font(id)
+            .base_font(Name(base.as_bytes()))
+            .encoding_predefined(Name(b"WinAnsiEncoding"));
+    }
+    let (width, height) = paper.size();
+    for (content, id) in contents.iter().zip(page_ids) {
+        let content_id = Ref::new(id.saturating_add(1));
+        pdf.page(Ref::new(id))
+            .media_box(Rect::new(0.0, 0.0, width, height))
+            .parent(PAGE_TREE_ID)
+            .contents(content_id)
+            .resources()
+            .fonts()
+            .pairs(STANDARD_FONTS.map(|(id, typeface, _)| (typeface.name(), id)))
+            .pairs(embedded.iter().map(|(id, font)| (font.name, Ref::new(*id))));
+        pdf.stream(content_id, content);
+    }
+    for (id, font) in embedded {
+        font.write(&mut pdf, id).ok_or(Error::Font)?;
+    }
+    Ok(pdf.finish())
+}
+
+/// Draws the content of each page. An error names a text with letters that no font has.
+fn draw_pages(
+    paper: Paper,
+    pages: &[impl PageContent],
+    fonts: &mut Fonts,
+) -> Result<Vec<Vec<u8>>, Error> {
+    for text in pages.iter().flat_map(PageContent::texts_to_check) {
+        let characters = fonts.missing_letters(text);
+        if !characters.is_empty() {
+            let text = text.to_owned();
+            return Err(Error::Unprintable { text, characters });
+        }
+    }
+    let drawn = (1..).zip(pages).map(|(number, page)| {
+        let drawn = page.draw(paper, fonts);
+        drawn.map_err(|_| Error::QrTooLarge { page: number })
+    });
+    drawn.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn card(scan: &str) -> Card {
+        Card {
+            banner: "REHEARSAL".to_owned(),
+            title: "Chair's key card (a)".to_owned(),
+            notice: Some(Notice {
+                kind: NoticeKind::Secret,
+                lines: vec!["Never say it.".to_owned()],
+            }),
+            details: vec![("unit".to_owned(), "Adair 1 (P-0001)".to_owned())],
+            qr_text: Some(scan.to_owned()),
+            second_qr: None,
+            secret_chunks: (0..13).map(|number| format!("AB{number:02}X")).collect(),
+            advice: vec![
+                "Keep this card closed.".to_owned(),
+                "Guárdela cerrada.".to_owned(),
+            ],
+            small_print: String::new(),
+        }
+    }
+
+    /// The rectangles that a PDF viewer would fill, painted on a bitmap.
+    fn painted(pdf: &[u8]) -> (usize, usize, Vec<u8>) {
+        const SCALE: f32 = 3.0;
+        let text = String::from_utf8_lossy(pdf);
+        let (width, height) = (1785_usize, 2526_usize);
+        let mut pixels = vec![255_u8; width * height];
+        for line in text.lines().filter(|line| line.ends_with(" re")) {
+            let numbers: Vec<f32> = line
+                .split(' ')
+                .filter_map(|word| word.parse().ok())
+                .collect();
+            let [x, y, w, h] = <[f32; 4]>::try_from(numbers).unwrap();
+            let index = |value: f32| {
+                (0..=u16::MAX)
+                    .find(|step: &u16| f32::from(*step) >= value * SCALE)
+                    .map_or(0, usize::from)
+            };
+            for row in index(842.0 - y - h)..index(842.0 - y) {
+                for column in index(x)..index(x + w) {
+                    pixels[row * width + column] = 0;
+                }
+            }
+        }
+        (width, height, pixels)
+    }
+
+    /// An independent decoder can read the code on the page.
+    #[test]
+    fn the_code_on_the_page_scans_back() {
+        let secret = "PRIVATE+KEY+caucus-2028-ia/P-0001/a+0123abcd+AQABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
+        let pdf = cards(Paper::A4, &[card(secret)]).unwrap();
+        let (width, height, pixels) = painted(&pdf);
+        let mut image = rqrr::PreparedImage::prepare_from_greyscale(width, height, |x, y| {
+            pixels[y * width + x]
+        });
+        let grids = image.detect_grids();
+        assert_eq!(grids.len(), 1);
+        assert_eq!(grids[0].decode().unwrap().1, secret);
+    }
+
+    #[test]
+    fn every_group_stands_on_the_page_with_its_number_and_the_banner_above() {
+        let pdf = cards(Paper::Letter, &[card("x"), card("y")]).unwrap();
+        let text = String::from_utf8_lossy(&pdf);
+        for number in 1..=13 {
+            let group = format!("(AB{:02}X) Tj", number - 1);
+            assert_eq!(text.matches(&group).count(), 2, "{group}");
+            let number = format!("({number}.) Tj");
+            assert_eq!(text.matches(&number).count(), 2, "{number}");
+        }
+        assert_eq!(text.matches("(REHEARSAL) Tj").count(), 2);
+        assert_eq!(text.matches("/MediaBox [0 0 612 792]").count(), 3);
+    }
+
+    /// Where each line of text begins and how wide it is at most, by the page's own numbers.
+    fn lines_of(pdf: &[u8]) -> Vec<(f32, f32, String)> {
+        let text = String::from_utf8_lossy(pdf).into_owned();
+        let (mut size, mut x) = (0.0_f32, 0.0_f32);
+        let mut lines = Vec::new();
+        for line in text.lines() {
+            let words: Vec<&str> = line.split(' ').collect();
+            match words.as_slice() {
+                [_, number, "Tf"] => size = number.parse().unwrap(),
+                [number, _, "Td"] => x = number.parse().unwrap(),
+                [.., "Tj"] => {
+                    let shown = line.trim_start_matches('(').trim_end_matches(") Tj");
+                    lines.push((x, size, shown.to_owned()));
+                }
+                _ => {}
+            }
+        }
+        lines
+    }
+
+    /// A long place name, a long banner and many long groups: nothing runs off the paper or into the next column.
+    /// Courier's characters are 0.6 of the type's height wide. Helvetica's bold capitals with the spaces between them
+    /// are 0.63 on average, and the small letters of this place name 0.505.
+    #[test]
+    fn nothing_is_cut_off_at_the_edge() {
+        let long = Card {
+            banner: "REHEARSAL / ENSAYO".to_owned(),
+            details: vec![("unit".to_owned(), "Cedar Rapids precinct ".repeat(9))],
+            qr_text: None,
+            secret_chunks: (0..10)
+                .map(|n| format!("3K7Q-9M2X-7Q0W-1KZZ-{n:02}"))
+                .collect(),
+            ..card("x")
+        };
+        for (paper, width) in [(Paper::A4, 595.0_f32), (Paper::Letter, 612.0)] {
+            let lines = lines_of(&cards(paper, std::slice::from_ref(&long)).unwrap());
+            let (_, size, _) = lines.iter().find(|line| line.2.contains("ENSAYO")).unwrap();
+            assert!(18.0 * 0.65 * size < width - 100.0, "{size}");
+            let details = lines.iter().filter(|line| line.2.contains("Cedar"));
+            assert!(details.clone().count() > 1);
+            for (_, size, text) in details {
+                let characters = f32::from(u16::try_from(text.len()).unwrap());
+                assert!(characters * 0.51 * size < width - 100.0, "{text}");
+            }
+            let starts: Vec<f32> = lines
+                .iter()
+                .filter(|line| line.2.contains("3K7Q"))
+                .map(|line| line.0)
+                .collect();
+            let (first, last) = (starts[0], starts[9]);
+            assert!(
+                first + 22.0 * 9.6 < last && last + 22.0 * 9.6 < width,
+                "{starts:?}"
+            );
+        }
+    }
+
+    /// The PDF says which letter each glyph is. Viewers need this to search and copy text.
+    fn reads_back(pdf: &[u8], text: &str) -> bool {
+        let pdf = String::from_utf8_lossy(pdf);
+        let letters = text.chars().filter(|letter| *letter != ' ');
+        let says = |letter: char| pdf.contains(&format!("<{:04X}>", u32::from(letter)));
+        letters.into_iter().all(says)
+    }
+
+    #[test]
+    fn names_print_as_they_are_written() {
+        for name in [
+            "Łucja Żółć",
+            "Dvořák",
+            "Ελένη Παππά",
+            "Юлия Щербак",
+            "Nguyễn Thị Ánh",
+            "Ștefan Țurcanu",
+        ] {
+            let named = Card {
+                details: vec![("unit / precinto".to_owned(), name.to_owned())],
+                ..card("x")
+            };
+            let pdf = cards(Paper::A4, std::slice::from_ref(&named)).unwrap();
+            assert!(reads_back(&pdf, name), "{name}");
+            assert_eq!(pdf, cards(Paper::A4, &[named]).unwrap(), "{name}");
+            assert!(pdf.len() < 60_000, "{} bytes for {name}", pdf.len());
+            assert!(unprintable_chars(name).is_empty());
+        }
+    }
+
+    #[test]
+    fn a_name_that_cannot_be_printed_is_refused_with_its_letters() {
+        let named = Card {
+            title: "東京 East 東".to_owned(),
+            ..card("x")
+        };
+        let refused = cards(Paper::A4, &[card("x"), named]).unwrap_err();
+        assert_eq!(unprintable_chars("東京 East 東"), ['京', '東']);
+        assert!(
+            refused
+                .to_string()
+                .starts_with("`東京 East 東` cannot be printed"),
+            "{refused}"
+        );
+    }
+
+    #[test]
+    fn the_same_cards_give_the_same_bytes_and_too_long_a_code_is_refused() {
+        let one = cards(Paper::A4, &[card("x")]).unwrap();
+        assert_eq!(one, cards(Paper::A4, &[card("x")]).unwrap());
+        assert_ne!(one, cards(Paper::A4, &[card("y")]).unwrap());
+        let long = "x".repeat(3000);
+        assert_eq!(
+            cards(Paper::A4, &[card("x"), card(&long)]),
+            Err(Error::QrTooLarge { page: 3 })
+        );
+    }
+}

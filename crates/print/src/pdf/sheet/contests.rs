@@ -1,0 +1,111 @@
+//! Draws the table of a sheet with contests.
+
+use caucus::{Column, ContestHeading, Rules};
+
+use super::canvas::{BLACK, Canvas};
+use super::layout::{Rect, len_u16};
+use super::rows::{Row, rows};
+use super::table::{PADDING, draw_number};
+use super::{SheetPage, voting_rules, words};
+use crate::pdf::fonts::Typeface;
+
+/// The shade behind a contest's name. It is darker than a stripe, and too light to be taken for a corner mark.
+const HEADING_SHADE: f32 = 0.8;
+
+impl SheetPage<'_> {
+    pub(super) fn draw_contests(&self, canvas: &mut Canvas<'_>) {
+        let (grid, rows) = (self.grid, rows(self.rules));
+        let mut contest_name = String::new();
+        let mut is_striped = false;
+        for (position, row) in (0..grid.first_row + grid.rows).zip(rows) {
+            if let Row::Heading(_, contest) = row {
+                contest_name =
+                    words::printable_name(canvas.fonts, &contest.name, contest.id.as_str());
+            }
+            if position == grid.first_row {
+                let label = match row {
+                    Row::Heading(..) => words::CANDIDATE,
+                    Row::Candidate(..) | Row::Totals(_) | Row::ContestFigure(..) => {
+                        [contest_name.as_str(), words::CONTEST_CONTINUED]
+                    }
+                };
+                self.draw_header(canvas, label);
+            }
+            let Some(area) = position
+                .checked_sub(grid.first_row)
+                .map(|index| grid.row(index))
+            else {
+                continue;
+            };
+            match row {
+                Row::Heading(contest_rules, _) => {
+                    self.draw_contest_name(canvas, area, contest_rules, &contest_name);
+                }
+                Row::Candidate(contest_rules, group) => {
+                    let row_id = contest_rules.whole_group(&group.id);
+                    self.draw_candidate(canvas, area, (&row_id, &group.name), is_striped);
+                }
+                Row::Totals(contest_rules) => self.draw_totals(canvas, area, contest_rules),
+                Row::ContestFigure(contest, column) => {
+                    self.draw_number_row(canvas, area, contest, column);
+                }
+            }
+            is_striped = matches!(row, Row::Candidate(..)) && !is_striped;
+        }
+        if grid.is_last() {
+            let spare = grid.row(grid.rows);
+            canvas.underline(BLACK, spare.split_top(0.0).0);
+            self.draw_spare_row(canvas, spare, words::ADDED_TO_CONTEST);
+        }
+    }
+
+    fn draw_contest_name(
+        &self,
+        canvas: &mut Canvas<'_>,
+        row: Rect,
+        contest_rules: &Rules,
+        name: &str,
+    ) {
+        canvas.fill(HEADING_SHADE, [row.inset(0.0, 0.5)]);
+        let mut area = row.inset(PADDING, 0.0);
+        if let Some(lines) = voting_rules::rule_lines(self.rules, contest_rules) {
+            let (left, right) = area.split_left(area.width / 2.0);
+            let lines = lines
+                .map(|line| words::printable_name(canvas.fonts, &line, ""))
+                .join("\n");
+            canvas.text(Typeface::Plain, 8.0, right, &lines);
+            area = left;
+        }
+        canvas.text(Typeface::Bold, 12.0, area, name);
+    }
+
+    fn draw_totals(&self, canvas: &mut Canvas<'_>, row: Rect, contest_rules: &Rules) {
+        canvas.underline(BLACK, row.split_top(0.0).0);
+        let name = self.grid.name_cell(row).inset(PADDING, 0.0);
+        canvas.text(Typeface::Bold, 12.0, name, "Total");
+        self.draw_cells(canvas, row, |column| self.total(contest_rules, column));
+    }
+
+    fn draw_number_row(
+        &self,
+        canvas: &mut Canvas<'_>,
+        row: Rect,
+        contest: &ContestHeading,
+        column: &Column,
+    ) {
+        let last_column = len_u16(self.rules.form().columns()).saturating_sub(1);
+        let cell = self.grid.cell(row, last_column);
+        let [english, spanish] = words::column_names(canvas.fonts, column);
+        let name = if english == spanish {
+            english
+        } else {
+            format!("{english} / {spanish}")
+        };
+        let label = row.split_left(cell.x).0.inset(PADDING, 0.0);
+        canvas.text(Typeface::Bold, 10.0, label, &name);
+        let id = contest.id.row();
+        let figure = self.figure(column.id, Some(&id));
+        draw_number(canvas, cell, self.box_count(column.id), figure);
+        self.draw_blot_if_any(canvas, cell, column.id, &id);
+    }
+}

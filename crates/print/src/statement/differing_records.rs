@@ -1,0 +1,247 @@
+//! The signed records that differ from the figures that count: their table, and what they would change.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::pdf::statement::Block;
+use caucus::{Cell, Rules, UnitId, counted_as, with_commas};
+use ledger::{ContraryRecord, Fault, RecordKind};
+use receipt::Leaf;
+use receipt::leaf::{Answered, Decision, LeafKind};
+use tlog::LeafIndex;
+
+use crate::statement::source::{Changes, Source, capitalise, change, ending_with_reason};
+
+/// How many cells of a record are printed.
+const MAX_CELLS: usize = 8;
+
+#[derive(Debug)]
+pub(crate) struct DifferingRecords {
+    /// Each with what it alone would change.
+    records: Vec<(ContraryRecord, Changes)>,
+    /// What the unsettled records would change together, or else alone.
+    changed_by_unsettled: Changes,
+    /// The contests that all records would change together, or one alone.
+    changed_by_any: BTreeSet<usize>,
+}
+
+impl DifferingRecords {
+    pub(crate) fn read(source: &Source<'_>) -> Result<Self, Fault> {
+        let contrary = source.view.contrary_records()?;
+        let mut changed_by_unsettled =
+            changed_contests(source, contrary.iter().filter(|it| it.settled_by.is_none()))?;
+        let together = changed_contests(source, contrary.iter())?.into_keys();
+        let (mut changed_by_any, mut records): (BTreeSet<_>, _) = (together.collect(), Vec::new());
+        for record in contrary {
+            let changed = changed_contests(source, std::iter::once(&record))?;
+            changed_by_any.extend(changed.keys());
+            for (contest, moves) in changed.iter().filter(|_| record.settled_by.is_none()) {
+                changed_by_unsettled
+                    .entry(*contest)
+                    .or_insert_with(|| moves.clone());
+            }
+            records.push((record, changed));
+        }
+        Ok(Self {
+            records,
+            changed_by_unsettled,
+            changed_by_any,
+        })
+    }
+
+    pub(crate) fn units(&self) -> BTreeSet<&UnitId> {
+        self.records.iter().map(|(it, _)| &it.unit.id).collect()
+    }
+
+    /// The sentences of the first page.
+    pub(crate) fn summary(&self, source: &Source<'_>) -> String {
+        if self.records.is_empty() {
+            return "No signed record differs from the figures that count.".to_owned();
+        }
+        let count_text = counted_as(
+            with_commas(&self.records.len()),
+            "signed record differs",
+            "signed records differ",
+        );
+        let records = self.records.iter();
+        let open_count = records.filter(|(it, _)| it.settled_by.is_none()).count();
+        let state = match open_count {
+            0 => "Each was corrected or overruled".to_owned(),
+            count => counted_as(with_commas(&count), "is", "are") + " not settled",
+        };
+        let consequence = if !self.changed_by_unsettled.is_empty() {
+            let outcome = source.change_phrase(&self.changed_by_unsettled, "");
+            format!("If the unsettled figures are right, they change {outcome}")
+        } else if open_count > 0 && source.contests.iter().any(|it| it.announcement.can_change) {
+            "The result above says what can still change".to_owned()
+        } else if !self.changed_by_any.is_empty() {
+            let contests = self
+                .changed_by_any
+                .iter()
+                .filter_map(|it| source.contests.get(*it));
+            let outcome = source.outcome_phrase(&contests.collect::<Vec<_>>());
+            format!("Figures that were corrected or overruled would have changed {outcome}")
+        } else {
+            "No outcome above would change if those figures were right".to_owned()
+        };
+        format!(
+            "{count_text} from the figures that count. {state}. {consequence}. See the list after the totals."
+        )
+    }
+
+    pub(crate) fn table(&self, source: &Source<'_>) -> Result<Vec<Block>, Fault> {
+        let mut rows = Vec::new();
+        for (record, changed) in &self.records {
+            let mut settled = match record.settled_by {
+                Some(leaf) => describe_settlement(source, record, leaf)?,
+                None => format!("NOT SETTLED. {}", unsettled_text(source, record)?),
+            };
+            if !changed.is_empty() {
+                let outcome = source.change_phrase(changed, "");
+                settled = format!("{settled}\nThe record's figures would change {outcome}.");
+            }
+            let mut kind = capitalise(&record.kind.to_string());
+            if matches!(source.leaf(record.leaf)?, Leaf::Submission(it) if it.is_call_without_code())
+            {
+                kind.push_str(" by telephone, without a code");
+            }
+            rows.push([
+                source.unit_name(&record.unit),
+                format!("{kind}, entry {}", record.leaf),
+                describe_cells(&source.night.rules, record),
+                settled,
+            ]);
+        }
+        let columns = [
+            ("Precinct", 3),
+            ("Record", 3),
+            ("It says (what counts)", 5),
+            ("Settled by", 6),
+        ];
+        let heading =
+            Block::Heading("Signed records that differ from the figures that count".to_owned());
+        Ok(if rows.is_empty() {
+            Vec::new()
+        } else {
+            vec![heading, Block::text_table(columns, rows)]
+        })
+    }
+}
+
+/// What changes if all these records are right.
+fn changed_contests<'r>(
+    source: &Source<'_>,
+    records: impl Iterator<Item = &'r ContraryRecord>,
+) -> Result<Changes, Fault> {
+    let (mut changes, records): (_, Vec<_>) = (Changes::new(), records.collect());
+    for (position, contest) in source.contests.iter().enumerate() {
+        if let Some(ranking) = contest.scenario.ranking_with(records.iter().copied())? {
+            changes.extend(change(position, &contest.announcement.ranking, &ranking));
+        }
+    }
+    Ok(changes)
+}
+
+/// The differing cells, in the order of the paper.
+fn describe_cells(rules: &Rules, record: &ContraryRecord) -> String {
+    let stated: BTreeMap<&Cell, u64> = record.cells.iter().map(|(cell, it)| (cell, *it)).collect();
+    let lines = rules.of_unit(&record.unit).cells().filter_map(|cell| {
+        let claimed = with_commas(stated.get(&cell)?);
+        let counted_number = record.counted.as_ref().and_then(|it| it.get(&cell));
+        let counted_number = counted_number.map_or_else(|| "none".to_owned(), with_commas);
+        let name = cell_name(rules, &cell);
+        Some(format!("{name}: {claimed} ({counted_number})"))
+    });
+    let mut lines: Vec<String> = lines.take(MAX_CELLS).collect();
+    let more = record.cells.len().saturating_sub(MAX_CELLS);
+    lines.extend((more > 0).then(|| format!("and {more} more")));
+    lines.join("\n")
+}
+
+fn cell_name(rules: &Rules, cell: &Cell) -> String {
+    let form = rules.form();
+    let mut columns = form.room().iter().chain(form.each()).chain(form.columns());
+    let name = columns
+        .find(|it| it.id == cell.column)
+        .map_or(cell.column.as_str(), |it| &it.name);
+    let row = cell.group.as_ref().and_then(|id| rules.row_name(id));
+    match (row, form.columns()) {
+        (None, _) => name.to_owned(),
+        (Some(row), [only]) if only.id == cell.column => row.to_owned(),
+        (Some(row), _) => format!("{row}, {name}"),
+    }
+}
+
+fn unsettled_text(source: &Source<'_>, record: &ContraryRecord) -> Result<String, Fault> {
+    let state = match record.kind {
+        RecordKind::UpheldDispute => "A reviewer upheld it, but the precinct was not corrected.",
+        RecordKind::Dispute => "It has no answer.",
+        RecordKind::Recanvass | RecordKind::Recount => {
+            "Two reviewers recorded it, but did not adopt it."
+        }
+        RecordKind::OfClosedPrecinct => {
+            "It came after the precinct was closed or merged, and does not count."
+        }
+        RecordKind::Report
+        | RecordKind::Paper
+        | RecordKind::SecondEntry
+        | RecordKind::Correction => "Reviewers have not decided.",
+    };
+    let reason = source.view.reason_of(record.leaf)?;
+    let reason = reason.map(|it| format!(" Its reason: “{it}”"));
+    Ok(state.to_owned() + &reason.unwrap_or_default())
+}
+
+/// Who has signed a leaf that settles a record, when, and why.
+fn describe_settlement(
+    source: &Source<'_>,
+    record: &ContraryRecord,
+    index: LeafIndex,
+) -> Result<String, Fault> {
+    let leaf = source.leaf(index)?;
+    let unit_view = source.view.unit(&record.unit.id)?;
+    let disputes = unit_view
+        .iter()
+        .flat_map(|it| it.disputes_answered_by(index));
+    let disputes: Vec<String> = disputes
+        .map(|it| format!("the dispute in entry {it}"))
+        .collect();
+    let upholding = format!(
+        "Reviewers upheld {}, and made a correction",
+        caucus::listed(&disputes, "and")
+    );
+    let act = match (&leaf, leaf.kind()) {
+        (Leaf::Correction(_), _) if disputes.is_empty() => "Reviewers made a correction",
+        (Leaf::Correction(_), _) => &upholding,
+        (Leaf::Review(it), _) if it.decision == Decision::Accept => {
+            "A review kept the figures that count"
+        }
+        (Leaf::Recanvass(it) | Leaf::Recount(it), _) if it.adopt == Answered::No => {
+            match record.counted {
+                Some(_) => "Reviewers counted again, and found the same figures",
+                None => "Reviewers decided that it does not count",
+            }
+        }
+        (_, LeafKind::Roster) => "The precinct was closed or merged",
+        (_, LeafKind::Review) => "A review took another record",
+        (_, LeafKind::Recount) => "A recount was adopted",
+        (_, LeafKind::Recanvass) => "A recanvass was adopted",
+        (_, LeafKind::Answer) => "The dispute was rejected",
+        (_, LeafKind::Void) => "The report was voided",
+        (_, LeafKind::Revoke) => "Its key was revoked as stolen",
+        (_, LeafKind::Attest) => "Its signer replaced it",
+        _ => "Another report replaced it",
+    };
+    let day = leaf.header().map_or_default(|it| source.day(it.time));
+    let reason = ending_with_reason(&leaf);
+    let changes = source.view.changes(index, 1)?;
+    let signers = changes.into_iter().flat_map(|it| it.signers);
+    let signers = signers.map(|key| match ledger::card_number(&key) {
+        Some(number) => format!("card {number}"),
+        None => key.name.to_string(),
+    });
+    let signers: Vec<String> = signers.collect();
+    Ok(format!(
+        "{act} on {day}{reason} Entry {index}, signed by {}.",
+        caucus::listed(&signers, "and")
+    ))
+}

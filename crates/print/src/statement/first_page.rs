@@ -1,0 +1,226 @@
+//! The first page of a statement: the outcomes and what they rest on. Also the names behind its numbers of precincts.
+
+use std::collections::BTreeMap;
+
+use crate::pdf::statement::{Block, LabelledRow};
+use caucus::{OpenReason, Standing, counted, counted_as, with_commas};
+use ledger::{Fault, PaperState};
+use results::canvass::{Canvass, PaperCounts};
+use results::{Announcement, Shown, Summary};
+
+use crate::statement::differing_records::DifferingRecords;
+use crate::statement::history::History;
+use crate::statement::source::{Contest, Source};
+
+/// `new_outcomes` are the outcomes after a correction.
+pub(crate) fn outcome_section(source: &Source<'_>, new_outcomes: &[Announcement]) -> [Block; 2] {
+    let rows = source.contests.iter().map(|contest| {
+        let (announcement, ranking) = (&contest.announcement, &contest.announcement.ranking);
+        let winners = ranking.winners();
+        let update = new_outcomes.iter().find(|it| it.contest == announcement.contest);
+        let correction = update
+            .map(Announcement::correction)
+            .filter(|it| !it.is_empty());
+        let prefix = if correction.is_some() {
+            "OUT OF DATE: "
+        } else {
+            ""
+        };
+        let correction = correction.map(|it| format!("\n{it}"));
+        let is_unresolved = winners.write_ins_could_win
+            || !winners.tied.is_empty()
+            || !winners.withdrawn.is_empty();
+        let prompt = if is_unresolved && announcement.is_certified && ranking.elects() {
+            "For the publishers to fill in by hand: who is elected, and how that was settled"
+        } else if announcement.is_certified && ranking.has_open_delegates() {
+            "For the publishers to fill in by hand: who gets the other delegates, and how that was settled"
+        } else {
+            ""
+        };
+        LabelledRow {
+            label: contest.name.clone(),
+            caption: match contest.summary.rules().national_rule() {
+                Some(it) => counted(it.total(), "national delegate"),
+                None => contest.summary.rules().method_in_words().join("; "),
+            },
+            title: format!("{prefix}{}", announcement.title()),
+            text: (announcement.details() + &correction.unwrap_or_default())
+                .trim()
+                .to_owned(),
+            handwriting_prompt: prompt.to_owned(),
+        }
+    });
+    [
+        Block::Heading("The result".to_owned()),
+        Block::LabelledRows(rows.collect()),
+    ]
+}
+
+pub(crate) fn evidence_section(
+    source: &Source<'_>,
+    canvass: &Canvass,
+    differing: &DifferingRecords,
+    history: &History,
+) -> Result<[Block; 2], Fault> {
+    let rows = [
+        ("Precincts", precincts_text(source)?),
+        ("Without a code", calls_text(source)?),
+        ("Signed paper", paper_text(source, canvass)),
+        ("Other figures", differing.summary(source)),
+        ("Earlier statements", history.predecessor_text.clone()),
+        ("Stolen keys", history.stolen_keys_text()),
+    ];
+    let rows = rows.into_iter().filter(|(_, text)| !text.is_empty());
+    Ok(labelled_section("What it rests on", rows))
+}
+
+fn labelled_section(
+    heading: &str,
+    rows: impl Iterator<Item = (impl Into<String>, String)>,
+) -> [Block; 2] {
+    let rows = rows.map(|(label, text)| LabelledRow {
+        label: label.into(),
+        text,
+        ..LabelledRow::default()
+    });
+    let heading = Block::Heading(heading.to_owned());
+    [heading, Block::LabelledRows(rows.collect())]
+}
+
+fn precincts_text(source: &Source<'_>) -> Result<String, Fault> {
+    let progress =
+        |shown| Ok::<_, Fault>(Summary::read(source.view, shown)?.map(|it| it.progress()));
+    let (all, public) = progress(Shown::Everything)?
+        .zip(progress(Shown::Released)?)
+        .unwrap_or_default();
+    let [included, units] = [all.included(), all.units].map(|it| with_commas(&it));
+    let [confirmed, reported_once, under_review] =
+        [all.confirmed, all.reported_once, all.under_review].map(|it| with_commas(&it));
+    let mut sentences = vec![if all.confirmed == all.included() && all.confirmed > 0 {
+        format!(
+            "{included} of {units} precincts have reported. A second person has confirmed every report"
+        )
+    } else {
+        format!(
+            "{included} of {units} precincts have reported: {confirmed} confirmed, {reported_once} reported once, {under_review} under review"
+        )
+    }];
+    let nonzero = |count: u64| (count > 0).then(|| with_commas(&count));
+    let closed_count = u64::try_from(source.view.closed_units()?.len()).unwrap_or(u64::MAX);
+    sentences.extend(nonzero(closed_count).map(|it| format!("Another {it} did not meet")));
+    sentences.extend(
+        nonzero(all.impossible).map(|it| format!("The figures of {it} of them cannot be right")),
+    );
+    sentences.extend(
+        nonzero(public.unpublished)
+            .map(|it| format!("The totals include {it} of them that were not published")),
+    );
+    Ok(caucus::with_full_stops(sentences))
+}
+
+/// Names the precincts for which no card and no code vouches.
+fn calls_text(source: &Source<'_>) -> Result<String, Fault> {
+    let mut names = Vec::new();
+    for unit in source.night.roster.precincts() {
+        if let Some(report) = source.view.head(&unit.id)?
+            && source.view.is_call_without_code(&report)?
+        {
+            names.push(source.unit_name(unit));
+        }
+    }
+    Ok(match names.as_slice() {
+        [] => String::new(),
+        _ => format!(
+            "Two reviewers took the figures of {} by telephone, without a code.",
+            caucus::listed(&names, "and")
+        ),
+    })
+}
+
+fn paper_text(source: &Source<'_>, canvass: &Canvass) -> String {
+    let PaperCounts {
+        units,
+        checked,
+        agrees,
+        overruled,
+        ..
+    } = canvass.counts;
+    if !canvass.has_paper {
+        return "No signed paper sheet was typed, so no report was checked against paper."
+            .to_owned();
+    }
+    let agreeing = counted_as(with_commas(&agrees), "sheet agrees", "sheets agree");
+    let mut sentences = vec![format!("{agreeing} with the figures")];
+    if overruled > 0 {
+        let sheets = counted(with_commas(&overruled), "sheet");
+        sentences.push(format!("Reviewers overruled {sheets}"));
+    }
+    if checked < units {
+        let is_open = |contest: &&Contest<'_>| {
+            let id = contest.announcement.contest;
+            let mut contests = canvass.contests.iter();
+            let contest = contests.find(|it| id.is_some_and(|id| id.as_str() == it.contest));
+            let (counts, lead) =
+                contest.map_or((canvass.counts, &canvass.lead), |it| (it.counts, &it.lead));
+            counts.checked < counts.units && !lead.decided
+        };
+        let open_contests: Vec<_> = source.contests.iter().filter(is_open).collect();
+        let consequence = match open_contests.as_slice() {
+            [] => "cannot change an outcome".to_owned(),
+            open_contests => format!("could change {}", source.outcome_phrase(open_contests)),
+        };
+        let unchecked = with_commas(&units.saturating_sub(checked));
+        let unchecked_count = counted_as(unchecked, "precinct is", "precincts are");
+        sentences.push(format!(
+            "{unchecked_count} not checked against paper. That paper {consequence}"
+        ));
+    }
+    caucus::with_full_stops(sentences)
+}
+
+/// The precincts that have not reported, are under review or disputed, or lack agreeing paper although others have it. Paper that
+/// differs is among the contrary records.
+pub(crate) fn unchecked_precincts(
+    source: &Source<'_>,
+    canvass: &Canvass,
+) -> Result<Vec<Block>, Fault> {
+    let papers: BTreeMap<&str, PaperState> = canvass
+        .units
+        .iter()
+        .map(|it| (it.unit.as_str(), it.paper))
+        .collect();
+    let mut names: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for row in source.night.units.iter().flatten().map(|it| &it.row) {
+        let label = match (row.standing, papers.get(row.unit.as_str())) {
+            (_, None) => continue,
+            (Standing::Silent, _) => "No report",
+            (Standing::Held, _) => "Under review",
+            (_, Some(PaperState::Missing)) if canvass.has_paper => "Without a signed sheet",
+            (_, Some(PaperState::Photograph)) => "With only a photograph",
+            _ => continue,
+        };
+        let unit = source.night.roster.unit(&row.unit);
+        let name = unit.map(|it| source.unit_name(it));
+        names.entry(label).or_default().extend(name);
+    }
+    for unit in source.view.closed_units()? {
+        names
+            .entry("Did not meet")
+            .or_default()
+            .push(source.unit_name(&unit));
+    }
+    for (unit, reason) in source.view.unsettled_units()? {
+        if reason == OpenReason::Disputed {
+            let disputed = names.entry("With an open dispute").or_default();
+            disputed.push(source.unit_name(&unit));
+        }
+    }
+    if names.is_empty() {
+        return Ok(Vec::new());
+    }
+    let rows = names.into_iter().map(|(label, names)| {
+        let count = with_commas(&names.len());
+        (format!("{label}: {count}"), names.join("; "))
+    });
+    Ok(labelled_section("Precincts that are missing or not checked", rows).into())
+}

@@ -1,0 +1,251 @@
+//! What happened after the close, the changes of the election before it, and the statement that this one replaces.
+
+use std::collections::BTreeSet;
+
+use crate::pdf::statement::Block;
+use caucus::{Ranking, counted_as};
+use ledger::{Fault, Scenario, UnitChange, UnitEvent};
+use receipt::leaf::{Amendment, Answered, Earlier};
+use receipt::{Leaf, ShortCode};
+use tlog::LeafIndex;
+
+use crate::statement::source::{Changes, Contest, Source, capitalise, change, ending_with_reason};
+
+#[derive(Debug, Default)]
+pub(crate) struct History {
+    /// The time and the words of each event, the newest first.
+    after_close: Vec<[String; 3]>,
+    before_close: Vec<[String; 3]>,
+    /// The sentences about the newest earlier certification. Empty if there is none.
+    pub(crate) predecessor_text: String,
+    stolen_keys: u64,
+}
+
+/// One contest while its leaves are taken back.
+struct ContestRewind<'p> {
+    contest: &'p Contest<'p>,
+    scenario: Scenario,
+    ranking: Ranking,
+}
+
+impl History {
+    /// Walks from the newest leaf to the oldest.
+    pub(crate) fn read(source: &Source<'_>) -> Result<Self, Fault> {
+        let (view, mut history) = (source.view, Self::default());
+        let (close_leaf, certification_leaf) =
+            (view.closed()?, source.night.certification.map(|it| it.by));
+        let rewinds = source.contests.iter().map(|contest| ContestRewind {
+            contest,
+            scenario: contest.scenario.clone(),
+            ranking: contest.announcement.ranking.clone(),
+        });
+        let mut rewinds: Vec<ContestRewind<'_>> = rewinds.collect();
+        for index in (0..source.night.log.size.get()).rev().map(LeafIndex::new) {
+            let leaf = source.leaf(index)?;
+            let mut events = history.describe_act(source, index, &leaf)?;
+            let is_after_close = close_leaf.is_some_and(|it| index >= it);
+            if is_after_close && Some(index) != certification_leaf {
+                events.extend(history.describe_close(source, index, &leaf, &rewinds)?);
+                events.extend(undo_and_describe(source, index, &leaf, &mut rewinds)?);
+            }
+            if let Some(header) = leaf.header().filter(|_| !events.is_empty()) {
+                let rows = if is_after_close {
+                    &mut history.after_close
+                } else {
+                    &mut history.before_close
+                };
+                let time = source.date_and_time(header.time);
+                rows.push([time, index.to_string(), events.join(" ")]);
+            }
+        }
+        Ok(history)
+    }
+
+    pub(crate) fn stolen_keys_text(&self) -> String {
+        match self.stolen_keys {
+            0 => String::new(),
+            count => format!(
+                "{} revoked as stolen. See the lists after the totals.",
+                counted_as(count, "key was", "keys were")
+            ),
+        }
+    }
+
+    pub(crate) fn tables(self) -> Vec<Block> {
+        let tables = [
+            (
+                "Changes of the election before the close",
+                self.before_close,
+            ),
+            ("What happened after the close", self.after_close),
+        ];
+        let tables = tables.into_iter().filter(|(_, rows)| !rows.is_empty());
+        let blocks = tables.flat_map(|(heading, rows)| {
+            let columns = [("Signed", 3), ("Entry", 1), ("Event", 10)];
+            let table = Block::text_table(columns, rows.into_iter().rev());
+            [Block::Heading(heading.to_owned()), table]
+        });
+        blocks.collect()
+    }
+
+    /// The words for an amendment, a change of the roster, a stolen key or a recovery.
+    fn describe_act(
+        &mut self,
+        source: &Source<'_>,
+        index: LeafIndex,
+        leaf: &Leaf,
+    ) -> Result<Vec<String>, Fault> {
+        let event = if let Leaf::Amend(_) = leaf {
+            let amendments = source.view.amendments()?.into_iter();
+            let edits = amendments
+                .filter(|it| it.leaf.index == index)
+                .flat_map(|it| it.edits);
+            let phrases: Vec<_> = edits.map(|it| it.words(&source.night.rules)).collect();
+            phrases.join("; ").replace(" `", " “").replace('`', "”")
+        } else if let Leaf::Roster(change) = leaf {
+            describe_roster_change(source, &change.amendment)?
+        } else if let Leaf::Revoke(revoke) = leaf
+            && revoke.earlier == Earlier::Doubt
+        {
+            self.stolen_keys += 1;
+            format!("the key {} was revoked as stolen", revoke.key.name)
+        } else if matches!(leaf, Leaf::Manifest(_))
+            && source.view.recovery()?.is_some_and(|it| it.leaf == index)
+        {
+            "the log was recovered from a copy".to_owned()
+        } else {
+            return Ok(Vec::new());
+        };
+        Ok(vec![capitalise(&event) + &ending_with_reason(leaf)])
+    }
+
+    /// The words for a close, or for an earlier certification. `rewinds` has the outcomes at that leaf.
+    fn describe_close(
+        &mut self,
+        source: &Source<'_>,
+        index: LeafIndex,
+        leaf: &Leaf,
+        rewinds: &[ContestRewind<'_>],
+    ) -> Result<Option<String>, Fault> {
+        let (Leaf::Close(close), view) = (leaf, source.view) else {
+            return Ok(None);
+        };
+        if !view.is_certification(index)? {
+            let again = if view.closed()? == Some(index) {
+                ""
+            } else {
+                " again"
+            };
+            return Ok(Some(format!("The night was closed{again}.")));
+        }
+        let code = ShortCode::of_leaf(&tlog::leaf_hash(&view.leaf(index)?.unwrap_or_default()));
+        if self.predecessor_text.is_empty() {
+            let date_and_code = format!("{} (code {code})", source.day(close.header.time));
+            let changes = rewinds.iter().enumerate();
+            let changes: Changes = changes
+                .flat_map(|(at, it)| change(at, &it.ranking, &it.contest.announcement.ranking))
+                .collect();
+            let consequence = if changes.is_empty() {
+                "No outcome has changed".to_owned()
+            } else {
+                capitalise(&source.change_phrase(&changes, " has changed since"))
+            };
+            self.predecessor_text = match view.revoked_certification()? {
+                Some(_) => format!(
+                    "The certification of {date_and_code} has ended, because one of its keys was revoked as stolen. {consequence}."
+                ),
+                None => format!("This statement replaces that of {date_and_code}. {consequence}."),
+            };
+        }
+        Ok(Some(format!(
+            "The result was certified, with the code {code}."
+        )))
+    }
+}
+
+/// Takes a leaf back. Returns the words for the precincts that it changed, and for its effect on the outcomes.
+fn undo_and_describe(
+    source: &Source<'_>,
+    index: LeafIndex,
+    leaf: &Leaf,
+    rewinds: &mut [ContestRewind<'_>],
+) -> Result<Vec<String>, Fault> {
+    let (mut units, mut changed) = (BTreeSet::new(), Changes::new());
+    for (position, rewind) in rewinds.iter_mut().enumerate() {
+        let undone = rewind.contest.view.undo(&mut rewind.scenario, index)?;
+        if (!undone.is_empty() || matches!(leaf, Leaf::Roster(_) | Leaf::Amend(_)))
+            && let Some(before) = rewind.scenario.ranking()
+        {
+            changed.extend(change(position, &before, &rewind.ranking));
+            rewind.ranking = before;
+        }
+        units.extend(undone.into_iter().map(|it| it.id));
+    }
+    let mut sentences = Vec::new();
+    for change in source.view.unit_changes(index)? {
+        let name = || source.name_of(&change.unit);
+        if units.contains(&change.unit) && !matches!(leaf, Leaf::Roster(_)) {
+            sentences.push(describe_change(&change, &name()?));
+        }
+        if matches!(leaf, Leaf::Recanvass(it) | Leaf::Recount(it) if it.adopt == Answered::No && it.unit == change.unit)
+        {
+            sentences.push(format!(
+                "Reviewers recorded a count of {} without adopting it.",
+                name()?
+            ));
+        } else if change.deeds.contains(&UnitEvent::Disputed) {
+            sentences.push(format!("A campaign disputed the figures of {}.", name()?));
+        } else if change.deeds.contains(&UnitEvent::Answered) {
+            let is_rejected = matches!(leaf, Leaf::Answer(it) if it.upheld == Answered::No);
+            let verb = if is_rejected { "rejected" } else { "upheld" };
+            sentences.push(format!("The dispute about {} was {verb}.", name()?));
+        }
+    }
+    if !changed.is_empty() {
+        sentences.push(format!(
+            "This changed {}.",
+            source.change_phrase(&changed, "")
+        ));
+    } else if !units.is_empty() {
+        sentences.push("No outcome changed.".to_owned());
+    }
+    Ok(sentences)
+}
+
+fn describe_change(change: &UnitChange, unit_name: &str) -> String {
+    let has_event = |event| change.deeds.contains(&event);
+    if has_event(UnitEvent::Voided) {
+        format!("The report of {unit_name} was voided.")
+    } else if has_event(UnitEvent::Recounted) {
+        format!("{unit_name} was recounted.")
+    } else if has_event(UnitEvent::CellsCorrected) {
+        format!("Reviewers corrected single figures of {unit_name}.")
+    } else if has_event(UnitEvent::Recanvassed) || has_event(UnitEvent::Taken) {
+        let adjective = change.before.head.map_or("first", |_| "other");
+        format!("Reviewers gave {unit_name} {adjective} figures.")
+    } else if has_event(UnitEvent::Corrected) {
+        format!("{unit_name} corrected its report.")
+    } else if has_event(UnitEvent::Reported) {
+        format!("{unit_name} reported.")
+    } else if has_event(UnitEvent::Accepted) {
+        format!("Reviewers accepted the figures of {unit_name}.")
+    } else {
+        format!("The figures of {unit_name} are in doubt again.")
+    }
+}
+
+fn describe_roster_change(source: &Source<'_>, amendment: &Amendment) -> Result<String, Fault> {
+    Ok(match amendment {
+        Amendment::Add(unit) => format!("the precinct {} was added", source.unit_name(unit)),
+        Amendment::Close(unit) => format!("the precinct {} was closed", source.name_of(unit)?),
+        Amendment::Merge { from, into, .. } => format!(
+            "the precinct {} was merged into {}",
+            source.name_of(from)?,
+            source.name_of(into)?
+        ),
+        Amendment::Withdraw(group) => {
+            let name = source.night.rules.row_name(group);
+            format!("{} withdrew", name.unwrap_or(group.as_str()))
+        }
+    })
+}

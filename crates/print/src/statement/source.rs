@@ -1,0 +1,161 @@
+//! The state from which a statement is made, and the words that its sections share.
+
+use std::collections::BTreeMap;
+
+use caucus::{Ranking, Sentence, Unit, UnitId, listed};
+use files::dates::timestamp;
+use jiff::tz::TimeZone;
+use ledger::{Fault, Memory, Scenario, Table, View};
+use receipt::Leaf;
+use results::page::area_name;
+use results::{Announcement, Night, Shown, Summary};
+use tlog::{LeafIndex, UnixSeconds};
+
+/// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
+#[derive(Debug)]
+pub(crate) struct Source<'v> {
+    pub(crate) view: &'v View<'v, Memory>,
+    pub(crate) zone: &'v TimeZone,
+    /// The whole election. Its sums mix all contests.
+    pub(crate) night: Night,
+    /// One for each contest, or one in all if the election has none.
+    pub(crate) contests: Vec<Contest<'v>>,
+    /// Whether the precincts lie in more than one county or pool.
+    pub(crate) is_multi_area: bool,
+}
+
+/// The positions of the contests whose outcome differs, each with the sentence about the delegates that move.
+pub(crate) type Changes = BTreeMap<usize, Option<Sentence>>;
+
+/// What differs between two rankings of the contest at this position.
+pub(crate) fn change(position: usize, before: &Ranking, after: &Ranking) -> Changes {
+    let differs = before.winners() != after.winners();
+    Changes::from_iter(differs.then(|| (position, after.delegate_moves(before))))
+}
+
+/// One count, with all reports.
+#[derive(Debug)]
+pub(crate) struct Contest<'v> {
+    pub(crate) view: View<'v, Memory>,
+    pub(crate) name: String,
+    pub(crate) summary: Summary,
+    pub(crate) announcement: Announcement,
+    pub(crate) scenario: Scenario,
+}
+
+impl<'v> Source<'v> {
+    /// `None` before the first manifest.
+    pub(crate) fn read(
+        view: &'v View<'v, Memory>,
+        zone: &'v TimeZone,
+    ) -> Result<Option<Self>, Fault> {
+        let with_units = true;
+        let Some(night) = Night::read(view, Shown::Everything, with_units)? else {
+            return Ok(None);
+        };
+        let mut contests = Vec::new();
+        for summary in Summary::of_contests(view, Shown::Everything)? {
+            let (rules, contest) = (summary.rules(), summary.rules().contest());
+            let view = view.of_contest(contest.map(|it| it.id));
+            let announcement = Announcement::read(&view, &summary)?;
+            if let Some((announcement, scenario)) = announcement.zip(view.scenario()?) {
+                let name = contest
+                    .map_or_else(|| rules.title(), |it| &it.name)
+                    .to_owned();
+                contests.push(Contest {
+                    view,
+                    name,
+                    summary,
+                    announcement,
+                    scenario,
+                });
+            }
+        }
+        let areas: Vec<&str> = night
+            .roster
+            .precincts()
+            .map(|it| night.roster.area_of(it))
+            .collect();
+        let is_multi_area = areas.iter().any(|it| Some(it) != areas.first());
+        Ok(Some(Self {
+            view,
+            zone,
+            night,
+            contests,
+            is_multi_area,
+        }))
+    }
+
+    pub(crate) fn leaf(&self, index: LeafIndex) -> Result<Leaf, Fault> {
+        let entry = self.view.leaf(index)?.unwrap_or_default();
+        let parsed = Leaf::parse_entry(&entry).map(|(leaf, _)| leaf);
+        parsed.map_err(|_| Fault::Corrupt {
+            table: Table::Leaf,
+            what: "a leaf cannot be read",
+        })
+    }
+
+    /// A precinct's name, after that of its county if there are several.
+    pub(crate) fn unit_name(&self, unit: &Unit) -> String {
+        match area_name(&self.night.roster, &self.night.rules, unit) {
+            area if self.is_multi_area && area != unit.name => format!("{area}: {}", unit.name),
+            _ => unit.name.clone(),
+        }
+    }
+
+    /// The same by its id, also for a precinct that has left the roster.
+    pub(crate) fn name_of(&self, id: &UnitId) -> Result<String, Fault> {
+        let name = self.view.unit(id)?.map(|it| self.unit_name(&it.unit));
+        Ok(name.unwrap_or_default())
+    }
+
+    /// `the outcome of A and B`. Without contests, or if they are many, it has no names.
+    pub(crate) fn outcome_phrase(&self, contests: &[&Contest<'_>]) -> String {
+        const MAX_NAMES: usize = 4;
+        let names: Vec<String> = contests.iter().map(|it| format!("“{}”", it.name)).collect();
+        match names.len() {
+            _ if !self.night.rules.has_contests() => "the outcome".to_owned(),
+            ..=MAX_NAMES => format!("the outcome of {}", listed(&names, "and")),
+            count => format!("the outcome of {count} contests"),
+        }
+    }
+
+    /// `the outcome has changed (1 delegate moves from Ash to Elm)`, with the `verb` ` has changed`.
+    pub(crate) fn change_phrase(&self, changes: &Changes, verb: &str) -> String {
+        let contests = changes.keys().filter_map(|it| self.contests.get(*it));
+        let outcome = self.outcome_phrase(&contests.collect::<Vec<_>>()) + verb;
+        let moves = changes.values().flatten().map(ToString::to_string);
+        match moves.collect::<Vec<_>>().as_slice() {
+            [] => outcome,
+            moves => format!("{outcome} ({})", moves.join("; ")),
+        }
+    }
+
+    /// `February 9, 2028`.
+    pub(crate) fn day(&self, time: UnixSeconds) -> String {
+        self.format_time(time, "%B %-d, %Y")
+    }
+
+    /// `Feb 9, 2028, 3:55 PM`.
+    pub(crate) fn date_and_time(&self, time: UnixSeconds) -> String {
+        self.format_time(time, "%b %-d, %Y, %-I:%M %p")
+    }
+
+    fn format_time(&self, time: UnixSeconds, format: &str) -> String {
+        let local_time = timestamp(time).to_zoned_datetime(self.zone.clone());
+        local_time.strftime(format).to_string()
+    }
+}
+
+/// The same text with a capital first letter.
+pub(crate) fn capitalise(text: &str) -> String {
+    let mut letters = text.chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(letters).collect()
+}
+
+/// The end of a sentence about an act: its signers' reason in quotes, or a full stop.
+pub(crate) fn ending_with_reason(leaf: &Leaf) -> String {
+    leaf.reason()
+        .map_or_else(|| ".".to_owned(), |it| format!(": “{it}”"))
+}

@@ -1,0 +1,377 @@
+//! The tables of a statement's totals.
+
+use std::collections::BTreeSet;
+use std::iter::once;
+
+use crate::pdf::statement::{Block, Column};
+use caucus::{
+    Allocation, Delegates, Line, NationalDelegates, Ranking, ResultRow, Roster, Rules, Unit, UnitId,
+};
+use results::{District, Figures, Summary, with_commas};
+
+use crate::statement::source::{Contest, Source, capitalise};
+
+/// As many columns of numbers as fit beside a name.
+const MAX_COLUMNS: usize = 8;
+
+/// An election with more precincts, in several counties, lists them only on request.
+const MAX_PRECINCTS: usize = 100;
+
+/// A place with its sums. They are empty if it has no report.
+type NamedSums = (String, Vec<ResultRow>);
+
+/// A number that each candidate has.
+#[derive(Clone, Copy)]
+enum Measure<'r> {
+    /// A column of the sheet, by its position and name.
+    Column(usize, &'r str),
+    /// The sum of columns that ranks the candidates of a count.
+    Result,
+    Equivalents,
+    Share(&'r Ranking),
+    Delegates(&'r NationalDelegates),
+}
+
+impl<'r> Measure<'r> {
+    fn all(rules: &'r Rules) -> Vec<Self> {
+        let form = rules.form();
+        // Delegates are not added up, because their worth differs between counties.
+        let is_shown = |id| rules.award().is_none() || form.result().columns().all(|it| it != id);
+        let columns = form.columns().iter().enumerate();
+        let columns = columns.filter(|(_, it)| is_shown(it.id));
+        let columns = columns.map(|(position, it)| Self::Column(position, &it.name));
+        let result_measure = match rules.award() {
+            Some(_) => Some(Self::Equivalents),
+            None => (form.columns().len() > 1).then_some(Self::Result),
+        };
+        columns.chain(result_measure).collect()
+    }
+
+    fn name(self) -> String {
+        capitalise(match self {
+            Self::Column(_, name) => name,
+            Self::Result => "result",
+            Self::Equivalents => "state delegate equivalents",
+            Self::Share(_) => "share",
+            Self::Delegates(_) => "delegates",
+        })
+    }
+
+    fn cell_text(self, rules: &Rules, rows: &[ResultRow], line: &Line) -> String {
+        let row = rows
+            .iter()
+            .find(|it| it.group.as_ref() == Some(&line.group));
+        let number = row.and_then(|row| match self {
+            Self::Column(position, _) => row.numbers.get(position).map(with_commas),
+            Self::Result => Some(with_commas(&row.of(rules, rules.form().result()))),
+            Self::Equivalents => Some(with_commas(&row.sde.decimal(4))),
+            Self::Share(ranking) => ranking.share_of(&line.group).map(|it| format!("{it}%")),
+            Self::Delegates(seats) => Some(seats.of(&line.group).to_string()),
+        });
+        number.unwrap_or_else(|| "-".to_owned())
+    }
+}
+
+/// The totals of one count, in the order of its ranking.
+pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> {
+    let (summary, ranking) = (&contest.summary, &contest.announcement.ranking);
+    let (rules, lines) = (summary.rules(), ranking.lines());
+    let totals = summary.results().map_or(&[][..], |it| &it.statewide);
+    let national = ranking.delegates();
+    let mut measures = Measure::all(rules);
+    measures.push(Measure::Share(ranking));
+    measures.extend(national.as_ref().map(Measure::Delegates));
+    let name_heading = if rules.is_question() {
+        "Answer"
+    } else {
+        "Candidate"
+    };
+    let heading = rules.contest().map_or("Totals", |_| &contest.name);
+    let mut blocks = vec![Block::Heading(heading.to_owned())];
+    for measures in measures.chunks(MAX_COLUMNS) {
+        let rows = lines.iter().map(|line| {
+            let remark = contest.announcement.label(line);
+            let numbers = measures.iter().map(|it| it.cell_text(rules, totals, line));
+            let cells = once(line_name(line))
+                .chain(numbers)
+                .chain([remark.to_owned()]);
+            (["Elected", "Passed"].contains(&remark), cells.collect())
+        });
+        let headings = measures.iter().map(|it| it.name()).chain([String::new()]);
+        blocks.push(table(name_heading, headings, rows));
+    }
+    let notes = footnotes(source, contest, totals);
+    blocks.push(Block::SmallPrint(caucus::with_full_stops(notes)));
+    blocks
+}
+
+/// The rule, the table of the parts if there are several, and the figures of each district. Empty without delegates.
+pub(crate) fn delegate_section(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> {
+    let rules = contest.summary.rules();
+    let Some(rule) = rules.national_rule() else {
+        return Vec::new();
+    };
+    let mut heading = vec!["National delegates"];
+    heading.extend(rules.contest().map(|it| it.name.as_str()));
+    let mut blocks = vec![
+        Block::Heading(heading.join(": ")),
+        Block::SmallPrint(format!(
+            "{} The party's own rules decide who gets its delegates, and whether it has others than these.",
+            rule.in_words()
+        )),
+    ];
+    let delegates = contest.announcement.ranking.delegates();
+    let delegates = delegates.filter(|_| rule.total() != rule.at_large);
+    blocks.extend(delegates.iter().flat_map(|it| delegate_table(contest, it)));
+    let measure = rules
+        .award()
+        .map_or("Votes", |_| "State delegate equivalents");
+    let districts = District::all(&contest.summary);
+    let roster = source.night.roster.part(&source.night.rules, rules);
+    let outside = roster.precincts();
+    let outside = outside.filter(|it| roster.district_of(rules, it).is_none());
+    let outside: Vec<String> = outside.map(|it| source.unit_name(it)).collect();
+    if !districts.is_empty() && !outside.is_empty() {
+        let names = outside.join("; ");
+        blocks.push(Block::SmallPrint(format!(
+            "These precincts count in no district: {names}."
+        )));
+    }
+    for district in districts {
+        let rows = district.lines.into_iter().map(|it| {
+            let numbers = [
+                Some(it.total),
+                it.share.map(|it| it + "%"),
+                it.delegates.map(|it| it.to_string()),
+            ];
+            let numbers = numbers.map(|it| it.unwrap_or_else(|| "-".to_owned()));
+            (false, once(it.name).chain(numbers).collect())
+        });
+        let headings = [measure, "Share", "Delegates"].map(str::to_owned);
+        let name = format!("District {}", district.id);
+        blocks.push(table(&name, headings.into_iter(), rows));
+    }
+    blocks
+}
+
+fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<Block> {
+    let lines = contest.announcement.ranking.lines().iter();
+    let winning_lines = lines.filter(|it| delegates.of(&it.group) > Delegates::ZERO);
+    let districts = delegates.districts.iter().map(|(id, it)| {
+        let name = if id.is_state() {
+            "The state as one district".to_owned()
+        } else {
+            format!("District {id}")
+        };
+        (name, it)
+    });
+    let other_allocations = [
+        ("At large", &delegates.at_large),
+        ("Party leaders", &delegates.leaders),
+    ];
+    let allocations = districts.chain(other_allocations.map(|(name, it)| (name.to_owned(), it)));
+    let allocations: Vec<(String, &Allocation)> = allocations
+        .filter(|(_, it)| it.seats > Delegates::ZERO)
+        .collect();
+    let rows = allocations.iter().map(|(name, it)| {
+        let seats = winning_lines.clone().map(|line| it.of(&line.group));
+        let seats = seats.chain([it.open_seats(), it.seats]);
+        (false, name, seats.map(|it| it.to_string()).collect())
+    });
+    let mut headings: Vec<String> = winning_lines.clone().map(line_name).collect();
+    headings.extend(["Open", "All"].map(str::to_owned));
+    split_tables("Delegates", &headings, &rows.collect::<Vec<_>>())
+}
+
+fn footnotes(source: &Source<'_>, contest: &Contest<'_>, totals: &[ResultRow]) -> Vec<String> {
+    let (rules, progress) = (contest.summary.rules(), contest.summary.progress());
+    let mut notes = Vec::new();
+    if source.contests.len() > 1 {
+        let [included, units] = [progress.included(), progress.units].map(|it| with_commas(&it));
+        notes.push(format!(
+            "{included} of {units} precincts with this contest have reported"
+        ));
+    }
+    let sheet_wide_rows = totals.iter().filter(|row| row.group.is_none());
+    let numbers = sheet_wide_rows.flat_map(|it| &it.numbers);
+    let sheet_wide = rules.form().room().iter().zip(numbers);
+    let sheet_wide = sheet_wide.filter(|(it, _)| rules.has_total_of(it.id));
+    notes.extend(sheet_wide.map(|(it, number)| format!("{}: {}", it.name, with_commas(number))));
+    if rules.is_split() {
+        notes.push(
+            "In some precincts only some voters had this contest, so its number of ballots is not known"
+                .to_owned(),
+        );
+    }
+    if let Some(threshold) = contest.announcement.ranking.threshold() {
+        let base = with_commas(&threshold.base);
+        notes.push(format!("Shares are of {base} {}", rules.base_name()));
+    } else if rules.method().marks() > 1 {
+        notes.push("Shares are of all marks".to_owned());
+    } else if rules.delegate_rule().is_some()
+        && rules.groups().iter().any(|it| it.id.is_abstention())
+    {
+        notes.push("Shares leave out the abstentions".to_owned());
+    }
+    notes
+}
+
+/// The tables by county and by precinct. The `contradicted_units` precincts have a contrary record.
+pub(crate) fn area_tables(
+    source: &Source<'_>,
+    lists_precincts: bool,
+    contradicted_units: &BTreeSet<&UnitId>,
+) -> Vec<Block> {
+    let (night, mut blocks) = (&source.night, Vec::new());
+    let is_large = night.roster.precincts().count() > MAX_PRECINCTS && source.is_multi_area;
+    let mut has_asterisks = false;
+    for contest in &source.contests {
+        let roster = night.roster.part(&night.rules, contest.summary.rules());
+        let counties = counties(&roster, &contest.summary);
+        if is_large && counties.len() > 1 {
+            blocks.extend(place_tables("County", contest, &counties));
+        }
+        let units = night.units.iter().flatten();
+        let units =
+            units.filter_map(|it| Some((roster.unit(&it.row.unit)?, it.row.report.figures())));
+        let units = units.filter(|(unit, _)| !roster.is_test_line(unit));
+        let precinct = |(unit, figures): (&Unit, Option<&Figures>)| {
+            let asterisk = if contradicted_units.contains(&unit.id) {
+                "*"
+            } else {
+                ""
+            };
+            let rows = figures.map(|it| rows_of(contest.summary.rules(), it));
+            (source.unit_name(unit) + asterisk, rows.unwrap_or_default())
+        };
+        let precincts: Vec<NamedSums> = units.map(precinct).collect();
+        if (lists_precincts || !is_large) && precincts.len() > 1 {
+            has_asterisks |= !contradicted_units.is_empty();
+            blocks.extend(place_tables("Precinct", contest, &precincts));
+        }
+    }
+    let note = has_asterisks
+        .then_some("* A signed record of this precinct differs from the figures that count.");
+    let advice = (is_large && !lists_precincts)
+        .then_some("With --precincts, the command at the end also prints each precinct.");
+    let notes = note.into_iter().chain(advice);
+    blocks.extend(notes.map(|it| Block::SmallPrint(it.to_owned())));
+    blocks
+}
+
+/// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
+fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<Block> {
+    let rules = contest.summary.rules();
+    let lines = contest.announcement.ranking.lines();
+    let statewide = contest.summary.results().map(|it| it.statewide.clone());
+    let total = ("Total".to_owned(), statewide.unwrap_or_default());
+    let (measures, sheet_wide) = match rules.award() {
+        Some(_) => (Measure::all(rules), &[][..]),
+        None => (vec![Measure::Result], rules.form().room()),
+    };
+    let sheet_wide = sheet_wide.iter().enumerate();
+    let sheet_wide = sheet_wide.filter(|(_, it)| rules.has_total_of(it.id));
+    let sheet_wide_names = sheet_wide.clone().map(|(_, it)| it.name.clone());
+    let headings: Vec<String> = lines
+        .iter()
+        .map(line_name)
+        .chain(sheet_wide_names)
+        .collect();
+    let mut blocks = Vec::new();
+    for measure in measures {
+        let mut heading = vec![format!("By {}", noun.to_lowercase())];
+        heading.extend(rules.contest().map(|_| contest.name.clone()));
+        heading.extend(rules.award().map(|_| measure.name()));
+        blocks.push(Block::Heading(heading.join(": ")));
+        let numbers = |rows: &[ResultRow]| -> Vec<String> {
+            let sheet_wide_row = rows.iter().find(|it| it.group.is_none());
+            let sheet_wide_cells = sheet_wide.clone().map(|(index, _)| {
+                sheet_wide_row
+                    .and_then(|it| it.numbers.get(index))
+                    .map_or_else(|| "-".to_owned(), with_commas)
+            });
+            let cells = lines
+                .iter()
+                .map(|line| measure.cell_text(rules, rows, line));
+            cells.chain(sheet_wide_cells).collect()
+        };
+        let all_rows = places.iter().map(|it| (false, it)).chain([(true, &total)]);
+        let all_rows: Vec<_> = all_rows
+            .map(|(is_total, (name, rows))| (is_total, name, numbers(rows)))
+            .collect();
+        blocks.extend(split_tables(noun, &headings, &all_rows));
+    }
+    blocks
+}
+
+/// As many tables of about equal width as these columns need.
+fn split_tables(
+    noun: &str,
+    headings: &[String],
+    rows: &[(bool, &String, Vec<String>)],
+) -> Vec<Block> {
+    let table_count = headings.len().div_ceil(MAX_COLUMNS).max(1);
+    let width = headings.len().div_ceil(table_count).max(1);
+    let tables = headings.chunks(width).enumerate().map(|(index, headings)| {
+        let rows = rows.iter().map(|(is_total, name, numbers)| {
+            let numbers = numbers.iter().skip(index * width).take(width);
+            (*is_total, once(*name).chain(numbers).cloned().collect())
+        });
+        table(noun, headings.iter().cloned(), rows)
+    });
+    tables.collect()
+}
+
+/// A precinct's sheet in the form of an area's sums.
+fn rows_of(rules: &Rules, figures: &Figures) -> Vec<ResultRow> {
+    let Some(sheet) = figures.worksheet.part(rules) else {
+        return Vec::new();
+    };
+    let groups = rules.groups().iter();
+    let groups = groups.map(|it| (Some(&it.id), rules.form().columns()));
+    let rows = groups.chain([(None, rules.form().room())]);
+    let rows = rows.map(|(group, columns)| {
+        let numbers = columns.iter().map(|it| sheet.number(it.id, group));
+        let sde = group.and_then(|it| figures.sde.get(it));
+        ResultRow {
+            group: group.cloned(),
+            numbers: numbers.collect(),
+            sde: sde.cloned().unwrap_or_default(),
+        }
+    });
+    rows.collect()
+}
+
+/// Each county and pool that has a precinct.
+fn counties(roster: &Roster, summary: &Summary) -> Vec<NamedSums> {
+    let Some(results) = summary.results() else {
+        return Vec::new();
+    };
+    let has_unit = |area: &str| roster.precincts().any(|it| roster.area_of(it) == area);
+    let counties = roster.counties().filter(|it| has_unit(it.id.as_str()));
+    let counties = counties.map(|it| (it.name.clone(), results.counties.get(&it.id)));
+    let pools = summary.rules().pools().iter();
+    let pools = pools.filter(|it| has_unit(it.id.as_str()));
+    let pools = pools.map(|it| (it.name.clone(), results.pools.get(&it.id)));
+    let areas = counties.chain(pools);
+    areas
+        .map(|(name, rows)| (name, rows.cloned().unwrap_or_default()))
+        .collect()
+}
+
+fn line_name(line: &Line) -> String {
+    caucus::name_with_withdrawal(&line.name, line.withdrawn)
+}
+
+fn table(
+    name_heading: &str,
+    headings: impl Iterator<Item = String>,
+    rows: impl Iterator<Item = (bool, Vec<String>)>,
+) -> Block {
+    Block::TableWithBold {
+        columns: once(Column::Text(name_heading.to_owned(), 2))
+            .chain(headings.map(Column::Numbers))
+            .collect(),
+        rows: rows.collect(),
+    }
+}

@@ -1,0 +1,227 @@
+//! Plays steps at their times. The steps of one unit keep their order.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use caucus::UnitId;
+use cluster_client::answer::Effect;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::desks::{Desks, NotDone, request};
+use cluster_client::disk::Directory;
+use cluster_client::outbox::{EntryName, Outbox};
+use cluster_client::retry::Delivery;
+use cluster_client::{Client, chair};
+use drill::{Action, Step};
+use futures::channel::oneshot;
+use futures::{Stream, StreamExt as _, stream};
+use headquarters::{ImageInfo, Wish};
+use receipt::Receipt;
+use setup::UnitKeys;
+use tlog::{SignedNote, leaf_hash};
+
+use crate::error::Error;
+use crate::notes::{LastReport, deliver, id_source, leaf_of, next_seq};
+use crate::photograph::{Album, JPEG};
+
+/// The chairs and secretaries of many units.
+#[derive(Debug)]
+pub struct Chairs<'a> {
+    /// Sends reports, and retries by its schedule.
+    pub client: Client,
+    /// Takes photographs and requests for a call.
+    pub desks: Desks,
+    /// How long a request to the desks is retried.
+    pub retry_timeout: Duration,
+    /// Has every note before it is sent.
+    pub outbox: Outbox<Directory>,
+    pub keys: &'a BTreeMap<UnitId, UnitKeys>,
+    /// The photographs. A unit's reports name hers as evidence.
+    pub album: Album,
+    /// Gives the ids of notes. With the same seed, a later run finds them in the outbox.
+    pub seed: u64,
+    /// The clock for all waiting and measuring.
+    pub clock: SystemClock,
+}
+
+/// When steps are played.
+#[derive(Debug, Clone)]
+pub struct Pace {
+    /// The drill's time when the chairs' clock started. With [`Duration::MAX`] every step is due at once.
+    pub elapsed: Duration,
+    /// The numbers of the steps that an earlier run has finished.
+    pub finished: BTreeSet<usize>,
+    /// The most steps that wait for an answer at one time.
+    pub in_flight: usize,
+}
+
+/// A step that has its answer.
+#[derive(Debug)]
+pub struct PlayedStep<'p> {
+    pub step: Step<'p>,
+    pub answer: Answer,
+    /// The clock at the first attempt.
+    pub sent: Duration,
+    /// The clock at the answer.
+    pub answered: Duration,
+}
+
+/// How the nodes have answered a step.
+#[derive(Debug)]
+pub enum Answer {
+    /// They recorded a note, and its receipt is valid.
+    Receipted(Effect, Box<Receipt>),
+    /// The step is done, and has no receipt.
+    Done,
+    /// They refused it for this reason.
+    Refused(String),
+}
+
+impl Chairs<'_> {
+    /// Plays steps, which are in the order of their times, and yields them in the order of their answers. The caller
+    /// stops at the first error.
+    pub fn play<'p>(
+        &self,
+        steps: Vec<Step<'p>>,
+        pace: &Pace,
+    ) -> impl Stream<Item = Result<PlayedStep<'p>, Error>> {
+        let due = stream::iter(steps).then(async |step| {
+            let due_at = step.at.saturating_sub(pace.elapsed);
+            let wait = due_at.saturating_sub(self.clock.monotonic());
+            if !wait.is_zero() {
+                self.clock.sleep(wait).await;
+            }
+            step
+        });
+        let mut turns: BTreeMap<&UnitId, oneshot::Receiver<LastReport>> = BTreeMap::new();
+        let playing = due.map(move |step| {
+            let (end_turn, next_turn) = oneshot::channel();
+            let turn = turns.insert(step.unit, next_turn);
+            async move {
+                let mut last_report = match turn {
+                    Some(turn) => turn.await.ok()?,
+                    None => None,
+                };
+                let played = self.play_step(step, &mut last_report, pace).await;
+                if played.is_ok() {
+                    let _ = end_turn.send(last_report);
+                }
+                played.transpose()
+            }
+        });
+        playing
+            .buffer_unordered(pace.in_flight)
+            .filter_map(std::future::ready)
+    }
+
+    async fn play_step<'p>(
+        &self,
+        step: Step<'p>,
+        last_report: &mut LastReport,
+        pace: &Pace,
+    ) -> Result<Option<PlayedStep<'p>>, Error> {
+        let note = self.saved_note(step, *last_report)?;
+        if let (Action::Report(_), Some((_, note))) = (step.action, &note) {
+            *last_report = Some((next_seq(*last_report), leaf_hash(note.bytes())));
+        }
+        if pace.finished.contains(&step.number) {
+            return Ok(None);
+        }
+        let sent = self.clock.monotonic();
+        let answer = match note {
+            Some((name, note)) => self.send(&name, &note).await?,
+            None => self.send_request(step).await?,
+        };
+        Ok(Some(PlayedStep {
+            step,
+            answer,
+            sent,
+            answered: self.clock.monotonic(),
+        }))
+    }
+
+    /// The step's note from the outbox. It is signed and saved only once, because a second text would be a rival.
+    fn saved_note(
+        &self,
+        step: Step<'_>,
+        last_report: LastReport,
+    ) -> Result<Option<(EntryName, SignedNote)>, Error> {
+        let mut id_source = id_source(self.seed, step);
+        let header = chair::header(self.client.election(), &mut id_source, self.clock.unix());
+        let name = EntryName::new(step.unit.as_str(), &header.id);
+        if let Some(saved) = self.outbox.note(&name)? {
+            return Ok(Some((name, SignedNote::parse(&saved)?)));
+        }
+        let Some(leaf) = leaf_of(step, header, last_report, self.album.evidence(step.unit)?) else {
+            return Ok(None);
+        };
+        let keys = self.keys_of(step.unit)?;
+        let (chair_key, secretary_key) = (&keys.a, &keys.s);
+        let key = if matches!(step.action, Action::SecondEntry(_)) {
+            secretary_key
+        } else {
+            chair_key
+        };
+        let note = chair::sign(&leaf, &[key])?;
+        self.outbox.keep(&name, note.bytes())?;
+        Ok(Some((name, note)))
+    }
+
+    async fn send(&self, name: &EntryName, note: &SignedNote) -> Result<Answer, Error> {
+        match deliver(&self.client, &self.outbox, name, note).await? {
+            Delivery::Receipted(delivered) => Ok(Answer::Receipted(
+                delivered.effect,
+                Box::new(delivered.receipt),
+            )),
+            Delivery::Refused { refusal, .. } => Ok(Answer::Refused(refusal.message)),
+            Delivery::NotYet(status) => {
+                let errors: Vec<String> =
+                    status.troubles.values().map(ToString::to_string).collect();
+                Err(Error::NoAnswer(errors.join("; ")))
+            }
+        }
+    }
+
+    /// Sends a request to headquarters. The nodes recognise one that is sent again.
+    async fn send_request(&self, step: Step<'_>) -> Result<Answer, Error> {
+        let pictures = self.album.read(step.unit)?;
+        let describe = |picture: &Vec<u8>| ImageInfo::of(JPEG, picture);
+        let wish = match step.action {
+            Action::Photograph => Wish::Photo {
+                images: pictures.iter().map(describe).collect(),
+            },
+            Action::Call(player) => Wish::Call {
+                phone: player.phone.clone(),
+                caller: player.name.clone(),
+            },
+            Action::Silence | Action::Report(_) | Action::SecondEntry(_) => {
+                return Ok(Answer::Done);
+            }
+        };
+        let (now, chair_key) = (self.clock.unix(), &self.keys_of(step.unit)?.a);
+        let signed = request(self.client.election(), step.unit, wish, now, chair_key)?;
+        let attempt = async || {
+            self.desks.ask(None, &signed).await?;
+            for picture in &pictures {
+                self.desks.send_image(picture).await?;
+            }
+            Ok(())
+        };
+        let deadline = self.clock.monotonic() + self.retry_timeout;
+        loop {
+            match attempt().await {
+                Ok(()) => return Ok(Answer::Done),
+                Err(NotDone::Refused { message, .. }) => return Ok(Answer::Refused(message)),
+                Err(NotDone::Unavailable(why)) if self.clock.monotonic() > deadline => {
+                    return Err(Error::NoAnswer(why));
+                }
+                Err(NotDone::Unavailable(_)) => {}
+            }
+        }
+    }
+
+    fn keys_of(&self, unit: &UnitId) -> Result<&UnitKeys, Error> {
+        self.keys
+            .get(unit)
+            .ok_or_else(|| Error::NoKeys(unit.clone()))
+    }
+}

@@ -1,0 +1,258 @@
+//! A drill in its folder: the plan, the journal, the outbox and the photographs.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{self, Write as _};
+use std::path::PathBuf;
+use std::time::Duration;
+
+use caucus::UnitId;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::disk::{Directory, LARGEST_INPUT, read_input, replace_secret};
+use cluster_client::outbox::{Entry, Outbox};
+use cluster_client::shell;
+use drill::{Event, Journal, JournalEntry, Photograph, Plan, Random, StepResult};
+use files::dates::timestamp;
+use print::pdf::Paper;
+use print::pdf::statement::Statement;
+use receipt::Election;
+use serde::{Deserialize, Serialize};
+use tlog::UnixSeconds;
+
+use crate::chairs::{Answer, PlayedStep};
+use crate::error::{FolderError, unreadable, unwritable};
+use crate::photograph::{Album, photograph};
+
+/// The file with the [`SavedPlan`].
+pub const PLAN_FILE: &str = "plan.json";
+/// The file with the players' numbers, for `tally headquarters chairs`.
+pub const CHAIRS_LIST: &str = "chairs.csv";
+const JOURNAL_FILE: &str = "journal.jsonl";
+
+/// Headquarters lists a chair as late this long after the end of her caucus.
+const LATE_AFTER: Duration = Duration::from_mins(45);
+
+/// The content of `plan.json`.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct SavedPlan {
+    /// The version of the file.
+    pub format: PlanFormat,
+    pub fingerprint: String,
+    /// The size of the log when the plan was made. It keeps the ids of two drills with one seed apart.
+    pub leaves: u64,
+    /// The folder with the chairs' keys.
+    pub chairs: PathBuf,
+    /// The size of the printed pages.
+    pub paper: Paper,
+    /// Whether the leading node is to be switched off.
+    pub outage: bool,
+    /// The names of each unit's files.
+    pub photographs: BTreeMap<String, Vec<String>>,
+    /// What each chair does.
+    pub plan: Plan,
+}
+
+/// The versions of `plan.json`.
+#[derive(Debug, Serialize, Deserialize)]
+pub enum PlanFormat {
+    /// The only one.
+    #[serde(rename = "precinct-tally/drill/v1")]
+    V1,
+}
+
+#[derive(Debug)]
+pub struct Drill {
+    /// The folder with its files.
+    pub folder: PathBuf,
+    /// The content of its `plan.json`.
+    pub saved: SavedPlan,
+}
+
+impl Drill {
+    /// A file's path as a word of a command.
+    pub fn quoted_path(&self, name: &str) -> String {
+        shell::path(self.folder.join(name))
+    }
+
+    /// Writes the plan. Call it last, so that a folder with a plan is complete.
+    pub fn save(&self) -> Result<(), FolderError> {
+        let json = serde_json::to_vec_pretty(&self.saved).map_err(unwritable(&self.folder))?;
+        self.write(PLAN_FILE, &json)
+    }
+
+    /// Writes a document as a PDF on the plan's paper.
+    pub(crate) fn write_pdf(
+        &self,
+        name: &'static str,
+        document: &Statement,
+    ) -> Result<(), FolderError> {
+        let pdf = document.to_pdf(self.saved.paper);
+        let pdf = pdf.map_err(|error| FolderError::Document(name, error))?;
+        self.write(name, &pdf)
+    }
+
+    /// Draws the plan's photographs, and notes their files. `progress` hears how many units have theirs.
+    pub fn draw_photographs(
+        &mut self,
+        election: &Election,
+        progress: impl Fn(usize),
+    ) -> Result<(), FolderError> {
+        for unit_plan in &self.saved.plan.units {
+            let Some(Photograph { degrees, .. }) = unit_plan.photograph else {
+                continue;
+            };
+            let (unit, true_sheet) = (&unit_plan.unit, &unit_plan.paper);
+            let pages = photograph(
+                election,
+                Some(unit),
+                true_sheet,
+                unit_plan.blotted_cell(),
+                degrees,
+            );
+            for (number, page) in (1..).zip(pages.map_err(FolderError::Photograph)?) {
+                let name = format!("photographs/{}.{number}.jpg", unit.id);
+                self.write(&name, &page)?;
+                let names = self.saved.photographs.entry(unit.id.to_string());
+                names.or_default().push(name);
+            }
+            progress(self.saved.photographs.len());
+        }
+        Ok(())
+    }
+
+    pub(crate) fn write(&self, name: &str, bytes: &[u8]) -> Result<(), FolderError> {
+        let path = self.folder.join(name);
+        replace_secret(&path, bytes).map_err(unwritable(&path))
+    }
+
+    /// `tally drill VERB` for this folder.
+    pub fn command(&self, verb: &str) -> String {
+        format!("tally drill {verb} {}", shell::path(&self.folder))
+    }
+
+    pub fn id_seed(&self) -> u64 {
+        Random::fork(self.saved.plan.seed, &self.saved.leaves.to_string()).number()
+    }
+
+    /// The outbox that all chairs of the drill share.
+    pub fn outbox(&self) -> Result<Outbox<Directory>, FolderError> {
+        let path = self.folder.join("outbox");
+        Directory::open(&path)
+            .map(Outbox::new)
+            .map_err(unwritable(&path))
+    }
+
+    /// The notes in the outbox, with their receipts.
+    pub fn outbox_entries(&self) -> Result<Vec<Entry>, FolderError> {
+        self.outbox()?.list().map_err(unreadable(&self.folder))
+    }
+
+    /// Fails if a photograph is missing, so that a run does not stop halfway.
+    pub fn album(&self) -> Result<Album, FolderError> {
+        let mut album = Album::default();
+        for (unit, names) in &self.saved.photographs {
+            let paths: Vec<PathBuf> = names.iter().map(|name| self.folder.join(name)).collect();
+            for path in &paths {
+                File::open(path).map_err(|error| FolderError::NoPhotograph(path.clone(), error))?;
+            }
+            let unit = UnitId::parse(unit).map_err(unreadable(&self.folder.join(PLAN_FILE)))?;
+            album.0.insert(unit, paths);
+        }
+        Ok(album)
+    }
+
+    /// What has happened so far. It is empty before the first run.
+    pub fn journal(&self) -> Result<Journal, FolderError> {
+        let lines = self.complete_lines()?;
+        let entries = serde_json::Deserializer::from_slice(&lines).into_iter();
+        let journal = entries.collect::<Result<_, _>>().map(Journal);
+        journal.map_err(unreadable(&self.folder.join(JOURNAL_FILE)))
+    }
+
+    /// Continues the journal and the drill's clock.
+    pub fn continue_journal(&self, clock: SystemClock) -> Result<JournalWriter, FolderError> {
+        self.write(JOURNAL_FILE, &self.complete_lines()?)?;
+        let path = self.folder.join(JOURNAL_FILE);
+        let file = File::options().append(true).open(&path);
+        Ok(JournalWriter {
+            file: file.map_err(unwritable(&path))?,
+            path,
+            clock,
+            earlier_runs: self.journal()?.elapsed(),
+        })
+    }
+
+    /// The journal without a last line that a crash has cut off. That line's step is played again.
+    fn complete_lines(&self) -> Result<Vec<u8>, FolderError> {
+        let path = self.folder.join(JOURNAL_FILE);
+        if !path.exists() {
+            return Ok(Vec::new());
+        }
+        let bytes = read_input(&path).map_err(unreadable(&path))?;
+        let too_large = || format!("it is larger than {} MiB", LARGEST_INPUT >> 20);
+        let mut bytes = bytes.ok_or_else(too_large).map_err(unreadable(&path))?;
+        let last = bytes.iter().rposition(|byte| *byte == b'\n');
+        bytes.truncate(last.map_or(0, |end| end + 1));
+        Ok(bytes)
+    }
+
+    /// The end of the caucuses in UTC for `tally headquarters chairs`. If the drill runs from now on, silent chairs
+    /// become late when the last report has come.
+    pub fn caucuses_end(&self) -> Result<String, FolderError> {
+        let last_arrival = self.saved.plan.last_arrival();
+        let remaining = last_arrival.saturating_sub(self.journal()?.elapsed());
+        let end = (SystemClock::start().unix().get() + remaining.as_secs())
+            .saturating_sub(LATE_AFTER.as_secs());
+        let end = timestamp(UnixSeconds::new(end));
+        Ok(end.strftime("%Y-%m-%dT%H:%M:%S").to_string())
+    }
+}
+
+/// Appends to the journal. It does not sync, because the outbox is durable and a repeated step has no second effect.
+#[derive(Debug)]
+pub struct JournalWriter {
+    file: File,
+    path: PathBuf,
+    clock: SystemClock,
+    earlier_runs: Duration,
+}
+
+impl JournalWriter {
+    /// The drill's clock.
+    pub fn now(&self) -> Duration {
+        self.earlier_runs + self.clock.monotonic()
+    }
+
+    /// Appends a step with its answer.
+    pub fn write_step(&self, played: PlayedStep<'_>) -> Result<(), FolderError> {
+        let (leaf, refusal) = match played.answer {
+            Answer::Receipted(_, receipt) => (Some(receipt.index().get()), None),
+            Answer::Done => (None, None),
+            Answer::Refused(why) => (None, Some(why)),
+        };
+        self.write(Event::Step(StepResult {
+            number: played.step.number,
+            unit: played.step.unit.to_string(),
+            action: played.step.action.name().to_owned(),
+            took_ms: millis(played.answered.saturating_sub(played.sent)),
+            leaf,
+            refusal,
+        }))
+    }
+
+    /// Appends an event with the present time.
+    pub fn write(&self, event: Event) -> Result<(), FolderError> {
+        let entry = JournalEntry {
+            at_ms: millis(self.now()),
+            time: self.clock.unix().get(),
+            event,
+        };
+        let line = serde_json::to_string(&entry).map_err(io::Error::from);
+        line.and_then(|line| (&self.file).write_all((line + "\n").as_bytes()))
+            .map_err(unwritable(&self.path))
+    }
+}
+
+fn millis(duration: Duration) -> u64 {
+    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
+}

@@ -1,0 +1,56 @@
+//! Why a drill cannot go on.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use caucus::UnitId;
+use cluster_client::outbox;
+use print::pdf;
+
+/// An error that ends a run. A refusal by the nodes is an answer, not an error.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// No node has answered in time. A later run sends the same bytes again.
+    #[error("no answer in time: {0}")]
+    NoAnswer(String),
+    #[error("the keys of `{0}` are missing")]
+    NoKeys(UnitId),
+    /// A note cannot be signed, or a saved one is damaged.
+    #[error("sign or read a note")]
+    Note(#[from] tlog::NoteError),
+    /// The outbox cannot be written.
+    #[error(transparent)]
+    Outbox(#[from] outbox::Error),
+    /// A photograph or a saved note cannot be read.
+    #[error("read a file of the drill")]
+    File(#[from] io::Error),
+}
+
+type Cause = Box<dyn std::error::Error + Send + Sync>;
+
+/// A file of a drill cannot be read or made.
+#[derive(Debug, thiserror::Error)]
+pub enum FolderError {
+    /// A file is missing or damaged.
+    #[error("cannot read `{}`", .0.display())]
+    Unreadable(PathBuf, #[source] Cause),
+    /// A photograph that the plan names is missing.
+    #[error("cannot read `{}`", .0.display())]
+    NoPhotograph(PathBuf, #[source] io::Error),
+    /// A file cannot be written.
+    #[error("cannot write `{}`", .0.display())]
+    Unwritable(PathBuf, #[source] Cause),
+    /// The document with this name cannot be drawn.
+    #[error("cannot draw `{0}`")]
+    Document(&'static str, #[source] pdf::Error),
+    #[error("cannot draw a photograph")]
+    Photograph(#[source] io::Error),
+}
+
+pub(crate) fn unreadable<E: Into<Cause>>(path: &Path) -> impl FnOnce(E) -> FolderError {
+    |error| FolderError::Unreadable(path.to_owned(), error.into())
+}
+
+pub(crate) fn unwritable<E: Into<Cause>>(path: &Path) -> impl FnOnce(E) -> FolderError {
+    |error| FolderError::Unwritable(path.to_owned(), error.into())
+}

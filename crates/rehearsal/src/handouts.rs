@@ -1,0 +1,233 @@
+//! What people get before a drill: the leader's timetable, the players' pages, and the list of their numbers.
+
+use std::time::Duration;
+
+use caucus::{GroupId, Roster, Rules, Worksheet, counted};
+use drill::score::Task;
+use drill::{Channel, Mistake, Player, UnitPlan};
+use print::pdf;
+use print::pdf::statement::{Block, Column, Statement};
+
+use crate::drill_folder::{CHAIRS_LIST, Drill};
+use crate::error::{FolderError, unwritable};
+use crate::units::TelephoneCodes;
+use crate::words::{self, format_clock, unit_label};
+
+/// The file with the timetable and the answers.
+pub const DRILL_LEADER_PDF: &str = "leader.pdf";
+/// The file with the figures that players read on the telephone.
+pub const CALLERS_PDF: &str = "callers.pdf";
+
+/// A document of a drill.
+pub(crate) fn document(footer: &str, blocks: Vec<Block>) -> Statement {
+    Statement {
+        banner: "REHEARSAL".to_owned(),
+        footer: footer.to_owned(),
+        blocks,
+    }
+}
+
+/// The printed pages of a drill.
+#[derive(Debug)]
+pub struct Handouts<'a> {
+    pub drill: &'a Drill,
+    pub rules: &'a Rules,
+    pub roster: &'a Roster,
+    /// The codes that players read.
+    pub codes: &'a TelephoneCodes,
+}
+
+impl Handouts<'_> {
+    /// Writes them into the drill's folder. If no chair needs a player, only the leader gets pages.
+    pub fn write(&self) -> Result<(), FolderError> {
+        const FOOTER: &str = "Do not show this to headquarters. All figures are for practice.";
+        let drill = self.drill;
+        let blocks = [self.timetable(), self.answers()].concat();
+        drill.write_pdf(DRILL_LEADER_PDF, &document(FOOTER, blocks))?;
+        let units = drill.saved.plan.units.iter();
+        let calls = units.filter_map(|unit_plan| Some((unit_plan.player.as_ref()?, unit_plan)));
+        let mut calls: Vec<_> = calls.collect();
+        if calls.is_empty() {
+            return Ok(());
+        }
+        calls.sort_by_key(|(player, _)| *player);
+        let pages = calls
+            .iter()
+            .flat_map(|(player, unit_plan)| self.callers_page(player, unit_plan));
+        drill.write_pdf(CALLERS_PDF, &document(FOOTER, pages.collect()))?;
+        let list = chairs_list(&calls).map_err(unwritable(&drill.folder.join(CHAIRS_LIST)))?;
+        drill.write(CHAIRS_LIST, &list)
+    }
+
+    fn publish_hint(&self) -> &'static str {
+        if self.rules.has_embargo() {
+            "The figures are under embargo: add --read-key FILE to the commands below, and let two publishers choose Show results before the last score."
+        } else {
+            "Let two publishers choose Show results."
+        }
+    }
+
+    fn timetable(&self) -> Vec<Block> {
+        let (drill, plan) = (self.drill, &self.drill.saved.plan);
+        let row = |when: &str, action: &str| [when.to_owned(), action.to_owned()];
+        let publish_hint = self.publish_hint();
+        let mut rows = vec![
+            row(
+                "Before",
+                &format!(
+                    "Give each player her pages of callers.pdf. Let the volunteers sign in at /desk. {publish_hint}"
+                ),
+            ),
+            row(
+                "0:00",
+                &format!(
+                    "Run: {}\nIf it prints a command that loads the players' numbers, let a registrar run it.",
+                    drill.command("run")
+                ),
+            ),
+        ];
+        if drill.saved.outage {
+            let (off, on) = plan.outage();
+            rows.push(row(&format_clock(off), "Switch off the leading node; the screen names it. Do not announce it, and note when the alert arrives."));
+            rows.push(row(&format_clock(on), "Switch it on again."));
+        }
+        rows.extend([
+            row(&format_clock(plan.last_arrival()), "The last chair has reported. Supervisors now see the missing ones under Chairs, Call now."),
+            row(&format_clock(plan.length()), &format!("Run: {}\nRead the score aloud. Let headquarters finish, and score again.", drill.command("score"))),
+        ]);
+        let mistake_rows = Mistake::ALL.into_iter().filter_map(|kind| {
+            let units = plan.units.iter();
+            let planted = units
+                .filter(|unit_plan| unit_plan.mistake == Some(kind))
+                .count();
+            let (task, remedy) = (words::task_label(Task::Planted(kind)), words::remedy(kind));
+            (planted > 0).then(|| [task.to_owned(), planted.to_string(), remedy.to_owned()])
+        });
+        vec![
+            Block::Title(format!("Timetable of the drill: {}", self.rules.title())),
+            Block::Paragraph(format!(
+                "{} in {}; seed {}. Times are minutes and seconds from the start. Ctrl-C pauses the drill, and the same command continues it.",
+                counted(plan.units.len(), "precinct"),
+                counted(plan.minutes, "minute"),
+                plan.seed
+            )),
+            Block::text_table([("Time", 1), ("What to do", 8)], rows),
+            Block::text_table(
+                [
+                    ("Planted mistake", 3),
+                    ("Number", 1),
+                    ("What headquarters should do", 6),
+                ],
+                mistake_rows,
+            ),
+        ]
+    }
+
+    fn answers(&self) -> Vec<Block> {
+        let rows = self.drill.saved.plan.units.iter().filter_map(|unit_plan| {
+            let mistake = words::task_label(Task::Planted(unit_plan.mistake?)).to_owned();
+            Some([
+                format_clock(Duration::from_millis(unit_plan.at_ms)),
+                unit_label(self.roster, &unit_plan.unit),
+                unit_plan.unit.id.to_string(),
+                mistake,
+            ])
+        });
+        let rows: Vec<_> = rows.collect();
+        if rows.is_empty() {
+            return Vec::new();
+        }
+        let columns = [("Time", 1), ("Precinct", 4), ("Id", 3), ("Mistake", 3)];
+        let table = Block::text_table(columns, rows);
+        vec![Block::Title("The answers".to_owned()), table]
+    }
+
+    fn callers_page(&self, player: &Player, unit_plan: &UnitPlan) -> Vec<Block> {
+        let time = format_clock(Duration::from_millis(unit_plan.at_ms));
+        let scenario = match unit_plan.channel {
+            Channel::Call => {
+                format!("At {time} from the start, the drill asks headquarters to call you.")
+            }
+            Channel::Nothing => {
+                "You have forgotten to report. Headquarters should notice, and call you.".to_owned()
+            }
+            Channel::Photograph => format!(
+                "At {time} from the start, the drill sends your photograph. One figure has a blot, so headquarters should call you."
+            ),
+            Channel::Page { .. } => format!(
+                "At {time} from the start, the drill sends a wrong report for you. Headquarters may call you about it."
+            ),
+        };
+        let codes = self.codes.get(&unit_plan.unit.id).into_iter().flatten();
+        let mut blocks = vec![
+            Block::Title(unit_label(self.roster, &unit_plan.unit)),
+            Block::Paragraph(format!("For {}, {}. You are the chair of this precinct ({}). {scenario}", player.name, player.phone, unit_plan.unit.id)),
+            Block::Paragraph(
+                "Wait for the call, and ask which precinct it is about. Agree to the word that the operator says. Read the first \
+                 unused telephone code and the figures. If a second operator calls, read her the same."
+                    .to_owned(),
+            ),
+        ];
+        blocks.extend((1..).zip(codes).map(|(number, code)| {
+            let code = pdf::split_in_threes(&code.to_string());
+            Block::Heading(format!("Telephone code {number}: {code}"))
+        }));
+        blocks.extend(figure_blocks(
+            self.rules.of_unit(&unit_plan.unit),
+            &unit_plan.paper,
+        ));
+        blocks
+    }
+}
+
+/// A unit's figures in the order of the paper.
+fn figure_blocks(rules: &Rules, sheet: &Worksheet) -> Vec<Block> {
+    let line = |column: &caucus::Column, row: Option<&GroupId>| {
+        Block::Paragraph(format!("{}: {}", column.name, sheet.number(column.id, row)))
+    };
+    let form = rules.form();
+    let mut blocks: Vec<Block> = form.room().iter().map(|it| line(it, None)).collect();
+    for part in rules.parts() {
+        let contest = part.contest();
+        blocks.extend(contest.map(|contest| Block::Heading(contest.name.clone())));
+        blocks.push(candidate_table(part, sheet));
+        let row = contest.map(|contest| contest.id.row());
+        blocks.extend(
+            part.per_contest_columns()
+                .iter()
+                .map(|it| line(it, row.as_ref())),
+        );
+    }
+    blocks
+}
+
+fn candidate_table(part: &Rules, sheet: &Worksheet) -> Block {
+    let columns = part.form().columns();
+    let rows = part.groups().iter().map(|group| {
+        let group_id = part.whole_group(&group.id);
+        let number = |column: &caucus::Column| sheet.number(column.id, Some(&group_id)).to_string();
+        let numbers = columns.iter().map(number);
+        std::iter::once(group.name.clone()).chain(numbers).collect()
+    });
+    // An empty column keeps one or two figures close to their name.
+    let filler = (columns.len() < 3).then(|| Column::Text(String::new(), 4));
+    let columns = std::iter::once(Column::Text("Candidate".to_owned(), 2))
+        .chain(columns.iter().map(|it| Column::Numbers(it.name.clone())))
+        .chain(filler)
+        .collect();
+    Block::Table {
+        columns,
+        rows: rows.collect(),
+    }
+}
+
+/// The list for `tally headquarters chairs`. The word before each name also keeps it from being a formula.
+fn chairs_list(calls: &[(&Player, &UnitPlan)]) -> Result<Vec<u8>, csv::Error> {
+    let mut table = csv::Writer::from_writer(Vec::new());
+    table.write_record(["id", "chair", "phone"])?;
+    for (player, unit_plan) in calls {
+        let chair = format!("Drill: {}", player.name);
+        table.write_record([unit_plan.unit.id.as_str(), &chair, &player.phone])?;
+    }
+    table.into_inner().map_err(|it| it.into_error().into())
+}

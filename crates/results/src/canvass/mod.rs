@@ -1,0 +1,251 @@
+//! The canvass: which units were checked against their signed paper sheets, and whether the others could change an
+//! outcome. The canary is left out.
+//!
+//! The state of a unit's paper is public, like its standing. Reasons and margins follow [`Shown`].
+
+mod counts;
+mod lead;
+mod states;
+
+use std::collections::BTreeMap;
+
+use caucus::{FindingCode, Roster, Rules, Unit};
+use ledger::{Fault, Paper, PaperState, Release, Tables, UnitEvent, UnitView, View};
+use serde::{Deserialize, Serialize};
+
+pub use self::counts::PaperCounts;
+pub use self::lead::{CanvassContest, DistrictOutlook, Lead};
+pub use self::states::PaperStates;
+use crate::names::{area_name, as_name, as_text};
+use crate::{Shown, Summary};
+
+/// The state of every unit's paper.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Canvass {
+    /// The number of leaves that it comes from.
+    pub tree_size: u64,
+    /// Whether the outlook and the reasons include units that are not published.
+    pub unreleased: bool,
+    /// Whether a paper record decides the state of any unit.
+    pub has_paper: bool,
+    /// The counts of the whole election.
+    pub counts: PaperCounts,
+    /// The counts in sentences.
+    pub summary: String,
+    /// The outlook of the whole election. With contests it names no leader, and is decided if every contest is.
+    #[serde(flatten)]
+    pub lead: Lead,
+    /// The outlook of each congressional district.
+    pub districts: Vec<DistrictOutlook>,
+    /// The outlook of each contest, in the order of the paper. Absent in an election without contests.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub contests: Vec<CanvassContest>,
+    /// The counties, followed by the pools of satellites.
+    pub counties: Vec<CanvassArea>,
+    /// Every unit, ascending by id.
+    pub units: Vec<CanvassUnit>,
+}
+
+/// A county, or a pool of satellites.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct CanvassArea {
+    /// Its id.
+    pub id: String,
+    /// Its name.
+    pub name: String,
+    /// The counts of its units.
+    pub counts: PaperCounts,
+}
+
+/// One unit of the canvass.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct CanvassUnit {
+    /// Its id.
+    pub unit: String,
+    /// Its name.
+    pub name: String,
+    /// The id of its county or pool.
+    pub area: String,
+    /// The name of its county or pool.
+    pub county: String,
+    /// The state of its paper.
+    #[serde(with = "state_serde")]
+    #[cfg_attr(test, schemars(with = "String", extend("enum" = PaperState::ALL.map(PaperState::as_str))))]
+    pub paper: PaperState,
+    /// The leaf of the record that gives this state.
+    pub entry: Option<u64>,
+    /// Why reviewers overruled the paper or keep the unit under review, if the unit's figures may be shown.
+    pub reason: Option<String>,
+}
+
+/// One unit's records and the state of its paper.
+struct UnitRecords {
+    unit_view: UnitView,
+    paper: Paper,
+    is_shown: bool,
+}
+
+impl Canvass {
+    /// The canvass of the state that `view` shows. `None` before the first manifest.
+    pub fn read<T: Tables>(view: &View<'_, T>, shown: Shown) -> Result<Option<Self>, Fault> {
+        let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
+            return Ok(None);
+        };
+        let mut units = Vec::with_capacity(roster.unit_count());
+        for unit in roster.precincts() {
+            units.extend(UnitRecords::read(view, unit, shown)?);
+        }
+        let counts: PaperCounts = units.iter().map(|unit| unit.paper.state).collect();
+        let summaries = Summary::of_contests(view, shown)?;
+        let (lead, districts, contests) = match summaries.as_slice() {
+            [summary] if !rules.has_contests() => {
+                let areas = lead::area_outlooks(view, summary, &Vec::from_iter(&units))?;
+                (areas.statewide, areas.districts, Vec::new())
+            }
+            _ => {
+                let (lead, contests) = lead::contest_outlooks(view, &summaries, &units)?;
+                (lead, Vec::new(), contests)
+            }
+        };
+        let rows = units.iter().map(|unit| unit.to_row(view, &roster, &rules));
+        Ok(Some(Self {
+            tree_size: view.tree_size()?.get(),
+            unreleased: shown == Shown::Everything,
+            has_paper: counts.has_paper(),
+            counts,
+            summary: counts.summary(),
+            lead,
+            districts,
+            contests,
+            counties: areas(&roster, &rules, &units),
+            units: rows.collect::<Result<_, _>>()?,
+        }))
+    }
+
+    /// The units as a table for spreadsheets, with a byte order mark. Names and reasons stay text there.
+    pub fn to_csv(&self) -> std::io::Result<String> {
+        let mut table = crate::csv_table();
+        table.write_record(["county", "unit", "name", "paper", "entry", "reason"])?;
+        for unit in &self.units {
+            table.write_record([
+                as_name("County", &unit.county),
+                as_text(&unit.unit),
+                as_name("Precinct", &unit.name),
+                unit.paper.to_string(),
+                unit.entry.map_or_default(|it| it.to_string()),
+                as_text(unit.reason.as_deref().unwrap_or_default()),
+            ])?;
+        }
+        table.flush()?;
+        let text = String::from_utf8_lossy(table.get_ref());
+        Ok(format!("\u{feff}{text}"))
+    }
+}
+
+impl UnitRecords {
+    fn read<T: Tables>(
+        view: &View<'_, T>,
+        unit: &Unit,
+        shown: Shown,
+    ) -> Result<Option<Self>, Fault> {
+        let paper = view.paper(unit)?;
+        Ok(view.unit(&unit.id)?.map(|unit_view| Self {
+            is_shown: shown == Shown::Everything || unit_view.release == Release::Released,
+            unit_view,
+            paper,
+        }))
+    }
+
+    fn to_row<T: Tables>(
+        &self,
+        view: &View<'_, T>,
+        roster: &Roster,
+        rules: &Rules,
+    ) -> Result<CanvassUnit, Fault> {
+        let unit = &self.unit_view.unit;
+        Ok(CanvassUnit {
+            unit: unit.id.to_string(),
+            name: unit.name.clone(),
+            area: roster.area_of(unit).to_owned(),
+            county: area_name(roster, rules, unit).to_owned(),
+            paper: self.paper.state,
+            entry: self.paper.record.map(tlog::LeafIndex::get),
+            reason: self.reason(view)?.filter(|_| self.is_shown),
+        })
+    }
+
+    /// An unsigned sheet is `missing` like a lost one. Only the reviewers' reason tells them apart.
+    fn reason<T: Tables>(&self, view: &View<'_, T>) -> Result<Option<String>, Fault> {
+        let is_held = self.unit_view.held_for.contains(&FindingCode::HeldByReview);
+        if !is_held || self.paper.overruled_by.is_some() {
+            return overrule_reason(view, &self.paper);
+        }
+        let mut trail = view.trail(&self.unit_view.unit.id)?.into_iter();
+        let hold = trail.rfind(|leaf| {
+            leaf.units
+                .iter()
+                .any(|it| it.deeds.contains(&UnitEvent::HeldByReview))
+        });
+        let reason = hold.map(|hold| view.reason_of(hold.leaf.index));
+        Ok(reason.transpose()?.flatten().map(|it| it.to_string()))
+    }
+}
+
+/// The reviewer's reason for overruling the paper. It may contain figures.
+pub(crate) fn overrule_reason<T: Tables>(
+    view: &View<'_, T>,
+    paper: &Paper,
+) -> Result<Option<String>, Fault> {
+    let reason = paper.overruled_by.map(|review| view.reason_of(review));
+    Ok(reason.transpose()?.flatten().map(|it| it.to_string()))
+}
+
+fn areas(roster: &Roster, rules: &Rules, units: &[UnitRecords]) -> Vec<CanvassArea> {
+    let mut areas = BTreeMap::new();
+    for records in units {
+        let unit = &records.unit_view.unit;
+        let area = areas.entry((unit.kind.as_str(), roster.area_of(unit)));
+        let area = area.or_insert_with(|| CanvassArea {
+            id: roster.area_of(unit).to_owned(),
+            name: area_name(roster, rules, unit).to_owned(),
+            counts: PaperCounts::default(),
+        });
+        area.counts.add(records.paper.state);
+    }
+    areas.into_values().collect()
+}
+
+/// A state in JSON. The ledger does not depend on serde.
+mod state_serde {
+    use ledger::PaperState;
+    use serde::de::Error as _;
+    use serde::{Deserialize as _, Deserializer, Serializer};
+
+    pub(super) fn serialize<S: Serializer>(
+        state: &impl std::fmt::Display,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(state)
+    }
+
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<PaperState, D::Error> {
+        let word = String::deserialize(deserializer)?;
+        PaperState::parse(&word).ok_or_else(|| D::Error::custom(format!("unknown state `{word}`")))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn openapi_file_describes_the_canvass() {
+        let schemas = xtask::openapi::responses(|generator| {
+            generator.subschema_for::<super::Canvass>();
+        });
+        xtask::openapi::compare_schemas(schemas).unwrap();
+    }
+}

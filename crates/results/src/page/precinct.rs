@@ -1,0 +1,352 @@
+//! The list of all units, and one unit with everything behind its figures.
+
+use std::collections::BTreeMap;
+
+use caucus::{FindingCode, GroupId, Ranking, ResultRow, Rules, Sde, Standing, UnitId, Worksheet};
+use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
+use receipt::leaf::Scope;
+use serde::Serialize;
+
+use super::{Story, is_published};
+use crate::canvass::overrule_reason;
+use crate::decimal::SDE_DECIMALS;
+use crate::names::area_name;
+use crate::summary::current_sheet;
+
+/// The largest number of notes of one unit. If it has more, the newest are listed; the log has all.
+const MAX_NOTES: usize = 256;
+
+/// Every unit, ascending by id.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PagePrecincts"))]
+pub struct Precincts {
+    /// The number of leaves that the list comes from.
+    pub tree_size: u64,
+    units: Vec<ListedUnit>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageListed"))]
+struct ListedUnit {
+    id: String,
+    name: String,
+    /// The id of its county or pool.
+    area: String,
+    /// `silent`, `unpublished`, or the standing of a published unit: `received`, `verified` or `held`.
+    state: &'static str,
+    /// Whether its figures are published and cannot be right.
+    impossible: bool,
+    /// Absent unless it is published, and in the list of a whole election with contests.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lead: Option<Lead>,
+}
+
+/// First place in one unit: by votes, or in an award by the people of the final alignment.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageLead"))]
+struct Lead {
+    /// The ids of the groups in first place: several in a tie, and none if no candidate has a vote.
+    groups: Vec<String>,
+    /// The votes of each of them.
+    value: u64,
+    /// The votes of all groups.
+    sum: u64,
+}
+
+/// One unit.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PagePrecinct"))]
+pub struct Precinct {
+    /// The size of the log that it shows.
+    tree_size: u64,
+    id: String,
+    name: String,
+    /// The id of its county or pool.
+    area: String,
+    area_name: String,
+    /// If the election has several contests: the names of those on its sheet, in the order of the paper.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    contests: Vec<String>,
+    /// As in the list of units.
+    state: &'static str,
+    /// The publishers' reason, if they withhold it.
+    withheld_because: Option<String>,
+    /// The hash of its current report, in hexadecimal digits.
+    leaf_hash: Option<String>,
+    /// Null unless it is published.
+    sheet: Option<PageSheet>,
+    /// The state of its paper, as in the canvass. Null if it has reported and is not published.
+    paper: Option<&'static str>,
+    /// Why a reviewer overruled the paper.
+    paper_reason: Option<String>,
+    /// The public copies of its paper sheet. They are not in the log, so only nodes fill this in.
+    pub scans: Vec<Scan>,
+}
+
+/// A public copy of a paper sheet.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageScan"))]
+pub struct Scan {
+    /// SHA-256 of the photograph, in base64.
+    pub original: String,
+    /// SHA-256 of the copy, in base64.
+    pub copy: String,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct PageSheet {
+    /// The text of the rule file, with only the contests of this sheet.
+    rules: String,
+    /// If the election has several contests: the groups of this sheet that have withdrawn.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    withdrawn: Vec<String>,
+    /// The groups of this sheet that are answers to a question.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    answers: Vec<String>,
+    /// The delegates that a precinct elects, or in a count the people who may vote there.
+    size: Option<u64>,
+    /// The numbers, by `COLUMN` for the room and `GROUP COLUMN` for a group. Zeros may be missing.
+    numbers: BTreeMap<String, u64>,
+    /// In an award: each group's state delegate equivalents, with four decimals.
+    worth: BTreeMap<String, String>,
+    /// In an award: each group's delegates by the rules.
+    by_rules: BTreeMap<String, u64>,
+    /// `corrected`, `disputed`, `recanvassed`, `recounted` or `late`.
+    marks: Vec<&'static str>,
+    findings: Vec<Finding>,
+    /// The leaf whose figures count.
+    figures_leaf: u64,
+    /// The leaves of other people that have the same figures.
+    agreeing: Vec<u64>,
+    /// The notes about the unit, the oldest first.
+    notes: Vec<Note>,
+    story: Story,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageFinding"))]
+struct Finding {
+    code: &'static str,
+    /// The groups that it is about, or the id of a contest.
+    groups: Vec<String>,
+    /// Whether it keeps the unit under review.
+    open: bool,
+    /// The leaf of the review that accepted it.
+    settled_by: Option<u64>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageNote"))]
+struct Note {
+    leaf: u64,
+    /// The type of the leaf, such as `submission`.
+    kind: &'static str,
+    signers: usize,
+    /// The note as it was signed.
+    text: String,
+}
+
+impl Precincts {
+    /// The list of the state that `view` shows. `None` before the first manifest.
+    pub fn read<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
+        let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
+            return Ok(None);
+        };
+        let has_leads = !rules.has_contests();
+        let mut units = Vec::new();
+        for summary in crate::precincts(view, &roster)? {
+            let (unit, is_published) = (summary.unit, is_published(&summary));
+            let sheet = (has_leads && is_published).then(|| current_sheet(view, &unit.id, &rules));
+            let sheet = sheet.transpose()?.flatten();
+            units.push(ListedUnit {
+                id: unit.id.to_string(),
+                name: unit.name.clone(),
+                area: roster.area_of(unit).to_owned(),
+                state: state_word(summary.standing, summary.release),
+                impossible: summary.is_impossible && is_published,
+                lead: sheet.and_then(|sheet| Lead::new(&rules, &sheet)),
+            });
+        }
+        Ok(Some(Self {
+            tree_size: view.tree_size()?.get(),
+            units,
+        }))
+    }
+}
+
+impl Lead {
+    fn new(rules: &Rules, sheet: &Worksheet) -> Option<Self> {
+        let final_columns = rules.award().map(|award| &award.reads().last);
+        let vote_columns = final_columns.unwrap_or_else(|| rules.form().result());
+        let rows = rules.groups().iter().map(|group| ResultRow {
+            group: Some(group.id.clone()),
+            numbers: Vec::new(),
+            sde: Sde::zero(),
+        });
+        let votes_of = |group: &GroupId| sheet.of_group(vote_columns, group);
+        let number = |row: &ResultRow| row.group.as_ref().map_or(0, votes_of);
+        let ranking = Ranking::by_number(rules, &rows.collect::<Vec<_>>(), number)?;
+        let (leaders, _) = ranking.first();
+        Some(Self {
+            groups: leaders.iter().map(|line| line.group.to_string()).collect(),
+            value: leaders.first().map_or(0, |line| votes_of(&line.group)),
+            sum: sheet.total(vote_columns),
+        })
+    }
+}
+
+impl Precinct {
+    /// The unit in the state that `view` shows, with all its contests. `None` if the roster never had it.
+    pub fn read<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Option<Self>, Fault> {
+        let view = &view.of_contest(None);
+        Worth::read(view)?.map_or(Ok(None), |sde_calculator| {
+            Self::read_with_worth(view, &sde_calculator, id)
+        })
+    }
+
+    /// As [`Self::read`], for a caller that reads many units. `view` and `sde_calculator` cover the whole election.
+    pub fn read_with_worth<T: Tables>(
+        view: &View<'_, T>,
+        sde_calculator: &Worth,
+        id: &UnitId,
+    ) -> Result<Option<Self>, Fault> {
+        let Some(unit_view) = view.unit(id)? else {
+            return Ok(None);
+        };
+        let (reason, sheet) = match unit_view.release {
+            Release::Released => (None, PageSheet::read(view, sde_calculator, &unit_view)?),
+            Release::Withheld => {
+                let hold = view.gate(&Scope::Unit(id.clone()))?.by;
+                let reason = hold.map(|hold| view.public_reason_of(hold)).transpose()?;
+                (reason.flatten(), None)
+            }
+        };
+        let unit = &unit_view.unit;
+        let paper = view.paper(unit)?;
+        let contests = sde_calculator
+            .rules
+            .of_unit(unit)
+            .parts()
+            .filter_map(Rules::contest);
+        let is_shown = sheet.is_some() || unit_view.head.is_none();
+        Ok(Some(Self {
+            tree_size: view.tree_size()?.get(),
+            id: id.to_string(),
+            name: unit.name.clone(),
+            area: sde_calculator.roster.area_of(unit).to_owned(),
+            area_name: area_name(&sde_calculator.roster, &sde_calculator.rules, unit).to_owned(),
+            contests: contests.map(|it| it.name.clone()).collect(),
+            state: state_word(unit_view.standing, unit_view.release),
+            withheld_because: reason.map(|reason| reason.to_string()),
+            leaf_hash: unit_view.head.map(|head| head.hash.to_hex()),
+            sheet,
+            paper: is_shown.then_some(paper.state.as_str()),
+            paper_reason: overrule_reason(view, &paper)?.filter(|_| is_shown),
+            scans: Vec::new(),
+        }))
+    }
+}
+
+const fn state_word(standing: Standing, release: Release) -> &'static str {
+    match (standing, release) {
+        (Standing::Silent, _) | (_, Release::Released) => standing.as_str(),
+        (_, Release::Withheld) => "unpublished",
+    }
+}
+
+impl PageSheet {
+    fn read<T: Tables>(
+        view: &View<'_, T>,
+        sde_calculator: &Worth,
+        unit_view: &UnitView,
+    ) -> Result<Option<Self>, Fault> {
+        let (Some(worksheet), Some(source)) = (&unit_view.worksheet, &unit_view.source) else {
+            return Ok(None);
+        };
+        let numbers = worksheet.cells().iter().map(|(cell, number)| {
+            let name = match &cell.group {
+                Some(group) => format!("{group} {}", cell.column),
+                None => cell.column.to_string(),
+            };
+            (name, *number)
+        });
+        let groups = sde_calculator.rules.groups().iter().map(|group| &group.id);
+        let recomputed = sde_calculator
+            .rules
+            .award()
+            .and(unit_view.recomputed.as_ref());
+        let by_rules = groups.filter_map(|id| Some((id.to_string(), recomputed?.by.get(id).get())));
+        let equivalents = recomputed.map(|_| sde_calculator.of(&unit_view.unit, worksheet));
+        let equivalents = equivalents.into_iter().flatten();
+        let rules = sde_calculator.rules.of_unit(&unit_view.unit);
+        let mut withdrawn = view.withdrawn_groups()?;
+        withdrawn.retain(|id| rules.has_contests() && rules.group(id).is_some());
+        let questions = rules.parts().filter(|question| question.is_question());
+        let answers = questions.flat_map(|question| {
+            let groups = question.groups().iter();
+            groups.map(|it| question.whole_group(&it.id).to_string())
+        });
+        Ok(Some(Self {
+            answers: answers.collect(),
+            rules: rules.to_string(),
+            withdrawn: withdrawn.iter().map(ToString::to_string).collect(),
+            size: unit_view.unit.size(),
+            numbers: numbers.collect(),
+            worth: equivalents
+                .map(|(group, sde)| (group.to_string(), sde.decimal(SDE_DECIMALS)))
+                .collect(),
+            by_rules: by_rules.collect(),
+            marks: unit_view.marks.names().collect(),
+            findings: findings(unit_view),
+            figures_leaf: source.figures.get(),
+            agreeing: unit_view.witnesses.iter().map(|leaf| leaf.get()).collect(),
+            notes: notes(view, &unit_view.unit.id)?,
+            story: Story::read(view, unit_view)?,
+        }))
+    }
+}
+
+impl Finding {
+    fn new(unit_finding: &ledger::UnitFinding) -> Self {
+        let cells = unit_finding.finding.cells.iter();
+        let groups = cells.filter_map(|cell| cell.group.as_ref());
+        let mut groups: Vec<String> = groups.map(ToString::to_string).collect();
+        groups.dedup();
+        Self {
+            code: unit_finding.finding.code.as_str(),
+            groups,
+            open: unit_finding.state == FindingState::Open,
+            settled_by: match unit_finding.state {
+                FindingState::Settled(leaf) => Some(leaf.get()),
+                FindingState::Open | FindingState::Noted => None,
+            },
+        }
+    }
+}
+
+/// Leaves out the differences from records that the current figures were chosen to replace. The story has those.
+fn findings(unit: &UnitView) -> Vec<Finding> {
+    let choice = unit.head.map(|it| FindingState::Settled(it.index));
+    let differences = [FindingCode::RivalDiffers, FindingCode::AttestDiffers];
+    let findings = unit.findings.iter();
+    let findings =
+        findings.filter(|it| Some(it.state) != choice || !differences.contains(&it.finding.code));
+    findings.map(Finding::new).collect()
+}
+
+fn notes<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Vec<Note>, Fault> {
+    let trail =
+        view.recent_own_trail(id, tlog::LeafIndex::new(view.tree_size()?.get()), MAX_NOTES)?;
+    let newest = trail.iter().skip(trail.len().saturating_sub(MAX_NOTES));
+    let notes = newest.map(|change| {
+        let text = view.leaf(change.leaf.index)?.unwrap_or_default();
+        Ok(Note {
+            leaf: change.leaf.index.get(),
+            kind: change.kind.as_str(),
+            signers: change.signers.len(),
+            text: String::from_utf8_lossy(&text).into_owned(),
+        })
+    });
+    notes.collect()
+}

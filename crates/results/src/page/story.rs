@@ -1,0 +1,293 @@
+//! What became of a unit's figures: who sent, confirmed, changed and certified them. Pages and `tally trace` only put
+//! these events into words.
+
+use std::slice;
+
+use caucus::{Difference, FindingCode, Rules, UnitId, Worksheet};
+use ledger::{Fault, LeafChange, Tables, UnitEvent, UnitView, View};
+use receipt::Leaf;
+use receipt::leaf::{Answered, Channel};
+use serde::Serialize;
+use tlog::LeafIndex;
+
+use super::corrections::in_order_of_paper;
+
+/// The largest number of events. If a unit has more, the newest are told; the log has all.
+const MAX_EVENTS: usize = 256;
+
+/// The events of one unit.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageStory"))]
+pub struct Story {
+    /// The oldest first.
+    pub events: Vec<StoryEvent>,
+    /// `none` without a valid certification, `included` if it has the unit's current figures, and otherwise `changed`.
+    pub certification: &'static str,
+}
+
+/// What one leaf did.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageEvent"))]
+pub struct StoryEvent {
+    /// The leaf.
+    pub leaf_index: u64,
+    /// Its hash, in hexadecimal digits.
+    pub leaf_hash: String,
+    /// The time that its signers state, in Unix seconds.
+    pub time: u64,
+    /// One of the words that `docs/api.md` lists, such as `reported` or `changed`.
+    pub kind: &'static str,
+    /// `chair`, `secretary`, `operators`, `call_without_code`, `paper`, `photo` or `reviewers`; empty if the kind implies it.
+    pub by: &'static str,
+    /// The number of its signers.
+    pub signers: u32,
+    /// The signers' reason; empty if there is none.
+    pub reason: String,
+    /// The cells that it changed. If it changed none: those in which it differs from the figures that counted then.
+    pub cells: Vec<StoryCell>,
+    /// The cells in which the figures that count now differ from its own.
+    pub outdated: Vec<StoryCell>,
+}
+
+/// Two figures of one cell.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageStoryCell"))]
+pub struct StoryCell {
+    /// The column's id.
+    pub column: String,
+    /// The id of the group or contest; empty for a number about the whole room.
+    pub group: String,
+    /// The earlier figure.
+    pub before: u64,
+    /// The later figure.
+    pub after: u64,
+}
+
+impl Story {
+    /// Reads a unit's story with all its contests, whether or not the unit is published.
+    pub fn read<T: Tables>(view: &View<'_, T>, unit_view: &UnitView) -> Result<Self, Fault> {
+        let view = &view.of_contest(None);
+        let (id, end) = (&unit_view.unit.id, LeafIndex::new(view.tree_size()?.get()));
+        let trail = view.recent_own_trail(id, end, MAX_EVENTS)?;
+        let mut events = match view.shared_rules()? {
+            Some(rules) => events(view, rules.of_unit(&unit_view.unit), &trail)?,
+            None => Vec::new(),
+        };
+        for event in events.iter_mut().filter(|it| it.kind == "cells_corrected") {
+            let mut upheld = unit_view.disputes_answered_by(LeafIndex::new(event.leaf_index));
+            if upheld.next().is_some() {
+                event.kind = "upheld_and_corrected";
+            }
+        }
+        events.drain(..events.len().saturating_sub(MAX_EVENTS));
+        Ok(Self {
+            events,
+            certification: certification(view, id, &trail)?,
+        })
+    }
+}
+
+fn events<T: Tables>(
+    view: &View<'_, T>,
+    rules: &Rules,
+    trail: &[LeafChange],
+) -> Result<Vec<StoryEvent>, Fault> {
+    let figures_now = figures_after(view, trail)?;
+    let mut events = Vec::new();
+    for (position, change) in trail.iter().enumerate() {
+        let Some(leaf) = leaf_of(view, change)? else {
+            continue;
+        };
+        if view.is_certification(change.leaf.index)? {
+            let event = StoryEvent::new("certified", change, &leaf);
+            // Its reason is a hash.
+            events.push(StoryEvent {
+                reason: String::new(),
+                ..event
+            });
+            continue;
+        }
+        let has_new_report = change
+            .units
+            .iter()
+            .any(|it| it.after.head != it.before.head);
+        let new_figures = has_new_report.then(|| figures_after(view, slice::from_ref(change)));
+        let new_figures = new_figures.transpose()?.flatten();
+        // A record that comes while no report counts is compared with the next report.
+        let mut unit_changes = trail.iter().skip(position).flat_map(|change| &change.units);
+        let report = unit_changes.find_map(|it| it.before.head.or(it.after.head));
+        let figures_then = report.map_or(Ok(None), |head| view.figures_of(&head))?;
+        // A review that takes another record states no figures itself.
+        let compared_with = |figures: &Option<Worksheet>| match (figures, &new_figures) {
+            (Some(figures), Some(new_figures)) => caucus::differences(rules, figures, new_figures),
+            (Some(figures), None) => differences(rules, figures, &leaf),
+            (None, _) => Vec::new(),
+        };
+        let (cells, outdated) = (compared_with(&figures_then), compared_with(&figures_now));
+        let is_equal = figures_then.as_ref().map(|_| cells.is_empty());
+        if let Some(kind) = kind_of(change, &leaf, is_equal) {
+            let outdated = outdated.into_iter().map(|it| Difference {
+                head: it.other,
+                other: it.head,
+                ..it
+            });
+            events.push(StoryEvent {
+                cells: story_cells(rules, cells),
+                outdated: story_cells(rules, outdated.collect()),
+                ..StoryEvent::new(kind, change, &leaf)
+            });
+        }
+    }
+    Ok(events)
+}
+
+fn certification<T: Tables>(
+    view: &View<'_, T>,
+    id: &UnitId,
+    trail: &[LeafChange],
+) -> Result<&'static str, Fault> {
+    if view.revoked_certification()?.is_some() {
+        return Ok("none");
+    }
+    for change in trail.iter().rev() {
+        if view.is_certification(change.leaf.index)?
+            && let Some(Leaf::Close(close)) = leaf_of(view, change)?
+            && let Some(totals) = close.certified()
+        {
+            let certified = view.recent_own_trail(id, totals.index, MAX_EVENTS)?;
+            let certified = figures_after(view, &certified)?;
+            let is_same = certified == figures_after(view, trail)?;
+            return Ok(if is_same { "included" } else { "changed" });
+        }
+    }
+    Ok("none")
+}
+
+fn leaf_of<T: Tables>(view: &View<'_, T>, change: &LeafChange) -> Result<Option<Leaf>, Fault> {
+    let entry = view.leaf(change.leaf.index)?.unwrap_or_default();
+    Ok(Leaf::parse_entry(&entry).ok().map(|(leaf, _)| leaf))
+}
+
+impl StoryEvent {
+    fn new(kind: &'static str, change: &LeafChange, leaf: &Leaf) -> Self {
+        Self {
+            leaf_index: change.leaf.index.get(),
+            leaf_hash: change.leaf.hash.to_hex(),
+            time: change.claimed.unwrap_or_default().get(),
+            kind,
+            by: author_of(leaf),
+            signers: change.signers.len().try_into().unwrap_or(u32::MAX),
+            reason: leaf.reason().map_or_default(ToString::to_string),
+            cells: Vec::new(),
+            outdated: Vec::new(),
+        }
+    }
+}
+
+/// The figures that count after these leaves of a unit's trail.
+fn figures_after<T: Tables>(
+    view: &View<'_, T>,
+    trail: &[LeafChange],
+) -> Result<Option<Worksheet>, Fault> {
+    let last = trail.iter().rev().find_map(|it| it.units.first());
+    let head = last.and_then(|it| it.after.head);
+    head.map_or(Ok(None), |head| view.figures_of(&head))
+}
+
+/// The cells that a leaf states with other figures. Empty for a leaf without figures.
+fn differences(rules: &Rules, figures: &Worksheet, leaf: &Leaf) -> Vec<Difference> {
+    if let Leaf::Attest(attest) = leaf {
+        return caucus::differences(rules, figures, &attest.figures.worksheet);
+    }
+    let stated = leaf.worksheet();
+    stated.map_or_else(Vec::new, |it| caucus::differences(rules, figures, &it))
+}
+
+fn story_cells(rules: &Rules, differences: Vec<Difference>) -> Vec<StoryCell> {
+    let ordered = in_order_of_paper(rules, differences).into_iter();
+    let cells = ordered.map(|Difference { cell, head, other }| StoryCell {
+        column: cell.column.to_string(),
+        group: cell.group.map_or_default(|it| it.to_string()),
+        before: head,
+        after: other,
+    });
+    cells.collect()
+}
+
+/// `None` for a leaf that is no news about the figures. `is_equal` is `None` if there are none to compare it with.
+fn kind_of(change: &LeafChange, leaf: &Leaf, is_equal: Option<bool>) -> Option<&'static str> {
+    let unit = change.units.first()?;
+    let is_adopted = unit.deeds.contains(&UnitEvent::Adopted);
+    unit.deeds.iter().find_map(|event| {
+        Some(match (event, is_equal) {
+            // The hold that opens the night lets trials count. Their own leaves tell who sent them.
+            _ if matches!(leaf, Leaf::Hold(_)) => return None,
+            (UnitEvent::Trial, _) if matches!(leaf, Leaf::Attest(_)) => "entered",
+            (UnitEvent::Reported | UnitEvent::Trial, _) => "reported",
+            (UnitEvent::Rival, _) if unit.after.head.is_none() => "uncounted",
+            (UnitEvent::Corrected | UnitEvent::Rival, Some(true)) | (UnitEvent::Repeated, _) => {
+                "repeated"
+            }
+            (UnitEvent::Corrected, _) => "corrected",
+            (UnitEvent::Rival, _) => "rival",
+            (UnitEvent::Superseded | UnitEvent::Stray, _) => "uncounted",
+            (UnitEvent::Attested, None) => "entered",
+            (UnitEvent::Attested, Some(false)) => "differs",
+            (UnitEvent::Attested, _) if leaf.worksheet().is_none() => "agrees_in_part",
+            (UnitEvent::Attested, _) => "agrees",
+            (UnitEvent::Accepted, _) if keeps_figures(leaf) => "kept",
+            (UnitEvent::Accepted, _) => "accepted",
+            (UnitEvent::Recounted, _) if is_adopted => "recounted",
+            (UnitEvent::Recanvassed, _) if is_adopted => "changed",
+            (UnitEvent::Taken, _) => "changed",
+            (UnitEvent::CellsCorrected, _) => "cells_corrected",
+            (UnitEvent::Recanvassed | UnitEvent::Recounted, _) => "not_adopted",
+            (UnitEvent::Asked, _) => "asked",
+            (UnitEvent::HeldByReview, _) => "held",
+            (UnitEvent::Voided, _) => "voided",
+            (UnitEvent::Disputed, _) => "disputed",
+            (UnitEvent::Answered, _) if is_upheld(leaf) => "upheld",
+            (UnitEvent::Answered, _) => "rejected",
+            (UnitEvent::Doubted, _) => "doubted",
+            (UnitEvent::Closed | UnitEvent::Merged, _) => "closed",
+            _ => return None,
+        })
+    })
+}
+
+/// Whether a review accepts the figures that count although other records differ.
+fn keeps_figures(leaf: &Leaf) -> bool {
+    let codes = [FindingCode::RivalDiffers, FindingCode::AttestDiffers].map(FindingCode::as_str);
+    matches!(leaf, Leaf::Review(review) if review.findings.iter().any(|it| codes.contains(&it.as_str())))
+}
+
+const fn is_upheld(leaf: &Leaf) -> bool {
+    matches!(leaf, Leaf::Answer(answer) if matches!(answer.upheld, Answered::Yes))
+}
+
+fn author_of(leaf: &Leaf) -> &'static str {
+    if let Leaf::Submission(report) = leaf {
+        match report.channel {
+            None => "chair",
+            Some(_) if report.is_call_without_code() => "call_without_code",
+            Some(_) => "operators",
+        }
+    } else if let Leaf::Attest(attest) = leaf {
+        match attest.channel {
+            Channel::Room => "secretary",
+            Channel::Phone => "operators",
+            Channel::Paper | Channel::Photo => attest.channel.as_str(),
+        }
+    } else if matches!(
+        leaf,
+        Leaf::Review(_)
+            | Leaf::Answer(_)
+            | Leaf::Recanvass(_)
+            | Leaf::Recount(_)
+            | Leaf::Correction(_)
+    ) {
+        "reviewers"
+    } else {
+        ""
+    }
+}

@@ -1,0 +1,326 @@
+//! Everything that is published at one size of the log, as plain facts. It is the only input of every format.
+//!
+//! The code that fills a [`Publication`] only copies; it decides nothing. Two rules apply, and
+//! [`crate::checked`] enforces them before anything is written: every unit of the roster has its row, and the
+//! results are the sums of the *released* units. If a sum included a withheld unit, anyone could compute its
+//! figures by subtracting the other units.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use caucus::{
+    Basis, ColumnId, CountyId, Delegates, ElectionId, FindingCode, GroupId, Recomputed, Results,
+    Roster, Rules, Sde, Standing, Unit, UnitId, Worksheet, words,
+};
+use receipt::ElectionKind;
+use tlog::{Hash, LeafHash, LeafIndex, TreeSize};
+
+use crate::announcement::Announcement;
+use crate::day::{Day, Moment};
+use crate::map::Map;
+use crate::official::Official;
+use crate::place::{Level, PlaceId};
+
+/// Everything that is published about one contest at one size of the log. For NIST's file it may also be about a whole
+/// election with contests: its `rules` say which.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Publication {
+    pub election: ElectionId,
+    pub title: String,
+    /// Every file says if this is a rehearsal, so that it is never mistaken for the real election.
+    pub mode: ElectionKind,
+    /// The publisher.
+    pub issuer: Issuer,
+    /// The day of the caucuses in the local calendar.
+    pub day: Day,
+    /// When the publication was created. It is an argument, because this crate reads no clock.
+    pub generated: Moment,
+    /// The program and its version.
+    pub build: String,
+    /// SHA-256 of the rule file in force.
+    pub rules_hash: Hash,
+    /// The log from which it was read.
+    pub log: LogHead,
+    /// Counties and units in force.
+    pub roster: Roster,
+    /// The rules in force.
+    pub rules: Rules,
+    /// The groups that have withdrawn, ascending.
+    pub withdrawn: Vec<GroupId>,
+    /// Every unit of the roster, ascending by id.
+    pub units: Vec<UnitRow>,
+    /// The sums of the released units without the test line, on every basis.
+    pub results: BTreeMap<Basis, Results>,
+    /// National delegates, on every basis that has them, in the order of the rules.
+    pub national: BTreeMap<Basis, Vec<NationalRow>>,
+    /// The certification by two publishers, if there is one.
+    pub certified: Option<Certified>,
+    /// The outcome of each contest. Under an embargo there is none.
+    pub outcomes: Vec<Announcement>,
+    /// The counties' FIPS codes, if they are those of one US state.
+    pub map: Option<Map>,
+}
+
+/// A certification of the results by two publishers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Certified {
+    /// When they signed it, according to themselves.
+    pub at: Moment,
+    /// Whether a figure, a name, the roster or a withdrawal has changed since.
+    pub is_corrected: bool,
+}
+
+/// The publisher of the results.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Issuer {
+    /// The full name of the party.
+    pub name: String,
+    pub abbreviation: String,
+    pub state: String,
+}
+
+/// The log's size and root.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LogHead {
+    /// How many leaves it has.
+    pub size: TreeSize,
+    /// The root of these leaves.
+    pub root: Hash,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct UnitRow {
+    pub unit: UnitId,
+    pub standing: Standing,
+    /// Its marks, in addition to the standing.
+    pub marks: BTreeSet<Mark>,
+    /// Its findings: errors, and facts worth knowing.
+    pub findings: BTreeSet<FindingCode>,
+    /// What is shown of its sheet.
+    pub report: Report,
+}
+
+/// What is shown of a unit's sheet. A withheld report has no field for figures, so they cannot be published
+/// by mistake.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Report {
+    /// The unit has no current report.
+    Silent,
+    /// The unit has a current report, and its figures are not released.
+    Withheld(Head),
+    /// The figures are released.
+    Released(Head, Box<Figures>),
+}
+
+/// The leaf of a unit's current report.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Head {
+    /// Its index in the log.
+    pub leaf: LeafIndex,
+    /// Its hash, which the chair's receipt contains.
+    pub hash: LeafHash,
+    /// Which version of the unit's sheet it is, from 1.
+    pub seq: u64,
+}
+
+/// A released unit's figures.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Figures {
+    /// The sheet as it was reported.
+    pub worksheet: Worksheet,
+    /// The worth of the reported delegates.
+    pub sde: BTreeMap<GroupId, Sde>,
+    /// The award that the rules give.
+    pub recomputed: Recomputed,
+    /// The worth of the recomputed delegates.
+    pub recomputed_sde: BTreeMap<GroupId, Sde>,
+}
+
+/// One group's national delegates in one part of the delegation.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NationalRow {
+    /// The part, as the rules name it: a district's id, `at-large`, `leaders`.
+    pub part: String,
+    pub group: GroupId,
+    pub delegates: Delegates,
+}
+
+words! {
+    /// A mark in addition to a unit's standing.
+    pub Mark {
+        /// Its figures differ from those first reported.
+        Corrected "corrected",
+        /// An observer's dispute is open.
+        Disputed "disputed",
+        /// It was recanvassed.
+        Recanvassed "recanvassed",
+        /// Its preference cards were counted again.
+        Recounted "recounted",
+        /// Its report arrived after the night was closed.
+        Late "late",
+    }
+
+    /// What is shown of a unit, as a word.
+    pub Published {
+        /// Nothing has been reported.
+        Silent "silent",
+        /// Reported, but not shown.
+        Withheld "withheld",
+        /// Shown.
+        Released "released",
+    }
+}
+
+impl Figures {
+    /// A column's number on a basis. The rules may give other delegates; all other numbers are those
+    /// reported.
+    pub fn number(
+        &self,
+        rules: &Rules,
+        basis: Basis,
+        column: ColumnId,
+        group: Option<&GroupId>,
+    ) -> u64 {
+        match group {
+            Some(group)
+                if basis == Basis::Recomputed && rules.form().result().columns().eq([column]) =>
+            {
+                self.recomputed.by.get(group).get()
+            }
+            Some(_) | None => self.worksheet.number(column, group),
+        }
+    }
+}
+
+impl Publication {
+    /// How official the results are. It reads every precinct.
+    pub fn official(&self) -> Official {
+        let mut rows = self.precincts().map(|(_, row)| row.report.published());
+        let is_any_withheld = rows.any(|it| it == Published::Withheld);
+        Official::new(self.certified.map(|it| it.is_corrected), is_any_withheld)
+    }
+
+    /// The same, as data files state it. They call results unofficial while a part of them is withheld.
+    pub(crate) fn status(&self) -> &'static str {
+        match self.official() {
+            Official::Withheld => Official::Unofficial.as_str(),
+            other @ (Official::Unofficial | Official::Certified | Official::Corrected) => {
+                other.as_str()
+            }
+        }
+    }
+
+    /// The name of its files, without their ending: the election, the contest if it is one of several, and the size of
+    /// the log.
+    pub(crate) fn file_stem(&self) -> String {
+        let (election, size) = (&self.election, self.log.size);
+        match self.rules.contest() {
+            Some(contest) => format!("{election}-{}-{size}", contest.id),
+            None => format!("{election}-{size}"),
+        }
+    }
+
+    /// The rows of the units that have this part of the rules on their sheet.
+    pub(crate) fn units_of<'a>(
+        &'a self,
+        contest_rules: &'a Rules,
+    ) -> impl Iterator<Item = &'a UnitRow> {
+        let contest = contest_rules
+            .contest()
+            .filter(|_| self.rules.has_contests());
+        let units = self.unit_rows().filter(move |(unit, _)| {
+            contest.is_none_or(|contest| self.rules.of_unit(unit).part(contest.id).is_some())
+        });
+        units.map(|(_, row)| row)
+    }
+
+    /// The units with their rows, ascending by id.
+    pub(crate) fn unit_rows(&self) -> impl Iterator<Item = (&Unit, &UnitRow)> {
+        let rows = self.units.iter();
+        rows.filter_map(|row| Some((self.roster.unit(&row.unit)?, row)))
+    }
+
+    /// The same without the test line.
+    pub(crate) fn precincts(&self) -> impl Iterator<Item = (&Unit, &UnitRow)> {
+        let units = self.unit_rows();
+        units.filter(|(unit, _)| !self.roster.is_test_line(unit))
+    }
+
+    pub(crate) fn outcome(&self, rules: &Rules) -> Option<&Announcement> {
+        let contest = rules.contest().map(|it| it.id);
+        self.outcomes.iter().find(|it| it.contest == contest)
+    }
+
+    /// The cells of a table about the outcome: its words, the elected, whether it has passed, and whether it is final.
+    pub(crate) fn outcome_cells(&self) -> [String; 4] {
+        self.outcome(&self.rules)
+            .map_or_else(Default::default, |it| {
+                let passed = it.passed.map(|passed| passed.to_string());
+                [
+                    it.text(),
+                    it.elected_names.join("; "),
+                    passed.unwrap_or_default(),
+                    it.is_final.to_string(),
+                ]
+            })
+    }
+
+    /// The ids that a contest's elected have in the publication's rules, if the certified outcome stands.
+    pub(crate) fn certified_winners(&self, contest_rules: &Rules) -> Vec<GroupId> {
+        let outcome = self.outcome(contest_rules);
+        let ids = outcome.iter().flat_map(|it| &it.elected);
+        let ids = ids.filter_map(|id| GroupId::parse(id).ok());
+        ids.map(|id| {
+            if self.rules.has_contests() {
+                contest_rules.whole_group(&id)
+            } else {
+                id
+            }
+        })
+        .collect()
+    }
+
+    pub(crate) fn county_or_pool_of<'a>(&'a self, unit: &'a Unit) -> PlaceId<'a> {
+        let level = unit.section().map_or(Level::Pool, |_| Level::County);
+        level.with_id(self.roster.area_of(unit))
+    }
+
+    /// The district of a precinct whose county lies in several.
+    pub(crate) fn own_district_of(&self, unit: &Unit) -> Option<PlaceId<'_>> {
+        let district = self.roster.own_district_of(unit)?;
+        Some(Level::District.with_id(district.as_str()))
+    }
+
+    pub(crate) fn fips(&self, place: PlaceId<'_>) -> Option<&'static str> {
+        let county = CountyId::parse(place.id)
+            .ok()
+            .filter(|_| place.level == Level::County)?;
+        self.map.as_ref()?.outline(&county)
+    }
+}
+
+impl Report {
+    /// As a word.
+    pub const fn published(&self) -> Published {
+        match self {
+            Self::Silent => Published::Silent,
+            Self::Withheld(_) => Published::Withheld,
+            Self::Released(..) => Published::Released,
+        }
+    }
+
+    /// The current report, if there is one.
+    pub const fn head(&self) -> Option<&Head> {
+        match self {
+            Self::Silent => None,
+            Self::Withheld(head) | Self::Released(head, _) => Some(head),
+        }
+    }
+
+    /// The figures, if they are released.
+    pub fn figures(&self) -> Option<&Figures> {
+        match self {
+            Self::Silent | Self::Withheld(_) => None,
+            Self::Released(_, figures) => Some(figures),
+        }
+    }
+}

@@ -1,0 +1,413 @@
+//! The state of each unit's paper, and the canvass that follows from it.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use caucus::{Basis, Cell, ColumnId, FindingCode, GroupId, Roster, Rules, Worksheet};
+use ledger::PaperState::{self, Agrees, Differs, Missing, OnlyPaper, Overruled, Photograph};
+use receipt::Leaf;
+use receipt::leaf::{
+    Attest, Channel, Decision, Earlier, Evidence, Figures, MediaType, Revoke, Role, Scope,
+    Submission,
+};
+use results::Shown;
+use results::canvass::{Canvass, PaperStates};
+use results::page::Precinct;
+use serde_json::json;
+use testkit::{Person, shared_data};
+use tlog::{LeafHash, LeafIndex};
+
+use crate::poll::{Poll, id, reason};
+
+/// The votes that Polk 1 has reported, and others.
+const REPORTED: [u64; 3] = [7, 5, 0];
+const OTHER: [u64; 3] = [5, 7, 0];
+
+impl Poll {
+    fn attest(
+        &mut self,
+        unit: &str,
+        (channel, operator): (Channel, u8),
+        worksheet: Worksheet<Option<u64>>,
+    ) -> LeafHash {
+        let evidence = Vec::new();
+        let attest = Attest {
+            header: self.header(),
+            unit: id(unit),
+            channel,
+            figures: Figures {
+                worksheet,
+                evidence,
+            },
+        };
+        self.sign_by(
+            &Leaf::Attest(Box::new(attest)),
+            &[Person::Staff(Role::Operator, operator)],
+        )
+    }
+
+    fn type_votes(&mut self, unit: &str, by: (Channel, u8), votes: [u64; 3]) -> LeafHash {
+        self.attest(unit, by, readable(&self.sheet(votes.iter().sum(), votes)))
+    }
+
+    /// Two operators enter a report from paper.
+    fn enter(&mut self, unit: &str, votes: [u64; 3]) {
+        let scan = Evidence {
+            hash: tlog::sha256(b"scan"),
+            media_type: MediaType::parse("image/jpeg").unwrap(),
+            bytes: 4,
+        };
+        let figures = Figures {
+            worksheet: self.sheet(12, votes),
+            evidence: vec![scan],
+        };
+        let report = Submission {
+            header: self.header(),
+            unit: id(unit),
+            seq: 1,
+            supersedes: None,
+            channel: Some(Channel::Paper),
+            voucher: None,
+            figures,
+        };
+        self.sign(&report.into(), Role::Operator);
+    }
+
+    fn doubt(&mut self, role: Role) {
+        let key = self.fixture.key(&Person::Staff(role, 1));
+        let revoke = Revoke {
+            header: self.header(),
+            key: key.verifier().into(),
+            earlier: Earlier::Doubt,
+            reason: reason("stolen"),
+        };
+        self.sign(&Leaf::Revoke(revoke), Role::Registrar);
+    }
+
+    fn canvass(&self, shown: Shown) -> Canvass {
+        Canvass::read(&self.view(), shown).unwrap().unwrap()
+    }
+
+    fn outlook(&self) -> String {
+        self.canvass(Shown::Released).lead.outlook
+    }
+}
+
+fn readable(sheet: &Worksheet) -> Worksheet<Option<u64>> {
+    let cells = sheet.cells().iter().cloned();
+    Worksheet::new(cells.map(|(cell, it)| (cell, Some(it))), Vec::new())
+}
+
+#[derive(Debug, Clone, Copy)]
+enum Step {
+    /// By the operator with this number.
+    Type(Channel, u8, [u64; 3]),
+    TypeUnreadable,
+    Enter([u64; 3]),
+    Report([u64; 3]),
+    Adopt([u64; 3]),
+    Accept(FindingCode),
+    Doubt(Role),
+    Void,
+}
+
+/// Compares the unit's state after each step, in the canvass and in states that were kept up to date.
+fn check(unit: &str, steps: &[(Step, PaperState)]) {
+    let (mut poll, mut states) = (Poll::new(), PaperStates::default());
+    states.read(&poll.view()).unwrap();
+    for &(step, expected) in steps {
+        match step {
+            Step::Type(channel, by, votes) => _ = poll.type_votes(unit, (channel, by), votes),
+            Step::TypeUnreadable => {
+                let sheet = readable(&poll.sheet(12, REPORTED)).with([(votes_of("ames"), None)]);
+                poll.attest(unit, (Channel::Paper, 1), sheet);
+            }
+            Step::Enter(votes) => poll.enter(unit, votes),
+            Step::Report(votes) => poll.report(unit, 12, votes),
+            Step::Adopt(votes) => poll.adopt(unit, poll.sheet(12, votes)),
+            Step::Accept(code) => poll.review(unit, Decision::Accept, &[code]),
+            Step::Doubt(role) => poll.doubt(role),
+            Step::Void => poll.void(unit),
+        }
+        let canvass = poll.canvass(Shown::Released);
+        let listed = canvass.units.iter().find(|it| it.unit == unit).unwrap();
+        states.read(&poll.view()).unwrap();
+        assert_eq!(
+            [listed.paper, states.of(&id(unit))],
+            [expected; 2],
+            "{step:?}"
+        );
+        assert_eq!(states.counts(), canvass.has_paper.then_some(canvass.counts));
+    }
+}
+
+#[test]
+fn paper_agrees_only_with_a_complete_paper_record_of_a_trusted_key() {
+    let steps = [
+        (Step::Type(Channel::Phone, 3, REPORTED), Missing),
+        (Step::Adopt(REPORTED), Missing),
+        (Step::TypeUnreadable, Missing),
+        (Step::Type(Channel::Photo, 2, OTHER), Missing),
+        (Step::Type(Channel::Photo, 2, REPORTED), Photograph),
+        (Step::Type(Channel::Paper, 1, REPORTED), Agrees),
+        (Step::Type(Channel::Photo, 1, REPORTED), Agrees),
+        (Step::Doubt(Role::Operator), Photograph),
+        (Step::Void, Missing),
+    ];
+    check("p1", &steps);
+}
+
+#[test]
+fn paper_is_overruled_only_by_a_later_review_of_trusted_keys() {
+    let accept = Step::Accept(FindingCode::AttestDiffers);
+    let steps = [
+        (Step::Type(Channel::Paper, 1, OTHER), Differs),
+        (accept, Overruled),
+        (Step::Type(Channel::Phone, 3, OTHER), Overruled),
+        (Step::Type(Channel::Paper, 2, OTHER), Differs),
+        (accept, Overruled),
+        (Step::Doubt(Role::Reviewer), Differs),
+    ];
+    check("p1", &steps);
+}
+
+#[test]
+fn paper_follows_corrections_and_voids() {
+    let steps = [
+        (Step::Type(Channel::Paper, 1, OTHER), OnlyPaper),
+        (Step::Report([6, 6, 0]), Differs),
+        (Step::Report(OTHER), Agrees),
+        (Step::Type(Channel::Paper, 2, REPORTED), Differs),
+        (Step::Type(Channel::Paper, 2, OTHER), Agrees),
+        (Step::Void, OnlyPaper),
+        (Step::Adopt(OTHER), Agrees),
+    ];
+    check("p2", &steps);
+}
+
+#[test]
+fn paper_counts_reports_that_operators_entered() {
+    check("p2", &[(Step::Enter(OTHER), Agrees), (Step::Void, Missing)]);
+    check("p1", &[(Step::Enter(REPORTED), Agrees)]);
+    let accept = Step::Accept(FindingCode::RivalDiffers);
+    check("p1", &[(Step::Enter(OTHER), Differs), (accept, Overruled)]);
+}
+
+#[test]
+fn canvass_gives_the_reason_of_a_hold_while_it_lasts() {
+    let mut poll = Poll::new();
+    let reasons = |poll: &Poll| {
+        let units = poll.canvass(Shown::Everything).units.into_iter();
+        units.filter_map(|it| it.reason).count()
+    };
+    poll.review("p1", Decision::Hold, &[]);
+    assert_eq!(reasons(&poll), 1);
+    poll.review("p1", Decision::Accept, &[FindingCode::HeldByReview]);
+    assert_eq!(reasons(&poll), 0);
+}
+
+#[test]
+fn canvass_has_no_margin_and_no_reason_of_withheld_units() {
+    let mut poll = Poll::new();
+    poll.type_votes("p1", (Channel::Paper, 1), OTHER);
+    poll.review("p1", Decision::Accept, &[FindingCode::AttestDiffers]);
+    let reasons = |poll: &Poll| {
+        let page = Precinct::read(&poll.view(), &id("p1")).unwrap();
+        let public = json!([page, poll.canvass(Shown::Released)]).to_string();
+        public.matches(r#"reason":"the cards say 7"#).count()
+    };
+    assert_eq!(reasons(&poll), 3);
+    let before = poll.canvass(Shown::Released);
+    assert_eq!(before.lead.margin.as_deref(), Some("16"));
+    poll.decide(Leaf::Hold, Scope::Unit(id("p1")));
+    assert_eq!(reasons(&poll), 0);
+    assert_eq!(
+        poll.outlook(),
+        "José Núñez leads Ann Ames by 18 votes. Write-ins have more votes than José Núñez. They are not counted by name. \
+         The missing paper sheets and unpublished precinct could change the outcome."
+    );
+    poll.decide(Leaf::Hold, Scope::All);
+    assert_eq!(poll.outlook(), "No figures are published.");
+    let everything = poll.canvass(Shown::Everything);
+    assert_eq!(
+        (everything.lead, everything.units),
+        (before.lead, before.units)
+    );
+}
+
+#[test]
+fn canvass_table_keeps_names_text_and_leaves_out_the_canary() {
+    let mut poll = Poll::new();
+    poll.type_votes("p2", (Channel::Paper, 1), OTHER);
+    let expected = "\u{feff}county,unit,name,paper,entry,reason\r\n\
+        Doña Ana,d1,'=Peñasco,missing,,\r\nDoña Ana,d2,Precinct 1-2,missing,,\r\n\
+        Polk,p1,Polk 1,missing,,\r\nPolk,p2,Polk 2,only-paper,7,\r\n";
+    assert_eq!(poll.canvass(Shown::Released).to_csv().unwrap(), expected);
+}
+
+fn votes_of(group: &str) -> Cell {
+    Cell::of(
+        ColumnId::parse("votes").unwrap(),
+        &GroupId::parse(&group.to_lowercase()).unwrap(),
+    )
+}
+
+/// A published count of votes alone. Each unit has its number of voters, or `-`.
+fn count<'u>(groups: &[&str], units: impl IntoIterator<Item = (&'u str, &'u str)>) -> Poll {
+    let mut rules =
+        "precinct-tally/rules/v1\ntitle Vote\ncolumn votes Votes\nresult votes\n".to_owned();
+    for name in groups {
+        writeln!(rules, "group {} {name}", name.to_lowercase()).unwrap();
+    }
+    let mut roster = "precinct-tally/roster/v1\ncounty all - - - All\n".to_owned();
+    for (unit, voters) in units {
+        writeln!(roster, "unit {unit} precinct all {voters} {unit}").unwrap();
+    }
+    let mut poll = Poll::empty(
+        Rules::parse(&rules).unwrap(),
+        Roster::parse(&roster).unwrap(),
+    );
+    poll.decide(Leaf::Publish, Scope::All);
+    poll
+}
+
+fn duel(ada: u64, ben: u64) -> Worksheet {
+    Worksheet::new([(votes_of("ada"), ada), (votes_of("ben"), ben)], Vec::new())
+}
+
+#[test]
+fn canvass_keeps_a_voided_unit_open_by_its_number_of_voters() {
+    for (voters, verdict) in [
+        ("1033", "cannot change the outcome."),
+        ("1034", "could change the outcome."),
+        (
+            "-",
+            "could change the outcome. The number of voters is unknown for 1 open precinct, so there is no limit.",
+        ),
+    ] {
+        let mut poll = count(&["Ada", "Ben"], [("a", "-"), ("b", voters)]);
+        poll.submit("a", duel(1_100, 66));
+        poll.attest("a", (Channel::Paper, 1), readable(&duel(1_100, 66)));
+        poll.submit("b", duel(3, 9));
+        poll.void("b");
+        let summary = poll.canvass(Shown::Released).summary;
+        assert_eq!(summary, "1 of 2 precincts agrees with paper. 1 is missing.");
+        assert_eq!(
+            poll.outlook(),
+            format!("Ada leads Ben by 1,034 votes. The missing paper sheet {verdict}")
+        );
+    }
+}
+
+#[test]
+fn canvass_names_what_is_open_in_a_tie() {
+    let mut poll = count(&["Ada", "Ben"], [("a", "20")]);
+    assert_eq!(poll.outlook(), "No precinct has reported.");
+    poll.submit("a", duel(5, 5));
+    let tied = |rest| format!("Ada and Ben are tied. {rest}.");
+    poll.attest("a", (Channel::Photo, 1), readable(&duel(5, 5)));
+    assert_eq!(
+        poll.outlook(),
+        tied("The unchecked precinct could change the outcome")
+    );
+    poll.attest("a", (Channel::Paper, 1), readable(&duel(5, 5)));
+    assert_eq!(poll.outlook(), tied("No open question can change that"));
+    poll.review("a", Decision::Ask, &[]);
+    assert_eq!(
+        poll.outlook(),
+        tied("The open review could change the outcome")
+    );
+}
+
+/// The votes of each table in one count of Potosí.
+fn potosi(count: &str) -> BTreeMap<String, Worksheet> {
+    let folder = shared_data("nights/bo-2019-potosi").unwrap();
+    let mut file = csv::Reader::from_path(folder.join(format!("votes-{count}.csv"))).unwrap();
+    let mut tables: BTreeMap<String, Vec<_>> = BTreeMap::new();
+    for row in file.records().map(Result::unwrap) {
+        let cells = tables.entry(row[1].to_owned()).or_default();
+        cells.push((votes_of(&row[3]), row[4].parse().unwrap()));
+    }
+    let sheet = |(unit, cells)| (unit, Worksheet::new(cells, Vec::new()));
+    tables.into_iter().map(sheet).collect()
+}
+
+#[test]
+#[ignore = "needs the shared data"]
+fn canvass_turns_the_quick_count_of_potosi_into_the_official_count() {
+    let parties = [
+        "21F", "Blancos", "CC", "FPV", "MAS", "MNR", "MTS", "PAN-BOL", "PDC", "UCS",
+    ];
+    let official = potosi("computo-20191025");
+    let mut poll = count(&parties, official.keys().map(|unit| (unit.as_str(), "-")));
+    for (unit, sheet) in potosi("trep-20191021-1829") {
+        poll.submit(&unit, sheet);
+    }
+    for (unit, sheet) in &official {
+        poll.attest(unit, (Channel::Paper, 1), readable(sheet));
+    }
+    let canvass = poll.canvass(Shown::Released);
+    assert_eq!(
+        canvass.summary,
+        "2,118 of 2,338 precincts agree with paper. 58 differ. 162 have paper and no report."
+    );
+    for unit in canvass.units.iter().filter(|unit| unit.paper != Agrees) {
+        let entry = poll.view().leaf(LeafIndex::new(unit.entry.unwrap()));
+        let entry = entry.unwrap().unwrap();
+        if unit.paper == Differs {
+            poll.review(&unit.unit, Decision::Take(tlog::leaf_hash(&entry)), &[]);
+        } else {
+            let (paper, _) = Leaf::parse_entry(&entry).unwrap();
+            poll.adopt(&unit.unit, paper.worksheet().unwrap());
+        }
+    }
+    let canvass = poll.canvass(Shown::Released);
+    assert_eq!(
+        canvass.summary,
+        "2,338 of 2,338 precincts agree with paper."
+    );
+    assert_eq!(
+        canvass.lead.outlook,
+        "MAS leads CC by 60,177 votes. No open question can change that."
+    );
+    let results = poll.view().results(Basis::Reported).unwrap().unwrap();
+    let votes = ["mas", "cc"].map(|party| {
+        let mut rows = results.statewide.iter();
+        rows.find(|row| row.group == votes_of(party).group)
+            .unwrap()
+            .numbers[0]
+    });
+    assert_eq!(votes, [179_874, 119_697]);
+}
+
+#[test]
+fn canvass_decides_each_contest_by_its_own_precincts() {
+    let night = testkit::Night::straw_polls();
+    let mut poll = Poll::empty(night.rules.clone(), night.roster.clone());
+    for report in &night.reports {
+        let unit = report.unit.as_str();
+        poll.submit(unit, report.worksheet.clone());
+        // Cedar has no precinct of house district 13.
+        if !unit.starts_with("cedar") {
+            poll.attest(unit, (Channel::Paper, 1), readable(&report.worksheet));
+        }
+    }
+    let canvass = poll.canvass(Shown::Everything);
+    let contests = canvass.contests.iter();
+    let contests = contests.map(|it| (it.contest.as_str(), it.counts.missing, it.lead.decided));
+    let expected = [
+        ("governor", 4, false),
+        ("house12", 4, false),
+        ("house13", 0, true),
+        ("levy", 4, false),
+    ];
+    assert_eq!(contests.collect::<Vec<_>>(), expected);
+    assert_eq!(canvass.contests[2].lead.leaders, ["Pine"]);
+    assert_eq!((canvass.counts.units, canvass.counts.missing), (12, 4));
+    assert_eq!(
+        canvass.lead.outlook,
+        "Unchecked paper or open questions could change the outcome of 3 of 4 contests."
+    );
+    let unpublished = poll.canvass(Shown::Released).contests;
+    assert!(unpublished.iter().all(|it| it.lead.leaders.is_empty()));
+}

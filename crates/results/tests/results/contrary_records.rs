@@ -1,0 +1,184 @@
+//! What settles a record that differs from the figures that count, and what an open one leaves in doubt.
+
+use caucus::{FindingCode, Rules, Standing};
+use ledger::{Command, UnixMillis};
+use receipt::Leaf;
+use receipt::leaf::{
+    Amendment, Answer, Answered, Attest, Channel, CountAgain, Decision, Figures, Role, RosterChange,
+};
+use results::Shown;
+use results::canvass::Canvass;
+use results::page::Story;
+use testkit::Person;
+use tlog::LeafHash;
+
+use crate::announcement::{FORM, RACE, facts, published, published_with, report, sheet, words};
+use crate::poll::{Poll, id, reason};
+
+fn records(poll: &Poll) -> Vec<String> {
+    let all = poll.view().contrary_records().unwrap().into_iter();
+    all.map(|it| format!("{} {} {}", it.unit.id, it.kind, it.settled_by.is_some()))
+        .collect()
+}
+
+fn figures(poll: &Poll, [park, ruiz]: [u64; 2]) -> Figures {
+    Figures {
+        worksheet: sheet(poll, &[park + ruiz, 0, park, ruiz]),
+        evidence: Vec::new(),
+    }
+}
+
+/// An observer claims this number for Jo Park.
+fn dispute(poll: &mut Poll, unit: &str, claimed: u64) -> LeafHash {
+    let cell = poll.fixture.night.rules.cells().nth(2).unwrap();
+    poll.dispute(unit, cell, claimed)
+}
+
+fn uphold(poll: &mut Poll, to: LeafHash) {
+    let answer = Answer {
+        header: poll.header(),
+        to,
+        upheld: Answered::Yes,
+        reason: reason("it is so"),
+    };
+    poll.sign(&Leaf::Answer(answer), Role::Reviewer);
+}
+
+fn count_without_adopting(poll: &mut Poll, unit: &str, votes: [u64; 2]) {
+    let count = CountAgain {
+        header: poll.header(),
+        unit: id(unit),
+        figures: figures(poll, votes),
+        adopt: Answered::No,
+        reason: reason("cards counted"),
+    };
+    poll.sign(&Leaf::Recount(Box::new(count)), Role::Reviewer);
+}
+
+fn type_paper(poll: &mut Poll, unit: &str, votes: [u64; 2]) {
+    let attest = Attest {
+        header: poll.header(),
+        unit: id(unit),
+        channel: Channel::Paper,
+        figures: figures(poll, votes).attested(),
+    };
+    let operator = [Person::Staff(Role::Operator, 1)];
+    poll.sign_by(&Leaf::Attest(Box::new(attest)), &operator);
+}
+
+fn close(poll: &mut Poll, unit: &str) {
+    let close = RosterChange {
+        header: poll.header(),
+        amendment: Amendment::Close(id(unit)),
+        reason: reason("flooded"),
+    };
+    poll.sign(&Leaf::Roster(close), Role::Registrar);
+}
+
+#[test]
+fn contrary_records_keep_an_outcome_open_until_they_are_settled() {
+    let mut poll = published(RACE);
+    report(&mut poll, "library", [45, 50]);
+    report(&mut poll, "library", [40, 60]);
+    report(&mut poll, "depot", [20, 21]);
+    close(&mut poll, "hall");
+    assert_eq!(facts(&poll)[4], false);
+
+    let to = dispute(&mut poll, "library", 80);
+    uphold(&mut poll, to);
+    count_without_adopting(&mut poll, "depot", [41, 0]);
+    let open = [
+        "depot recount false",
+        "library report true",
+        "library upheld dispute false",
+    ];
+    assert_eq!(records(&poll), open);
+    assert!(words(&poll).ends_with("The 2 precincts with other signed figures can change this."));
+    let canvass = Canvass::read(&poll.view(), Shown::Everything)
+        .unwrap()
+        .unwrap();
+    assert!(
+        canvass
+            .lead
+            .outlook
+            .ends_with("precincts with other signed figures could change the outcome.")
+    );
+
+    poll.adopt("depot", sheet(&poll, &[41, 0, 20, 21]));
+    poll.adopt("library", sheet(&poll, &[100, 0, 40, 60]));
+    assert_eq!(records(&poll), open.map(|it| it.replace("false", "true")));
+    assert_eq!(facts(&poll)[4], false);
+    report(&mut poll, "hall", [0, 5]);
+    assert_eq!(facts(&poll)[4], false, "5 votes cannot close a gap of 21");
+    let note = poll.fixture.report(
+        &id("hall"),
+        sheet(&poll, &[50, 0, 45, 5]),
+        2,
+        Some(poll.head("depot")),
+    );
+    poll.apply(&Command::note(UnixMillis::new(2), note.bytes()));
+    assert_eq!(
+        records(&poll)[1..3],
+        ["hall report of a closed precinct false"; 2]
+    );
+    assert_eq!(facts(&poll)[4], true);
+
+    for figures in [[0, 5], [45, 5]] {
+        count_without_adopting(&mut poll, "hall", figures);
+    }
+    assert!(records(&poll).iter().all(|it| it.ends_with("true")));
+    assert_eq!(facts(&poll)[4], false);
+}
+
+#[test]
+fn disputes_put_a_lead_in_doubt_only_by_their_own_figures_but_together() {
+    let mut poll = published(RACE);
+    report(&mut poll, "library", [40, 60]);
+    report(&mut poll, "depot", [20, 20]);
+    report(&mut poll, "hall", [20, 20]);
+    dispute(&mut poll, "library", 55);
+    assert_eq!(facts(&poll)[4], false, "15 votes cannot close a gap of 20");
+    dispute(&mut poll, "depot", 25);
+    assert_eq!(facts(&poll)[4], true);
+}
+
+#[test]
+fn adopted_figures_are_confirmed_and_uphold_their_dispute_only_in_a_new_election() {
+    let rules = Rules::parse(&format!("{FORM}{RACE}")).unwrap();
+    for (rules, standing, answer) in [
+        (rules.clone().with_safeguards(), Standing::Held, None),
+        (
+            rules.with_newest_safeguards(),
+            Standing::Verified,
+            Some(Answered::Yes),
+        ),
+    ] {
+        let mut poll = published_with(rules);
+        report(&mut poll, "library", [40, 60]);
+        type_paper(&mut poll, "library", [40, 60]);
+        dispute(&mut poll, "library", 80);
+        dispute(&mut poll, "library", 90);
+        poll.adopt("library", figures(&poll, [80, 60]).worksheet);
+        let unit = poll.view().unit(&id("library")).unwrap().unwrap();
+        let answers = unit.disputes.iter().map(|it| it.answer.map(|it| it.1));
+        assert_eq!(
+            (unit.standing, answers.collect()),
+            (standing, vec![answer, None])
+        );
+    }
+}
+
+#[test]
+fn story_compares_an_entry_with_the_next_report_and_says_when_reviewers_keep_it() {
+    let mut poll = published(RACE);
+    poll.adopt("library", figures(&poll, [1, 1]).worksheet);
+    poll.void("library");
+    type_paper(&mut poll, "library", [40, 60]);
+    report(&mut poll, "library", [40, 60]);
+    type_paper(&mut poll, "library", [60, 40]);
+    poll.review("library", Decision::Accept, &[FindingCode::AttestDiffers]);
+    let (view, unit) = (poll.view(), id("library"));
+    let story = Story::read(&view, &view.unit(&unit).unwrap().unwrap()).unwrap();
+    let kinds: Vec<&str> = story.events.iter().map(|it| it.kind).collect();
+    assert_eq!(kinds[2..], ["agrees", "reported", "differs", "kept"]);
+}

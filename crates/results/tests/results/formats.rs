@@ -1,0 +1,181 @@
+//! Tests each format with consistent publications.
+
+use caucus::Standing;
+use results::{Certified, Difference, Format, Moment, Publication, Published, checked, reimport};
+use testkit::Night;
+
+use crate::common::{Stage, mixed, publication, whole};
+
+#[test]
+fn every_format_says_what_was_published_and_always_in_the_same_bytes() {
+    for units in [1, 5, 80] {
+        let night = Night::small(units);
+        for publication in [
+            mixed(&night),
+            whole(&night),
+            publication(&night, |_| Stage::Silent),
+        ] {
+            for format in Format::ALL {
+                let bytes = checked(format, &publication).unwrap();
+                assert_eq!(checked(format, &publication).unwrap(), bytes, "{format}");
+            }
+        }
+    }
+}
+
+/// Each format has its own word for this. The common data format defines its words.
+#[test]
+fn files_say_whether_the_results_are_certified() {
+    let mut publication = whole(&Night::small(5));
+    let unofficial = publication.clone();
+    let at = Moment::parse("2030-02-09T18:00:00Z").unwrap();
+    for (is_corrected, own, common) in [
+        (false, "certified", "\"Status\":\"certified\""),
+        (true, "corrected", "\"Status\":\"correction\""),
+    ] {
+        publication.certified = Some(Certified { at, is_corrected });
+        for format in Format::ALL {
+            let bytes = checked(format, &publication).unwrap();
+            let text = String::from_utf8(bytes.clone()).unwrap();
+            let word = if format == Format::Nist { common } else { own };
+            assert!(
+                text.contains(word) && text.contains("2030-02-09T18:00:00Z"),
+                "{format}: {text}"
+            );
+            let read = reimport(format, &unofficial, &bytes);
+            assert!(read.is_err() || format == Format::Nist, "{format}");
+        }
+    }
+}
+
+/// Rows of the tidy table of one unit, as `set` and `figure`.
+fn tidy_rows(publication: &Publication, unit: &str) -> Vec<(String, String)> {
+    let bytes = checked(Format::CsvTidy, publication).unwrap();
+    let mut table = csv::Reader::from_reader(bytes.as_slice());
+    let records = table.records().map(Result::unwrap);
+    records
+        .filter(|record| &record[4] == unit)
+        .map(|record| (record[19].to_owned(), record[20].to_owned()))
+        .collect()
+}
+
+/// RFC 4180 requires CRLF. Programs that read either kind of line end read the same as before.
+#[test]
+fn tables_end_their_lines_in_crlf() {
+    let publication = mixed(&Night::small(12));
+    for format in [Format::CsvTidy, Format::CsvWide] {
+        let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
+        assert!(text.ends_with("\r\n") && !text.replace("\r\n", "").contains(['\r', '\n']));
+        let records = |text: &str| -> Vec<csv::StringRecord> {
+            let mut table = csv::Reader::from_reader(text.as_bytes());
+            table.records().map(Result::unwrap).collect()
+        };
+        assert_eq!(records(&text), records(&text.replace("\r\n", "\n")));
+    }
+}
+
+#[test]
+fn a_withheld_unit_carries_no_figure_and_says_so() {
+    let publication = mixed(&Night::small(40));
+    let withheld = publication
+        .units
+        .iter()
+        .find(|row| row.report.published() == Published::Withheld)
+        .unwrap();
+    let none = (String::new(), String::new());
+    assert_eq!(tidy_rows(&publication, withheld.unit.as_str()), [none]);
+    let json = checked(Format::Json, &publication).unwrap();
+    let json: serde_json::Value = serde_json::from_slice(&json).unwrap();
+    let rows = json["units"].as_array().unwrap();
+    let row = rows
+        .iter()
+        .find(|row| row["unit"] == withheld.unit.as_str())
+        .unwrap();
+    assert_eq!(
+        (&row["published"], &row["figures"]),
+        (&"withheld".into(), &().into())
+    );
+    let nist = String::from_utf8(checked(Format::Nist, &publication).unwrap()).unwrap();
+    let cell = format!("\"GpUnitId\":\"gp-unit-{}\"", withheld.unit);
+    assert!(!nist.contains(&cell));
+    assert!(nist.contains("\"OtherType\":\"withheld\",\"Status\":\"in-process\""));
+}
+
+#[test]
+fn a_zero_is_written_and_silence_is_not_a_zero() {
+    let publication = mixed(&Night::small(40));
+    for row in &publication.units {
+        let rows = tidy_rows(&publication, row.unit.as_str());
+        match row.report.published() {
+            Published::Silent | Published::Withheld => assert_eq!(rows.len(), 1),
+            // Attendance, undecided, and six figures of each group, most of them 0.
+            Published::Released => {
+                assert_eq!(rows.len(), 2 + 6 * publication.rules.groups().len());
+                assert!(rows.iter().all(|(_, figure)| !figure.is_empty()));
+            }
+        }
+    }
+    let nothing = self::publication(&Night::small(5), |_| Stage::Silent);
+    let nist = String::from_utf8(checked(Format::Nist, &nothing).unwrap()).unwrap();
+    assert!(!nist.contains("ElectionResults.VoteCounts"));
+}
+
+#[test]
+fn a_rehearsal_is_never_taken_for_the_night() {
+    let mut publication = whole(&Night::small(3));
+    for format in Format::ALL {
+        let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
+        assert!(text.contains("rehearsal"), "{format}");
+    }
+    publication.mode = receipt::ElectionKind::Live;
+    for format in Format::ALL {
+        let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
+        assert!(!text.to_lowercase().contains("rehearsal"), "{format}");
+    }
+}
+
+/// No file is written if the results are not the sums of the units shown.
+#[test]
+fn a_publication_that_contradicts_itself_is_not_written() {
+    let night = Night::small(30);
+    let sound = publication(&night, |_| Stage::Released(Standing::Received));
+    let withheld = publication(&night, |position| match position {
+        4 => Stage::Withheld(Standing::Received),
+        _ => Stage::Released(Standing::Received),
+    });
+    let mut leaking = withheld;
+    leaking.results.clone_from(&sound.results);
+    let mut missing = sound.clone();
+    missing.units.remove(3);
+    let mut silent = sound.clone();
+    silent.units[2].standing = Standing::Silent;
+    for (what, broken) in [
+        ("leaking", leaking),
+        ("missing", missing),
+        ("silent", silent),
+    ] {
+        for format in Format::ALL {
+            let fault = checked(format, &broken).unwrap_err();
+            assert!(
+                matches!(fault.what, Difference::Broken(_)),
+                "{what}: {fault}"
+            );
+        }
+    }
+}
+
+#[test]
+fn tables_keep_a_name_from_becoming_a_formula() {
+    let mut night = Night::small(1);
+    let roster = night.roster.to_string();
+    let name = &night.unit(&night.reports[0]).name;
+    let roster = roster.replace(&format!(" {name}\n"), " =1+1\n");
+    night.roster = caucus::Roster::parse(&roster).unwrap();
+    for format in [Format::CsvTidy, Format::CsvWide] {
+        let text = String::from_utf8(checked(format, &whole(&night)).unwrap()).unwrap();
+        assert!(
+            text.contains(",'=1+1,") && !text.contains(",=1+1"),
+            "{text}"
+        );
+    }
+}

@@ -1,0 +1,233 @@
+//! A ledger with a small straw poll, and the acts that tests apply to it.
+
+use std::collections::BTreeMap;
+
+use caucus::{Cell, ColumnId, FindingCode, Roster, Rules, UnitId, Worksheet};
+use ledger::{Command, Memory, Outcome, UnixMillis, View};
+use receipt::leaf::{
+    Answered, ClaimedCell, CountAgain, Decision, Dispute, Figures, FindingName, Gate, Review, Role,
+    Scope, StatedReason, Void,
+};
+use receipt::{Header, Leaf};
+use results::page::{Colours, Totals};
+use results::{Download, Edition, Issuer, Moment, Publication};
+use serde_json::{Value, json};
+use testkit::{Fixture, Night, Person};
+use tlog::LeafHash;
+
+const RULES: &str = "\
+precinct-tally/rules/v1
+title Straw poll
+room ballots Ballots cast
+column votes Votes
+result votes
+must votes = ballots
+group ames Ann Ames
+group nunez José Núñez
+group write-ins Write-ins
+";
+
+const ROSTER: &str = "\
+precinct-tally/roster/v1
+county canary - 0 - Test line
+county dona - - - Doña Ana
+county polk - - - Polk
+unit canary precinct canary - Test line
+unit d1 precinct dona 5000 =Peñasco
+unit d2 precinct dona 5000 1-2
+unit p1 precinct polk 5000 Polk 1
+unit p2 precinct polk 5000 Polk 2
+";
+
+pub(crate) struct Poll {
+    pub(crate) fixture: Fixture,
+    pub(crate) state: Memory,
+}
+
+impl Poll {
+    /// Everything is published. Polk 2 has not reported, and the ballots of 1-2 cannot be right.
+    pub(crate) fn new() -> Self {
+        let mut poll = Self::empty(Rules::parse(RULES).unwrap(), Roster::parse(ROSTER).unwrap());
+        poll.report("canary", 0, [0, 0, 0]);
+        poll.report("d1", 100, [10, 20, 70]);
+        poll.report("d2", 4000, [11, 19, 10]);
+        poll.report("p1", 12, [7, 5, 0]);
+        poll.decide(Leaf::Publish, Scope::All);
+        poll
+    }
+
+    /// An election without reports.
+    pub(crate) fn empty(rules: Rules, roster: Roster) -> Self {
+        let night = Night {
+            rules,
+            roster,
+            reports: Vec::new(),
+            corrections: Vec::new(),
+            remarks: Vec::new(),
+            published: BTreeMap::new(),
+        };
+        let (fixture, state) = (Fixture::new(night, 3, 1), Memory::new());
+        let manifest = Command::manifest(
+            UnixMillis::new(1),
+            fixture.manifest.bytes(),
+            fixture.files.clone(),
+        );
+        let mut poll = Self { fixture, state };
+        poll.apply(&manifest);
+        poll
+    }
+
+    pub(crate) fn apply(&mut self, command: &Command) {
+        let (outcome, changes) = ledger::apply(&self.state, command).unwrap();
+        assert!(!matches!(outcome, Outcome::Refused { .. }), "{outcome:?}");
+        self.state.absorb(changes);
+    }
+
+    pub(crate) fn sheet(&self, ballots: u64, votes: [u64; 3]) -> Worksheet {
+        let column = |id| ColumnId::parse(id).unwrap();
+        let groups = self.fixture.night.rules.groups().iter();
+        let cells = groups
+            .map(|it| Cell::of(column("votes"), &it.id))
+            .zip(votes);
+        let cells = cells.chain([(Cell::total(column("ballots")), ballots)]);
+        Worksheet::new(cells, Vec::new())
+    }
+
+    pub(crate) fn report(&mut self, unit: &str, ballots: u64, votes: [u64; 3]) {
+        self.submit(unit, self.sheet(ballots, votes));
+    }
+
+    /// The chair's first report, or her correction.
+    pub(crate) fn submit(&mut self, unit: &str, sheet: Worksheet) {
+        let head = self.view().head(&id(unit)).unwrap();
+        let seq = head.map_or(1, |head| head.seq + 1);
+        let note = self
+            .fixture
+            .report(&id(unit), sheet, seq, head.map(|head| head.hash));
+        self.apply(&Command::note(UnixMillis::new(2), note.bytes()));
+    }
+
+    pub(crate) fn sign(&mut self, leaf: &Leaf, role: Role) -> LeafHash {
+        self.sign_by(leaf, &[Person::Staff(role, 1), Person::Staff(role, 2)])
+    }
+
+    pub(crate) fn sign_by(&mut self, leaf: &Leaf, signers: &[Person]) -> LeafHash {
+        let mut leaf = leaf.clone();
+        if self.view().has_safeguards().unwrap() {
+            let newest_leaf = self.view().leaf_to_name(&leaf, &[]).unwrap();
+            leaf = leaf.naming(&newest_leaf.hash);
+        }
+        let note = self.fixture.sign(&leaf, signers);
+        self.apply(&Command::note(UnixMillis::new(2), note.bytes()));
+        tlog::leaf_hash(note.bytes())
+    }
+
+    pub(crate) const fn view(&self) -> View<'_, Memory> {
+        View::new(&self.state)
+    }
+
+    /// A header whose id no earlier note has.
+    pub(crate) fn header(&self) -> Header {
+        self.fixture
+            .header(&self.view().tree_size().unwrap().to_string())
+    }
+
+    pub(crate) fn head(&self, unit: &str) -> LeafHash {
+        self.view().head(&id(unit)).unwrap().unwrap().hash
+    }
+
+    /// Two reviewers decide about these findings.
+    pub(crate) fn review(&mut self, unit: &str, decision: Decision, codes: &[FindingCode]) {
+        let names = codes
+            .iter()
+            .map(|code| FindingName::parse(code.as_str()).unwrap());
+        let review = Review {
+            header: self.header(),
+            unit: id(unit),
+            of: self.head(unit),
+            decision,
+            findings: names.collect(),
+            reason: reason("the cards say 7"),
+        };
+        self.sign(&Leaf::Review(review), Role::Reviewer);
+    }
+
+    pub(crate) fn adopt(&mut self, unit: &str, worksheet: Worksheet) {
+        let count = CountAgain {
+            header: self.header(),
+            unit: id(unit),
+            figures: Figures {
+                worksheet,
+                evidence: Vec::new(),
+            },
+            adopt: Answered::Yes,
+            reason: reason("as on paper"),
+        };
+        self.sign(&Leaf::Recanvass(Box::new(count)), Role::Reviewer);
+    }
+
+    /// An observer claims another number for one cell.
+    pub(crate) fn dispute(&mut self, unit: &str, cell: Cell, claimed: u64) -> LeafHash {
+        let dispute = Dispute {
+            header: self.header(),
+            unit: id(unit),
+            of: self.head(unit),
+            cells: vec![ClaimedCell { cell, claimed }],
+            reason: reason("we counted more"),
+        };
+        self.sign_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)])
+    }
+
+    pub(crate) fn void(&mut self, unit: &str) {
+        let void = Void {
+            header: self.header(),
+            unit: id(unit),
+            of: self.head(unit),
+            reason: reason("the form is lost"),
+        };
+        self.sign(&Leaf::Void(void), Role::Registrar);
+    }
+
+    pub(crate) fn decide(&mut self, act: fn(Gate) -> Leaf, scope: Scope) {
+        let gate = Gate {
+            header: self.header(),
+            scope,
+            reason: reason("a box was opened"),
+        };
+        self.sign(&act(gate), Role::Publisher);
+    }
+
+    pub(crate) fn totals(&self) -> Value {
+        let (view, mut colours) = (View::new(&self.state), Colours::default());
+        colours.read(&view).unwrap();
+        json!(Totals::read(&view, &colours).unwrap())
+    }
+
+    pub(crate) fn publication(&self) -> Publication {
+        let generated = Moment::from_unix(1_832_954_400).unwrap();
+        let edition = Edition {
+            issuer: Issuer {
+                name: "A party".to_owned(),
+                abbreviation: "AP".to_owned(),
+                state: "A state".to_owned(),
+            },
+            day: generated.day(),
+            generated,
+            build: "tally".to_owned(),
+        };
+        Publication::of(&self.view(), edition).unwrap().unwrap()
+    }
+
+    pub(crate) fn file(&self, download: Download) -> String {
+        let publication = self.publication();
+        String::from_utf8(download.checked(&publication).unwrap()).unwrap()
+    }
+}
+
+pub(crate) fn id(unit: &str) -> UnitId {
+    UnitId::parse(unit).unwrap()
+}
+
+pub(crate) fn reason(text: &str) -> StatedReason {
+    StatedReason::parse(text).unwrap()
+}

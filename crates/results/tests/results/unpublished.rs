@@ -1,0 +1,141 @@
+//! Public documents do not depend on unpublished figures. A search for the figures themselves would miss a leader's name
+//! or a "cannot change" that follows from them.
+
+use caucus::{Cell, ColumnId, CountyId, GroupId, Roster, Rules};
+use ledger::{Release, View};
+use receipt::Leaf;
+use receipt::leaf::Scope;
+use results::page::{
+    Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals,
+};
+use results::{Download, Format, Shown};
+use serde_json::json;
+use tlog::LeafIndex;
+
+use crate::announcement::certify;
+use crate::poll::{Poll, id};
+
+const RULES: &str = "precinct-tally/rules/v1\ntitle Poll\nembargo\nsafeguards\nlevel 5\nroom ballots Ballots\n\
+    column votes Votes\nresult votes\nmust votes = ballots\ndelegates at-large 7\ndelegates rounding up-from-top\n\
+    group ames Ann Ames\ngroup park Jo Park\ngroup ruiz Ana Ruiz\n";
+
+const ROSTER: &str = "precinct-tally/roster/v1\ncounty alder - - - Alder\ncounty birch - - - Birch\n\
+    unit depot precinct birch 900 Depot\nunit hall precinct birch 900 Hall\n\
+    unit library precinct alder 900 Library\nunit mill precinct alder 900 Mill\n";
+
+/// The public documents after each step of a night, in which Birch has these votes and is never shown with them.
+fn night(secret: [u64; 3]) -> Vec<(&'static str, String)> {
+    let mut poll = Poll::empty(Rules::parse(RULES).unwrap(), Roster::parse(ROSTER).unwrap());
+    let mut documents = Vec::new();
+    let mut step = |poll: &Poll, name| {
+        check_previews(poll);
+        documents.extend(public(poll).map(|text| (name, text)));
+    };
+    let report =
+        |poll: &mut Poll, unit, votes: [u64; 3]| poll.report(unit, votes.iter().sum(), votes);
+    let alder = || Scope::County(CountyId::parse("alder").unwrap());
+
+    report(&mut poll, "library", [50, 40, 10]);
+    report(&mut poll, "depot", secret);
+    step(&poll, "before publishing");
+    poll.decide(Leaf::Publish, alder());
+    step(&poll, "with one county");
+    report(&mut poll, "hall", secret.map(|votes| votes + 1));
+    report(&mut poll, "depot", secret.map(|votes| votes + 2));
+    report(&mut poll, "mill", [5, 4, 1]);
+    report(&mut poll, "library", [51, 40, 10]);
+    let cell = Cell::of(
+        ColumnId::parse("votes").unwrap(),
+        &GroupId::parse("park").unwrap(),
+    );
+    poll.dispute("hall", cell, secret[1] + 9);
+    step(&poll, "after corrections and a dispute");
+    certify(&mut poll);
+    step(&poll, "certified");
+    poll.adopt(
+        "depot",
+        poll.sheet(secret.iter().sum(), [secret[2], secret[0], secret[1]]),
+    );
+    step(&poll, "corrected");
+    poll.decide(Leaf::Hold, Scope::All);
+    poll.decide(Leaf::Hold, alder());
+    step(&poll, "withheld");
+    documents
+}
+
+/// The act of a preview is no leaf. A node that cannot read its state ends, so no preview may look for that leaf.
+fn check_previews(poll: &Poll) {
+    let county = Scope::County(CountyId::parse("birch").unwrap());
+    for scope in [Scope::All, county, Scope::Unit(id("depot"))] {
+        for release in [Release::Released, Release::Withheld] {
+            let state = ledger::as_if_decided(&poll.state, [&scope], release).unwrap();
+            let view = View::new(&state);
+            let mut totals = Totals::for_publishers(&view).unwrap().unwrap();
+            totals.add_reasons(&view).unwrap();
+            Precinct::read(&view, &id("depot")).unwrap();
+        }
+    }
+}
+
+/// Every document and file that needs no key, without its hashes.
+fn public(poll: &Poll) -> impl Iterator<Item = String> {
+    let view = poll.view();
+    let mut colours = Colours::default();
+    colours.read(&view).unwrap();
+    let size = view.tree_size().unwrap().get();
+    let mut corrections = CorrectionLog::default();
+    for leaf in (0..size).map(LeafIndex::new) {
+        for change in view.unit_changes(leaf).unwrap() {
+            corrections.add(&view, (leaf, 0), &change).unwrap();
+        }
+    }
+    let publication = poll.publication();
+    let changes = view.changes(LeafIndex::new(0), usize::MAX).unwrap();
+    let changes = results::logged(&changes, &publication.roster);
+    let feed = results::feed::page(
+        &publication,
+        &changes,
+        LeafIndex::new(0),
+        LeafIndex::new(size),
+    );
+    let disputes = DisputeLog::read(&view).unwrap();
+    let pages = [
+        json!(Totals::read(&view, &colours).unwrap()),
+        json!(Contests::read(&view, &colours).unwrap()),
+        json!(Counties::read(&view).unwrap()),
+        json!(Precincts::read(&view).unwrap()),
+        json!(corrections.newest(&view, usize::MAX).unwrap()),
+        json!(disputes.list(&view, Shown::Released).unwrap()),
+        json!(["depot", "hall", "library"].map(|unit| Precinct::read(&view, &id(unit)).unwrap())),
+    ];
+    let downloads = Format::ALL
+        .map(Download::Data)
+        .into_iter()
+        .chain([Download::Press]);
+    let mut texts: Vec<_> = downloads.map(|download| poll.file(download)).collect();
+    texts.extend(pages.map(|page| page.to_string()));
+    texts.push(String::from_utf8(feed.unwrap()).unwrap());
+    texts.into_iter().map(|text| without_hashes(&text))
+}
+
+/// Hashes and signatures cover a random id, so no figure follows from them.
+fn without_hashes(text: &str) -> String {
+    let words =
+        text.split_inclusive(|sign: char| !sign.is_ascii_alphanumeric() && !"+/=".contains(sign));
+    words.filter(|word| word.len() < 40).collect()
+}
+
+#[test]
+fn public_documents_are_the_same_whatever_the_unpublished_figures() {
+    let first = night([300, 20, 7]);
+    assert!(
+        first
+            .iter()
+            .any(|(_, text)| text.contains("Ann Ames leads"))
+    );
+    for secret in [[1, 2, 3], [4, 700, 0], [0, 90, 90]] {
+        for ((step, one), (_, other)) in first.iter().zip(night(secret)) {
+            assert_eq!(*one, other, "{step}, with {secret:?}");
+        }
+    }
+}

@@ -1,0 +1,296 @@
+//! Writes the unsigned text of a manifest from the ceremony's decisions, for the authority to sign. This
+//! module has no secret keys.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use caucus::{ElectionId, Roll, Roster, Rules, SubmissionId};
+use receipt::leaf::Role;
+use receipt::{
+    Authority, CountedFile, Effect, ElectionKind, Header, Leaf, Manifest, NodeLine, PersonKey,
+    Policy, WitnessLine,
+};
+use tlog::{Hash, Origin, UnixSeconds, VerifierKey, sha256};
+
+use super::error::Error;
+use super::size::{check_roster_bytes, check_size};
+
+/// Everything that a manifest states and names.
+#[derive(Debug, Clone)]
+pub struct Parts {
+    pub election: ElectionId,
+    /// The log's name.
+    pub origin: Origin,
+    /// The night, or a rehearsal of it.
+    pub kind: ElectionKind,
+    /// How many members of the authority sign each version.
+    pub threshold: u64,
+    /// Keys of people, including those of the authority.
+    pub people: Vec<PersonKey>,
+    /// The nodes that quorums count.
+    pub nodes: Vec<NodeLine>,
+    /// Nodes that may replace another.
+    pub spares: Vec<NodeLine>,
+    /// Outside witnesses.
+    pub witnesses: Vec<WitnessLine>,
+    /// When the caucuses begin.
+    pub opens: UnixSeconds,
+    /// When they end.
+    pub closes: UnixSeconds,
+    pub roster: Roster,
+    pub rules: Rules,
+    /// Which keys may report for which unit.
+    pub roll: Roll,
+}
+
+/// An unsigned manifest and the files it names.
+#[derive(Debug, Clone)]
+pub struct Draft {
+    pub content: Manifest,
+    pub files: Files,
+}
+
+/// The files that a manifest names by their hash.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Files {
+    pub roster: String,
+    pub rules: String,
+    /// Which keys may report for which unit.
+    pub roll: String,
+    /// Who must cosign at receipt level.
+    pub receipt_policy: String,
+    /// Who must cosign at final level.
+    pub final_policy: String,
+}
+
+impl Files {
+    /// Each file's name in a folder, and its text.
+    pub(super) fn with_names(&self) -> [(&'static str, &str); 5] {
+        [
+            ("roster.txt", &self.roster),
+            ("rules.txt", &self.rules),
+            ("roll.txt", &self.roll),
+            ("policy.receipt.txt", &self.receipt_policy),
+            ("policy.final.txt", &self.final_policy),
+        ]
+    }
+}
+
+/// Writes the text that the authority will sign: version 1, or the version after `before`.
+pub fn draft(
+    parts: &Parts,
+    before: Option<&Manifest>,
+    id: [u8; 16],
+    now: UnixSeconds,
+) -> Result<Draft, Error> {
+    check_roster_fit(&parts.roster, &parts.rules)?;
+    check_roll(parts)?;
+    let new_draft = build_draft(parts, before, id, now);
+    let bytes = new_draft.files.roster.len() + new_draft.files.roll.len();
+    check_roster_bytes(parts.roster.unit_count(), bytes)?;
+    check_manifest(&new_draft.content)?;
+    if let Some(before) = before {
+        check_succession(before, &new_draft.content)?;
+    }
+    Ok(new_draft)
+}
+
+/// Checks that the roster fits the rules, and that every sheet fits into a note.
+pub(super) fn check_roster_fit(roster: &Roster, rules: &Rules) -> Result<(), Error> {
+    if let Some(unit) = roster.unknown_pool(rules) {
+        return Err(Error::UnknownPool(unit.id.clone()));
+    }
+    roster
+        .check(rules)
+        .map_err(|what| Error::File(format!("the roster does not fit the rules: {what}")))?;
+    check_size(rules)
+}
+
+/// Makes the version and its files without checks, for parts that this program has made.
+pub(super) fn build_draft(
+    parts: &Parts,
+    before: Option<&Manifest>,
+    id: [u8; 16],
+    now: UnixSeconds,
+) -> Draft {
+    let (roster, rules) = (parts.roster.to_string(), parts.rules.to_string());
+    let roll = parts.roll.to_string();
+    let counted_file = |lines, file: &str| CountedFile {
+        count: to_u64(lines),
+        hash: hash(file),
+    };
+    // The hashes of the policies are added later, because the policies are made from the version's keys.
+    let placeholder = sha256(b"");
+    let mut content = Manifest {
+        header: Header {
+            election: parts.election.clone(),
+            genesis: before.map(Manifest::genesis),
+            id: SubmissionId::from_bytes(id),
+            time: now,
+        },
+        version: before.map_or(1, |before| before.version.saturating_add(1)),
+        previous: before.map(|before| hash(&before.text())),
+        effect: Effect::WithItsLeaf,
+        kind: parts.kind,
+        origin: parts.origin.clone(),
+        recovered: None,
+        lost: Vec::new(),
+        authority: authority_of(parts),
+        keys: sorted(&parts.people, |it| format!("{} {}", it.role, it.key)),
+        nodes: sorted(&parts.nodes, |node| node.ordinal),
+        spares: sorted(&parts.spares, |node| node.ordinal),
+        witnesses: sorted(&parts.witnesses, |witness| witness.id.clone()),
+        opens: parts.opens,
+        closes: parts.closes,
+        receipt_policy: placeholder,
+        final_policy: placeholder,
+        roll: counted_file(parts.roll.line_count(), &roll),
+        roster: counted_file(parts.roster.unit_count(), &roster),
+        rules: hash(&rules),
+    };
+    let [receipt_policy, final_policy] = set_policy_hashes(&mut content);
+    let files = Files {
+        roster,
+        rules,
+        roll,
+        receipt_policy,
+        final_policy,
+    };
+    Draft { content, files }
+}
+
+/// Names the policies that follow from a version's keys, and returns their files: receipt level, final
+/// level.
+pub(super) fn set_policy_hashes(content: &mut Manifest) -> [String; 2] {
+    let policies = [
+        Policy::receipt_for(content).to_string(),
+        Policy::final_file(content),
+    ];
+    [content.receipt_policy, content.final_policy] = policies.each_ref().map(|file| hash(file));
+    policies
+}
+
+/// Checks the manifest by its own rules, as every node and verifier does.
+pub(super) fn check_manifest(content: &Manifest) -> Result<(), Error> {
+    let text = content.text();
+    let limits = tlog::Limits::MANIFEST;
+    // The signatures are added later. There is room for thirty-two with the longest names.
+    let (bytes, lines) = (text.len(), text.lines().count());
+    if bytes > limits.bytes || lines > limits.lines {
+        return Err(Error::BadManifest(format!(
+            "it has {bytes} bytes and {lines} lines; a manifest has at most {} and {}",
+            limits.bytes, limits.lines
+        )));
+    }
+    Leaf::parse_text(&text)
+        .map(|_| ())
+        .map_err(|error| Error::BadManifest(error.to_string()))
+}
+
+/// Checks what a version may not change. Programs that open a bundle would refuse such a version.
+fn check_succession(before: &Manifest, content: &Manifest) -> Result<(), Error> {
+    let bad_manifest = |what: &str| Err(Error::BadManifest(what.to_owned()));
+    if before.header.election != content.header.election {
+        return bad_manifest("it names another election than the version before it");
+    }
+    if before.kind != content.kind {
+        return bad_manifest("a rehearsal cannot become a live election, or the reverse");
+    }
+    if before.origin != content.origin {
+        return bad_manifest("only a recovery changes the origin");
+    }
+    for old in before.nodes.iter().chain(&before.spares) {
+        let mut lines = content.nodes.iter().chain(&content.spares);
+        let reused_node =
+            lines.find(|new| (new.ordinal == old.ordinal || new.id == old.id) && *new != old);
+        if let Some(new) = reused_node {
+            return bad_manifest(&format!(
+                "node {} ({}) was a different node before; ordinals and ids are never used again",
+                new.ordinal, new.id
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// Checks the roll. Every line must be for a unit of the roster, and every key must be valid, unique, and
+/// named for its unit and slot.
+fn check_roll(parts: &Parts) -> Result<(), Error> {
+    let mut keys_seen = BTreeSet::new();
+    for (unit, slot, vkey) in parts.roll.keys() {
+        let name = format!("{}/{unit}/{slot}", parts.election);
+        let roll_error = |why: &str| Error::Roll(format!("unit `{unit}`, slot {slot}: {why}"));
+        let key = VerifierKey::parse(vkey).map_err(|error| roll_error(&error.to_string()))?;
+        if key.name().as_str() != name {
+            return Err(roll_error(&format!("the key must be named `{name}`")));
+        }
+        if !keys_seen.insert(*key.public_bytes()) {
+            return Err(roll_error("the key is listed twice"));
+        }
+    }
+    let keys = parts.roll.keys().map(|(unit, ..)| unit);
+    let mut roll_units = keys.chain(parts.roll.vouchers().map(|(unit, _)| unit));
+    match roll_units.find(|unit| parts.roster.unit(unit).is_none()) {
+        Some(unit) => Err(Error::Roll(format!("the roster has no unit `{unit}`"))),
+        None => Ok(()),
+    }
+}
+
+fn authority_of(parts: &Parts) -> Authority {
+    let members = parts.people.iter().filter(|it| it.role == Role::Authority);
+    let names: BTreeSet<_> = members.map(|person| person.key.name().clone()).collect();
+    Authority {
+        threshold: parts.threshold,
+        names: names.into_iter().collect(),
+    }
+}
+
+fn sorted<T: Clone, K: Ord>(list: &[T], key: impl Fn(&T) -> K) -> Vec<T> {
+    let mut list = list.to_vec();
+    list.sort_by_cached_key(key);
+    list
+}
+
+/// Checks the files of a manifest: each must exist, have the hash that the manifest names, and be valid
+/// for its purpose.
+pub fn check_files(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Result<(), Error> {
+    let file_text = |what: &str, hash: &Hash| {
+        let bytes = files.get(hash).filter(|bytes| sha256(bytes) == *hash);
+        let text = bytes.and_then(|bytes| std::str::from_utf8(bytes).ok());
+        let why = format!("the {what} file is missing from the manifest's folder");
+        text.ok_or(Error::File(why))
+    };
+    let file_error = |what: &str, why: String| Error::File(format!("the {what} file: {why}"));
+    let receipt_policy = file_text("receipt policy", &manifest.receipt_policy)?;
+    if receipt_policy != Policy::receipt_for(manifest).to_string() {
+        let why = "it is not the majority of the nodes";
+        return Err(file_error("receipt policy", why.into()));
+    }
+    if !Policy::is_final_file(manifest, file_text("final policy", &manifest.final_policy)?) {
+        let why = "it is not the strong quorum and an outside witness";
+        return Err(file_error("final policy", why.into()));
+    }
+    Rules::parse(file_text("rule", &manifest.rules)?)
+        .map_err(|e| file_error("rule", e.to_string()))?;
+    let roster = Roster::parse(file_text("roster", &manifest.roster.hash)?)
+        .map_err(|error| file_error("roster", error.to_string()))?;
+    let roll = Roll::parse(file_text("roll", &manifest.roll.hash)?)
+        .map_err(|error| file_error("roll", error.to_string()))?;
+    for (what, actual, stated) in [
+        ("roster", roster.unit_count(), manifest.roster.count),
+        ("roll", roll.line_count(), manifest.roll.count),
+    ] {
+        if to_u64(actual) != stated {
+            let why = format!("it has {actual} lines, the manifest says {stated}");
+            return Err(file_error(what, why));
+        }
+    }
+    Ok(())
+}
+
+pub(super) fn hash(file: &str) -> Hash {
+    sha256(file.as_bytes())
+}
+
+fn to_u64(number: usize) -> u64 {
+    u64::try_from(number).unwrap_or(u64::MAX)
+}

@@ -1,0 +1,402 @@
+//! Makes keys, files and a signed manifest from a plan.
+
+use std::collections::BTreeMap;
+
+use caucus::{ElectionId, Roll, RollEntry, RollKind, Roster, Slot, UnitId};
+use cluster_client::random::Random;
+use receipt::leaf::Role;
+use receipt::{
+    Bundle, BundledManifest, Fingerprint, Manifest, NodeId, NodeLine, PersonKey, VoucherCode,
+};
+use tlog::{CosignerKey, Hash, KeyName, Origin, SignedNote, SignerKey, UnixSeconds, b64};
+
+use super::draft::{Draft, Files, Parts, build_draft, check_roster_fit, hash};
+use super::error::Error;
+use super::plan::{NodePlan, Plan};
+use super::size::check_units;
+
+/// How many people of each role are made: as many as must sign an act together, and one more if one may
+/// be lost on the night.
+const PEOPLE_PER_ROLE: [(Role, u8); 6] = [
+    (Role::Admin, 2),
+    (Role::Observer, 1),
+    (Role::Operator, 4),
+    (Role::Publisher, 2),
+    (Role::Registrar, 3),
+    (Role::Reviewer, 2),
+];
+
+const AUTHORITY_MEMBERS: u8 = 3;
+/// How many of the authority's members sign a manifest.
+const AUTHORITY_THRESHOLD: u64 = 2;
+
+/// An election with all its secret keys.
+#[derive(derive_more::Debug)]
+#[debug("Made({}, {fingerprint})", plan.election)]
+pub struct Made {
+    pub plan: Plan,
+    /// The manifest, signed by the required number of the authority's members.
+    pub manifest: SignedNote,
+    pub content: Manifest,
+    /// Everything a verifier needs.
+    pub bundle: Bundle,
+    /// SHA-256 of the manifest's text, which is in every note.
+    pub genesis: Hash,
+    /// The same hash in the form that verifiers and nodes pin.
+    pub fingerprint: Fingerprint,
+    /// The files the manifest names, as text.
+    pub files: Files,
+    pub people: BTreeMap<Role, Vec<SignerKey>>,
+    pub units: BTreeMap<UnitId, UnitKeys>,
+    pub nodes: Vec<NodeKeys>,
+}
+
+#[derive(Debug)]
+pub struct UnitKeys {
+    /// The chair's.
+    pub a: SignerKey,
+    /// The sealed spare.
+    pub b: SignerKey,
+    /// The secretary's.
+    pub s: SignerKey,
+    /// Vouchers for reports by telephone. Each is valid for one report.
+    pub vouchers: Vec<VoucherCode>,
+}
+
+#[derive(Debug)]
+pub struct NodeKeys {
+    /// Its number in consensus.
+    pub ordinal: u64,
+    pub id: NodeId,
+    /// The log's own key, which signs checkpoints for the log. Every node has it.
+    pub log: SignerKey,
+    /// The node's own key, which cosigns checkpoints.
+    pub cosigner: CosignerKey,
+}
+
+#[derive(Debug)]
+pub struct Keys {
+    /// By role, including the authority's.
+    pub people: BTreeMap<Role, Vec<SignerKey>>,
+    pub units: BTreeMap<UnitId, UnitKeys>,
+    /// By ordinal.
+    pub nodes: Vec<NodeKeys>,
+}
+
+/// People by role, each by the part after `hq/` in the name of the key.
+pub type Names = BTreeMap<Role, Vec<String>>;
+
+/// As many people as a development election needs, named for their roles.
+fn default_names() -> Names {
+    let names_for_role = |(role, count): (Role, u8)| {
+        let names = (1..=count).map(|number| format!("{role}-{number}"));
+        (role, names.collect())
+    };
+    PEOPLE_PER_ROLE.into_iter().map(names_for_role).collect()
+}
+
+/// Makes an election. The same plan, random bytes and time give the same election.
+pub fn make(plan: Plan, random: &mut impl Random, now: UnixSeconds) -> Result<Made, Error> {
+    make_for(plan, &default_names(), random, now)
+}
+
+/// Makes an election for these people; the authority's three are always named A1 to A3. It has a reader if it has an
+/// embargo, and only then.
+pub fn make_for(
+    plan: Plan,
+    names: &Names,
+    random: &mut impl Random,
+    now: UnixSeconds,
+) -> Result<Made, Error> {
+    check_roster_fit(&plan.roster, &plan.rules)?;
+    let keys = Keys {
+        people: make_people(&plan, names, random)?,
+        units: make_units(&plan.election, &plan.roster, plan.vouchers_per_unit, random)?,
+        nodes: make_nodes(&plan, random)?,
+    };
+    assemble(plan, keys, random, now)
+}
+
+/// Makes an election from existing keys, and signs its manifest.
+pub fn assemble(
+    plan: Plan,
+    keys: Keys,
+    random: &mut impl Random,
+    now: UnixSeconds,
+) -> Result<Made, Error> {
+    let parts = Parts {
+        election: plan.election.clone(),
+        origin: plan.origin.clone(),
+        kind: plan.kind,
+        threshold: AUTHORITY_THRESHOLD,
+        people: public_keys(&keys.people),
+        nodes: keys.nodes.iter().map(NodeKeys::line).collect(),
+        spares: Vec::new(),
+        witnesses: plan.witnesses.iter().map(|it| it.line.clone()).collect(),
+        opens: plan.opens,
+        closes: plan.closes,
+        roster: plan.roster.clone(),
+        rules: plan.rules.clone(),
+        roll: make_roll(&keys.units)?,
+    };
+    let Draft { content, files } = build_draft(&parts, None, random.id(), now);
+    let text = content.text();
+    let signers = keys.people.get(&Role::Authority).into_iter().flatten();
+    let signatures = signers
+        .take(usize::try_from(AUTHORITY_THRESHOLD).unwrap_or(usize::MAX))
+        .map(|key| key.sign(&text))
+        .collect();
+    let manifest = SignedNote::assemble(&text, signatures)?;
+    receipt::Leaf::parse(&manifest).map_err(|error| Error::BadManifest(error.to_string()))?;
+    let genesis = manifest.text_hash();
+    Ok(Made {
+        plan,
+        bundle: bundle_of(&manifest, &files),
+        manifest,
+        content,
+        genesis,
+        fingerprint: Fingerprint::of(genesis),
+        files,
+        people: keys.people,
+        units: keys.units,
+        nodes: keys.nodes,
+    })
+}
+
+fn bundle_of(manifest: &SignedNote, files: &Files) -> Bundle {
+    let files = files
+        .with_names()
+        .map(|(_, text)| (hash(text), text.into()));
+    Bundle {
+        manifests: vec![BundledManifest {
+            note: manifest.clone(),
+            leaf: None,
+            receipt: None,
+        }],
+        files: files.into(),
+    }
+}
+
+fn make_people(
+    plan: &Plan,
+    names: &Names,
+    random: &mut impl Random,
+) -> Result<BTreeMap<Role, Vec<SignerKey>>, Error> {
+    let mut people: BTreeMap<Role, Vec<SignerKey>> = BTreeMap::new();
+    for number in 1..=AUTHORITY_MEMBERS {
+        let key = new_signer(&format!("{}/authority/A{number}", plan.election), random)?;
+        people.entry(Role::Authority).or_default().push(key);
+    }
+    let mut names = names.clone();
+    if plan.rules.has_embargo() {
+        names
+            .entry(Role::Reader)
+            .or_insert_with(|| vec!["reader-1".to_owned()]);
+    } else {
+        names.remove(&Role::Reader);
+    }
+    for (role, role_names) in &names {
+        for name in role_names {
+            let key = new_signer(&format!("{}/hq/{name}", plan.election), random)?;
+            people.entry(*role).or_default().push(key);
+        }
+    }
+    Ok(people)
+}
+
+pub fn make_units(
+    election: &ElectionId,
+    roster: &Roster,
+    vouchers_per_unit: u8,
+    random: &mut impl Random,
+) -> Result<BTreeMap<UnitId, UnitKeys>, Error> {
+    check_units(roster, election.as_str(), vouchers_per_unit)?;
+    let mut units = BTreeMap::new();
+    for unit in roster.units() {
+        let mut key = |slot: Slot| {
+            let name = key_name(&format!("{election}/{}/{slot}", unit.id))?;
+            Ok::<_, Error>(SignerKey::from_seed(name, random.card_seed()))
+        };
+        let (a, b, s) = (key(Slot::A)?, key(Slot::B)?, key(Slot::S)?);
+        let vouchers = (0..vouchers_per_unit)
+            .map(|_| {
+                let mut bytes = [0; 10];
+                random.fill(&mut bytes);
+                VoucherCode::from_bytes(bytes)
+            })
+            .collect();
+        units.insert(unit.id.clone(), UnitKeys { a, b, s, vouchers });
+    }
+    Ok(units)
+}
+
+fn make_nodes(plan: &Plan, random: &mut impl Random) -> Result<Vec<NodeKeys>, Error> {
+    let log_key = make_log_key(&plan.origin, random);
+    let nodes = plan.nodes.iter();
+    nodes.map(|it| make_node_of(&log_key, it, random)).collect()
+}
+
+/// Makes the key of the log of this origin, which each of its nodes and spares gets.
+pub fn make_log_key(origin: &Origin, random: &mut impl Random) -> SignerKey {
+    SignerKey::from_seed(origin.key_name().clone(), random.seed())
+}
+
+/// Makes the keys of a node: a copy of the log's key, and the node's own key for cosigning.
+pub fn make_node_of(
+    log_key: &SignerKey,
+    node: &NodePlan,
+    random: &mut impl Random,
+) -> Result<NodeKeys, Error> {
+    let name = log_key.verifier().name();
+    let cosigner = format!("{name}/{}", node.id);
+    Ok(NodeKeys {
+        ordinal: node.ordinal,
+        id: node.id.clone(),
+        log: SignerKey::from_seed(name.clone(), log_key.seed()),
+        cosigner: CosignerKey::from_seed(key_name(&cosigner)?, random.seed()),
+    })
+}
+
+impl NodeKeys {
+    pub fn line(&self) -> NodeLine {
+        NodeLine {
+            ordinal: self.ordinal,
+            id: self.id.clone(),
+            log: self.log.verifier().clone(),
+            cosigner: self.cosigner.verifier().clone(),
+        }
+    }
+}
+
+pub fn make_roll(units: &BTreeMap<UnitId, UnitKeys>) -> Result<Roll, Error> {
+    let mut roll = Roll::default();
+    for (unit, keys) in units {
+        let slots = [(Slot::A, &keys.a), (Slot::B, &keys.b), (Slot::S, &keys.s)];
+        let key_entries = slots.into_iter().map(|(slot, key)| RollKind::Key {
+            slot,
+            vkey: key.verifier().to_string(),
+        });
+        let vouchers = keys.vouchers.iter().map(|voucher| RollKind::Voucher {
+            hash: b64::encode_hash(&voucher.hash(unit)),
+        });
+        for kind in key_entries.chain(vouchers) {
+            let unit = unit.clone();
+            roll.insert(RollEntry { unit, kind }).map_err(Error::Roll)?;
+        }
+    }
+    Ok(roll)
+}
+
+fn public_keys(people: &BTreeMap<Role, Vec<SignerKey>>) -> Vec<PersonKey> {
+    let role_keys = |(role, keys): (&Role, &Vec<SignerKey>)| -> Vec<PersonKey> {
+        let person = |key: &SignerKey| PersonKey {
+            role: *role,
+            key: key.verifier().clone(),
+        };
+        keys.iter().map(person).collect()
+    };
+    people.iter().flat_map(role_keys).collect()
+}
+
+fn new_signer(name: &str, random: &mut impl Random) -> Result<SignerKey, Error> {
+    Ok(SignerKey::from_seed(key_name(name)?, random.seed()))
+}
+
+fn key_name(name: &str) -> Result<KeyName, Error> {
+    KeyName::parse(name).map_err(|_| Error::BadKeyName(name.to_owned()))
+}
+
+#[cfg(test)]
+mod tests {
+    use caucus::Rules;
+    use receipt::{Election, ElectionKind};
+    use tlog::Origin;
+
+    use super::*;
+    use crate::small_roster;
+    use cluster_client::random::SeededRandom;
+
+    fn plan(units: u32) -> Plan {
+        let rules = Rules::iowa_2020();
+        Plan {
+            election: ElectionId::parse("desk").unwrap(),
+            origin: Origin::parse_election("tally.example/desk").unwrap(),
+            kind: ElectionKind::Rehearsal,
+            roster: small_roster(units, &rules).unwrap(),
+            rules,
+            nodes: NodePlan::on_loopback(3, 7100).unwrap(),
+            opens: UnixSeconds::new(100),
+            closes: UnixSeconds::new(200),
+            vouchers_per_unit: 3,
+            witnesses: Vec::new(),
+        }
+    }
+
+    fn made(seed: u64) -> Made {
+        make(plan(9), &mut SeededRandom::new(seed), UnixSeconds::new(50)).unwrap()
+    }
+
+    #[test]
+    fn a_made_election_opens_under_its_own_fingerprint_and_no_other() {
+        let (made, other) = (made(1), made(2));
+        assert!(Election::open(&made.bundle, made.fingerprint).is_ok());
+        assert!(Election::open(&made.bundle, other.fingerprint).is_err());
+    }
+
+    #[test]
+    fn the_same_seed_makes_the_same_election() {
+        assert_eq!(made(1).manifest.bytes(), made(1).manifest.bytes());
+        assert_eq!(made(1).files, made(1).files);
+        assert_ne!(made(1).manifest.bytes(), made(2).manifest.bytes());
+    }
+
+    /// A verifier that pins the log's key before the night needs no other.
+    #[test]
+    fn all_nodes_have_the_logs_one_key() {
+        let made = made(1);
+        assert_eq!(
+            made.content.log_key(),
+            Some(made.nodes[2].log.verifier()),
+            "{}",
+            made.content.text()
+        );
+        let logs = made.files.receipt_policy.lines();
+        assert_eq!(logs.filter(|line| line.starts_with("log ")).count(), 1);
+    }
+
+    #[test]
+    fn every_unit_has_three_keys_and_its_vouchers_on_the_roll() {
+        let made = made(1);
+        let roll = Roll::parse(&made.files.roll).unwrap();
+        assert_eq!(roll.keys().count(), 27);
+        assert_eq!(roll.vouchers().count(), 27);
+        for (unit, keys) in &made.units {
+            let a = keys.a.verifier().to_string();
+            assert_eq!(roll.key(unit, Slot::A), Some(a.as_str()));
+        }
+    }
+
+    #[test]
+    fn make_refuses_rules_whose_largest_sheet_does_not_fit() {
+        let mut text = Rules::iowa_2020().to_string();
+        let line = |n| format!("group zz-a-rather-long-name-{n} Group {n}\n");
+        let groups = (10..60).map(line).collect::<Vec<_>>().concat();
+        text = text.replace("group yang Andrew Yang\n", "");
+        text = text.replace(
+            "national district 1 ",
+            &format!("{groups}national district 1 "),
+        );
+        let mut plan = plan(3);
+        plan.rules = Rules::parse(&text).unwrap();
+        let error = make(plan, &mut SeededRandom::new(1), UnixSeconds::new(0)).unwrap_err();
+        assert!(matches!(error, Error::SheetTooLarge { .. }), "{error}");
+    }
+
+    #[test]
+    fn no_secret_shows_in_debug_output() {
+        let made = made(1);
+        let shown = format!("{made:?} {:?}", made.units.values().next());
+        assert!(!shown.contains("PRIVATE"), "{shown}");
+        assert!(!shown.contains(&made.units.values().next().unwrap().vouchers[0].to_string()));
+    }
+}

@@ -1,0 +1,163 @@
+//! Makes the version that continues a lost log. It follows the last version among the recovered leaves,
+//! and has a new origin and new nodes. This module is pure: the authority signs the text elsewhere.
+
+use cluster_client::random::Random;
+use receipt::leaf::{Enrol, Place};
+use receipt::{Effect, Election, Header, Leaf, Manifest, NodeLine, PersonKey, Recovered};
+use tlog::{Frontier, Origin, UnixSeconds, leaf_hash, sha256};
+
+use super::draft::set_policy_hashes;
+
+/// A recovering version with the two policy files that follow from its keys.
+#[derive(Debug, Clone)]
+pub struct Recovering {
+    /// The version, unsigned.
+    pub manifest: Manifest,
+    /// Its policy files: receipt level, final level.
+    pub policies: [String; 2],
+}
+
+/// Why this version cannot be made.
+#[derive(Debug, thiserror::Error)]
+pub enum RecoverError {
+    #[error("the recovered leaves do not begin with the first manifest of this election")]
+    OtherElection,
+    #[error("`{0}` is the name of a log of this election already; a recovered log has a new one")]
+    OldOrigin(Origin),
+}
+
+/// Makes the version that continues the log after these leaves.
+///
+/// It follows the last manifest among the leaves. Versions of the bundle that came into force after the
+/// leaves are listed as lost. People whom the leaves have enrolled are listed too, because the nodes
+/// check the order to begin against this version before they have any leaf.
+pub fn recovering<L: AsRef<[u8]>>(
+    election: &Election,
+    leaves: &[L],
+    origin: Origin,
+    nodes: Vec<NodeLine>,
+    random: &mut impl Random,
+    now: UnixSeconds,
+) -> Result<Recovering, RecoverError> {
+    let mut frontier = Frontier::new();
+    let mut last_manifest = None;
+    for leaf in leaves {
+        frontier.push(leaf_hash(leaf.as_ref()));
+        if let Ok((Leaf::Manifest(manifest), _)) = Leaf::parse_entry(leaf.as_ref()) {
+            last_manifest = Some(*manifest);
+        }
+    }
+    let previous = last_manifest
+        .filter(|manifest| manifest.genesis() == *election.genesis())
+        .ok_or(RecoverError::OtherElection)?;
+    let uses_origin = |version: &receipt::Version| version.manifest().origin == origin;
+    if election.versions().iter().any(uses_origin) {
+        return Err(RecoverError::OldOrigin(origin));
+    }
+    let text = previous.text();
+    let size = frontier.size();
+    let is_lost = |version: &&receipt::Version| {
+        let is_after_leaves = version.leaf().is_some_and(|leaf| leaf.get() >= size.get());
+        is_after_leaves && version.manifest().origin == previous.origin
+    };
+    let lost = election.versions().iter().filter(is_lost);
+    let mut lost: Vec<_> = lost.map(|version| *version.hash()).collect();
+    lost.sort_by_key(tlog::b64::encode_hash);
+    let mut manifest = Manifest {
+        header: Header {
+            genesis: Some(*election.genesis()),
+            id: caucus::SubmissionId::from_bytes(random.id()),
+            time: now,
+            ..previous.header.clone()
+        },
+        version: previous.version.saturating_add(1),
+        previous: Some(sha256(text.as_bytes())),
+        effect: Effect::WithItsLeaf,
+        recovered: Some(Recovered {
+            origin: previous.origin.clone(),
+            size,
+            root: frontier.root(),
+        }),
+        lost,
+        origin,
+        keys: restored_keys(&previous, leaves),
+        nodes,
+        spares: Vec::new(),
+        ..previous
+    };
+    let policies = set_policy_hashes(&mut manifest);
+    Ok(Recovering { manifest, policies })
+}
+
+/// The keys that a version lists if it continues these leaves. `previous` is the last version among them.
+pub fn restored_keys<L: AsRef<[u8]>>(previous: &Manifest, leaves: &[L]) -> Vec<PersonKey> {
+    let enrolments = leaves
+        .iter()
+        .filter_map(|leaf| match Leaf::parse_entry(leaf.as_ref()) {
+            Ok((Leaf::Enrol(enrol), _)) => Some(enrol),
+            Ok(_) | Err(_) => None,
+        });
+    apply_enrolments(previous.keys.clone(), enrolments.collect())
+}
+
+/// The people of headquarters, including those who were enrolled after the last version. Each of these
+/// takes the place of the person whom they replaced. A revoked key may stay listed: that does not make it
+/// valid again, and each role needs enough people.
+fn apply_enrolments(mut people: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<PersonKey> {
+    for enrol in enrolments {
+        let Place::Role(role) = enrol.place else {
+            continue;
+        };
+        let (key, replaced) = (enrol.key, enrol.replaces);
+        people.retain(|person| {
+            let is_replaced = replaced.as_ref().is_some_and(|replaced| {
+                person.key.id() == replaced.id && *person.key.name() == replaced.name
+            });
+            person.key.name() != key.name() && (!is_replaced || person.role != role)
+        });
+        people.push(PersonKey { role, key });
+    }
+    people.sort_by_cached_key(|person| format!("{} {}", person.role, person.key));
+    people
+}
+
+#[cfg(test)]
+mod tests {
+    use caucus::SubmissionId;
+    use receipt::leaf::{KeyReference, Role, StatedReason};
+    use tlog::{KeyName, SignerKey};
+
+    use super::*;
+
+    fn admin(name: &str, seed: u8) -> PersonKey {
+        let name = KeyName::parse(name).unwrap();
+        let key = SignerKey::from_seed(name, [seed; 32]).verifier().clone();
+        let role = Role::Admin;
+        PersonKey { role, key }
+    }
+
+    /// Otherwise, if all administrators were replaced, no administrator could order the log to continue.
+    #[test]
+    fn recovering_lists_enrolled_keys_in_place_of_replaced_ones() {
+        let (one, two) = (admin("desk/hq/admin-1", 1), admin("desk/hq/admin-2", 2));
+        let enrol = |person: &PersonKey, replaces: Option<&PersonKey>| Enrol {
+            header: Header {
+                election: caucus::ElectionId::parse("desk").unwrap(),
+                genesis: None,
+                id: SubmissionId::from_bytes([1; 16]),
+                time: UnixSeconds::new(1),
+            },
+            place: Place::Role(person.role),
+            key: person.key.clone(),
+            replaces: replaces.map(|person| KeyReference {
+                name: person.key.name().clone(),
+                id: person.key.id(),
+            }),
+            reason: StatedReason::parse("lost").unwrap(),
+        };
+        let (again, other) = (admin("desk/hq/admin-1", 3), admin("desk/hq/admin-3", 4));
+        let enrolments = vec![enrol(&again, None), enrol(&other, Some(&two))];
+        let people = apply_enrolments(vec![one, two], enrolments);
+        assert_eq!(people, [again, other]);
+    }
+}

@@ -1,0 +1,85 @@
+//! The versions that the authority signs before the night, one for each replacement that may be needed:
+//! each node by each spare, and after each of those every further replacement.
+//!
+//! A successor states only which node is replaced by which spare, so everything that leaves have changed
+//! in the meantime stays in force.
+
+use caucus::SubmissionId;
+use cluster_client::random::Random;
+use receipt::{Effect, Manifest, NodeId, NodeLine};
+use tlog::UnixSeconds;
+
+use super::draft::{check_manifest, hash, set_policy_hashes};
+use super::error::Error;
+
+/// A version that is ready to be activated.
+#[derive(Debug, Clone)]
+pub struct Successor {
+    /// The replacements in order: the node, and the spare that replaces it.
+    pub swaps: Vec<(NodeId, NodeId)>,
+    pub content: Manifest,
+    /// Its policy files: receipt level, final level.
+    pub policies: [String; 2],
+}
+
+impl Successor {
+    /// The name of its files: the version, then each node with its spare.
+    pub fn name(&self) -> String {
+        let swaps = self.swaps.iter();
+        let swaps = swaps.map(|(old_node, spare)| format!("-{old_node}-by-{spare}"));
+        std::iter::once(self.content.version.to_string())
+            .chain(swaps)
+            .collect()
+    }
+}
+
+/// Every successor of a version, with up to `depth` replacements in a row, in the order of the ordinals.
+pub fn successors(
+    previous: &Manifest,
+    depth: u8,
+    random: &mut impl Random,
+    now: UnixSeconds,
+) -> Result<Vec<Successor>, Error> {
+    let mut all = Vec::new();
+    let Some(remaining_depth) = depth.checked_sub(1) else {
+        return Ok(all);
+    };
+    for old_node in &previous.nodes {
+        for spare in &previous.spares {
+            let mut content = with_spare(previous, old_node, spare);
+            content.header.genesis = Some(previous.genesis());
+            content.header.id = SubmissionId::from_bytes(random.id());
+            content.header.time = now;
+            content.version = previous.version.saturating_add(1);
+            content.previous = Some(hash(&previous.text()));
+            content.effect = Effect::OnceActivated;
+            let policies = set_policy_hashes(&mut content);
+            check_manifest(&content)?;
+            let later = successors(&content, remaining_depth, random, now)?;
+            let first = Successor {
+                swaps: Vec::new(),
+                content,
+                policies,
+            };
+            for mut successor in std::iter::once(first).chain(later) {
+                let swap = (old_node.id.clone(), spare.id.clone());
+                successor.swaps.insert(0, swap);
+                all.push(successor);
+            }
+        }
+    }
+    Ok(all)
+}
+
+/// The manifest with one node removed and one spare in its place.
+fn with_spare(manifest: &Manifest, old_node: &NodeLine, spare: &NodeLine) -> Manifest {
+    let mut content = manifest.clone();
+    // Only a recovering version names a recovered log and lost versions.
+    content.recovered = None;
+    content.lost = Vec::new();
+    content.nodes.retain(|node| node != old_node);
+    content.nodes.push(spare.clone());
+    content.nodes.sort_by_key(|node| node.ordinal);
+    content.spares.retain(|other| other != spare);
+    content
+}

@@ -1,0 +1,301 @@
+//! Writes the folder of an election, for `tally election new --development`.
+//!
+//! ```text
+//! manifest.note  roster.txt  rules.txt  roll.txt  policy.receipt.txt  policy.final.txt
+//! fingerprint.txt        what verifiers and nodes pin: the published code, and the whole hash below it
+//! bundle/                manifest and files: what `tally receipt verify` needs to verify a receipt
+//! ca.crt  ca.key         the authority for certificates; clients pin ca.crt
+//! keys/<role>/<name>.key people: authority, admin, observer, operator, publisher, registrar, reviewer
+//! chairs/<unit>.key      the chair's key; also <unit>.b.key, <unit>.s.key, <unit>.vouchers
+//! nodes/<id>/            node.toml, log.key, cosigner.key, api.crt, api.key, peer.crt, peer.key, ca.crt
+//! tally.env              addresses, bundle, fingerprint, ca and outbox for a shell to source
+//! ```
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use admin::certificate;
+use admin::certificate::{Authority, NodeName};
+use caucus::{ElectionId, UnitId};
+use cluster_client::bundle;
+use cluster_client::disk::write_secret;
+use receipt::Fingerprint;
+use tlog::{Hash, SignerKey, UnixSeconds, b64};
+
+use super::draft::{Draft, Files};
+use super::make::{Made, NodeKeys, UnitKeys};
+use super::plan::{NodePlan, WitnessPlan};
+
+/// The paths that were written, for the next steps.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Written {
+    pub folder: PathBuf,
+    /// One configuration for each node, in the order of the plan.
+    pub node_configs: Vec<PathBuf>,
+    /// The certificate that clients pin.
+    pub authority: PathBuf,
+    pub bundle: PathBuf,
+}
+
+/// Why the folder was not written completely.
+#[derive(Debug, thiserror::Error)]
+pub enum WriteError {
+    /// The folder is not empty. Keys are never overwritten.
+    #[error("`{}` is not empty", .0.display())]
+    NotEmpty(PathBuf),
+    /// A file could not be written.
+    #[error("write `{}`", .path.display())]
+    Disk {
+        path: PathBuf,
+        #[source]
+        source: io::Error,
+    },
+    /// A certificate could not be made.
+    #[error("make the certificates")]
+    Certificate(#[from] certificate::Error),
+}
+
+/// Writes the whole folder, which must be empty or not exist yet.
+pub fn write(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Written, WriteError> {
+    ensure_empty(folder)?;
+    write_files(&made.files, &made.genesis, folder)?;
+    write_file(&folder.join("manifest.note"), made.manifest.bytes())?;
+    let bundle = folder.join("bundle");
+    bundle::write_folder(&made.bundle, &bundle).map_err(disk_error(&bundle))?;
+    write_people(made, folder)?;
+    write_chairs(&made.units, folder)?;
+    let node_configs = write_nodes(made, folder, now)?;
+    write_file(&folder.join("tally.env"), env_file_text(made, folder))?;
+    Ok(Written {
+        folder: folder.to_owned(),
+        node_configs,
+        authority: folder.join("ca.crt"),
+        bundle,
+    })
+}
+
+/// Adds the day of the caucuses and their time zone, `America/Chicago`, to the configurations of the nodes. Pages show
+/// times in that zone.
+pub fn write_calendar(written: &Written, day: &str, time_zone: &str) -> Result<(), WriteError> {
+    let section = format!("\n[publisher]\nday = \"{day}\"\ntime_zone = \"{time_zone}\"\n");
+    for config in &written.node_configs {
+        let text = std::fs::read_to_string(config).map_err(disk_error(config))?;
+        write_file(config, text + &section)?;
+    }
+    Ok(())
+}
+
+/// Writes an unsigned manifest with its files; the folder must be empty or not exist yet.
+pub fn write_draft(draft: &Draft, folder: &Path) -> Result<(), WriteError> {
+    ensure_empty(folder)?;
+    write_files(&draft.files, &draft.content.genesis(), folder)?;
+    write_file(&folder.join("manifest.txt"), draft.content.text())
+}
+
+fn ensure_empty(folder: &Path) -> Result<(), WriteError> {
+    make_folder(folder)?;
+    let mut entries = std::fs::read_dir(folder).map_err(disk_error(folder))?;
+    match entries.next() {
+        Some(_) => Err(WriteError::NotEmpty(folder.to_owned())),
+        None => Ok(()),
+    }
+}
+
+/// Writes the files that a manifest names, and the fingerprint that verifiers pin.
+fn write_files(files: &Files, genesis: &Hash, folder: &Path) -> Result<(), WriteError> {
+    let fingerprint = Fingerprint::of(*genesis);
+    let fingerprint_text = format!("{fingerprint}\n{}\n", b64::encode_hash(genesis));
+    for (name, text) in files.with_names() {
+        write_file(&folder.join(name), text)?;
+    }
+    write_file(&folder.join("fingerprint.txt"), fingerprint_text)
+}
+
+fn write_people(made: &Made, folder: &Path) -> Result<(), WriteError> {
+    for (role, keys) in &made.people {
+        let folder = folder.join("keys").join(role.to_string());
+        make_folder(&folder)?;
+        for key in keys {
+            let name = key.verifier().name().as_str();
+            let last = name.rsplit('/').next().unwrap_or(name);
+            write_key(&folder.join(format!("{last}.key")), key)?;
+        }
+    }
+    Ok(())
+}
+
+/// Writes the keys and vouchers of units into the folder `chairs`.
+pub fn write_chairs(units: &BTreeMap<UnitId, UnitKeys>, folder: &Path) -> Result<(), WriteError> {
+    let folder = folder.join("chairs");
+    make_folder(&folder)?;
+    for (unit, keys) in units {
+        write_key(&folder.join(format!("{unit}.key")), &keys.a)?;
+        write_key(&folder.join(format!("{unit}.b.key")), &keys.b)?;
+        write_key(&folder.join(format!("{unit}.s.key")), &keys.s)?;
+        let codes = keys.vouchers.iter().map(|code| code.to_string() + "\n");
+        let codes: String = codes.collect();
+        write_secret_file(&folder.join(format!("{unit}.vouchers")), &codes)?;
+    }
+    Ok(())
+}
+
+fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathBuf>, WriteError> {
+    let ca = Authority::new(&made.plan.election, now)?;
+    write_file(&folder.join("ca.crt"), &ca.pair().certificate)?;
+    write_secret_file(&folder.join("ca.key"), &ca.pair().key)?;
+    let nodes = &made.plan.nodes;
+    let addresses = nodes.iter().map(|it| format!("https://{}", it.api));
+    let addresses = addresses.collect::<Vec<_>>().join("\n");
+    let desk = Desk {
+        election: &made.plan.election,
+        genesis: &made.genesis,
+        authority: &ca,
+        witnesses: &made.plan.witnesses,
+    };
+    let mut configs = Vec::new();
+    for (plan, keys) in nodes.iter().zip(&made.nodes) {
+        let folder = folder.join("nodes").join(plan.id.as_str());
+        configs.push(write_node(&folder, &desk, plan, keys, now)?);
+        write_file(&folder.join("nodes.txt"), &addresses)?;
+    }
+    Ok(configs)
+}
+
+/// What all nodes of a development cluster have in common.
+#[derive(Debug)]
+pub struct Desk<'d> {
+    pub election: &'d ElectionId,
+    /// The hash of the first manifest, which nodes pin.
+    pub genesis: &'d Hash,
+    /// Signs their certificates.
+    pub authority: &'d Authority,
+    /// The outside witnesses that the nodes ask for cosignatures.
+    pub witnesses: &'d [WitnessPlan],
+}
+
+/// Writes one node's folder: keys, certificates, configuration. Returns the path of the configuration.
+pub fn write_node(
+    folder: &Path,
+    desk: &Desk<'_>,
+    plan: &NodePlan,
+    keys: &NodeKeys,
+    now: UnixSeconds,
+) -> Result<PathBuf, WriteError> {
+    let name = NodeName {
+        election: desk.election,
+        id: plan.id.as_str(),
+        ordinal: plan.ordinal,
+    };
+    make_folder(folder)?;
+    write_key(&folder.join("log.key"), &keys.log)?;
+    let cosigner = format!("{}\n", keys.cosigner.to_secret_text());
+    write_secret_file(&folder.join("cosigner.key"), &cosigner)?;
+    let hosts = [plan.api.ip().to_string()];
+    let api = desk.authority.api(&name, &hosts, now)?;
+    let peer = desk.authority.peer(&name, now)?;
+    for (kind, pair) in [("api", api), ("peer", peer)] {
+        write_file(&folder.join(format!("{kind}.crt")), pair.certificate)?;
+        write_secret_file(&folder.join(format!("{kind}.key")), &pair.key)?;
+    }
+    write_file(&folder.join("ca.crt"), &desk.authority.pair().certificate)?;
+    let config = folder.join("node.toml");
+    write_file(&config, node_config(plan, desk.genesis, desk.witnesses))?;
+    Ok(config)
+}
+
+/// The configuration of a node whose keys and certificates are in the same folder.
+pub fn node_config(plan: &NodePlan, genesis: &Hash, witnesses: &[WitnessPlan]) -> String {
+    let NodePlan {
+        id,
+        api,
+        peers,
+        operations,
+        ..
+    } = plan;
+    let fingerprint = b64::encode_hash(genesis);
+    let mut witness_tables = String::new();
+    for WitnessPlan { line, url } in witnesses {
+        // Writing to a string cannot fail.
+        let _ = write!(
+            witness_tables,
+            "\n[[witnesses]]\nid = \"{}\"\nurl = \"{url}\"\n",
+            line.id
+        );
+    }
+    format!(
+        r#"# One node of the cluster. Paths are relative to this file.
+id = "{id}"
+data_dir = "data"
+
+[keys]
+log = "log.key"
+cosigner = "cosigner.key"
+
+[election]
+fingerprint = "{fingerprint}"
+
+[api]
+listen = "{api}"
+advertise = "{api}"
+certificate = "api.crt"
+key = "api.key"
+
+[peers]
+listen = "{peers}"
+advertise = "{peers}"
+certificate = "peer.crt"
+key = "peer.key"
+ca = "ca.crt"
+
+[operations]
+listen = "{operations}"
+{witness_tables}"#
+    )
+}
+
+/// The environment variables with which a shell can use this cluster.
+fn env_file_text(made: &Made, folder: &Path) -> String {
+    let folder = std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned());
+    let path = |name: &str| shell_quote(&folder.join(name).display().to_string());
+    let nodes = made.plan.nodes.iter();
+    let nodes: Vec<String> = nodes.map(|node| node.api.to_string()).collect();
+    format!(
+        "export TALLY_NODES={}\nexport TALLY_BUNDLE={}\nexport TALLY_FINGERPRINT={}\n\
+         export TALLY_CA={}\nexport TALLY_OUTBOX={}\n",
+        shell_quote(&nodes.join(",")),
+        path("bundle"),
+        shell_quote(&made.fingerprint.to_string()),
+        path("ca.crt"),
+        path("outbox"),
+    )
+}
+
+/// Quotes a word for a POSIX shell.
+fn shell_quote(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
+
+fn make_folder(folder: &Path) -> Result<(), WriteError> {
+    std::fs::create_dir_all(folder).map_err(disk_error(folder))
+}
+
+fn write_file(path: &Path, bytes: impl AsRef<[u8]>) -> Result<(), WriteError> {
+    std::fs::write(path, bytes).map_err(disk_error(path))
+}
+
+fn write_key(path: &Path, key: &SignerKey) -> Result<(), WriteError> {
+    write_secret_file(path, &format!("{}\n", key.to_secret_text()))
+}
+
+fn write_secret_file(path: &Path, text: &str) -> Result<(), WriteError> {
+    write_secret(path, text).map_err(disk_error(path))
+}
+
+fn disk_error(path: &Path) -> impl Fn(io::Error) -> WriteError {
+    move |source| WriteError::Disk {
+        path: path.to_owned(),
+        source,
+    }
+}

@@ -1,0 +1,203 @@
+//! Runs every check that is possible on a release.
+
+use std::collections::BTreeMap;
+
+use caucus::{
+    Finding, FindingCode, People, Prints, Roster, Rules, Unit, UnitId, Worksheet, findings,
+    published_empty, published_pool,
+};
+
+use super::{FindingSubject, LocatedFinding};
+use crate::past_results::pools::sites_by_pool;
+use crate::past_results::published::PublishedUnit;
+use crate::past_results::series::Series;
+use crate::past_results::sheets::Sheets;
+use crate::past_results::snapshot::{Equivalents, Snapshot};
+
+/// Checks against attendance. They are meaningless if the attendance was inferred from the first
+/// alignment.
+const ATTENDANCE_CHECKS: [FindingCode; 3] = [
+    FindingCode::FirstAboveAttendance,
+    FindingCode::FinalAboveAttendance,
+    FindingCode::FirstBelowAttendance,
+];
+
+/// Checks of events on the night, which a release does not show.
+const EVENT_CHECKS: [FindingCode; 9] = [
+    FindingCode::RivalDiffers,
+    FindingCode::AttestDiffers,
+    FindingCode::KeyDoubted,
+    FindingCode::Asked,
+    FindingCode::HeldByReview,
+    FindingCode::LateReport,
+    FindingCode::ReportedTwice,
+    FindingCode::WithdrawnGroup,
+    FindingCode::SilentWhileNeighboursReport,
+];
+
+/// Checks of delegates and of their equivalents.
+const EQUIVALENT_CHECKS: [FindingCode; 15] = [
+    FindingCode::SdeMissing,
+    FindingCode::OverAwarded,
+    FindingCode::UnderAwarded,
+    FindingCode::NonviableAwarded,
+    FindingCode::ThresholdRoundedDown,
+    FindingCode::AwardWithoutVotes,
+    FindingCode::ViableUnrewarded,
+    FindingCode::OrderInversion,
+    FindingCode::Distribution,
+    FindingCode::Allocation,
+    FindingCode::SatelliteAllocation,
+    FindingCode::SingleDelegateNotTop,
+    FindingCode::SatelliteAttendance,
+    FindingCode::SdeNotMultiple,
+    FindingCode::PoolTotalDiffers,
+];
+
+/// A snapshot, with everything that its checks need.
+#[derive(Clone, Copy)]
+pub(super) struct SnapshotChecks<'a> {
+    pub(super) rules: &'a Rules,
+    pub(super) roster: &'a Roster,
+    pub(super) series: &'a Series,
+    pub(super) snapshot: &'a Snapshot,
+    pub(super) sheets: &'a Sheets,
+}
+
+pub(super) type FindingsByCode = BTreeMap<FindingCode, Vec<LocatedFinding>>;
+
+impl<'a> SnapshotChecks<'a> {
+    /// Each unit of the snapshot, with its published figures and its inferred sheet.
+    pub(super) fn units(
+        self,
+    ) -> impl Iterator<Item = (&'a Unit, &'a PublishedUnit, &'a Worksheet)> {
+        self.sheets.units.iter().filter_map(move |(id, sheet)| {
+            Some((self.roster.unit(id)?, self.snapshot.units.get(id)?, sheet))
+        })
+    }
+
+    /// The findings by code, with an entry for every code.
+    pub(super) fn all_findings(self) -> FindingsByCode {
+        let mut by_code = FindingsByCode::from(FindingCode::ALL.map(|code| (code, Vec::new())));
+        for (unit, published, sheet) in self.units() {
+            for finding in self.sheet_findings(unit, published, sheet) {
+                self.add_finding(&mut by_code, &unit.id, finding);
+            }
+        }
+        self.add_duplicates(&mut by_code);
+        for (id, finding) in self.sheets.findings.iter().chain(self.series.changed()) {
+            self.add_finding(&mut by_code, id, finding.clone());
+        }
+        self.add_pool_findings(&mut by_code);
+        if self.snapshot.equivalents == Equivalents::Absent {
+            by_code.extend(EQUIVALENT_CHECKS.map(|code| (code, Vec::new())));
+        }
+        by_code
+    }
+
+    /// The checks that this release cannot answer, with the reason.
+    pub(super) fn unanswerable(self) -> BTreeMap<FindingCode, &'static str> {
+        let reason = "a release does not show the events of the night";
+        let mut unanswerable = BTreeMap::from(EVENT_CHECKS.map(|code| (code, reason)));
+        let has_attendance = |published: &PublishedUnit| published.attendees.is_some();
+        if !self.snapshot.units.values().any(has_attendance) {
+            let reason = "no attendance was published";
+            unanswerable.extend(ATTENDANCE_CHECKS.map(|code| (code, reason)));
+        }
+        if self.snapshot.equivalents == Equivalents::Absent {
+            let reason = "no state delegate equivalents were published";
+            unanswerable.extend(EQUIVALENT_CHECKS.map(|code| (code, reason)));
+        }
+        let reason = "no separate county rows were published";
+        unanswerable.insert(FindingCode::CountyRowDiffers, reason);
+        let reason = "only one attendance of each pool can be inferred, not an earlier one";
+        unanswerable.insert(FindingCode::StalePoolShare, reason);
+        if self.series.steps.len() < 2 {
+            let reason = "there is no earlier release";
+            unanswerable.insert(FindingCode::ChangedAfterPublication, reason);
+        }
+        unanswerable
+    }
+
+    fn sheet_findings(
+        self,
+        unit: &Unit,
+        published: &PublishedUnit,
+        sheet: &Worksheet,
+    ) -> Vec<Finding> {
+        let mut sheet_findings = findings(unit, self.rules, sheet);
+        if published.attendees.is_none() {
+            sheet_findings.retain(|finding| !ATTENDANCE_CHECKS.contains(&finding.code));
+        }
+        let has = |code| sheet_findings.iter().any(|finding| finding.code == code);
+        if !has(FindingCode::EmptyRow) {
+            sheet_findings.extend(published_empty(&published.cells));
+        }
+        if self.snapshot.equivalents == Equivalents::Absent {
+            sheet_findings.extend(totals_differ(published));
+        }
+        sheet_findings
+    }
+
+    /// Finds sheets with the same counts.
+    fn add_duplicates(self, by_code: &mut FindingsByCode) {
+        // The key is a fingerprint with the column that it covers, or with none if it covers all columns.
+        let mut by_print: BTreeMap<_, Vec<UnitId>> = BTreeMap::new();
+        for (id, worksheet) in &self.sheets.units {
+            let Prints { all, columns } = Prints::of(self.rules, worksheet);
+            let keys = columns.into_iter().map(|(id, print)| (print, Some(id)));
+            for key in keys.chain(all.map(|print| (print, None))) {
+                by_print.entry(key).or_default().push(id.clone());
+            }
+        }
+        by_print.retain(|_, units| units.len() > 1);
+        for ((_, column), units) in by_print {
+            for unit in &units {
+                let duplicates = units.iter().filter(|other| *other != unit);
+                let duplicates: Vec<UnitId> = duplicates.cloned().collect();
+                let finding = match column {
+                    None => Finding::duplicate_row(self.rules, &duplicates),
+                    Some(column) => Finding::duplicate_half(self.rules, column, &duplicates),
+                };
+                self.add_finding(by_code, unit, finding);
+            }
+        }
+    }
+
+    /// Checks the pools whose sites are all published.
+    fn add_pool_findings(self, by_code: &mut FindingsByCode) {
+        for (id, sites) in sites_by_pool(self.roster, self.snapshot) {
+            let rows: Option<Vec<_>> = sites.into_iter().map(|it| Some(&it?.cells)).collect();
+            let complete_pool = self.rules.pool(id).zip(rows);
+            if let Some(finding) = complete_pool.and_then(|(pool, rows)| published_pool(pool, rows))
+            {
+                let subject = FindingSubject::Pool(id.clone());
+                let entries = by_code.entry(finding.code).or_default();
+                entries.push(LocatedFinding { subject, finding });
+            }
+        }
+    }
+
+    /// Records a unit's finding. If the unit already has one with this code, the new one is merged into
+    /// it.
+    fn add_finding(self, by_code: &mut FindingsByCode, id: &UnitId, finding: Finding) {
+        let entries = by_code.entry(finding.code).or_default();
+        let subject = FindingSubject::for_unit(self.roster, id);
+        match entries.iter_mut().find(|it| it.subject == subject) {
+            Some(earlier) => {
+                earlier.finding.cells.extend(finding.cells);
+                earlier.finding.figures =
+                    format!("{}; {}", earlier.finding.figures, finding.figures);
+            }
+            None => entries.push(LocatedFinding { subject, finding }),
+        }
+    }
+}
+
+/// Finds a different number of people in the two alignments. [`findings`] does not report this for a
+/// sheet without delegates, because it regards the sheet as incomplete.
+fn totals_differ(published: &PublishedUnit) -> Option<Finding> {
+    let (first, last) = (published.first_total(), published.final_total());
+    let has_both = first > People::ZERO && last > People::ZERO;
+    (has_both && first != last).then(|| Finding::totals_differ(first, last))
+}

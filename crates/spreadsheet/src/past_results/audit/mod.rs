@@ -1,0 +1,182 @@
+//! Audits a snapshot against the rules: finds every contradiction in it, checks how well the rules
+//! reproduce it, and adds up its results.
+//!
+//! Two terms need a definition. A precinct is *reproduced* if the rules permit its published award for its
+//! published counts, whatever the outcome of a game of chance. A precinct with groups is *clean* if its
+//! totals, alignments and sums of delegates contain no contradiction. How the delegates are split does not
+//! matter for this, so the two terms are independent.
+
+mod counts;
+mod findings;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use caucus::{
+    Basis, Finding, FindingCode, Kind, Results, Roster, Rules, Scale, Severity, Standing, Totals,
+    TotalsError, UnitId,
+};
+
+pub use counts::{ExactSdes, Fraction, ReproducedAwards};
+
+use crate::past_results::series::{Series, Step};
+use crate::past_results::sheets::Sheets;
+use crate::past_results::snapshot::Equivalents;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Audit {
+    pub name: String,
+    /// How many units of the roster it shows.
+    pub units: Fraction,
+    /// Whether it has state delegate equivalents. If not, [`Self::reproduction`] and [`Self::exact_sdes`] are 0
+    /// of 0, and the results contain only counts of people.
+    pub equivalents: Equivalents,
+    /// The findings by code, with an entry for every code. The worst codes come first.
+    pub findings: BTreeMap<FindingCode, Vec<LocatedFinding>>,
+    /// How well the rules reproduce the published awards.
+    pub reproduction: ReproducedAwards,
+    /// How many units have exactly the published equivalents.
+    pub exact_sdes: ExactSdes,
+    /// The results, added up from the sheets.
+    pub results: Results,
+    /// Checks that this release cannot answer, and why.
+    pub unanswerable: BTreeMap<FindingCode, &'static str>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LocatedFinding {
+    /// The place.
+    pub subject: FindingSubject,
+    pub finding: Finding,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FindingSubject {
+    Precinct(UnitId),
+    Satellite(UnitId),
+    /// All sites of a pool together.
+    Pool(caucus::PoolId),
+}
+
+/// The published analysis did not judge the alignments of satellites. It is of 2020, so no later code belongs here.
+const PRECINCT_ONLY_CODES: [FindingCode; 10] = [
+    FindingCode::DropOverTenth,
+    FindingCode::ViableLostVotes,
+    FindingCode::ViableToZero,
+    FindingCode::ZeroToViable,
+    FindingCode::NonviableRemainder,
+    FindingCode::MoreGroupsThanDelegates,
+    FindingCode::NoViableGroup,
+    FindingCode::ThresholdRoundedDown,
+    FindingCode::Distribution,
+    FindingCode::GameOfChance,
+];
+
+impl LocatedFinding {
+    /// Whether the published analysis counts it.
+    fn is_in_analysis(&self) -> bool {
+        let is_satellite = matches!(self.subject, FindingSubject::Satellite(_));
+        !is_satellite || !PRECINCT_ONLY_CODES.contains(&self.finding.code)
+    }
+}
+
+impl Audit {
+    /// Audits the last snapshot of a series, if there is one. The earlier snapshots show which figures
+    /// were changed.
+    pub fn of(
+        rules: &Rules,
+        roster: &Roster,
+        series: &Series,
+    ) -> Result<Option<Self>, TotalsError> {
+        let Some(Step { snapshot, .. }) = series.steps.last() else {
+            return Ok(None);
+        };
+        let sheets = &Sheets::infer(rules, roster, snapshot);
+        let reported = sheets.units.iter().filter_map(|(id, worksheet)| {
+            let unit = roster.unit(id)?;
+            Some((unit, worksheet, Standing::Received))
+        });
+        let totals = Totals::of(Basis::Reported, rules, roster, reported)?;
+        let scale = Scale::of(roster.sections());
+        let checks = findings::SnapshotChecks {
+            rules,
+            roster,
+            series,
+            snapshot,
+            sheets,
+        };
+        let findings = checks.all_findings();
+        Ok(Some(Self {
+            name: snapshot.name.clone(),
+            units: Fraction {
+                matching: to_u64(snapshot.units.len()),
+                total: to_u64(roster.unit_count()),
+            },
+            equivalents: snapshot.equivalents,
+            reproduction: match snapshot.equivalents {
+                Equivalents::Present => checks.reproduction(&findings),
+                Equivalents::Absent => ReproducedAwards::default(),
+            },
+            exact_sdes: checks.exact_sdes(&totals),
+            results: totals.results(Basis::Reported, roster.sections(), rules, &scale)?,
+            unanswerable: checks.unanswerable(),
+            findings,
+        }))
+    }
+
+    /// How many places trip a check, counted as the published analysis counts them.
+    pub fn count(&self, code: FindingCode) -> u64 {
+        let located = self.findings.get(&code).into_iter().flatten();
+        to_u64(located.filter(|it| it.is_in_analysis()).count())
+    }
+
+    /// How many satellites trip a check that the published analysis counts only by precinct.
+    pub fn satellites_outside_analysis(&self, code: FindingCode) -> u64 {
+        let all = self.findings.get(&code).map_or(0, Vec::len);
+        to_u64(all).saturating_sub(self.count(code))
+    }
+
+    /// Units with any error, counted as the published analysis counts them.
+    pub fn error_units(&self) -> BTreeSet<&UnitId> {
+        let counted = self.errors().filter(|it| it.is_in_analysis());
+        counted.filter_map(|it| it.subject.unit()).collect()
+    }
+
+    /// Units with any error, including satellites that the published analysis does not count.
+    pub fn error_units_with_satellites(&self) -> BTreeSet<&UnitId> {
+        self.errors().filter_map(|it| it.subject.unit()).collect()
+    }
+
+    fn errors(&self) -> impl Iterator<Item = &LocatedFinding> {
+        let located = self.findings.values().flatten();
+        located.filter(|it| it.finding.code.severity() == Severity::Error)
+    }
+}
+
+impl FindingSubject {
+    /// The unit. None for a pool.
+    pub const fn unit(&self) -> Option<&UnitId> {
+        match self {
+            Self::Precinct(unit) | Self::Satellite(unit) => Some(unit),
+            Self::Pool(_) => None,
+        }
+    }
+
+    /// Its id.
+    pub fn as_str(&self) -> &str {
+        match self {
+            Self::Precinct(unit) | Self::Satellite(unit) => unit.as_str(),
+            Self::Pool(pool) => pool.as_str(),
+        }
+    }
+
+    fn for_unit(roster: &Roster, id: &UnitId) -> Self {
+        match roster.unit(id).map(|unit| &unit.kind) {
+            Some(Kind::Satellite { .. }) => Self::Satellite(id.clone()),
+            Some(Kind::Precinct { .. }) | None => Self::Precinct(id.clone()),
+        }
+    }
+}
+
+fn to_u64(number: usize) -> u64 {
+    u64::try_from(number).unwrap_or(u64::MAX)
+}

@@ -1,0 +1,87 @@
+//! The figures that a party published about a unit.
+
+use crate::{FieldError, has_exponent};
+use caucus::{People, PublishedFigure, PublishedRow, RoundedSde};
+use files::text;
+use files::text::is_digits;
+
+use crate::past_results::batch_time::BatchTime;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PublishedUnit {
+    /// When the batch that first showed the unit was published.
+    pub first_published_at: BatchTime,
+    /// Attendance, if the file has that column. The releases of 2020 do not have it.
+    pub attendees: Option<People>,
+    /// The figures by group, with every group of the rules.
+    pub cells: PublishedRow,
+}
+
+impl PublishedUnit {
+    pub fn first_total(&self) -> People {
+        self.total(|cell| cell.first)
+    }
+
+    pub fn final_total(&self) -> People {
+        self.total(|cell| cell.last)
+    }
+
+    /// The stated attendance. If there is none, the first alignment's total, or the final one's if
+    /// the first is 0.
+    pub fn head_count(&self) -> People {
+        match (self.attendees, self.first_total()) {
+            (Some(attendees), _) => attendees,
+            (None, People::ZERO) => self.final_total(),
+            (None, first) => first,
+        }
+    }
+
+    fn total(&self, count: fn(&PublishedFigure) -> People) -> People {
+        let counts = self.cells.values().map(count);
+        People::of_sum(counts.fold(0, |sum, count| sum.saturating_add(count.get())))
+    }
+}
+
+/// Reads `0.24`, `0` or `12.0693`. For any other text, returns what is wrong with it.
+pub(crate) fn parse_sde(text: &str) -> Result<RoundedSde, FieldError> {
+    let owned_text = || text.to_owned();
+    let expanded = text::without_exponent(text);
+    RoundedSde::parse(expanded.as_deref().unwrap_or(text)).ok_or_else(|| {
+        let whole = text.split('.').next().unwrap_or_default();
+        if text.strip_prefix('-').and_then(RoundedSde::parse).is_some() {
+            FieldError::Negative(owned_text())
+        } else if has_exponent(text) && expanded.is_none() {
+            FieldError::Exponent(owned_text())
+        } else if is_digits(whole) && whole.len() > 15 {
+            FieldError::TooLarge(owned_text())
+        } else {
+            FieldError::NotADecimal(owned_text())
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn decimals_have_four_places_and_anything_else_is_refused() {
+        let read = |text| parse_sde(text).map(|number| number.to_string());
+        assert_eq!(read("0.24").as_deref(), Ok("0.2400"));
+        assert_eq!(read("0").as_deref(), Ok("0.0000"));
+        assert_eq!(read("4E-01").as_deref(), Ok("0.4000"));
+        assert_eq!(read("6,93E-02").as_deref(), Ok("0.0693"));
+        for bad in ["", "1e-5", ".5", "1.23456", "1.2.3", "1,5", " 1", "NaN"] {
+            assert_eq!(read(bad), Err(FieldError::NotADecimal(bad.to_owned())));
+        }
+        assert_eq!(read("-0.5"), Err(FieldError::Negative("-0.5".to_owned())));
+        for exponent in ["1.2E+05", "1E+03"] {
+            assert_eq!(
+                read(exponent),
+                Err(FieldError::Exponent(exponent.to_owned()))
+            );
+        }
+        let long = "99999999999999999999";
+        assert_eq!(read(long), Err(FieldError::TooLarge(long.to_owned())));
+    }
+}

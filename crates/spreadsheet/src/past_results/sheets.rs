@@ -1,0 +1,114 @@
+//! Infers the sheets behind a snapshot: what chairs must have reported for these figures to be
+//! published.
+
+use std::collections::BTreeMap;
+
+use caucus::{
+    Alignments, County, DelegateWorth, Delegates, Finding, Kind, People, Pool, PoolId,
+    PublishedSite, Reported, Roster, Rules, UnitId, Worksheet, published_precinct, published_site,
+};
+
+use crate::past_results::pools;
+use crate::past_results::published::PublishedUnit;
+use crate::past_results::snapshot::{Equivalents, Snapshot};
+
+/// The inferred sheets of a snapshot.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Sheets {
+    /// The sheet of every unit that the snapshot shows.
+    pub units: BTreeMap<UnitId, Worksheet>,
+    /// The attendance that each pool's published figures were divided by.
+    pub pools: BTreeMap<PoolId, People>,
+    /// Errors in the published equivalents, by unit.
+    pub findings: BTreeMap<UnitId, Finding>,
+}
+
+impl Sheets {
+    /// Infers the sheets of a snapshot that was read with this roster and these rules. If it has no
+    /// equivalents, the sheets have no delegates.
+    pub fn infer(rules: &Rules, roster: &Roster, snapshot: &Snapshot) -> Self {
+        let mut sheets = Self {
+            units: BTreeMap::new(),
+            pools: pools::infer_attendance(rules, roster, snapshot),
+            findings: BTreeMap::new(),
+        };
+        for (id, published) in &snapshot.units {
+            let inferred = roster.unit(id).and_then(|unit| match &unit.kind {
+                _ if snapshot.equivalents == Equivalents::Absent => {
+                    let sheet = worksheet(published, None, nearest_delegates(None, published));
+                    Some((sheet, None))
+                }
+                Kind::Precinct { county, .. } => {
+                    Some(infer_precinct(roster.section(county)?, published))
+                }
+                Kind::Satellite { pool } => {
+                    let attendance = sheets.pools.get(pool).copied().unwrap_or_default();
+                    Some(infer_site(rules, rules.pool(pool)?, attendance, published))
+                }
+            });
+            // This always succeeds: a roster has the counties of its precincts, and satellites were
+            // read with the rules' pools.
+            if let Some((sheet, finding)) = inferred {
+                sheets.units.insert(id.clone(), sheet);
+                sheets.findings.extend(finding.map(|it| (id.clone(), it)));
+            }
+        }
+        sheets
+    }
+}
+
+fn infer_precinct(county: &County, published: &PublishedUnit) -> (Worksheet, Option<Finding>) {
+    let (delegates, finding) = match published_precinct(county, &published.cells) {
+        Ok(delegates) => (delegates, None),
+        Err(finding) => {
+            let (state, convention) = county.ratio();
+            let worth = DelegateWorth::new([state, 1], [convention, 1]);
+            (nearest_delegates(worth, published), Some(finding))
+        }
+    };
+    (worksheet(published, None, delegates), finding)
+}
+
+fn infer_site(
+    rules: &Rules,
+    pool: &Pool,
+    pool_attendance: People,
+    published: &PublishedUnit,
+) -> (Worksheet, Option<Finding>) {
+    let site = published_site(rules, pool, pool_attendance, &[], &published.cells);
+    let finding = site.finding();
+    let (attendees, delegates) = match site {
+        PublishedSite::AsCounted { given } | PublishedSite::Stale { given, .. } => (None, given),
+        PublishedSite::OtherAttendance {
+            given, attendees, ..
+        } => (Some(attendees), given),
+        PublishedSite::NotMultiple => {
+            let worth = pools::delegate_worth(rules, pool, pool_attendance.get(), published);
+            (None, nearest_delegates(worth, published))
+        }
+    };
+    (worksheet(published, attendees, delegates), finding)
+}
+
+/// The nearest whole numbers of delegates, if no whole number has the published equivalents.
+fn nearest_delegates(worth: Option<DelegateWorth>, published: &PublishedUnit) -> Reported {
+    let count = |sde| worth.and_then(|worth| worth.nearest(sde));
+    let cells = published.cells.iter();
+    cells
+        .map(|(group, cell)| (group.clone(), count(cell.sde).unwrap_or(Delegates::ZERO)))
+        .collect()
+}
+
+/// An attendance in the file takes precedence over the `implied` one, and that over the total of an alignment.
+fn worksheet(published: &PublishedUnit, implied: Option<People>, reported: Reported) -> Worksheet {
+    let attendees = published.attendees.or(implied);
+    let cells = || published.cells.iter();
+    let alignments = Alignments {
+        attendees: attendees.unwrap_or_else(|| published.head_count()),
+        first: cells().map(|(id, it)| (id.clone(), it.first)).collect(),
+        last: cells().map(|(id, it)| (id.clone(), it.last)).collect(),
+        reported,
+        ties: Vec::new(),
+    };
+    alignments.into()
+}

@@ -1,0 +1,186 @@
+//! One snapshot: every cell that a release showed, by unit and group.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use crate::{FieldError, Row, SkippedLines, Table, TableError};
+use caucus::{
+    GroupId, MAX_WRITTEN, People, PublishedFigure, PublishedRow, RoundedSde, Rules, UnitId,
+};
+use files::text::is_digits;
+
+use crate::past_results::paths::stem_of;
+use crate::past_results::published::{PublishedUnit, parse_sde};
+use crate::past_results::roster_files::{RosterFiles, UnitLabel};
+
+const REQUIRED_COLUMNS: [&str; 6] = [
+    "precinct_id",
+    "county",
+    "code",
+    "candidate",
+    "first_alignment",
+    "final_alignment",
+];
+
+/// The column that may be missing in a release.
+const SDE_COLUMN: &str = "sde";
+
+/// Whether a release has state delegate equivalents. The one of 10 February 2020 has only counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Equivalents {
+    /// Every cell has its state delegate equivalents.
+    Present,
+    /// No cell has them. They are read as 0, and nothing is concluded from them.
+    Absent,
+}
+
+/// The figures of one release.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Snapshot {
+    /// The file's name without its ending.
+    pub name: String,
+    /// The units that it shows. All others had not reported.
+    pub units: BTreeMap<UnitId, PublishedUnit>,
+    /// Whether it has more than counts of people.
+    pub equivalents: Equivalents,
+    /// The skipped lines above its header.
+    pub skipped: Option<SkippedLines>,
+}
+
+impl Snapshot {
+    /// Reads a snapshot. Every unit in it must be in `roster_files` and must have every group of `rules`
+    /// exactly once.
+    pub fn read(
+        path: &Path,
+        roster_files: &RosterFiles,
+        rules: &Rules,
+    ) -> Result<Self, TableError> {
+        let table = Table::read(path, &REQUIRED_COLUMNS)?.with_decimals_in(SDE_COLUMN);
+        let equivalents = if table.lacks(SDE_COLUMN) {
+            Equivalents::Absent
+        } else {
+            Equivalents::Present
+        };
+        let mut units: BTreeMap<UnitId, (PublishedUnit, Row<'_>)> = BTreeMap::new();
+        for row in table.rows() {
+            let label = find_unit(row, roster_files)?;
+            let attendees = row.optional_count("attendees")?.and_then(People::new);
+            let cell = parse_figures(row, attendees, equivalents)?;
+            let group = find_group(row, rules)?;
+            let (published, last_row) = units.entry(label.unit.clone()).or_insert_with(|| {
+                let published = PublishedUnit {
+                    first_published_at: label.first_published_at.clone(),
+                    attendees,
+                    cells: PublishedRow::new(),
+                };
+                (published, row)
+            });
+            if published.attendees != attendees {
+                return Err(row.wrong("attendees", attendance_mismatch(attendees, published)));
+            }
+            if published.cells.insert(group, cell).is_some() {
+                let text = row.text("candidate").to_owned();
+                return Err(row.wrong("candidate", FieldError::GroupTwice(text)));
+            }
+            let totals = [
+                ("first_alignment", published.first_total()),
+                ("final_alignment", published.final_total()),
+            ];
+            for (field, total) in totals {
+                if total.get() > MAX_WRITTEN {
+                    return Err(row.wrong(field, FieldError::TooLarge(total.to_string())));
+                }
+            }
+            *last_row = row;
+        }
+        for (published, last_row) in units.values() {
+            let has = |group: &&caucus::Group| published.cells.contains_key(&group.id);
+            if let Some(missing) = rules.groups().iter().find(|group| !has(group)) {
+                let error = FieldError::GroupMissing(missing.id.clone());
+                return Err(last_row.wrong("candidate", error));
+            }
+        }
+        let units = units.into_iter().map(|(id, (figures, _))| (id, figures));
+        Ok(Self {
+            name: stem_of(path),
+            units: units.collect(),
+            equivalents,
+            skipped: table.skipped,
+        })
+    }
+}
+
+/// Finds the row's unit. The row's county and code must match it, because a wrong id with valid
+/// figures would pass every other check.
+fn find_unit<'a>(row: Row<'_>, roster_files: &'a RosterFiles) -> Result<&'a UnitLabel, TableError> {
+    let id = row.text("precinct_id");
+    if id.is_empty() {
+        return Err(row.wrong("precinct_id", FieldError::NoUnit));
+    }
+    let label = roster_files.label(id);
+    let label = row.parse("precinct_id", |_| label, FieldError::UnknownUnit)?;
+    for (field, listed) in [("county", &label.county), ("code", &label.code)] {
+        let here = row.text(field);
+        if !matches_listed(here, listed) {
+            let error = FieldError::OtherUnit {
+                here: here.to_owned(),
+                listed: listed.clone(),
+            };
+            return Err(row.wrong(field, error));
+        }
+    }
+    Ok(label)
+}
+
+/// Whether a field matches the listed one. Spreadsheets remove the leading zeros of a code such as
+/// `02`. This is accepted, because the id already identifies the unit.
+fn matches_listed(actual: &str, listed: &str) -> bool {
+    let without_zeros = |text: &str| text.trim_start_matches('0').to_owned();
+    actual == listed
+        || is_digits(actual) && is_digits(listed) && without_zeros(actual) == without_zeros(listed)
+}
+
+/// Finds a candidate's group, by the group's id in upper or lower case, or by its name in the rules.
+fn find_group(row: Row<'_>, rules: &Rules) -> Result<GroupId, TableError> {
+    let text = row.text("candidate");
+    let id = text.to_lowercase();
+    let matches_name = |group: &&caucus::Group| group.id.as_str() == id || group.name == text;
+    let group = rules.groups().iter().find(matches_name);
+    let id = group.map(|group| group.id.clone());
+    row.parse("candidate", |_| id, FieldError::UnknownGroup)
+}
+
+fn parse_figures(
+    row: Row<'_>,
+    attendees: Option<People>,
+    equivalents: Equivalents,
+) -> Result<PublishedFigure, TableError> {
+    let people = |field| {
+        let count = row.count(field)?;
+        match attendees {
+            Some(attendance) if count > attendance.get() => {
+                let attendees = attendance.get();
+                Err(row.wrong(field, FieldError::AboveAttendance { count, attendees }))
+            }
+            Some(_) | None => Ok(People::of_sum(count)),
+        }
+    };
+    Ok(PublishedFigure {
+        first: people("first_alignment")?,
+        last: people("final_alignment")?,
+        sde: match equivalents {
+            Equivalents::Present => {
+                parse_sde(&row.decimal(SDE_COLUMN)).map_err(|error| row.wrong(SDE_COLUMN, error))?
+            }
+            Equivalents::Absent => RoundedSde::default(),
+        },
+    })
+}
+
+fn attendance_mismatch(here: Option<People>, before: &PublishedUnit) -> FieldError {
+    let to_text = |people: Option<People>| people.map_or_else(String::new, |it| it.to_string());
+    FieldError::OtherAttendance {
+        here: to_text(here),
+        before: to_text(before.attendees),
+    }
+}

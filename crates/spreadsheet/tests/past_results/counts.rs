@@ -1,0 +1,84 @@
+//! A release with counts of people and without equivalents, like the one of 10 February 2020.
+
+use std::fs;
+
+use caucus::FindingCode;
+use spreadsheet::past_results::{Audit, Equivalents, RosterFiles, Series};
+use tempfile::TempDir;
+
+use super::{SECOND, folder, rules};
+
+/// Removes the last column.
+fn counts(text: &str) -> String {
+    let shorter = |line: &str| line.rsplit_once(',').unwrap().0.to_owned() + "\n";
+    text.lines().map(shorter).collect()
+}
+
+/// A series in which the second release is followed by one with only counts, and then by a complete
+/// one.
+fn series(third: &str, fourth: &str) -> (TempDir, RosterFiles, Series) {
+    let dir = folder("counties.csv", "Adair", "Adair");
+    let snapshots = dir.path().join("snapshots");
+    fs::write(snapshots.join("03_counts.csv"), third).unwrap();
+    fs::write(snapshots.join("04_whole.csv"), fourth).unwrap();
+    let roster_files = RosterFiles::read(dir.path(), &rules()).unwrap();
+    let series = Series::read(dir.path(), &roster_files, &rules()).unwrap();
+    (dir, roster_files, series)
+}
+
+#[test]
+fn counts_alone_are_audited_for_what_they_are() {
+    let empty = SECOND.lines().map(|line| match line.rsplit_once(',') {
+        Some((counts, "sde")) => format!("{counts},sde\n"),
+        Some((counts, _)) => format!("{counts},\n"),
+        None => String::new(),
+    });
+    // The final alignment has two people fewer, and a viable group has lost them.
+    let lost = |text: &str| text.replace("Sanders,30,30", "Sanders,30,28");
+    for third in [lost(&counts(SECOND)), lost(&empty.collect::<String>())] {
+        let (_dir, roster_files, mut series) = series(&third, SECOND);
+        series.steps.pop();
+        let audit = Audit::of(&rules(), &roster_files.roster, &series)
+            .unwrap()
+            .unwrap();
+        assert_eq!(audit.equivalents, Equivalents::Absent);
+        let found = audit
+            .findings
+            .iter()
+            .filter(|(_, tripped)| !tripped.is_empty());
+        let found: Vec<FindingCode> = found.map(|(code, _)| *code).collect();
+        let expected = [
+            FindingCode::TotalsDiffer,
+            FindingCode::ViableLostVotes,
+            FindingCode::ChangedAfterPublication,
+        ];
+        assert_eq!(found, expected);
+        assert_eq!(
+            (
+                audit.reproduction.all.total,
+                audit.exact_sdes.precincts.total
+            ),
+            (0, 0)
+        );
+        assert!(audit.unanswerable.contains_key(&FindingCode::Allocation));
+        let rows = audit.results.statewide.iter();
+        let people: u64 = rows.filter_map(|row| row.numbers.first()).sum();
+        assert_eq!(people, 148);
+    }
+}
+
+/// A release without equivalents does not withdraw them, and they are not new in the next release.
+#[test]
+fn missing_equivalents_are_no_change() {
+    let (_dir, _, same) = series(&counts(SECOND), SECOND);
+    assert_eq!(same.changed().count(), 0);
+    let (_dir, _, other) = series(&counts(SECOND), &SECOND.replace("0.3922", "0.3138"));
+    let changed: Vec<String> = other
+        .changed()
+        .map(|(unit, finding)| format!("{unit}: {}", finding.figures))
+        .collect();
+    assert_eq!(changed, ["19001-2SE: sanders sde: 0.3922, now 0.3138"]);
+    let (whole, left_out) = other.only_with_equivalents();
+    assert_eq!(left_out, ["03_counts"]);
+    assert_eq!((whole.steps.len(), whole.changed().count()), (3, 1));
+}

@@ -1,0 +1,154 @@
+//! Remembers the signed heads that were received lately, by signer and size.
+//!
+//! A node compares a head with its own tree, if that reaches so far. It also remembers the head. If
+//! its tree is still too small, it compares the head later. If a key has signed two roots, the
+//! second head shows that even while the node's own tree is too small.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+
+use crate::merkle::TreeSize;
+use crate::note::{Origin, SignedCheckpoint, VerifierKey};
+
+use super::Comparison;
+use super::contradiction::{Contradiction, verify_lines};
+
+/// Most heads remembered of one signer: two minutes of gossip. A signer that sends more displaces
+/// only its own oldest heads, so no node can make another one forget what a third one signed.
+pub const HEADS_A_SIGNER: usize = 128;
+
+/// The heads that a node remembers.
+#[derive(Clone, Debug)]
+pub struct Heads {
+    origin: Origin,
+    // INVARIANT: at most `HEADS_A_SIGNER` heads a signer; each is of `origin` and every line of it
+    // verified when it was heard.
+    by_signer: BTreeMap<VerifierKey, BTreeMap<TreeSize, RememberedHead>>,
+    equivocators: BTreeSet<VerifierKey>,
+}
+
+#[derive(Clone, Debug)]
+struct RememberedHead {
+    signed: SignedCheckpoint,
+    /// How the node's own tree compared; `None` while that is too small.
+    comparison: Option<Comparison>,
+}
+
+/// What a received head showed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Heard {
+    /// The known keys that signed it: at least one.
+    pub signers: BTreeSet<VerifierKey>,
+    /// How it compares with the node's own tree; `None` if that is too small.
+    pub own: Option<Comparison>,
+    /// A contradiction with another signed head that the node knows. If there are several, it is
+    /// one that identifies the most keys.
+    pub contradiction: Option<Contradiction>,
+}
+
+impl Heads {
+    /// No heads of this log yet.
+    pub const fn new(origin: Origin) -> Self {
+        Self {
+            origin,
+            by_signer: BTreeMap::new(),
+            equivocators: BTreeSet::new(),
+        }
+    }
+
+    /// Takes in a head. `keys` are the log's and the cosigners' in force at its size. `own` is the
+    /// node's own head of that size, signed, if its tree reaches so far. Returns `None`, and
+    /// remembers nothing, if the head belongs to another log or none of the keys signed it.
+    pub fn hear(
+        &mut self,
+        keys: &[VerifierKey],
+        own: Option<&SignedCheckpoint>,
+        head: &SignedCheckpoint,
+    ) -> Option<Heard> {
+        let checkpoint = head.checkpoint();
+        if checkpoint.origin != self.origin {
+            return None;
+        }
+        let (signed, signers) = verify_lines(keys, head)?;
+        let size = checkpoint.size;
+        let known = own.into_iter().chain(self.heads_at(size));
+        let contradiction = known
+            .filter_map(|known| Contradiction::between(keys, known, &signed))
+            .max_by_key(|evidence| evidence.double_signers().len());
+        if let Some(evidence) = &contradiction {
+            self.convict(evidence);
+        }
+        let comparison = own.map(|own| {
+            if own.checkpoint() == checkpoint {
+                Comparison::Agrees
+            } else {
+                Comparison::Differs
+            }
+        });
+        for signer in &signers {
+            let head = RememberedHead {
+                signed: signed.clone(),
+                comparison,
+            };
+            self.remember(signer, head);
+        }
+        Some(Heard {
+            signers: signers.into_iter().cloned().collect(),
+            own: comparison,
+            contradiction,
+        })
+    }
+
+    /// The heads that could not be compared with the node's own tree before and now can, because it
+    /// reaches `size`. Each is returned until it is taken in again together with the own head.
+    pub fn due(&self, size: TreeSize) -> Vec<SignedCheckpoint> {
+        let mut comparable: Vec<SignedCheckpoint> = Vec::new();
+        for heads in self.by_signer.values() {
+            for head in heads.range(..=size).map(|(_, head)| head) {
+                if head.comparison.is_none() && !comparable.contains(&head.signed) {
+                    comparable.push(head.signed.clone());
+                }
+            }
+        }
+        comparable
+    }
+
+    /// Records a contradiction that was found elsewhere.
+    pub fn convict(&mut self, evidence: &Contradiction) {
+        self.equivocators
+            .extend(evidence.double_signers().iter().cloned());
+    }
+
+    /// The keys proven to have signed two histories.
+    pub const fn equivocators(&self) -> &BTreeSet<VerifierKey> {
+        &self.equivocators
+    }
+
+    fn heads_at(&self, size: TreeSize) -> impl Iterator<Item = &SignedCheckpoint> {
+        self.by_signer
+            .values()
+            .filter_map(move |heads| heads.get(&size))
+            .map(|head| &head.signed)
+    }
+
+    /// Of two roots the first stays, because the second was reported as a contradiction.
+    fn remember(&mut self, signer: &VerifierKey, head: RememberedHead) {
+        let heads = self.by_signer.entry(signer.clone()).or_default();
+        let size = head.signed.checkpoint().size;
+        match heads.get_mut(&size) {
+            Some(known) if known.signed.checkpoint() == head.signed.checkpoint() => {
+                if head.signed.lines().len() > known.signed.lines().len() {
+                    known.signed = head.signed;
+                }
+                known.comparison = head.comparison.or(known.comparison);
+            }
+            Some(_) => {}
+            None => {
+                heads.insert(size, head);
+            }
+        }
+        if heads.len() > HEADS_A_SIGNER {
+            heads.pop_first();
+        }
+    }
+}

@@ -1,7 +1,0 @@
-//! `tally-witness`: cosigns an election's log from outside the cluster.
-
-use std::process::ExitCode;
-
-fn main() -> ExitCode {
-    witness_server::run(std::env::args_os())
-}

@@ -1,0 +1,128 @@
+//! Answers one request after another, and stores each signature before it is sent.
+
+use cluster_client::disk::Disk;
+use tlog::witness::{AddCheckpoint, Considered, Decline, RequestError};
+use tlog::{SignatureLine, SignedCheckpoint, TreeSize, UnixSeconds};
+
+use super::memory::Memory;
+use super::pin::Pin;
+
+#[derive(Debug)]
+pub enum Answer {
+    /// This witness's line.
+    Cosigned(SignatureLine),
+    /// The body is not a valid request.
+    Malformed(RequestError),
+    Declined(Decline),
+    /// This witness signs nothing more until a person has checked it. The text says why.
+    Stopped(&'static str),
+}
+
+/// The reason to stop after the memory could not be written.
+const WRITE_FAILED: &str = "the witness could not write its memory: check its disk and restart it";
+/// The reason to stop after the witness received a signature of its own that it does not remember.
+const STALE_MEMORY: &str = "the witness found its own signature on a larger tree: its memory is an \
+                         older copy; it needs a new folder and a new key";
+
+/// A witness of one log. It answers one request at a time.
+#[derive(Debug)]
+pub struct Keeper<D> {
+    memory: Memory<D>,
+    stopped: Option<&'static str>,
+}
+
+impl<D: Disk> Keeper<D> {
+    pub const fn new(memory: Memory<D>) -> Self {
+        Self {
+            memory,
+            stopped: None,
+        }
+    }
+
+    pub const fn memory(&self) -> &Memory<D> {
+        &self.memory
+    }
+
+    /// Why it signs nothing more, if it stopped.
+    pub const fn stopped(&self) -> Option<&'static str> {
+        self.stopped
+    }
+
+    /// Answers the body of one request for a checkpoint.
+    pub fn add_checkpoint(
+        &mut self,
+        followed_log: &(impl Pin + ?Sized),
+        body: &[u8],
+        now: UnixSeconds,
+    ) -> Answer {
+        if let Some(why) = self.stopped {
+            return Answer::Stopped(why);
+        }
+        let request = match AddCheckpoint::parse(body) {
+            Ok(request) => request,
+            Err(error) => return Answer::Malformed(error),
+        };
+        let signed = &request.checkpoint;
+        let Some(pinned) = followed_log.judge(signed.checkpoint()) else {
+            return Answer::Declined(Decline::UnknownOrigin);
+        };
+        if self.is_memory_stale(signed) {
+            self.stopped = Some(STALE_MEMORY);
+            return Answer::Stopped(STALE_MEMORY);
+        }
+        if self.contradicts(signed)
+            && pinned.signed_by_log(signed)
+            && self.memory.keep_contradiction(signed).is_err()
+        {
+            self.stopped = Some(WRITE_FAILED);
+            return Answer::Stopped(WRITE_FAILED);
+        }
+        let last = self.memory.last_seen();
+        let now = now.max(self.memory.last_time());
+        match pinned.witness.consider(last.as_ref(), &request, now) {
+            Considered::Decline(decline) => Answer::Declined(decline),
+            Considered::Cosign {
+                checkpoint, time, ..
+            } => {
+                let line = self.memory.key().cosign(&checkpoint, time);
+                let cosigned = with_own_line(&request.checkpoint, &line);
+                if self.memory.remember(cosigned).is_err() {
+                    self.stopped = Some(WRITE_FAILED);
+                    return Answer::Stopped(WRITE_FAILED);
+                }
+                Answer::Cosigned(line)
+            }
+        }
+    }
+
+    /// Whether this checkpoint has the size of the newest one, but another root.
+    fn contradicts(&self, signed: &SignedCheckpoint) -> bool {
+        let checkpoint = signed.checkpoint();
+        let last = self.memory.last_seen();
+        last.is_some_and(|last| last.size == checkpoint.size && last.root != checkpoint.root)
+    }
+
+    /// Whether the checkpoint has this witness's own signature but is larger than the largest tree that
+    /// the witness remembers. Every request is checked for this, because only this witness can make the
+    /// signature.
+    fn is_memory_stale(&self, signed: &SignedCheckpoint) -> bool {
+        let key = self.memory.key().verifier();
+        let line = signed.line_of(key);
+        let checkpoint = signed.checkpoint();
+        let last = self.memory.last_seen();
+        line.is_some_and(|line| key.verify_cosignature(checkpoint, line).is_some())
+            && checkpoint.size > last.map_or(TreeSize::ZERO, |last| last.size)
+    }
+}
+
+/// Adds the own line to the checkpoint, in place of a line of the same key. If there is no room, other
+/// lines are dropped, because the stored checkpoint must have the own line.
+fn with_own_line(signed: &SignedCheckpoint, own: &SignatureLine) -> SignedCheckpoint {
+    let cosigned = SignedCheckpoint::new(signed.checkpoint().clone(), own.clone());
+    let lines = signed.lines().iter();
+    lines
+        .filter(|line| !(line.name == own.name && line.id == own.id))
+        .take(tlog::MAX_SIGNATURES.saturating_sub(1))
+        .cloned()
+        .fold(cosigned, SignedCheckpoint::with_line)
+}

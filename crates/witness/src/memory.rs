@@ -1,0 +1,252 @@
+//! A witness's memory: a folder with its key and the largest tree that the key cosigned.
+//!
+//! ```text
+//! key          the secret key, readable by its owner alone
+//! checkpoint   the newest checkpoint cosigned, with this witness's own line
+//! identity     the key's public half, the log, and the size and root of that checkpoint
+//! contradiction-<size>-<root>.txt   two tree heads that one log signed for one size
+//! lock         held while a witness runs
+//! ```
+//!
+//! The checkpoint is written before the identity, and both before the signature leaves the process. So if
+//! the identity is ahead of the checkpoint, the checkpoint was lost or restored from a copy. With such a
+//! memory, the key could sign two histories.
+
+use std::fs::File;
+use std::io;
+use std::path::Path;
+
+use cluster_client::disk::{Directory, Disk, TEMPORARY, read_if_any, write_durably, write_secret};
+use cluster_client::random::Random;
+use tlog::witness::LastSeen;
+use tlog::{
+    CosignerKey, EMPTY_ROOT, Hash, KeyName, Origin, SignedCheckpoint, TreeSize, UnixSeconds, b64,
+    parse_decimal,
+};
+
+const KEY: &str = "key";
+const CHECKPOINT: &str = "checkpoint";
+const IDENTITY: &str = "identity";
+const LOCK: &str = "lock";
+/// How many contradictions are kept. One is enough as proof, and the log's keys must not be able to fill
+/// the disk.
+const MAX_CONTRADICTIONS: usize = 64;
+const CONTRADICTION: &str = "contradiction-";
+
+/// Why a witness's memory cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum MemoryError {
+    #[error("use the witness's folder")]
+    Io(#[from] io::Error),
+    /// Another witness runs on the same folder.
+    #[error("another witness runs with this folder: stop it first")]
+    InUse,
+    /// The key or the identity is missing, but other files are not.
+    #[error("`{missing}` is missing from the folder: start with a new folder and a new key")]
+    Lost {
+        /// The file.
+        missing: &'static str,
+    },
+    /// A file has the wrong contents.
+    #[error("`{file}` cannot be read: start with a new folder and a new key")]
+    Damaged { file: &'static str },
+    /// The folder belongs to the witness of another log.
+    #[error("this folder follows the log `{0}`: give each log its own folder")]
+    OtherLog(String),
+    /// The checkpoint is older than what the key signed.
+    #[error(
+        "the key cosigned size {signed}, but the memory has {remembered}: it was restored from a \
+         copy; start with a new folder and a new key"
+    )]
+    Older {
+        /// The size in the identity.
+        signed: TreeSize,
+        /// The size of the checkpoint.
+        remembered: TreeSize,
+    },
+}
+
+/// The key and the newest checkpoint that it signed.
+#[derive(Debug)]
+pub struct Memory<D> {
+    disk: D,
+    key: CosignerKey,
+    origin: Origin,
+    newest: Option<SignedCheckpoint>,
+    // Held until the memory is dropped.
+    lock: Option<File>,
+}
+
+impl Memory<Directory> {
+    /// Opens the folder of a witness. The first start makes its key, with this name.
+    pub fn open(
+        folder: &Path,
+        origin: &Origin,
+        name: &KeyName,
+        random: &mut impl Random,
+    ) -> Result<Self, MemoryError> {
+        let disk = Directory::open(folder)?;
+        let lock = File::create(folder.join(LOCK))?;
+        lock.try_lock().map_err(|error| match error {
+            std::fs::TryLockError::WouldBlock => MemoryError::InUse,
+            std::fs::TryLockError::Error(error) => MemoryError::Io(error),
+        })?;
+        if read_if_any(&disk, KEY)?.is_none() {
+            for name in [IDENTITY, CHECKPOINT] {
+                if read_if_any(&disk, name)?.is_some() {
+                    return Err(MemoryError::Lost { missing: KEY });
+                }
+            }
+            let key = CosignerKey::from_seed(name.clone(), random.seed());
+            // The identity comes last: a key that was never announced has signed nothing.
+            let temporary = format!("{KEY}{TEMPORARY}");
+            write_secret(&folder.join(&temporary), &key.to_secret_text())?;
+            disk.sync(&temporary)?;
+            disk.rename(&temporary, KEY)?;
+            write_durably(
+                &disk,
+                IDENTITY,
+                identity_text(&key, origin, None).as_bytes(),
+            )?;
+        }
+        let mut memory = Memory::load(disk, origin)?;
+        memory.lock = Some(lock);
+        Ok(memory)
+    }
+}
+
+impl<D: Disk> Memory<D> {
+    /// Reads an existing memory, and refuses one that is incomplete.
+    pub fn load(disk: D, origin: &Origin) -> Result<Self, MemoryError> {
+        let key = read_text(&disk, KEY)?.ok_or(MemoryError::Lost { missing: KEY })?;
+        let key =
+            CosignerKey::from_secret_text(&key).map_err(|_| MemoryError::Damaged { file: KEY })?;
+        let text = read_text(&disk, IDENTITY)?.ok_or(MemoryError::Lost { missing: IDENTITY })?;
+        let (stored_origin, signed) =
+            read_identity(&text, &key).ok_or(MemoryError::Damaged { file: IDENTITY })?;
+        if stored_origin != *origin {
+            return Err(MemoryError::OtherLog(stored_origin.to_string()));
+        }
+        let newest = match read_if_any(&disk, CHECKPOINT)? {
+            None => None,
+            Some(bytes) => Some(
+                SignedCheckpoint::parse(&bytes)
+                    .ok()
+                    .filter(|newest| newest.checkpoint().origin == *origin)
+                    .filter(|newest| own_cosignature_time(&key, newest).is_some())
+                    .ok_or(MemoryError::Damaged { file: CHECKPOINT })?,
+            ),
+        };
+        let remembered = size_and_root(newest.as_ref());
+        if remembered.size < signed.size
+            || (remembered.size == signed.size && remembered.root != signed.root)
+        {
+            return Err(MemoryError::Older {
+                signed: signed.size,
+                remembered: remembered.size,
+            });
+        }
+        Ok(Self {
+            disk,
+            key,
+            origin: stored_origin,
+            newest,
+            lock: None,
+        })
+    }
+
+    /// The key that cosigns.
+    pub const fn key(&self) -> &CosignerKey {
+        &self.key
+    }
+
+    pub const fn newest(&self) -> Option<&SignedCheckpoint> {
+        self.newest.as_ref()
+    }
+
+    /// Its size and root.
+    pub fn last_seen(&self) -> Option<LastSeen> {
+        self.newest
+            .as_ref()
+            .map(|newest| size_and_root(Some(newest)))
+    }
+
+    /// The time of its cosignature. Later cosignatures never state an earlier time.
+    pub fn last_time(&self) -> UnixSeconds {
+        let newest = self.newest.as_ref();
+        newest
+            .and_then(|newest| own_cosignature_time(&self.key, newest))
+            .unwrap_or(UnixSeconds::new(0))
+    }
+
+    /// Stores a checkpoint that already has this witness's line. The line may leave the process after
+    /// this has returned. After an error, nothing more may be signed, because it is unknown what is on
+    /// the disk.
+    pub fn remember(&mut self, signed: SignedCheckpoint) -> io::Result<()> {
+        write_durably(&self.disk, CHECKPOINT, &signed.to_bytes())?;
+        let text = identity_text(&self.key, &self.origin, Some(&signed));
+        write_durably(&self.disk, IDENTITY, text.as_bytes())?;
+        self.newest = Some(signed);
+        Ok(())
+    }
+
+    /// Stores a tree head that contradicts the newest one, together with the newest one.
+    pub fn keep_contradiction(&self, other: &SignedCheckpoint) -> io::Result<()> {
+        let Some(newest) = &self.newest else {
+            return Ok(());
+        };
+        let head = other.checkpoint();
+        let name = format!("{CONTRADICTION}{}-{}.txt", head.size, head.root.to_hex());
+        let names = self.contradictions()?;
+        if names.len() >= MAX_CONTRADICTIONS || names.contains(&name) {
+            return Ok(());
+        }
+        let mut bytes = newest.to_bytes();
+        bytes.push(b'\n');
+        bytes.extend(other.to_bytes());
+        write_durably(&self.disk, &name, &bytes)
+    }
+
+    /// The names of the files with contradictions.
+    pub fn contradictions(&self) -> io::Result<Vec<String>> {
+        let is_complete =
+            |name: &String| name.starts_with(CONTRADICTION) && !name.ends_with(TEMPORARY);
+        Ok(self.disk.list()?.into_iter().filter(is_complete).collect())
+    }
+}
+
+fn size_and_root(newest: Option<&SignedCheckpoint>) -> LastSeen {
+    let head = newest.map(SignedCheckpoint::checkpoint);
+    LastSeen {
+        size: head.map_or(TreeSize::ZERO, |head| head.size),
+        root: head.map_or(EMPTY_ROOT, |head| head.root),
+    }
+}
+
+/// The time of this key's own line, if it has one that verifies.
+fn own_cosignature_time(key: &CosignerKey, signed: &SignedCheckpoint) -> Option<UnixSeconds> {
+    let line = signed.line_of(key.verifier())?;
+    key.verifier().verify_cosignature(signed.checkpoint(), line)
+}
+
+fn identity_text(key: &CosignerKey, origin: &Origin, newest: Option<&SignedCheckpoint>) -> String {
+    let LastSeen { size, root } = size_and_root(newest);
+    let root = b64::encode_hash(&root);
+    format!("{}\n{origin}\n{size}\n{root}\n", key.verifier())
+}
+
+fn read_identity(text: &str, key: &CosignerKey) -> Option<(Origin, LastSeen)> {
+    let lines: Vec<&str> = text.strip_suffix('\n')?.split('\n').collect();
+    let [vkey, origin, size, root] = lines.try_into().ok()?;
+    if vkey != key.verifier().to_string() {
+        return None;
+    }
+    let size = TreeSize::new(parse_decimal(size)?);
+    let root: Hash = b64::decode_hash(root)?;
+    Some((Origin::parse(origin).ok()?, LastSeen { size, root }))
+}
+
+fn read_text(disk: &impl Disk, file: &'static str) -> Result<Option<String>, MemoryError> {
+    let utf8 = |bytes| String::from_utf8(bytes).map_err(|_| MemoryError::Damaged { file });
+    read_if_any(disk, file)?.map(utf8).transpose()
+}
