@@ -1,5 +1,5 @@
 //! Checks the repository against its documents: the dependencies between the crates, as
-//! `docs/architecture.md` draws them, against `cargo metadata`, and the project's rules that no
+//! `docs/dev/dependencies.md` lists them, against `cargo metadata`, and the project's rules that no
 //! compiler checks.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,9 +14,7 @@ use crate::dependency_limits;
 
 /// The crates that must be `no_std`, which keeps out clocks, sockets, files, threads and random
 /// order.
-const NO_STD_CRATES: [&str; 7] = [
-    "caucus", "merkle", "note", "receipt", "witness", "ledger", "hotline",
-];
+const NO_STD_CRATES: [&str; 4] = ["caucus", "tlog", "receipt", "ledger"];
 
 /// The longest source file. A longer one usually does two things.
 const MAX_FILE_LINES: usize = 700;
@@ -29,7 +27,7 @@ pub fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
     let shell = &Shell::new()?;
     shell.change_dir(root);
     let document = shell.read_file("docs/architecture.md")?;
-    let documented = documented_dependencies(&document)?;
+    let documented = documented_dependencies(&shell.read_file("docs/dev/dependencies.md")?)?;
     let actual = actual_dependencies(shell)?;
     let mut problems = compare_dependencies(&documented, &actual);
     for name in NO_STD_CRATES {
@@ -71,13 +69,13 @@ fn submission_path_problems(root: &Path, document: &str) -> anyhow::Result<Vec<S
     Ok(problems)
 }
 
-/// The fenced block of the architecture with this heading.
+/// The fenced block with this heading.
 fn fenced_block<'a>(document: &'a str, heading: &str) -> anyhow::Result<&'a str> {
     document
         .split(&format!("```{heading}\n"))
         .nth(1)
         .and_then(|rest| rest.split("```").next())
-        .with_context(|| format!("docs/architecture.md has no block headed `{heading}`"))
+        .with_context(|| format!("no block is headed `{heading}`"))
 }
 
 /// The arrows in the fenced block headed `arrows`: `crate → other other` a line.
@@ -140,12 +138,12 @@ fn compare_dependencies(
         };
         for extra in actual.difference(documented) {
             problems.push(format!(
-                "`{name}` depends on `{extra}`, but docs/architecture.md has no arrow for that"
+                "`{name}` depends on `{extra}`, but docs/dev/dependencies.md has no arrow for that"
             ));
         }
         for unused in documented.difference(actual) {
             problems.push(format!(
-                "docs/architecture.md has an arrow from `{name}` to `{unused}`, which is not a dependency"
+                "docs/dev/dependencies.md has an arrow from `{name}` to `{unused}`, which is not a dependency"
             ));
         }
     }
@@ -229,8 +227,8 @@ mod tests {
             compare_dependencies(&documented, &actual),
             [
                 "`merkle` is not drawn",
-                "`node` depends on `merkle`, but docs/architecture.md has no arrow for that",
-                "docs/architecture.md has an arrow from `node` to `note`, which is not a dependency",
+                "`node` depends on `merkle`, but docs/dev/dependencies.md has no arrow for that",
+                "docs/dev/dependencies.md has an arrow from `node` to `note`, which is not a dependency",
             ]
         );
     }
