@@ -11,7 +11,6 @@ mod night;
 mod releases;
 mod several_contests;
 
-/// The program `tally` of this build.
 fn tally() -> testkit::Program {
     testkit::Program::new(env!("CARGO_BIN_EXE_tally"))
 }

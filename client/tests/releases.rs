@@ -7,7 +7,6 @@ use testkit::shared_data;
 
 use crate::tally;
 
-/// The folder with the releases.
 fn folder() -> PathBuf {
     shared_data("iowa2020").unwrap()
 }

@@ -36,7 +36,6 @@ const UNITS: u64 = 300;
 /// The largest difference from the recorded count in percent. Compilers change.
 const TOLERANCE: u64 = 10;
 
-/// The measured steps.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Step {
     /// Compute a sheet's delegates and find violations of the rules.

@@ -18,7 +18,6 @@ pub(crate) struct HttpClient {
     base: String,
 }
 
-/// An HTTP response.
 pub(crate) struct HttpResponse {
     pub(crate) status: StatusCode,
     headers: BTreeMap<String, String>,

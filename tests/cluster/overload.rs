@@ -48,7 +48,6 @@ const HICCUP: (usize, usize) = (1_000, 0);
 /// The most that a node's memory may grow under junk, in MiB.
 const GROWTH_MIB: u64 = 64;
 
-/// The receipts of one phase.
 #[derive(Debug, Default)]
 pub(crate) struct Phase {
     /// Times from sending to the verified receipt, sorted.

@@ -14,7 +14,6 @@ use super::switched::compile;
 /// After this time, a start counts as failed.
 const END: Duration = Duration::from_secs(30);
 
-/// What became of one start.
 #[derive(Debug, PartialEq, Eq)]
 enum Start {
     /// The call failed, and the node exited.

@@ -21,7 +21,6 @@ const SENDER: &str = "Gmwq-sender-Pzhx@example.org";
 /// The nodes must delete the data from their disks within this time.
 const PATIENCE: Duration = Duration::from_mins(1);
 
-/// A unique picture.
 fn picture(number: u8) -> Vec<u8> {
     let blocks = (0..200_u8).map(|block| *sha256(&[number, block]).as_bytes());
     b"%PDF".iter().copied().chain(blocks.flatten()).collect()

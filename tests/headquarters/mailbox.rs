@@ -21,7 +21,6 @@ fn mails() -> u32 {
     if is_nightly() { 700 } else { 50 }
 }
 
-/// A unique photograph.
 pub(crate) fn photograph(number: u32) -> Vec<u8> {
     let image = RgbImage::from_fn(480, 360, |x, y| {
         let dark = number >> (x / 24) & 1 == 1 && y > 100;

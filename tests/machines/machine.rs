@@ -93,7 +93,6 @@ impl Drop for Host {
     }
 }
 
-/// A running machine.
 #[derive(Debug)]
 pub(crate) struct Machine {
     name: &'static str,
@@ -146,7 +145,6 @@ impl Machine {
         fs::copy(file, self.path(path)).unwrap();
     }
 
-    /// Writes a file on the machine.
     pub(crate) fn write(&self, path: &str, text: &str) {
         fs::write(self.path(path), text).unwrap();
     }

@@ -5,7 +5,6 @@ use std::process::Command;
 
 use crate::machine::Machine;
 
-/// Installs the package on a machine.
 pub(crate) fn install(machine: &Machine) {
     machine.copy(&package(), "tally.deb");
     machine.run("apt-get install --yes -qq --no-install-recommends ./tally.deb");
@@ -26,7 +25,6 @@ pub(crate) fn add_pages(machine: &Machine) {
     machine.run("tar -xPf pages.tar; chmod a+x /root");
 }
 
-/// The path of the package.
 pub(crate) fn package() -> PathBuf {
     tests::package::build().unwrap()
 }

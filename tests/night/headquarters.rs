@@ -190,7 +190,6 @@ fn publish_a_reviewed_night(stage: &Stage) -> Laptop<'_> {
     laptop
 }
 
-/// The whole night at headquarters.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_night_at_headquarters() {
     let stage = Stage::open(6).await.unwrap();

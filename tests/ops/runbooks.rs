@@ -23,7 +23,6 @@ const LOOKS: [&str; 11] = [
     "debug bundle",
 ];
 
-/// A command in a page.
 #[derive(Debug)]
 struct RunbookCommand {
     /// The subcommand: `cluster transfer` in `tally cluster transfer ID --key ADMIN.key`.

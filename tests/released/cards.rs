@@ -33,7 +33,6 @@ pub(super) struct Cards {
 #[serde(deny_unknown_fields)]
 pub(super) struct ChairCard {
     pub(super) unit: String,
-    /// The groups that the chair types.
     pub(super) groups: String,
 }
 

@@ -38,7 +38,6 @@ impl StoredNight {
         })
     }
 
-    /// A path in the copy.
     pub(super) fn path(&self, relative: &str) -> PathBuf {
         self.copy.path().join(relative)
     }
@@ -76,7 +75,6 @@ impl StoredNight {
     }
 }
 
-/// The election below `folder`.
 pub(super) fn election_in(folder: &Path) -> anyhow::Result<Election> {
     let bundle = cluster_client::bundle::read_folder(&folder.join("election/bundle"))?;
     let fingerprint = Fingerprint::parse(&variable(folder, "TALLY_FINGERPRINT")?)?;

@@ -21,7 +21,6 @@ impl Release {
         include_str!("releases.txt").lines().map(release).collect()
     }
 
-    /// The folders of the release's nights.
     pub(super) fn nights(&self) -> anyhow::Result<Vec<PathBuf>> {
         let mut nights = entries(&self.folder)?;
         nights.retain(|path| path.is_dir());

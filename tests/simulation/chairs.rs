@@ -140,7 +140,6 @@ impl Courier for Doors {
 /// What the clients of a run have observed, and counts of their actions.
 #[derive(Default)]
 pub struct Observations {
-    /// Every operation.
     pub ops: Vec<Op>,
     /// Number of laptops that lost power during a delivery.
     pub laptops: u64,
@@ -159,15 +158,12 @@ pub struct Observations {
 /// Data that all clients share.
 #[derive(Clone)]
 pub struct Crowd {
-    /// The election.
     pub stage: Arc<SimulationStage>,
-    /// The clients' observations.
     pub seen: Arc<Mutex<Observations>>,
     /// The receipts that they got.
     pub promises: Arc<Mutex<Promises>>,
     /// The nodes' hosts, to check their disks at the moment of a receipt.
     pub places: Vec<HostState>,
-    /// The run's seed.
     pub seed: u64,
     /// How many of a thousand deliveries are interrupted by a power cut of the laptop.
     pub laptop_cuts: u64,

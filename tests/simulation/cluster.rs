@@ -20,13 +20,10 @@ use crate::torn::Tear;
 
 /// A cluster under simulation.
 pub struct Cluster {
-    /// The simulation.
     pub sim: turmoil::Sim<'static>,
-    /// The election.
     pub stage: Arc<SimulationStage>,
     /// The hosts of the nodes and the spare.
     pub places: Vec<HostState>,
-    /// The plan of the run.
     pub plan: Plan,
     /// Nodes without power.
     pub down: BTreeSet<u64>,
@@ -74,13 +71,11 @@ impl Cluster {
         cluster
     }
 
-    /// A node's host.
     pub fn place(&self, node: u64) -> &HostState {
         let found = self.places.iter().find(|place| place.ordinal == node);
         found.expect("a node of the plan")
     }
 
-    /// A node's disk.
     pub fn disk(&self, node: u64) -> &SimDisk {
         &self.place(node).disk
     }

@@ -36,7 +36,6 @@ pub struct FaultSchedule {
     steady: Option<(u64, u64, u64)>,
     /// When the operator looks next, in milliseconds.
     operator_at: u64,
-    /// Descriptions of violations.
     pub violations: Vec<String>,
 }
 
@@ -50,7 +49,6 @@ struct ActiveFault {
 }
 
 impl FaultSchedule {
-    /// Starts the plan.
     pub fn new(plan: &Plan) -> Self {
         Self {
             generator: Random::new(plan.seed * 7 + 3),
@@ -67,7 +65,6 @@ impl FaultSchedule {
         }
     }
 
-    /// Whether all faults are over.
     pub fn is_over(&self) -> bool {
         self.faults.is_empty() && self.under_way.is_empty()
     }

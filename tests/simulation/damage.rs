@@ -14,7 +14,6 @@ use crate::place::HostState;
 use crate::sim::mutant;
 use crate::sim::net::SimPeer;
 
-/// The connection.
 pub struct Damaging {
     /// The simulated connection below.
     pub inner: SimPeer,

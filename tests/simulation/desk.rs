@@ -29,7 +29,6 @@ use crate::wire::{self, Head, PORT, Request, Response};
 /// How long a cosigner waits until its own disk has the tree.
 const DISK_PATIENCE: Duration = Duration::from_millis(250);
 
-/// The parts of a node's service.
 pub struct NodeService {
     place: HostState,
     stage: Arc<SimulationStage>,

@@ -20,7 +20,6 @@ use crate::{states, voters};
 /// The pause before a node asks the others again for a snapshot or for their votes.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// A member as the nodes know it.
 pub fn member(ordinal: u64) -> PeerNode {
     PeerNode {
         name: host(ordinal),

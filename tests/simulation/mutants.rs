@@ -81,7 +81,6 @@ pub const MUTANTS: [(&str, &str); 18] = [
 /// If a defect is not found within this many seeds, the test fails.
 const MOST_SEEDS: usize = 60;
 
-/// The result for one mutant.
 #[derive(Debug, Serialize)]
 struct MutantResult {
     name: &'static str,

@@ -12,7 +12,6 @@ use crate::place::{HostState, Order};
 use crate::replacement::Replacement;
 use crate::torn;
 
-/// A kind of fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
     /// The leader loses power.
@@ -69,7 +68,6 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// All kinds.
     pub const ALL: [Self; 25] = [
         Self::CrashLeader,
         Self::CrashFollower,
@@ -118,7 +116,6 @@ impl Kind {
         matches!(self, Self::NoRounds | Self::NoProposals)
     }
 
-    /// The name in the figures.
     pub const fn name(self) -> &'static str {
         match self {
             Self::CrashLeader => "crash_leader",
@@ -179,10 +176,8 @@ impl Kind {
     }
 }
 
-/// One fault of a plan.
 #[derive(Clone, Copy, Debug)]
 pub struct Fault {
-    /// Its kind.
     pub kind: Kind,
     /// When it starts, in milliseconds.
     pub at: u64,
@@ -359,7 +354,6 @@ pub fn trace(cluster: &Cluster, kind: Kind) -> u64 {
     }
 }
 
-/// Whether a node leads.
 pub fn leads(cluster: &Cluster, node: u64) -> bool {
     let replica = cluster.place(node).replica();
     replica.is_some_and(|replica| replica.status().role == Role::Leader)

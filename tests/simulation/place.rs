@@ -17,12 +17,10 @@ use crate::sim::disk::{SimDisk, SimState};
 pub struct SimFile(Arc<Mutex<Option<String>>>);
 
 impl SimFile {
-    /// Removes the file.
     pub fn remove(&self) {
         *self.0.lock().unwrap() = None;
     }
 
-    /// Its content.
     pub fn text(&self) -> Option<String> {
         self.0.lock().unwrap().clone()
     }
@@ -44,7 +42,6 @@ impl ChecksummedFile for SimFile {
     }
 }
 
-/// An order from outside.
 #[derive(Clone, Copy, Debug)]
 pub enum Order {
     /// Transfer leadership to another node.
@@ -62,15 +59,11 @@ pub type Lines = Arc<Mutex<Vec<Line>>>;
 /// The host of one node. The disk and the files survive the host's crashes.
 #[derive(Clone)]
 pub struct HostState {
-    /// The node's ordinal.
     pub ordinal: u64,
-    /// The disk.
     pub disk: SimDisk,
     /// The cosigner's files: the last signed tree, and the reason if it has stopped.
     pub memory: (SimFile, SimFile),
-    /// The replica that is running now.
     pub running: Arc<Mutex<Option<Replica<SimState>>>>,
-    /// Number of starts.
     pub starts: Arc<AtomicU64>,
     /// The reason why the node has exited by itself.
     pub ended: Arc<Mutex<Option<String>>>,
@@ -106,12 +99,10 @@ pub struct HostState {
     pub compared: Arc<AtomicU64>,
     /// Descriptions of differing states that it found.
     pub differed: Arc<Mutex<Vec<String>>>,
-    /// The trace.
     pub lines: Lines,
 }
 
 impl HostState {
-    /// A new host with an empty disk.
     pub fn new(ordinal: u64, disk: SimDisk, lines: Lines) -> Self {
         Self {
             ordinal,
@@ -140,7 +131,6 @@ impl HostState {
         }
     }
 
-    /// The replica, if it is running.
     pub fn replica(&self) -> Option<Replica<SimState>> {
         self.running.lock().unwrap().clone()
     }
@@ -191,9 +181,7 @@ pub fn now_micros() -> u64 {
 /// Writes the trace of one incarnation. For events that report something as stored, it checks the
 /// disk.
 pub struct Tracer {
-    /// The node's host.
     pub place: HostState,
-    /// The incarnation.
     pub incarnation: u64,
 }
 

@@ -14,13 +14,9 @@ use crate::sim::disk::SimDisk;
 /// A receipt that a client has verified.
 #[derive(Clone, Debug)]
 pub struct Promise {
-    /// The note's number.
     pub number: usize,
-    /// The index of its leaf.
     pub leaf: u64,
-    /// The size of its tree.
     pub size: u64,
-    /// That tree's root.
     pub root: Hash,
     /// The nodes that cosigned it.
     pub signers: Vec<u64>,
@@ -30,16 +26,13 @@ pub struct Promise {
 
 /// The disks of a receipt's signers after a power cut.
 pub struct Remains {
-    /// The receipt.
     pub promise: Promise,
-    /// The signers' disks.
     pub disks: Vec<(u64, SimDisk)>,
 }
 
 /// All receipts of a run, and the results of the checks.
 #[derive(Default)]
 pub struct Promises {
-    /// Every receipt.
     pub all: Vec<Promise>,
     /// Number of signers' disks that were checked.
     pub looked: u64,

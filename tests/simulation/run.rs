@@ -34,7 +34,6 @@ const LONGEST_MS: u64 = 90_000;
 /// The results of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
-    /// Its seed.
     pub seed: u64,
     /// A hash of all events with their times.
     pub history: String,
@@ -57,11 +56,9 @@ pub struct Report {
     /// Time from the end of the faults until every node had applied what was acknowledged
     /// afterwards, in virtual milliseconds.
     pub converged_ms: u64,
-    /// Descriptions of violations.
     pub violations: Vec<String>,
 }
 
-/// Runs one seed.
 pub fn run(seed: u64) -> Report {
     let panics = Panics::watch();
     let plan = plan(seed);

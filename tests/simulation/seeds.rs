@@ -25,7 +25,6 @@ const AT_ONCE: usize = 2;
 /// The total results of all runs.
 #[derive(Debug, Default, Serialize)]
 pub struct Total {
-    /// The name of this line.
     pub name: &'static str,
     /// Number of runs.
     pub seeds: u64,
@@ -51,16 +50,13 @@ pub struct Total {
     pub converged_ms: [u64; 3],
     #[serde(skip)]
     converged: Vec<u64>,
-    /// Seeds that failed.
     pub failed: Vec<u64>,
     /// Real time in seconds.
     pub seconds: u64,
 }
 
-/// The result of a seed's process.
 #[derive(Debug)]
 pub struct SeedResult {
-    /// The seed.
     pub seed: u64,
     /// Its report, unless the run was aborted.
     pub report: Option<Report>,
@@ -209,7 +205,6 @@ pub fn run(
 }
 
 impl Total {
-    /// Adds the result of a run.
     pub fn add(&mut self, ended: &SeedResult) {
         self.seeds += 1;
         if ended.wrong.is_some() {

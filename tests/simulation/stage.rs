@@ -13,14 +13,12 @@ use crate::place::HostState;
 use crate::sim::disk::SimState;
 use crate::sim::net::host;
 
-/// The seed of all keys.
 const KEYS: u64 = 1;
 
 /// The data that all hosts of a run share.
 pub struct SimulationStage {
     /// The election with its keys.
     pub fixture: Fixture,
-    /// Number of nodes.
     pub nodes: u64,
     /// Number of hosts: the nodes, and the spare if a node is replaced.
     pub hosts: u64,
@@ -41,7 +39,6 @@ pub struct SimulationStage {
 
 /// The manifest version in which the spare has the place of a node.
 pub struct Successor {
-    /// The number of its note.
     pub number: usize,
     content: Manifest,
     policies: Vec<Vec<u8>>,
@@ -87,7 +84,6 @@ impl SimulationStage {
         }
     }
 
-    /// Sets the nodes' hosts.
     pub fn set(&self, places: Vec<HostState>) {
         *self.places.lock().unwrap() = places;
     }
@@ -97,7 +93,6 @@ impl SimulationStage {
         1..=self.hosts
     }
 
-    /// A node's cosigner key.
     pub fn cosigner(&self, ordinal: u64) -> CosignerKey {
         cosigner(&self.fixture.content.origin, ordinal)
     }
@@ -145,7 +140,6 @@ impl SimulationStage {
         places.iter().map(clock).collect()
     }
 
-    /// The command that records a note.
     pub fn command(&self, at: UnixMillis, note: Vec<u8>) -> Command {
         if note == self.notes[0].bytes() {
             Command::manifest(at, note, self.fixture.files.clone())

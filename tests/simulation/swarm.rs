@@ -13,11 +13,8 @@ use crate::sim::mutant;
 /// The settings of a run.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// The seed.
     pub seed: u64,
-    /// Number of nodes.
     pub nodes: u64,
-    /// Number of units.
     pub units: u64,
     /// Every node's settings.
     pub config: ReplicaConfig,
@@ -27,7 +24,6 @@ pub struct Plan {
     pub latency: Duration,
     /// Probability that a message is lost with its connection, in millionths.
     pub loss_millionths: u64,
-    /// Number of chairs.
     pub chairs: u64,
     /// Pause between two notes of one chair, in milliseconds.
     pub pause_ms: u64,

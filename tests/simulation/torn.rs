@@ -5,7 +5,6 @@ use crate::cluster::Cluster;
 /// What a power cut has left of a log.
 #[derive(Clone, Copy, Debug)]
 pub struct Tear {
-    /// The node.
     pub node: u64,
     /// Number of lines in the trace before the power cut.
     pub lines_before: usize,
@@ -13,7 +12,6 @@ pub struct Tear {
     pub last: Option<u64>,
     /// The term and the candidate of the remaining vote.
     pub vote: Option<(u64, u64)>,
-    /// Whether a flushed write was lost.
     pub lost_flushed: bool,
 }
 

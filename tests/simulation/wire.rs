@@ -28,10 +28,8 @@ pub struct Request {
     /// Requests the leader's index, for a read on another node.
     #[prost(bool, tag = "4")]
     pub read_index: bool,
-    /// A tree head to be cosigned.
     #[prost(message, optional, tag = "5")]
     pub cosign: Option<Head>,
-    /// A published checkpoint.
     #[prost(bytes = "vec", tag = "6")]
     pub publish: Vec<u8>,
     /// A command for headquarters, for the leader.
@@ -70,7 +68,6 @@ pub struct Digest {
     /// The entry's index.
     #[prost(uint64, tag = "1")]
     pub after: u64,
-    /// The digest.
     #[prost(bytes = "vec", tag = "2")]
     pub digest: Vec<u8>,
 }
@@ -78,19 +75,15 @@ pub struct Digest {
 /// An answer. Fields without a value are empty.
 #[derive(Clone, PartialEq, Message)]
 pub struct Response {
-    /// The encoded outcome.
     #[prost(bytes = "vec", tag = "1")]
     pub outcome: Vec<u8>,
-    /// The receipt of the leaf.
     #[prost(bytes = "vec", tag = "2")]
     pub receipt: Vec<u8>,
     /// The current tree.
     #[prost(message, optional, tag = "3")]
     pub head: Option<Head>,
-    /// The leader's index.
     #[prost(uint64, optional, tag = "4")]
     pub index: Option<u64>,
-    /// A cosignature.
     #[prost(string, tag = "5")]
     pub line: String,
     /// The answering node's clock.
@@ -114,7 +107,6 @@ pub async fn write(stream: &mut TcpStream, message: &impl Message) -> io::Result
     stream.write_all(&bytes).await
 }
 
-/// Reads a message.
 pub async fn read<M: Message + Default>(stream: &mut TcpStream) -> io::Result<M> {
     let length = stream.read_u32().await?;
     let mut bytes = vec![0; length as usize];

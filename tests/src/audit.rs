@@ -16,7 +16,6 @@ use tlog::{Frontier, Hash, LeafHash, leaf_hash};
 pub struct Receipts {
     /// Leaf hash to leaf index, of every receipt that verified.
     pub verified: BTreeMap<LeafHash, u64>,
-    /// Number of receipt files.
     pub files: usize,
     /// Files that did not verify, with the reason.
     pub failed: Vec<String>,
@@ -133,7 +132,6 @@ impl Log {
 /// The results and the state, computed from the leaves alone.
 #[derive(Debug)]
 pub struct Recomputed {
-    /// As the chairs reported.
     pub reported: Results,
     /// With the delegates that the rules award.
     pub recomputed: Results,

@@ -40,12 +40,10 @@ pub struct Desk {
     time: UnixSeconds,
 }
 
-/// A note that has its receipt.
 #[derive(Debug, Clone)]
 pub struct ReceiptedNote {
     /// The effect of recording it, as the node reported it.
     pub effect: Effect,
-    /// The verified receipt.
     pub receipt: Receipt,
     /// The unit's current report, as the node reported it.
     pub head: Option<Head>,
@@ -55,14 +53,12 @@ pub struct ReceiptedNote {
     pub receipted: Duration,
 }
 
-/// The result of sending a note.
 #[derive(Debug)]
 pub enum SendResult {
     /// Recorded, with a verified receipt.
     Receipted(Box<ReceiptedNote>),
     /// Not recorded.
     Refused {
-        /// The reason.
         refusal: Refused,
         /// The unit's current report.
         head: Option<Head>,

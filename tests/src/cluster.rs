@@ -37,7 +37,6 @@ const PATIENCE: Duration = Duration::from_secs(2);
 /// Which nodes have the key that signs the log's checkpoints.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LogKeys {
-    /// All nodes share one key.
     Shared,
     /// Each has its own, as in elections of the first release.
     OfEachNode,
@@ -52,7 +51,6 @@ pub struct Spec {
     pub nodes: u64,
     /// The units that report.
     pub roster: Roster,
-    /// The rules of the night.
     pub rules: Rules,
     /// Outside witnesses that the manifest names and the nodes send checkpoints to.
     pub witnesses: Vec<WitnessPlan>,
@@ -240,7 +238,6 @@ impl Cluster {
             .context("the election has no administrator")
     }
 
-    /// The key file of that administrator.
     pub fn administrators_file(&self) -> PathBuf {
         self.written.folder.join("keys/admin/admin-1.key")
     }

@@ -44,7 +44,6 @@ impl Collector {
         format!("collector = \"http://{}\"\n", self.address)
     }
 
-    /// The spans that have arrived.
     pub fn spans(&self) -> Vec<Span> {
         self.spans.borrow().clone()
     }

@@ -23,7 +23,6 @@ use crate::cluster::Cluster;
 /// The headquarters of a cluster, with people who have cards.
 #[derive(Debug)]
 pub struct Headquarters {
-    /// Connections to the desks.
     pub desks: Desks,
     /// The cards, in the order of their numbers, which start at 1.
     pub cards: Vec<Card>,

@@ -23,7 +23,6 @@ impl Figures {
         }
     }
 
-    /// Adds a count.
     #[must_use]
     pub fn count(mut self, what: &str, count: usize) -> Self {
         self.values.insert(what.to_owned(), json!(count));

@@ -7,12 +7,10 @@ use anyhow::ensure;
 
 use crate::cluster::beside_this_program;
 
-/// The output of `--help`.
 #[derive(Debug)]
 pub struct Help(String);
 
 impl Help {
-    /// The help of a program's command.
     pub fn of(program: &str, words: &[&str]) -> anyhow::Result<Self> {
         let mut command = Command::new(beside_this_program(program)?);
         let output = command.args(words).arg("--help").output()?;

@@ -43,7 +43,6 @@ impl Load {
     }
 }
 
-/// The receipts of a run.
 #[derive(Debug, Default)]
 pub struct LoadReceipts {
     /// When each receipt was verified, by the desk's clock, in order.
@@ -189,19 +188,16 @@ impl FromIterator<Duration> for Times {
 }
 
 impl Times {
-    /// Adds a time.
     pub fn push(&mut self, time: Duration) {
         let place = self.0.partition_point(|earlier| *earlier <= time);
         self.0.insert(place, time);
     }
 
-    /// Adds all times of `others`.
     pub fn append(&mut self, others: &Self) {
         self.0.extend(&others.0);
         self.0.sort_unstable();
     }
 
-    /// Number of times.
     pub fn count(&self) -> usize {
         self.0.len()
     }

@@ -7,7 +7,6 @@ pub struct Block<'a> {
     pub section: &'a str,
     /// The text after the opening fence, such as `sh desk`.
     pub info: &'a str,
-    /// Its lines.
     pub text: String,
 }
 
@@ -44,17 +43,14 @@ pub fn blocks(page: &str) -> Vec<Block<'_>> {
     blocks
 }
 
-/// One step of a page.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Step {
     /// Write this text into this file.
     File {
         /// The path, as the page gives it.
         path: String,
-        /// The content.
         text: String,
     },
-    /// Run this command.
     Command(String),
 }
 

@@ -81,12 +81,10 @@ impl Spares {
         Ok(Self { nodes })
     }
 
-    /// The manifest lines of all spares.
     pub fn lines(&self) -> Vec<NodeLine> {
         self.nodes.iter().map(|node| node.keys.line()).collect()
     }
 
-    /// Starts a spare.
     pub fn start(&mut self, ordinal: u64) -> anyhow::Result<()> {
         let node = self.node(ordinal)?;
         ensure!(node.process.is_none(), "node {ordinal} runs already");

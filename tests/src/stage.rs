@@ -28,7 +28,6 @@ pub const PATIENT_RAFT: &str =
 /// A cluster, a night and a desk. When the stage is dropped, the processes end first, then the folder is removed.
 #[derive(Debug)]
 pub struct Stage {
-    /// The nodes.
     pub cluster: Cluster,
     /// The units and their reports.
     pub night: Night,
@@ -85,7 +84,6 @@ impl Stage {
         Self::prepare_night(night, nodes, Vec::new(), network, LogKeys::Shared)
     }
 
-    /// The canary's key file.
     pub fn canary_key(&self) -> PathBuf {
         self.folder().join("election/chairs/canary.key")
     }
@@ -184,7 +182,6 @@ impl Stage {
         })
     }
 
-    /// The folder of the stage.
     pub fn folder(&self) -> &std::path::Path {
         self.folder.path()
     }
@@ -195,7 +192,6 @@ impl Stage {
         Ok((report.unit.clone(), report.worksheet.clone()))
     }
 
-    /// The chair's key of a unit.
     pub fn chair(&self, unit: &UnitId) -> anyhow::Result<&SignerKey> {
         Ok(&self
             .cluster

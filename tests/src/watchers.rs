@@ -169,7 +169,6 @@ pub async fn headline(page: SocketAddr) -> anyhow::Result<String> {
     page_text(page, "aria-live=\"polite\">").await
 }
 
-/// The first problem of that page.
 pub async fn first_problem(page: SocketAddr) -> anyhow::Result<String> {
     page_text(page, "<span id=\"says-0\">").await
 }

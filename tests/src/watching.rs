@@ -57,7 +57,6 @@ pub struct Watching {
 pub struct Notification {
     /// The receiver: `pager`, `desk` or `dead-mans-switch`.
     pub receiver: String,
-    /// The name of the alert.
     pub alert: String,
     /// The node's id, if the alert is about one node.
     pub instance: Option<String>,
@@ -65,7 +64,6 @@ pub struct Notification {
     pub summary: String,
     /// What it means for chairs.
     pub description: String,
-    /// What to do first.
     pub first_step: String,
     /// The address of its runbook.
     pub link: String,
@@ -150,7 +148,6 @@ impl Watching {
         Ok(())
     }
 
-    /// Prometheus' address.
     pub const fn address(&self) -> SocketAddr {
         self.prometheus
     }

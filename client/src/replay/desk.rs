@@ -26,7 +26,6 @@ pub struct Noted {
 /// Signs and applies one note after the other.
 #[derive(Debug)]
 pub struct Desk<'a> {
-    /// The keys that sign.
     pub keys: &'a Keys,
     bundle: &'a Bundle,
     random: SeededRandom,

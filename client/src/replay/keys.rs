@@ -63,7 +63,6 @@ impl Keys {
         }
     }
 
-    /// The first key of a role.
     pub fn one(&self, role: Role) -> Result<&SignerKey, Error> {
         let keys = self.people.get(&role);
         keys.and_then(|keys| keys.first())

@@ -61,9 +61,5 @@ pub enum Error {
     Replay(#[from] ledger::ReplayError),
     /// A key file is missing or damaged.
     #[error("read `{path}`: {why}")]
-    Key {
-        path: String,
-        /// What is wrong with it.
-        why: String,
-    },
+    Key { path: String, why: String },
 }

@@ -20,7 +20,6 @@ pub(crate) fn fixture(units: u64) -> Fixture {
     Fixture::new(Night::generate(7, &Scale::units(units)), 3, 7)
 }
 
-/// Opens the fixture's election.
 pub(crate) fn election(fixture: &Fixture) -> Election {
     Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap()
 }

@@ -51,7 +51,6 @@ pub(crate) enum Manner {
 pub(crate) struct Responses {
     /// How it answers notes, or whether it answers at all.
     pub(crate) manner: Manner,
-    /// Its status, with the members.
     pub(crate) status: v1::NodeStatus,
     /// Its answer to every administrator's order. It accepts the order without carrying it out. After a drain it
     /// reports a new process, as if it had been restarted immediately.

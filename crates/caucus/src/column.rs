@@ -26,7 +26,6 @@ pub struct ColumnId(
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Column {
     pub id: ColumnId,
-    /// Its name for people.
     pub name: String,
 }
 
@@ -69,7 +68,6 @@ impl ColumnId {
         (has_letter && is_allowed).then_some(Self(id))
     }
 
-    /// The id as it was read.
     pub fn as_str(&self) -> &str {
         let text = self.0.split(|byte| *byte == 0).next().unwrap_or_default();
         // An id is always ASCII, so the conversion never fails.

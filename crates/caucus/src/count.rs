@@ -52,7 +52,6 @@ macro_rules! counts {
                 parse_number(text).map(Self)
             }
 
-            /// The number.
             pub const fn get(self) -> u64 {
                 self.0
             }

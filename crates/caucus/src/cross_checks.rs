@@ -53,7 +53,6 @@ pub struct Prints {
 }
 
 impl Prints {
-    /// A sheet's prints.
     pub fn of(rules: &Rules, worksheet: &Worksheet) -> Self {
         let columns = compared_columns(rules);
         let mut all_text = String::with_capacity(PRINT_CAPACITY.saturating_mul(columns.len()));
@@ -244,7 +243,6 @@ impl Finding {
         Self::new(FindingCode::KeyDoubted, Vec::new(), detail)
     }
 
-    /// A reviewer has a question.
     pub fn asked(question: &str) -> Self {
         Self::new(FindingCode::Asked, Vec::new(), String::from(question))
     }

@@ -21,7 +21,6 @@ pub struct Edit {
     text: String,
 }
 
-/// What an edit changes.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 pub enum EditSubject {
     /// A group that the rules do not have yet.
@@ -29,7 +28,6 @@ pub enum EditSubject {
     NewGroup(GroupId),
     #[display("county {_0}")]
     County(CountyId),
-    /// The district of a precinct.
     #[display("the district of precinct {_0}")]
     District(UnitId),
     /// A group's name. With the row of a contest, that contest's name.
@@ -72,7 +70,6 @@ impl Edit {
         }
     }
 
-    /// What it changes.
     pub const fn subject(&self) -> &EditSubject {
         &self.subject
     }

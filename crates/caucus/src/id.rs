@@ -173,7 +173,6 @@ impl ContestId {
         Token::parse(text).filter(|_| is_id).map(Self)
     }
 
-    /// The id as it was read.
     pub fn as_str(&self) -> &str {
         self.0.as_str()
     }
@@ -213,7 +212,6 @@ impl SubmissionId {
         Self(bytes)
     }
 
-    /// The bits.
     pub const fn as_bytes(&self) -> &[u8; 16] {
         &self.0
     }

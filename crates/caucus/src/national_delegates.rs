@@ -85,7 +85,6 @@ impl NationalDelegates {
 }
 
 impl Allocation {
-    /// A group's seats.
     pub fn of(&self, group: &GroupId) -> Delegates {
         self.by.get(group).copied().unwrap_or_default()
     }

@@ -93,7 +93,6 @@ impl OpenReason {
     }
 }
 
-/// The area of a total.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum OutlookArea {
     /// The whole contest.
@@ -158,7 +157,6 @@ pub struct OpenQuestion {
     pub pool: Option<PoolId>,
 }
 
-/// The outlook of one area.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outlook {
     pub contest: OutlookArea,

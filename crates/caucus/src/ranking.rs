@@ -53,7 +53,6 @@ pub struct Line {
     pub place: usize,
     /// Its votes, or its state delegate equivalents.
     pub total: Sde,
-    /// Whether it has a seat.
     pub seat: Seat,
     /// Whether it has withdrawn. It keeps its place.
     pub withdrawn: bool,

@@ -16,7 +16,6 @@ pub enum RefusalClass {
     Invalid,
     /// The note contradicts something recorded. A person must compare both.
     Conflict,
-    /// The key was revoked.
     Revoked,
     /// The election has no manifest yet.
     NotBegun,
@@ -39,7 +38,6 @@ pub trait ReadValue<T> {
 
 /// Stores the values that a refusal carries.
 pub trait WriteValue<T> {
-    /// Appends a value.
     fn write_value(&mut self, value: &T);
 }
 
@@ -101,9 +99,7 @@ macro_rules! refusals {
 refusals! {
     /// The note is longer than its type may be.
     TooLarge {
-        /// Its length.
         bytes: u64,
-        /// The limit.
         limit: u64,
     }, TooLarge, "too_large",
         "the note has {bytes} bytes, the limit is {limit}",
@@ -112,7 +108,6 @@ refusals! {
     Malformed {
         /// The first line that is wrong, from 1.
         line: u32,
-        /// What is wrong with it.
         what: String,
     }, Invalid, "malformed",
         "line {line}: {what}",
@@ -170,9 +165,7 @@ refusals! {
     VoucherUnknown, Unfit, "voucher_unknown",
         "the voucher is not one of this unit's",
         "have the voucher read out again, letter by letter, and check the unit";
-    /// The voucher was used before.
     VoucherUsed {
-        /// The leaf that used it.
         leaf: u64,
     }, Unfit, "voucher_used",
         "the voucher was used in leaf {leaf}",

@@ -42,7 +42,6 @@ impl ResultRow {
 /// All published rows. Each list has every group of the rules, ascending, and in a count the room.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Results {
-    /// The basis of the rows.
     pub basis: Basis,
     /// The whole contest.
     pub statewide: Vec<ResultRow>,

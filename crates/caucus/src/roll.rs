@@ -41,7 +41,6 @@ pub struct RollEntry {
 /// The content of a line: a key or a voucher.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RollKind {
-    /// A key for a slot.
     Key {
         slot: Slot,
         /// The verifier key as text.

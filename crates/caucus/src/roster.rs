@@ -37,7 +37,6 @@ pub struct County {
     pub worth: CountyWorth,
     /// The congressional district that all its precincts count for, if there is one.
     pub district: Option<DistrictId>,
-    /// Its name for people.
     pub name: String,
 }
 
@@ -63,14 +62,12 @@ pub struct Unit {
     pub id: UnitId,
     /// Precinct or satellite.
     pub kind: Kind,
-    /// Its name for people.
     pub name: String,
 }
 
 /// What sort of site a unit is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Kind {
-    /// A precinct of a county.
     Precinct {
         /// The section of its county.
         county: CountyId,

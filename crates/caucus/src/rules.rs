@@ -64,9 +64,7 @@ pub struct Rules {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Group {
-    /// Its id on sheets.
     pub id: GroupId,
-    /// Its name for people.
     pub name: String,
 }
 
@@ -234,12 +232,10 @@ impl Rules {
         self.groups.get(index.ok()?)
     }
 
-    /// The form of its sheets.
     pub const fn form(&self) -> &Form {
         &self.form
     }
 
-    /// Whether a sheet has this cell.
     pub fn has(&self, cell: &Cell) -> bool {
         let columns = match &cell.group {
             None => self.form.precinct_columns.as_slice(),

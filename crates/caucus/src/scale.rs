@@ -96,7 +96,6 @@ impl Scaled {
         self.0 == Natural::default()
     }
 
-    /// The sum.
     #[must_use]
     pub fn plus(&self, other: &Self) -> Self {
         let sum = self

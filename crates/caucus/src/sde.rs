@@ -65,7 +65,6 @@ impl Sde {
         Self(ratio)
     }
 
-    /// The value.
     pub(crate) const fn ratio(&self) -> &BigRational {
         &self.0
     }
@@ -115,7 +114,6 @@ impl Sde {
         Self(product(&self.0, &factor.0))
     }
 
-    /// The sum.
     #[must_use]
     pub fn plus(&self, other: &Self) -> Self {
         Self(sum(&self.0, &other.0))

@@ -80,7 +80,6 @@ impl Tie {
         })
     }
 
-    /// What it was about.
     pub const fn kind(&self) -> TieKind {
         self.kind
     }

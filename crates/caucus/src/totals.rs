@@ -71,7 +71,6 @@ pub struct Totals {
     /// By district: its precincts, without the pools that count for it. Counties without a district are only in the
     /// sums of the contest.
     pub districts: BTreeMap<DistrictId, PrecinctsTotal>,
-    /// All precincts of the contest.
     pub precincts: PrecinctsTotal,
 }
 
@@ -295,7 +294,6 @@ impl Totals {
         Ok(())
     }
 
-    /// Units counted.
     pub fn units(&self) -> u64 {
         let pools = self.pools.values().map(|pool| pool.units);
         pools.fold(self.precincts.units, u64::saturating_add)

@@ -17,7 +17,6 @@ macro_rules! words {
                 match self { $(Self::$word => $text,)* }
             }
 
-            /// Reads the word.
             $vis fn parse(word: &str) -> Option<Self> {
                 Self::ALL.into_iter().find(|one| one.as_str() == word)
             }

@@ -46,7 +46,6 @@ pub type RawRow = BTreeMap<String, i64>;
 /// One game of chance as typed. The groups may be in any order.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RawTie {
-    /// What it was about.
     pub kind: TieKind,
     /// Who took part.
     pub groups: Vec<String>,
@@ -88,7 +87,6 @@ impl<N> Worksheet<N> {
         &self.cells
     }
 
-    /// The content of a cell.
     pub fn get(&self, cell: &Cell) -> Option<&N> {
         let index = self.cells.binary_search_by(|(listed, _)| listed.cmp(cell));
         self.cells.get(index.ok()?).map(|(_, number)| number)

@@ -18,7 +18,6 @@ pub struct JournalEntry {
     pub at_ms: u64,
     /// The time of day in Unix seconds.
     pub time: u64,
-    /// What happened.
     pub event: Event,
 }
 
@@ -31,7 +30,6 @@ pub enum Event {
         /// Units that have reported since the plan was made. They are not played or scored.
         left_out: Vec<String>,
     },
-    /// A step has ended.
     Step(StepResult),
     /// The nodes were asked for their status.
     Nodes {

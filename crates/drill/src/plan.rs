@@ -110,7 +110,6 @@ pub struct Player {
 }
 
 impl Plan {
-    /// The length of the drill.
     pub fn length(&self) -> Duration {
         Duration::from_mins(self.minutes.into())
     }

@@ -14,7 +14,6 @@ pub struct Step<'p> {
     /// When it is due, from the start.
     pub at: Duration,
     pub unit: &'p UnitId,
-    /// What is done.
     pub action: Action<'p>,
 }
 

@@ -114,7 +114,6 @@ pub struct CandidateList {
     pub names: Vec<String>,
     /// Seats, marks and threshold.
     pub winning: Winning,
-    /// National delegates.
     pub delegates: DelegateSettings,
     /// Why the file may mean several seats, although it states none.
     pub seats_doubt: Option<String>,

@@ -7,11 +7,9 @@ use crate::people::{ListedPerson, MAX_CARD, line_error, role_name};
 
 #[derive(Debug)]
 pub struct NumberedPerson {
-    /// The person, as the list has them.
     pub person: ListedPerson,
     /// The number of the new card.
     pub number: u32,
-    /// The holder of the card that ends.
     pub replaced_holder: Option<CardHolder>,
 }
 

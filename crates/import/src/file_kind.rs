@@ -15,7 +15,6 @@ pub enum ExpectedFileKind {
     Rules,
     /// The public keys that may report for each unit.
     Roll,
-    /// The people at headquarters.
     People,
     /// A folder with published releases.
     Releases,

@@ -90,7 +90,6 @@ fn filled_columns(table: &Table) -> impl Iterator<Item = usize> {
     columns.filter_map(move |(index, name)| (!name.is_empty() || has_value(index)).then_some(index))
 }
 
-/// The guessed meaning of each column.
 #[derive(Debug)]
 pub struct GuessedColumns {
     /// The meaning, the column's name, and its value in the first row.

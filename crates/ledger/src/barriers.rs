@@ -18,7 +18,6 @@ use crate::certification;
 use crate::rows::{self, UnitChange};
 use crate::tables::{Fault, Tables};
 
-/// The newest barrier for this act.
 pub(crate) fn newest<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
     let certification = || Ok(certification::newest(tables)?.map(|(leaf, ..)| leaf));
     match act {

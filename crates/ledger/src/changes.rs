@@ -20,7 +20,6 @@ use crate::value::Value;
 /// One row to write (`Some`) or to delete (`None`).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Row {
-    /// The table it belongs to.
     pub table: Table,
     pub key: Vec<u8>,
     /// Its new value; `None` deletes it.
@@ -32,7 +31,6 @@ pub struct Row {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 #[must_use = "changes that are not written are lost, and the next command would be applied to another state"]
 pub struct Changes {
-    /// The rows to write.
     pub rows: Vec<Row>,
 }
 

@@ -27,7 +27,6 @@ pub struct Command {
     /// When it was proposed. [`apply`](crate::apply()) never lets the recorded time go back, and decides nothing by
     /// it.
     pub at: UnixMillis,
-    /// What to do.
     pub act: Act,
 }
 

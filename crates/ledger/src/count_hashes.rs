@@ -24,7 +24,6 @@ pub(crate) struct CountHashes {
     /// The hash of all columns. Units that share it are under review.
     pub(crate) whole_sheet: Option<Hash>,
     pub(crate) columns: Vec<(ColumnId, Hash)>,
-    /// The leaf of the sheet.
     pub(crate) leaf: LeafIndex,
 }
 

@@ -111,7 +111,6 @@ fn violation(table: Table, what: &'static str) -> Broken {
     Broken::Row { table, what }
 }
 
-/// All leaves in their order.
 fn read_leaves<T: Tables>(tables: &T) -> Result<Vec<Vec<u8>>, Broken> {
     let leaves = rows::LEAVES.all(tables)?;
     let indices = leaves.iter().map(|(index, _)| index.get());

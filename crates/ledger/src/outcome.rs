@@ -7,7 +7,6 @@ use tlog::{LeafHash, LeafIndex};
 /// A leaf by its index and its hash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LeafRef {
-    /// Its index in the tree.
     pub index: LeafIndex,
     /// Its RFC 6962 leaf hash.
     pub hash: LeafHash,
@@ -94,7 +93,6 @@ impl Effect {
 pub enum Outcome<R = Refusal> {
     /// The note is a leaf.
     Recorded {
-        /// The effect of recording it.
         effect: Effect,
         leaf: LeafRef,
         /// The head of the unit that the note is about, if it has one.

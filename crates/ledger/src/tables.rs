@@ -151,11 +151,7 @@ pub enum Fault {
     },
     /// A row is not in the form that this crate writes.
     #[error("row of table `{table}` is corrupt: {what}")]
-    Corrupt {
-        table: Table,
-        /// What is wrong with it.
-        what: &'static str,
-    },
+    Corrupt { table: Table, what: &'static str },
 }
 
 pub(crate) const fn corrupt(table: Table, what: &'static str) -> Fault {

@@ -19,7 +19,6 @@ pub struct HeldUnits {
     pub pools: BTreeMap<PoolId, u64>,
 }
 
-/// All sums on one basis.
 pub(crate) fn read_sums<T: Tables>(tables: &T, key: SumsKey) -> Result<Totals, Fault> {
     let counties = rows::COUNTY_TOTALS.with_prefix(tables, &key)?;
     let pools = rows::POOL_TOTALS.with_prefix(tables, &key)?;

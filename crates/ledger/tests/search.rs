@@ -18,7 +18,6 @@ use stage::{Guards, Ids, STARTS, SearchStage, Unchecked};
 
 const SAFEGUARDS: Guards = Guards::Safeguards(RuleLevel::NEWEST);
 
-/// The steps of a drawn path.
 const DRAWN_STEPS: usize = 24;
 
 /// A state, and what the people who led to it know.

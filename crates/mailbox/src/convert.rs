@@ -46,7 +46,6 @@ impl ExternalFormat {
         is_heif.then_some(Self::Heif)
     }
 
-    /// Its name in a sentence.
     const fn name(self) -> &'static str {
         match self {
             Self::Heif => "a photograph in the format HEIC",

@@ -30,7 +30,6 @@ pub enum Unfit {
     /// It is another kind of file, according to its first bytes.
     #[error("is {0}, not a photograph")]
     Is(&'static str),
-    /// Its kind is unknown.
     #[error("is not a photograph")]
     Unknown,
     #[error("would be larger than any photograph when unpacked")]

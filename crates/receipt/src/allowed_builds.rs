@@ -30,7 +30,6 @@ pub struct BuildName(String);
 /// The builds that may take part.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AllowedBuilds {
-    /// Every build.
     Any,
     /// Only these builds. The set is never empty.
     Only(BTreeSet<BuildName>),
@@ -115,7 +114,6 @@ impl BuildFreeze {
         bytes.starts_with(HEADING.as_bytes())
     }
 
-    /// The text that is signed.
     pub fn text(&self) -> String {
         self.to_string()
     }

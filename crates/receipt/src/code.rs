@@ -138,7 +138,6 @@ impl VoucherCode {
     }
 }
 
-/// The first `N` bytes of a hash.
 pub(crate) fn first_bytes<const N: usize>(hash: &[u8]) -> [u8; N] {
     core::array::from_fn(|index| hash.get(index).copied().unwrap_or(0))
 }

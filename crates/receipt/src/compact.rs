@@ -252,7 +252,6 @@ impl CompactReceipt {
         ShortCode::of_leaf(&self.leaf)
     }
 
-    /// The claimed index of the leaf.
     pub fn index(&self) -> LeafIndex {
         LeafIndex::new(self.index.into())
     }

@@ -25,7 +25,6 @@ enum PinnedHash {
 }
 
 impl Fingerprint {
-    /// The whole fingerprint.
     pub const fn of(genesis: Hash) -> Self {
         Self(PinnedHash::Whole(genesis))
     }

@@ -23,7 +23,6 @@ pub struct Founder<'f> {
     pub incarnation: &'f str,
     /// The address for the other nodes.
     pub peer_address: &'f str,
-    /// The address for clients.
     pub api_address: &'f str,
 }
 

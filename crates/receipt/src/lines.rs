@@ -252,7 +252,6 @@ pub(crate) fn parse_or_dash<T>(
     read(text).map(Some).ok_or(InvalidValue)
 }
 
-/// The text of a hash, or `-`.
 pub(crate) fn hash_or_dash(hash: Option<&Hash>) -> String {
     hash.map_or_else(|| "-".to_string(), b64::encode_hash)
 }

@@ -53,7 +53,6 @@ pub struct Order {
     /// - For `drain`, `resume` and `resume-cosigning`: the start time of the node's process.
     /// - For `found`: zero.
     pub expects: u64,
-    /// The action.
     pub verb: OrderVerb,
 }
 
@@ -66,13 +65,11 @@ pub enum OrderVerb {
     /// A node joins as a non-voting member.
     #[display("add {ordinal} {incarnation} {peer_address} {api_address}")]
     Add {
-        /// Its ordinal in the manifest.
         ordinal: u64,
         /// The incarnation of its data directory, 32 lower-case hexadecimal digits.
         incarnation: String,
         /// The address for the other nodes.
         peer_address: String,
-        /// The address for clients.
         api_address: String,
     },
     /// Exactly these nodes vote.
@@ -120,7 +117,6 @@ impl Order {
         }
     }
 
-    /// The text that is signed.
     pub fn text(&self) -> String {
         self.to_string()
     }

@@ -137,7 +137,6 @@ impl UnverifiedReceipt {
         &self.entry
     }
 
-    /// The claimed index of the leaf.
     pub const fn index(&self) -> LeafIndex {
         self.index
     }

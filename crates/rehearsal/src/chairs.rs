@@ -54,14 +54,12 @@ pub struct Pace {
     pub in_flight: usize,
 }
 
-/// A step that has its answer.
 #[derive(Debug)]
 pub struct PlayedStep<'p> {
     pub step: Step<'p>,
     pub answer: Answer,
     /// The clock at the first attempt.
     pub sent: Duration,
-    /// The clock at the answer.
     pub answered: Duration,
 }
 

@@ -23,7 +23,6 @@ use crate::chairs::{Answer, PlayedStep};
 use crate::error::{FolderError, unreadable, unwritable};
 use crate::photograph::{Album, photograph};
 
-/// The file with the [`SavedPlan`].
 pub const PLAN_FILE: &str = "plan.json";
 /// The file with the players' numbers, for `tally headquarters chairs`.
 pub const CHAIRS_LIST: &str = "chairs.csv";
@@ -62,7 +61,6 @@ pub enum PlanFormat {
 
 #[derive(Debug)]
 pub struct Drill {
-    /// The folder with its files.
     pub folder: PathBuf,
     /// The content of its `plan.json`.
     pub saved: SavedPlan,
@@ -169,7 +167,6 @@ impl Drill {
         journal.map_err(unreadable(&self.folder.join(JOURNAL_FILE)))
     }
 
-    /// Continues the journal and the drill's clock.
     pub fn continue_journal(&self, clock: SystemClock) -> Result<JournalWriter, FolderError> {
         self.write(JOURNAL_FILE, &self.complete_lines()?)?;
         let path = self.folder.join(JOURNAL_FILE);

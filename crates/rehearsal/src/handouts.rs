@@ -18,7 +18,6 @@ pub const DRILL_LEADER_PDF: &str = "leader.pdf";
 /// The file with the figures that players read on the telephone.
 pub const CALLERS_PDF: &str = "callers.pdf";
 
-/// A document of a drill.
 pub(crate) fn document(footer: &str, blocks: Vec<Block>) -> Statement {
     Statement {
         banner: "REHEARSAL".to_owned(),

@@ -30,11 +30,9 @@ const HEADER: [&str; 5] = [
 ];
 const LEGEND: &str = "Flagged: came under review. Time to fix: the median, from when the chair reported or should have.";
 
-/// The score in words.
 #[derive(Debug)]
 pub struct ScorePage<'a> {
     pub drill: &'a Drill,
-    /// What it has done.
     pub journal: &'a Journal,
     pub records: &'a Records,
     pub score: &'a Score,

@@ -22,10 +22,7 @@ pub enum Error {
     },
     /// The call is invalid: a setting or a membership is wrong.
     #[error("{what}")]
-    Invalid {
-        /// What is wrong with it.
-        what: String,
-    },
+    Invalid { what: String },
     /// The membership has changed since the caller read it, or a change is in progress. Nothing was
     /// written. Read the membership again, then decide again.
     #[error(

@@ -27,7 +27,6 @@ impl FlushTimes {
         self.0.lock().pending.push_back(Instant::now());
     }
 
-    /// Ends the oldest flush.
     pub(crate) fn end(&self) {
         let mut flushes = self.0.lock();
         let duration = flushes.pending.pop_front().map(|start| start.elapsed());

@@ -317,7 +317,6 @@ impl<S: State> Replica<S> {
         drop(wait.await);
     }
 
-    /// The state, for reading.
     pub fn state(&self) -> &Arc<S> {
         &self.inner.state
     }

@@ -23,7 +23,6 @@ use crate::{Replica, ReplicaStatus, Role};
 /// What happens to a voter that loses its vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FormerVoter {
-    /// It is removed from the cluster.
     Remove,
     /// It stays a member without a vote.
     KeepAsLearner,

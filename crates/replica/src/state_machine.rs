@@ -310,7 +310,6 @@ mod tests {
     use crate::suite::sim::disk::SimDisk;
     use crate::types::LeaderId;
 
-    /// Records all events.
     #[derive(Default)]
     struct EventRecorder(Mutex<Vec<Event>>);
 

@@ -27,7 +27,6 @@ pub enum Event {
     /// A vote is on its disk: for `node` in `term` or, if `committed`, for `node` as the leader.
     Voted {
         term: u64,
-        /// The node that the vote is for.
         node: u64,
         /// Whether a majority is known to have voted for it.
         committed: bool,

@@ -53,7 +53,6 @@ impl Authority {
         }
     }
 
-    /// Credentials of node `ordinal`.
     fn node(&self, ordinal: u64) -> PeerTls {
         let name = format!("n{ordinal}.tally.internal");
         let mut params = CertificateParams::new(vec![name]).unwrap();

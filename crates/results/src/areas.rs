@@ -12,7 +12,6 @@ use crate::publication::{Publication, Published, UnitRow};
 /// and neither is ever published under the other's name.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub struct Counts {
-    /// Units of the roster.
     pub units: u64,
     /// Units whose figures are released.
     pub reported: u64,
@@ -63,7 +62,6 @@ pub fn percent_rounded_down(part: u64, whole: u64) -> String {
 pub(crate) struct Area<'a> {
     pub(crate) place: PlaceId<'a>,
     pub(crate) name: &'a str,
-    /// The district that it belongs to.
     pub(crate) district: Option<&'a DistrictId>,
     pub(crate) counts: Counts,
     pub(crate) counts_without_test_line: Counts,

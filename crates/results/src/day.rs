@@ -28,7 +28,6 @@ const SECONDS_PER_DAY: u64 = 86_400;
 const MAX_OFFSET_SECONDS: i32 = 14 * 3600;
 
 impl Day {
-    /// The day, if it exists.
     pub fn new(year: u16, month: u8, day: u8) -> Option<Self> {
         let year = i16::try_from(year).ok().filter(|year| *year >= 1)?;
         let date = Date::new(year, month.try_into().ok()?, day.try_into().ok()?);

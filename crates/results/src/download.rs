@@ -28,7 +28,6 @@ impl Download {
     /// The sentence for a caller that names no file.
     pub const CHOICES: &'static str = "the formats are press, csv, csv-wide, json and nist";
 
-    /// Reads the word of [`Self::as_str`].
     pub fn parse(word: &str) -> Option<Self> {
         let press = (word == Self::Press.as_str()).then_some(Self::Press);
         press.or_else(|| Format::parse(word).map(Self::Data))

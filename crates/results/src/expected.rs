@@ -19,17 +19,13 @@ use crate::publication::{Figures, Publication, UnitRow};
 words! {
     /// A value that is not a group's figure.
     pub(crate) Field {
-        /// The election.
         Election "election",
-        /// The title of the election.
         Title "title",
         /// One of several contests. No column can have this word or the next two, because they have a space.
         Contest "id of the contest",
-        /// Its name.
         ContestName "name of the contest",
         /// The ids of the units that have a contest.
         ContestUnits "units of the contest",
-        /// The publisher.
         Issuer "issuer",
         /// Live or rehearsal.
         Mode "mode",
@@ -43,13 +39,11 @@ words! {
         LogRoot "log_root",
         /// The program.
         Build "build",
-        /// Hash of the rule file.
         RulesHash "rules_hash",
         /// How official the results are.
         ResultStatus "result_status",
         /// When two publishers certified them.
         CertifiedAt "certified_at",
-        /// The name of the place.
         Name "name",
         /// `withdrawn`, for a group that has withdrawn. No column can have this word, because it has a space.
         Candidacy "state of candidacy",
@@ -65,13 +59,11 @@ words! {
         Standing "standing",
         /// Marks in addition to the standing.
         Marks "marks",
-        /// Codes of findings.
         Findings "findings",
         /// Version of the sheet.
         SheetVersion "seq",
         /// Index in the log.
         Leaf "leaf",
-        /// Hash of the leaf.
         LeafHash "leaf_hash",
         /// Delegates that no group is certain to get.
         Undecided "undecided",
@@ -101,13 +93,9 @@ words! {
         TestLine "test_line",
         /// The FIPS code of a county, or of a unit's county.
         Fips "fips_code",
-        /// The outcome in words.
         Outcome "outcome_text",
-        /// The names of the elected.
         Elected "outcome_elected",
-        /// Whether a question has passed.
         Passed "outcome_passed",
-        /// Whether the outcome is final.
         Final "outcome_final",
         /// `winner`, for a candidate whose election is certified.
         Winner "state after the election",

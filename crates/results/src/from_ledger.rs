@@ -18,7 +18,6 @@ use crate::summary::Summary;
 /// The facts of a publication that are not in the log: who publishes, and when.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Edition {
-    /// The publisher.
     pub issuer: Issuer,
     /// The day of the caucuses in the local calendar.
     pub day: Day,

@@ -58,7 +58,6 @@ pub enum NoMap {
     #[error("{state} has no county called {}", names.join(" or "))]
     Unknown {
         state: &'static str,
-        /// The names in the roster.
         names: Vec<String>,
     },
     /// The names of these states.
@@ -107,7 +106,6 @@ impl Map {
         }
     }
 
-    /// The state's name.
     pub const fn state(&self) -> &'static str {
         self.state
     }

@@ -128,7 +128,6 @@ impl Night {
         }))
     }
 
-    /// The sums on one basis.
     pub fn on(&self, basis: Basis) -> Option<&Results> {
         self.results.iter().find(|results| results.basis == basis)
     }

@@ -105,7 +105,6 @@ impl OpenPrecincts {
         self.precincts.get(unit).map(|it| it.reason)
     }
 
-    /// One of them.
     pub fn unit(&self, unit: &UnitId) -> Option<&Unit> {
         self.precincts.get(unit).map(|it| &it.unit)
     }

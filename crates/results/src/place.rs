@@ -9,13 +9,9 @@ words! {
     pub(crate) Level {
         /// The whole publication.
         Document "publication",
-        /// The state.
         State "state",
-        /// A congressional district.
         District "district",
-        /// A county.
         County "county",
-        /// A satellite pool.
         Pool "pool",
         /// A precinct or satellite.
         Unit "unit",

@@ -28,7 +28,6 @@ pub struct Publication {
     pub title: String,
     /// Every file says if this is a rehearsal, so that it is never mistaken for the real election.
     pub mode: ElectionKind,
-    /// The publisher.
     pub issuer: Issuer,
     /// The day of the caucuses in the local calendar.
     pub day: Day,
@@ -38,7 +37,6 @@ pub struct Publication {
     pub build: String,
     /// SHA-256 of the rule file in force.
     pub rules_hash: Hash,
-    /// The log from which it was read.
     pub log: LogHead,
     /// Counties and units in force.
     pub roster: Roster,
@@ -107,14 +105,12 @@ pub enum Report {
     Silent,
     /// The unit has a current report, and its figures are not released.
     Withheld(Head),
-    /// The figures are released.
     Released(Head, Box<Figures>),
 }
 
 /// The leaf of a unit's current report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Head {
-    /// Its index in the log.
     pub leaf: LeafIndex,
     /// Its hash, which the chair's receipt contains.
     pub hash: LeafHash,
@@ -299,7 +295,6 @@ impl Publication {
 }
 
 impl Report {
-    /// As a word.
     pub const fn published(&self) -> Published {
         match self {
             Self::Silent => Published::Silent,

@@ -105,7 +105,6 @@ impl Summary {
         }))
     }
 
-    /// The rules of the contest.
     pub fn rules(&self) -> &Rules {
         &self.rules
     }

@@ -30,7 +30,6 @@ pub struct Parts {
     pub nodes: Vec<NodeLine>,
     /// Nodes that may replace another.
     pub spares: Vec<NodeLine>,
-    /// Outside witnesses.
     pub witnesses: Vec<WitnessLine>,
     /// When the caucuses begin.
     pub opens: UnixSeconds,

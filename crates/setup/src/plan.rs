@@ -31,7 +31,6 @@ pub struct Plan {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WitnessPlan {
-    /// Its line in the manifest.
     pub line: WitnessLine,
     /// The address at which nodes reach it: `https://…`, or `http://…` on this machine.
     pub url: String,

@@ -64,7 +64,6 @@ pub enum TableError {
     #[error("read `{path}`")]
     NotText {
         path: String,
-        /// What it is instead.
         #[source]
         source: NotText,
     },
@@ -72,7 +71,6 @@ pub enum TableError {
     #[error("read `{path}`")]
     TooLarge {
         path: String,
-        /// The limit that it is above.
         #[source]
         source: Limit,
     },
@@ -98,11 +96,7 @@ pub enum TableError {
     },
     /// A field is not valid.
     #[error("{}; {}", printable::line(&format!("{place}: {wrong}")), .wrong.advice())]
-    Field {
-        place: Location,
-        /// What is wrong there.
-        wrong: FieldError,
-    },
+    Field { place: Location, wrong: FieldError },
 }
 
 /// Why a workbook gives no table.
@@ -195,11 +189,7 @@ pub enum FieldError {
     NotADecimal(String),
     /// A count of more people than the unit's attendance in the same row.
     #[error("{count} people, but only {attendees} signed in")]
-    AboveAttendance {
-        count: u64,
-        /// The attendance.
-        attendees: u64,
-    },
+    AboveAttendance { count: u64, attendees: u64 },
     /// The attendance differs from the unit's other rows.
     #[error("`{here}`, but `{before}` in the unit's first row")]
     OtherAttendance {

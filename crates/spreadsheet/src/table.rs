@@ -243,7 +243,6 @@ impl Table {
         &self.header
     }
 
-    /// The rows in their order.
     pub fn rows(&self) -> impl Iterator<Item = Row<'_>> {
         self.rows.iter().map(|Record { line, cells, .. }| Row {
             table: self,

@@ -72,7 +72,6 @@ impl DataDir {
         })
     }
 
-    /// The directory.
     pub fn root(&self) -> &Path {
         &self.root
     }

@@ -24,7 +24,6 @@ pub enum Error {
         path: PathBuf,
         /// The owner found there.
         found: String,
-        /// The owner that was expected.
         expected: String,
     },
     /// The data on disk is not what was written. The node must not run on it.
@@ -37,19 +36,13 @@ pub enum Error {
     },
     /// The data on disk was written by another version of the node. No damage was found.
     #[error("{what}; run the version of the node that wrote it")]
-    OtherVersion {
-        /// What was found.
-        what: String,
-    },
+    OtherVersion { what: String },
     /// The log has stopped after an earlier error and accepts nothing more: end the process.
     #[error("the log writer has stopped: {reason}")]
     Stopped { reason: String },
     /// The call breaks a rule of this crate, which is a bug of the caller. Nothing was changed.
     #[error("{what}")]
-    Misuse {
-        /// The rule.
-        what: String,
-    },
+    Misuse { what: String },
     /// The operating system or RocksDB failed. It is unknown whether a write took place.
     #[error("{action}")]
     Disk {

@@ -34,7 +34,6 @@ pub struct Identity {
     pub origin: String,
     /// The node's ordinal in the manifest.
     pub ordinal: u64,
-    /// The incarnation of this directory.
     pub incarnation: Incarnation,
 }
 
@@ -80,7 +79,6 @@ pub(crate) fn to_text_with_level(identity: &Identity, rule_level: u32) -> Result
     Ok(format!("{text}rule-level {rule_level}\n"))
 }
 
-/// Parses the text of [`to_text_with_level`].
 pub(crate) fn parse_with_level(text: &str) -> Option<(Identity, u32)> {
     if let Some(identity) = Identity::parse(text) {
         return Some((identity, 0));

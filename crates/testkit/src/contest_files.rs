@@ -282,7 +282,6 @@ impl<'a> Figures<'a> {
         }
     }
 
-    /// A row's precinct and contest.
     fn unit_and_contest(&self, row: Row<'_>) -> Result<(&'a UnitId, &'a Rules), TableError> {
         let unit = |id| self.roster.unit(&UnitId::parse(id).ok()?);
         let unit = row.parse("precinct_id", unit, FieldError::UnknownUnit)?;

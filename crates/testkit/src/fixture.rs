@@ -53,7 +53,6 @@ pub enum Person {
 #[derive(Debug)]
 pub struct Fixture {
     pub night: Night,
-    /// The election's name.
     pub election: ElectionId,
     /// The signed manifest, version 1.
     pub manifest: SignedNote,
@@ -132,12 +131,10 @@ impl Fixture {
         KeyDeriver { seed: self.seed }.log(&self.content.origin)
     }
 
-    /// The cosigner key of a node.
     pub fn cosigner_key(&self, ordinal: u64) -> Option<&CosignerKey> {
         self.cosigners.get(&ordinal)
     }
 
-    /// The unit's paper voucher.
     pub fn voucher(&self, unit: &UnitId) -> VoucherCode {
         KeyDeriver { seed: self.seed }.voucher(unit)
     }
@@ -152,7 +149,6 @@ impl Fixture {
         Fingerprint::of(self.genesis())
     }
 
-    /// The bundle for a verifier.
     pub fn bundle(&self) -> Bundle {
         let files = self.files.iter();
         Bundle {

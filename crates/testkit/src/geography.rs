@@ -17,7 +17,6 @@ use crate::scale::Scale;
 /// The counties and units of a night.
 pub(crate) struct Geography {
     pub(crate) roster: Roster,
-    /// Attendance by unit.
     pub(crate) attendance: BTreeMap<UnitId, People>,
 }
 

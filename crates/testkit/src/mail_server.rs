@@ -28,7 +28,6 @@ pub enum MailFailure {
     Disconnect,
 }
 
-/// A mail server with one user.
 #[derive(Debug)]
 pub struct MailServer {
     /// Its port on the loopback interface.

@@ -50,7 +50,6 @@ impl Night {
         Self::generate_of_kind(NightKind::Iowa2020, seed, scale)
     }
 
-    /// A generated night of another kind.
     pub fn generate_of_kind(night_kind: NightKind, seed: u64, scale: &Scale) -> Self {
         let rules = night_kind.rules();
         let geography = geography::generate(seed, &night_kind.scale(scale));

@@ -56,7 +56,6 @@ impl Program {
         self
     }
 
-    /// Removes a variable.
     pub fn without_variable(mut self, name: &str) -> Self {
         self.0.env_remove(name);
         self
@@ -101,7 +100,6 @@ impl Program {
 #[derive(Debug, Clone)]
 pub struct Answer {
     command: String,
-    /// The exit code.
     pub code: i32,
     /// The standard output.
     pub stdout: String,

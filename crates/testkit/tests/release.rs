@@ -20,7 +20,6 @@ use caucus::{
 };
 use testkit::{Night, Report, shared_data};
 
-/// The night of the last release.
 fn release() -> Night {
     Night::from_published(&shared_data("iowa2020").unwrap()).unwrap()
 }

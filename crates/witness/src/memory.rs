@@ -155,7 +155,6 @@ impl<D: Disk> Memory<D> {
         })
     }
 
-    /// The key that cosigns.
     pub const fn key(&self) -> &CosignerKey {
         &self.key
     }

@@ -3,7 +3,6 @@
 
 use crate::panels::{Dashboard, Panel};
 
-/// All of them.
 pub(crate) fn all() -> [Dashboard; 4] {
     [night(), cluster(), node(), intake()]
 }

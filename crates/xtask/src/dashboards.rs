@@ -12,7 +12,6 @@ use xshell::Shell;
 
 use crate::dashboard_contents;
 
-/// Writes every dashboard.
 pub fn write(root: &Path) -> anyhow::Result<()> {
     for (file, text) in generated(root)? {
         Shell::new()?.write_file(file, text)?;

@@ -9,7 +9,6 @@ const SMALL_CRATES: [&str; 2] = ["cluster-client", "witness"];
 /// The most packages that building one of them may compile.
 const MAX_PACKAGES: usize = 245;
 
-/// The packages for mail, images and PDF.
 const FORBIDDEN_PACKAGES: [&str; 4] = ["async-imap", "image", "mail-parser", "pdf-writer"];
 
 /// One sentence for each crate that compiles too much.

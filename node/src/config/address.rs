@@ -18,7 +18,6 @@ pub struct HostPort(String);
 pub struct Loopback(SocketAddr);
 
 impl Loopback {
-    /// The address.
     pub const fn get(self) -> SocketAddr {
         self.0
     }
@@ -45,7 +44,6 @@ impl TryFrom<SocketAddr> for Loopback {
 pub struct WitnessUrl(String);
 
 impl WitnessUrl {
-    /// The address.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -77,7 +75,6 @@ impl TryFrom<String> for WitnessUrl {
 pub struct CollectorUrl(String);
 
 impl CollectorUrl {
-    /// The address.
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -40,7 +40,6 @@ const DEFAULT_TIMEOUT: Duration = Duration::from_millis(800);
 /// The result of forwarding a command to the presumed leader.
 #[derive(Debug)]
 pub(crate) enum ForwardAnswer<A> {
-    /// The leader's answer.
     Answer(A),
     /// The node does not lead; nothing was proposed.
     NotLeader,

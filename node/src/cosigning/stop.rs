@@ -34,7 +34,6 @@ caucus::words! {
         FilesDeleted "files-deleted",
         /// The state that another node sent is invalid.
         SnapshotWrong "snapshot-wrong",
-        /// A recovery has replaced the log.
         LogReplaced "log-replaced",
         /// A person or a later release has written the file.
         Unknown "unknown",

@@ -59,7 +59,6 @@ struct Activity {
     has_called: bool,
     user: User,
     next_id: u64,
-    /// Calls in progress.
     calls: BTreeMap<u64, Deadlines>,
 }
 
@@ -95,7 +94,6 @@ pub(crate) struct CallGuard {
     id: u64,
 }
 
-/// All connections are busy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("all connections are busy")]
 pub(crate) struct AllBusy;

@@ -114,7 +114,6 @@ pub(crate) struct Port {
 }
 
 impl Port {
-    /// The public port.
     pub(crate) fn api(
         listener: TcpListener,
         core: &Arc<Core>,

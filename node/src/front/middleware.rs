@@ -49,7 +49,6 @@ pub(super) enum PortKind {
         Arc<Redirector>,
         Arc<RoutePolicies>,
     ),
-    /// The port for operators.
     Operations(Arc<Core>),
 }
 

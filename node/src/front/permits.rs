@@ -9,7 +9,6 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::front::source::Source;
 
-/// The permits of one kind.
 #[derive(Debug)]
 pub(crate) struct Permits {
     free: Arc<Semaphore>,

@@ -351,7 +351,6 @@ impl Policy {
         self.disclosure != Disclosure::NoFigures && !self.is_admitted_if_behind
     }
 
-    /// The row of a method.
     pub(super) fn for_method(path: &str) -> Option<Self> {
         let mut rows = METHODS.iter();
         rows.find(|(row, _)| *row == path)

@@ -13,7 +13,6 @@ impl Source {
     /// The source of a call whose connection has no known address. It counts as this machine.
     pub(crate) const UNKNOWN: Self = Self(IpAddr::V6(Ipv6Addr::LOCALHOST));
 
-    /// The source of a connection.
     pub(crate) fn new(address: SocketAddr) -> Self {
         match address.ip().to_canonical() {
             IpAddr::V6(address) if address != Ipv6Addr::LOCALHOST => {
@@ -29,7 +28,6 @@ impl Source {
 pub(crate) mod tests {
     use super::*;
 
-    /// One of many sources.
     pub(crate) fn source(last_octet: u8) -> Source {
         Source::new(SocketAddr::from(([192, 0, 2, last_octet], 1)))
     }

@@ -178,7 +178,6 @@ impl Subscriber {
 }
 
 impl EventCache {
-    /// The newest event.
     async fn event(&self, core: &Arc<Core>, topic: Topic) -> Result<Arc<Event>, Problem> {
         let key = match topic {
             Topic::Results(visibility, _, contest) => (Some(visibility), contest),

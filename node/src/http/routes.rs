@@ -90,7 +90,6 @@ fn public_log() -> Vec<Route> {
     ]
 }
 
-/// The results in every form.
 fn results() -> Vec<Route> {
     vec![
         Route::get("/v1/results", PUBLIC_RESULTS.published_only(), results::results)
@@ -282,7 +281,6 @@ fn reports() -> Vec<Route> {
     ]
 }
 
-/// The desks of headquarters.
 fn headquarters() -> Vec<Route> {
     vec![
         Route::get("/v1/headquarters", DESK.no_figures(), desk::desk)
@@ -313,7 +311,6 @@ fn headquarters() -> Vec<Route> {
     ]
 }
 
-/// Previews for publishers.
 fn previews() -> Vec<Route> {
     let with_act_query = |route: Route| {
         route

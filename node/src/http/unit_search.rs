@@ -3,7 +3,6 @@
 /// Words that people add to a name, and that the search ignores.
 const IGNORED_WORDS: [&str; 4] = ["county", "precinct", "condado", "precinto"];
 
-/// The words of a search.
 pub(super) struct UnitSearch {
     words: Vec<String>,
 }

@@ -32,7 +32,6 @@ pub(crate) struct PeerName {
 #[derive(Debug, Clone)]
 pub(crate) struct TlsIdentity(Arc<RwLock<ActiveCertificate>>);
 
-/// A certificate in use.
 #[derive(Debug, Clone)]
 pub(crate) struct ActiveCertificate {
     pub(crate) config: Arc<ServerConfig>,
@@ -45,7 +44,6 @@ impl TlsIdentity {
         Self(Arc::new(RwLock::new(certificate)))
     }
 
-    /// The newest certificate.
     pub(crate) fn current(&self) -> ActiveCertificate {
         let current = self.0.read();
         current.clone()

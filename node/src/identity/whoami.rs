@@ -18,9 +18,7 @@ pub(crate) struct NodeIdentity {
     pub(crate) origin: Origin,
     /// The hash of the election's first manifest, as pinned in the configuration.
     pub(crate) genesis: Hash,
-    /// The address for clients.
     pub(crate) api_address: HostPort,
-    /// The address for the other nodes.
     pub(crate) peer_address: HostPort,
 }
 

@@ -17,7 +17,6 @@ use crate::orders::administrators::{self, signed_by};
 /// short for a person who finds the order later.
 pub(super) const MAX_AGE_SECONDS: u64 = 300;
 
-/// An order from an administrator.
 #[derive(Debug)]
 pub(crate) struct SignedOrder {
     pub(crate) order: Order,

@@ -41,7 +41,6 @@ impl ManifestMembers {
         Some(Self { manifest, departed })
     }
 
-    /// The active version.
     pub(crate) fn version(&self) -> u64 {
         self.manifest.version
     }

@@ -21,7 +21,6 @@ pub enum NodeError {
         /// The expected content of the file.
         what: &'static str,
         file: PathBuf,
-        /// What is wrong with it.
         reason: String,
     },
     /// A listener's port is taken or may not be bound.
@@ -43,7 +42,6 @@ pub enum NodeError {
     /// Another file that the node needs cannot be opened.
     #[error("{action} `{}`: {}", file.display(), with_advice(source.to_string()))]
     File {
-        /// The action that failed.
         action: &'static str,
         file: PathBuf,
         source: io::Error,
@@ -99,7 +97,6 @@ pub enum NodeError {
     /// The operating system refused something else.
     #[error("{action}: {source}")]
     System {
-        /// The action that failed.
         action: &'static str,
         source: io::Error,
     },

@@ -15,7 +15,6 @@ use crate::consensus::peer_calls::ForwardAnswer;
 /// shorter than the time after which a chair notices a delay.
 const SEARCH_TIMEOUT: Duration = Duration::from_millis(600);
 
-/// The position of the leader.
 enum LeaderLocation {
     Here,
     Elsewhere(u64),

@@ -60,7 +60,6 @@ pub struct CounterByName(IntCounterVec);
 pub struct GaugeByName(IntGaugeVec);
 
 impl Counter {
-    /// Adds one.
     pub fn increment(&self) {
         self.0.inc();
     }
@@ -103,7 +102,6 @@ impl Timer {
 }
 
 impl<L: Label> CounterByEnum<L> {
-    /// Adds one to this label.
     pub fn increment(&self, label: L) {
         self.0.with_label_values(&[label.as_str()]).inc();
     }

@@ -3,7 +3,6 @@
 
 /// A label value from a closed set, so that every series exists from the start at zero.
 pub trait Label: Copy + 'static {
-    /// Every value.
     const ALL: &'static [Self];
     /// The value as Prometheus sees it.
     fn as_str(self) -> &'static str;

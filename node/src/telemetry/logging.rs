@@ -21,7 +21,6 @@ use tracing_subscriber::{EnvFilter, Layer, Registry, reload};
 use crate::telemetry::output::QueuedOutput;
 use crate::telemetry::traces::Traces;
 
-/// The format of log lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LogFormat {
@@ -41,7 +40,6 @@ pub enum LoggingError {
     Filter {
         /// What was given.
         filter: String,
-        /// What is wrong with it.
         reason: String,
     },
     /// A subscriber is installed already.
@@ -151,7 +149,6 @@ fn write_field(writer: &mut Writer<'_>, field: &Field, value: &dyn fmt::Debug) -
 /// The stream that log lines are written to.
 struct Stream<O> {
     open: O,
-    /// Whether it is systemd's journal.
     journal: bool,
     json: bool,
 }

@@ -46,7 +46,6 @@ const HOLDS: u64 = 3;
 
 const PATIENCE: Duration = Duration::from_mins(1);
 
-/// The measurements of the cache.
 #[derive(Debug)]
 pub struct CacheFigures {
     cache: WrkResult,
@@ -244,7 +243,6 @@ impl CacheFigures {
         format!("{}.{}", tenths / 10, tenths % 10)
     }
 
-    /// One line with every figure.
     pub fn to_json(&self) -> String {
         json!({
             "connections": self.cache.connections,

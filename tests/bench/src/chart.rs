@@ -55,7 +55,6 @@ impl Drawing {
         self.height += PANEL;
     }
 
-    /// The drawing as an SVG.
     pub(super) fn to_svg(&self) -> String {
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {WIDTH} {}\" \
@@ -66,7 +65,6 @@ impl Drawing {
     }
 }
 
-/// Draws every row of the report.
 pub(super) fn draw(report: &Report) -> String {
     let mut drawing = Drawing::default();
     for row in &report.rows {

@@ -26,7 +26,6 @@ pub(super) struct Disk {
 }
 
 impl Disk {
-    /// Measures the disk of this folder.
     pub(super) fn of(folder: &Path) -> anyhow::Result<Self> {
         let system = rustix::fs::statfs(folder).context("read the type of the file system")?;
         let mut file = File::create(folder.join("sync"))?;

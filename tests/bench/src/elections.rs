@@ -28,7 +28,6 @@ const ONE_CHAIR: Load = Load {
     rest: Duration::from_millis(5),
 };
 
-/// The measured elections.
 #[derive(Debug)]
 pub struct Elections {
     /// The longest time without a receipt after each kill.

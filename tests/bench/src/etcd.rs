@@ -32,7 +32,6 @@ const LOOK_AGAIN: Duration = Duration::from_millis(50);
 #[derive(Debug)]
 pub(super) struct EtcdMembers {
     processes: Vec<NodeProcess>,
-    /// One connection to each.
     channels: Vec<Channel>,
 }
 
@@ -167,7 +166,6 @@ impl Machine {
 }
 
 impl EtcdMembers {
-    /// One connection to each member.
     pub(super) fn channels(&self) -> &[Channel] {
         &self.channels
     }
@@ -177,7 +175,6 @@ impl EtcdMembers {
         self.processes.remove(index).kill().await
     }
 
-    /// The leader's index.
     pub(super) async fn leader(&self) -> anyhow::Result<usize> {
         for (index, channel) in self.channels.iter().enumerate() {
             let status = etcd_api::status(channel.clone()).await?;

@@ -24,7 +24,6 @@ pub(super) struct PutResponse {
     pub(super) header: Option<ResponseHeader>,
 }
 
-/// The header of every response.
 #[derive(Clone, Copy, PartialEq, prost::Message)]
 pub(super) struct ResponseHeader {
     #[prost(uint64, tag = "2")]
@@ -34,7 +33,6 @@ pub(super) struct ResponseHeader {
     pub(super) revision: i64,
 }
 
-/// Requests a member's status.
 #[derive(Clone, Copy, PartialEq, prost::Message)]
 struct StatusRequest {}
 

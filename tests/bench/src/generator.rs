@@ -45,7 +45,6 @@ pub(super) trait Record: Send + 'static {
 /// How a request ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum RequestResult {
-    /// The request succeeded.
     Done,
     /// The request must be sent again, for this reason.
     Again(&'static str),
@@ -107,7 +106,6 @@ pub(super) struct Sample {
     pub(super) took: Duration,
 }
 
-/// The measurements of the clients.
 #[derive(Debug, Default)]
 pub(super) struct ClientMeasurements {
     /// Every answered request.

@@ -13,7 +13,6 @@ use super::hundredths;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct GrowthStep {
     pub(super) leaves: u64,
-    /// Receipts a second.
     pub(super) per_second: f64,
     /// The 99th percentile of the latency.
     pub(super) p99: Duration,
@@ -59,7 +58,6 @@ impl GrowthStep {
         ]
     }
 
-    /// The figure at this index.
     fn figure(&self, place: usize) -> f64 {
         self.figures().get(place).map_or(0.0, |(_, figure)| *figure)
     }

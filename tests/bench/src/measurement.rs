@@ -39,7 +39,6 @@ pub(super) struct Measurement {
 }
 
 impl Measurement {
-    /// The measurement of one run.
     pub(super) fn new(clients: usize, seen: ClientMeasurements, length: Duration) -> Self {
         let length = seen.ended_early.unwrap_or(length);
         let in_time = seen.samples.iter().filter(|one| one.at <= length).count();
@@ -91,7 +90,6 @@ impl Measurement {
         self.samples.len()
     }
 
-    /// Answers per second.
     pub(super) fn per_second(&self) -> f64 {
         quotient(self.in_time, self.length)
     }

@@ -27,7 +27,6 @@ const AT_ONCE: usize = 2_000;
 /// Number of open calls that a node allows on one connection.
 const CALLS: usize = 64;
 
-/// The measurements of the night.
 #[derive(Debug)]
 pub struct WholeNight {
     units: usize,
@@ -87,7 +86,6 @@ pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight>
     })
 }
 
-/// Memory of the largest node.
 fn memory(nodes: &TallyNodes) -> anyhow::Result<u64> {
     let mut largest = 0;
     for process in nodes.processes()? {

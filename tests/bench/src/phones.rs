@@ -18,7 +18,6 @@ const PAGES_PER_CLIENT: usize = 50;
 /// How often a results page reads its document while reports keep coming.
 const DOCUMENT_PAUSE: Duration = Duration::from_secs(15);
 
-/// The phones of a measurement.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Phones {
     /// How many are visible.

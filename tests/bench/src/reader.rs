@@ -16,7 +16,6 @@ pub(super) struct Got {
     first: Mutex<Vec<(u64, Instant)>>,
 }
 
-/// One reader.
 #[derive(Debug)]
 pub(super) struct Reader {
     got: Arc<Got>,

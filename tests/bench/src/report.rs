@@ -11,7 +11,6 @@ use super::generator::{LoadSettings, Pace};
 use super::measurement::Measurement;
 use super::{hundredths, milliseconds};
 
-/// The measured system.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum System {
     Tally,

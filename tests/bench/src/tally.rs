@@ -105,12 +105,10 @@ impl TallyNodes {
         Ok(Self(cluster.begin().await?))
     }
 
-    /// The cluster of these nodes.
     pub(super) const fn cluster(&self) -> &Cluster {
         &self.0
     }
 
-    /// Connections to every node.
     pub(super) async fn connect(&self) -> anyhow::Result<Vec<Channel>> {
         connections::open(&self.addresses(), &self.authority()?).await
     }
@@ -126,7 +124,6 @@ impl TallyNodes {
         Ok(std::fs::read_to_string(&self.0.written.authority)?)
     }
 
-    /// The process id of a node.
     pub(super) fn process(&self, ordinal: u64) -> anyhow::Result<u32> {
         let id = |process: &NodeProcess| process.id().context("a node has ended");
         self.0.process(ordinal, id)

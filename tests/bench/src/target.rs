@@ -58,7 +58,6 @@ impl<N: Nodes> Target<N> {
         })
     }
 
-    /// The nodes.
     pub(super) const fn nodes(&self) -> &N {
         &self.nodes
     }

@@ -21,7 +21,6 @@ pub(super) struct Draw {
     pub(super) second: Option<(Duration, Fault)>,
 }
 
-/// One fault of one node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Fault {
     pub(super) place: usize,

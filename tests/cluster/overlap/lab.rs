@@ -35,7 +35,6 @@ pub(super) struct Lab {
     /// The members and the spares, by ordinal.
     pub(super) machines: BTreeMap<u64, Machine>,
     pub(super) traffic: Traffic,
-    /// Connections to all machines.
     pub(super) connections: Connections,
     pub(super) stage: Stage,
     network: Arc<Network>,

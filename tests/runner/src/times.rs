@@ -7,7 +7,6 @@ use std::time::Duration;
 /// The number of tests that are listed.
 const SLOWEST: usize = 10;
 
-/// The times of one run.
 #[derive(Debug, Default)]
 pub(crate) struct Times<'o> {
     steps: Vec<(Duration, &'o str)>,

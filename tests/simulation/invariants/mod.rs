@@ -39,11 +39,8 @@ pub trait Invariant {
 
 /// The results of a run.
 pub struct Rest<'a> {
-    /// The election.
     pub stage: &'a SimulationStage,
-    /// The nodes.
     pub cluster: &'a Cluster,
-    /// The clients' observations.
     pub seen: &'a Observations,
     /// The verified receipts.
     pub promises: &'a Promises,
@@ -74,7 +71,6 @@ impl Rest<'_> {
     }
 }
 
-/// Creates all invariants.
 pub fn all() -> Vec<Box<dyn Invariant>> {
     vec![
         Box::new(acknowledged::Acknowledged::default()),

@@ -13,9 +13,7 @@ use super::{Invariant, Rest};
 /// A report in the fold.
 #[derive(Clone, Debug)]
 pub struct Stands {
-    /// Its leaf's hash.
     pub hash: LeafHash,
-    /// Its index.
     pub index: u64,
     /// Its sequence number in its chain.
     pub seq: u64,

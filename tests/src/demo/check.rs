@@ -15,7 +15,6 @@ use crate::cluster::Cluster;
 use crate::exports;
 use crate::process::NodeProcess;
 
-/// The results of the checks.
 #[derive(Debug)]
 pub(super) struct CheckResults {
     /// The receipts on the chairs' disks, verified with the bundle alone.
@@ -35,16 +34,13 @@ pub(super) struct CheckResults {
     pub parts: Vec<PartResults>,
     /// Number of units under review.
     pub units_held: u64,
-    /// The status of each node.
     pub statuses: Vec<v1::NodeStatus>,
     /// Memory of each node at rest, in KiB.
     pub resident_kib: Vec<u64>,
 }
 
-/// The results of one contest.
 #[derive(Debug)]
 pub(super) struct PartResults {
-    /// Its rules.
     pub rules: Rules,
     /// The results computed from the leaves.
     pub results: caucus::Results,

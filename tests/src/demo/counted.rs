@@ -15,7 +15,6 @@ use super::check::{CheckResults, PartResults};
 pub(super) struct Pair {
     /// What the cluster shows.
     pub here: u64,
-    /// What was published.
     pub published: u64,
 }
 
@@ -26,7 +25,6 @@ pub(super) struct CountComparison {
     units: usize,
     /// Number of precincts whose final numbers equal those in the newest file that has them, cell by cell.
     units_equal: usize,
-    /// Number of corrections.
     corrections: usize,
     /// Votes for each candidate: in the cluster, and added up from the files.
     votes: BTreeMap<String, Pair>,

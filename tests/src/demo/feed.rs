@@ -44,7 +44,6 @@ impl Fed {
 /// The comparison of the night's results with the release.
 #[derive(Debug, Default, Serialize)]
 pub(super) struct FeedComparison {
-    /// Units in the release.
     pub units: usize,
     /// Units whose state delegate equivalents equal the published ones to four decimals, in every group.
     pub units_sde_equal: usize,

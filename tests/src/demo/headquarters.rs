@@ -11,7 +11,6 @@ use tlog::{b64, sha256};
 use crate::cluster::{Cluster, beside_this_program};
 use crate::desks::Headquarters;
 
-/// The people at headquarters.
 const PEOPLE: [(&str, Role); 8] = [
     ("Olivia Operator", Role::Operator),
     ("Oscar Operator", Role::Operator),

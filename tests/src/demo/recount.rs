@@ -20,7 +20,6 @@ const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 const ARCHIVE_IS_BEHIND: i32 = 11;
 const ATTEMPTS: usize = 5;
 
-/// The result of the recount.
 #[derive(Debug, Serialize)]
 #[serde(tag = "result", rename_all = "snake_case")]
 pub(super) enum Recount {

@@ -107,7 +107,6 @@ struct GroupRow {
     figures: GroupFigures,
 }
 
-/// The final figures of a group.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
 enum GroupFigures {

@@ -19,26 +19,17 @@ use std::collections::{BTreeMap, BTreeSet};
 /// One operation of one client. All clients share one clock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Op {
-    /// The client's number.
     pub client: u64,
-    /// When it was invoked.
     pub invoked: u64,
     /// When it returned; `None` if the outcome is unknown.
     pub returned: Option<u64>,
-    /// The operation and its result.
     pub what: OperationKind,
 }
 
-/// An operation and its result.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum OperationKind {
     /// Records a note. The same note may be sent many times and is one leaf.
-    Write {
-        /// The note.
-        id: u64,
-        /// The outcome.
-        written: WriteOutcome,
-    },
+    Write { id: u64, written: WriteOutcome },
     /// Reads the size of the tree and its root.
     Read {
         /// Number of leaves.
@@ -55,11 +46,9 @@ pub enum WriteOutcome {
     At(u64),
     /// The note was refused. It was not a leaf at that time, and this request will not make it one.
     Refused,
-    /// The outcome is unknown.
     Unknown,
 }
 
-/// The final log.
 #[derive(Clone, Debug, Default)]
 pub struct FinalLog {
     /// The notes in order; `None` for a leaf that no client wrote.
@@ -79,7 +68,6 @@ pub enum Verdict {
     Unknown(String),
 }
 
-/// Checks `ops` against the log.
 pub fn check(ops: &[Op], log: &FinalLog) -> Verdict {
     let leaves = log.leaves.iter().zip(0..);
     let leaves: BTreeMap<u64, u64> = leaves

@@ -12,9 +12,7 @@ const SYN: u8 = 2;
 /// Drops some of the packets that one party sends to another.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Filter {
-    /// The sender.
     pub from: u64,
-    /// The receiver.
     pub to: u64,
     /// If set, only packets of connections to this server are dropped.
     pub server: Option<Server>,
@@ -29,7 +27,6 @@ pub struct Filter {
 pub struct Server {
     /// The party that listens.
     pub party: u64,
-    /// Its TCP port.
     pub port: u16,
 }
 

@@ -11,7 +11,6 @@ use super::filter::{Filter, Header};
 pub struct Link {
     /// Whether all packets are lost.
     pub cut: bool,
-    /// The delay of each packet.
     pub delay: Duration,
     /// The largest additional delay. It is random for each packet, so packets may arrive out of
     /// order.
@@ -40,7 +39,6 @@ impl Link {
         ..Self::PERFECT
     };
 
-    /// Delays every packet by `delay`.
     pub const fn slow(delay: Duration) -> Self {
         Self {
             delay,
@@ -83,7 +81,6 @@ pub(super) enum Fate {
     },
 }
 
-/// All links of a network.
 #[derive(Debug)]
 pub(super) struct Links {
     nodes: u64,

@@ -87,7 +87,6 @@ impl Network {
         self.links.set(from, to, link);
     }
 
-    /// Sets the links in both directions.
     pub fn set_both(&self, one: u64, other: u64, link: Link) {
         self.set(one, other, link);
         self.set(other, one, link);

@@ -26,7 +26,6 @@ pub(super) struct Switch {
     thread: Option<std::thread::JoinHandle<()>>,
 }
 
-/// A packet on its way.
 struct Packet {
     bytes: Vec<u8>,
     due: Instant,

@@ -13,7 +13,6 @@ pub struct Line {
     pub node: u64,
     /// Which run of the node this is, from 1.
     pub incarnation: u64,
-    /// The name of the event.
     pub event: String,
     /// The event's other numbers, by name.
     pub numbers: BTreeMap<String, u64>,
@@ -25,7 +24,6 @@ pub struct Line {
 pub struct LineError(String);
 
 impl Line {
-    /// Reads a line.
     pub fn parse(text: &str) -> Result<Self, LineError> {
         let wrong = || LineError(text.to_owned());
         let value: Value = serde_json::from_str(text).map_err(|_| wrong())?;
@@ -48,7 +46,6 @@ impl Line {
         })
     }
 
-    /// A number of the event.
     pub fn number(&self, name: &str) -> Option<u64> {
         self.numbers.get(name).copied()
     }

@@ -4,22 +4,18 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::line::Line;
 
-/// A violation of a rule.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{rule}: {found} (node {}, incarnation {}, at {} µs, `{}`)", .line.node, .line.incarnation, .line.at, .line.event)]
 pub struct Violation {
-    /// The rule.
     pub rule: &'static str,
     /// What the trace has instead.
     pub found: String,
-    /// The line.
     pub line: Box<Line>,
 }
 
 /// The number of checked lines and rules.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CheckCounts {
-    /// Number of lines.
     pub lines: u64,
     /// Number of times that a rule was applied.
     pub evaluations: u64,

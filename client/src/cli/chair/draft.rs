@@ -11,7 +11,6 @@ use cluster_client::sheet::Sheet;
 
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome};
 
-/// The draft of one unit.
 #[derive(Debug)]
 pub(crate) struct Draft {
     folder: Directory,

@@ -15,11 +15,9 @@ use super::{Advise, Exit, Failure, OrFail, Outcome, SigningSession, file_io, tru
 /// A leaf as named on the command line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum LeafName {
-    /// Its index in the log.
     Index(u64),
     /// Its hash, in base64 as in notes, or hexadecimal.
     Hash(LeafHash),
-    /// A file with its receipt.
     Receipt(PathBuf),
 }
 

@@ -16,7 +16,6 @@ use super::{
 /// An election that was verified with a fingerprint.
 #[derive(Debug)]
 pub(crate) struct VerifiedElection {
-    /// The bundle as it was read.
     pub(crate) bundle: Bundle,
     pub(crate) election: Arc<Election>,
 }

@@ -50,12 +50,10 @@ pub enum Error {
     NotACertificate,
 }
 
-/// The node a certificate is for.
 #[derive(Debug, Clone)]
 pub struct NodeName<'a> {
     pub election: &'a ElectionId,
     pub id: &'a str,
-    /// Its ordinal there.
     pub ordinal: u64,
 }
 
@@ -194,7 +192,6 @@ pub fn chain_expiry(chain: impl IntoIterator<Item: AsRef<[u8]>>) -> Result<UnixS
 pub struct Description {
     pub subject: String,
     pub issuer: String,
-    /// The names that it is valid for.
     pub names: Vec<String>,
     /// The first second of its validity, RFC 3339.
     pub not_before: String,

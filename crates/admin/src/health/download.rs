@@ -18,7 +18,6 @@ const MAX_FILE_BYTES: usize = 2 << 20;
 /// A machine's answer to the request for one file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum FileResponse {
-    /// Its content.
     File(Vec<u8>),
     /// The machine says that it has no such file.
     Missing,

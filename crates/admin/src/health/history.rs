@@ -8,7 +8,6 @@ use jiff::tz::TimeZone;
 use crate::health::health::ChartMinute;
 use crate::health::observation::Observation;
 
-/// The length of the charts.
 pub(crate) const CHART_MINUTES: u64 = 60;
 
 #[derive(Debug, Default)]

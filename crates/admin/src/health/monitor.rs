@@ -37,7 +37,6 @@ pub struct Targets {
     pub card_sites: [Option<Site>; 2],
     /// The address for readers of the results.
     pub results_site: Option<Site>,
-    /// The folder of the backups.
     pub backups: Option<PathBuf>,
 }
 

@@ -15,7 +15,6 @@ use super::orders::Controls;
 use super::view::{self, RespondingNode, View};
 use super::{Error, checkup, wait_for};
 
-/// What to restart, and how.
 #[derive(Debug, Clone)]
 pub struct Restart {
     /// A shell command. `{id}` and `{ordinal}` are replaced by the node's in the manifest, `{address}` by the address
@@ -35,7 +34,6 @@ impl Restart {
     }
 }
 
-/// The progress of the restarts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RestartStep {
     /// A node takes no more submissions and does not lead.

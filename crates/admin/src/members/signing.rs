@@ -42,7 +42,6 @@ const NETWORK_ADVICE: &str = "start all nodes, and check the network between the
 pub struct NotSigning<'a> {
     /// The node's own words.
     pub reason: &'a str,
-    /// What to do.
     pub advice: &'a str,
     /// Whether it has stopped for good. Otherwise it signs again when the cause is gone.
     pub has_stopped: bool,

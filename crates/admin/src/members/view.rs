@@ -109,7 +109,6 @@ impl View {
         silent.any(|(address, _)| address.as_str() == member.api_address)
     }
 
-    /// The status of each node that answered.
     pub fn statuses(&self) -> impl Iterator<Item = &NodeStatus> {
         self.responding().map(|node| node.status)
     }

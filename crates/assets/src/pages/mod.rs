@@ -25,7 +25,6 @@ pub fn policy(origins: &[String]) -> String {
     policy.replace("{{nodes}}", &origins)
 }
 
-/// A page or a part of one.
 #[derive(Debug, Clone)]
 pub struct PageFile {
     pub data: Cow<'static, [u8]>,

@@ -106,7 +106,6 @@ pub struct Pool {
     pub worth: Delegates,
     /// The congressional district it counts for; none for sites outside the state.
     pub district: Option<DistrictId>,
-    /// Its name for people.
     pub name: String,
 }
 

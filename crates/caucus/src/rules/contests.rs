@@ -34,7 +34,6 @@ pub const MAX_SHEETS: usize = 4_096;
 pub struct ContestHeading {
     /// Its id in files and addresses.
     pub id: ContestId,
-    /// Its name for people.
     pub name: String,
 }
 
@@ -114,7 +113,6 @@ impl Rules {
         only_part.chain(self.part_arcs().iter().map(Arc::as_ref))
     }
 
-    /// The count of one contest.
     pub fn part(&self, id: ContestId) -> Option<&Arc<Self>> {
         let mut parts = self.part_arcs().iter();
         parts.find(|part| part.contest().is_some_and(|contest| contest.id == id))
@@ -174,7 +172,6 @@ impl Rules {
         self.sheets_by_id().into_iter().flatten()
     }
 
-    /// One kind of sheet.
     pub fn sheet(&self, id: &SheetId) -> Option<&Self> {
         self.sheets_by_id()?.get(id)
     }

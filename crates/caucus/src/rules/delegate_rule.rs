@@ -88,7 +88,6 @@ impl DistrictId {
 }
 
 impl DelegateRule {
-    /// The delegates of all parts.
     pub fn total(&self) -> Delegates {
         let districts = self.districts.iter().map(|(_, seats)| *seats);
         Delegates::sum(districts.chain([self.at_large, self.party_leaders]))

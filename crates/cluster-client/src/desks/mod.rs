@@ -72,7 +72,6 @@ pub struct Desks {
 /// Why something was not done.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NotDone {
-    /// Headquarters refused it.
     #[error("{message}")]
     Refused {
         /// The refusal's name.

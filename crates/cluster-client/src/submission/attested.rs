@@ -41,7 +41,6 @@ pub enum Dash {
 /// The file's shape.
 pub type AttestedSheet = Sheet<Cell>;
 
-/// One group's row.
 pub type AttestedRow = Row<Cell>;
 
 impl Written for Cell {

@@ -55,7 +55,6 @@ impl Client {
         self
     }
 
-    /// The connections to the nodes.
     pub fn connections(&self) -> &Connections {
         &self.connections
     }

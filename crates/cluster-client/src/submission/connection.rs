@@ -49,7 +49,6 @@ pub const OTHER_ELECTION: &str = "it belongs to another election";
 /// The answer or the refusal of one node.
 pub type CallResult<T> = Result<tonic::Response<T>, tonic::Status>;
 
-/// A call to one node.
 pub trait Call<T>: Future<Output = CallResult<T>> {}
 
 impl<T, F: Future<Output = CallResult<T>>> Call<T> for F {}

@@ -64,7 +64,6 @@ pub enum State {
     Waiting,
     /// A node claims that it is recorded; there is no receipt yet.
     Recorded(Recorded),
-    /// The nodes refused it.
     Refused(Refused),
     /// A receipt was verified and is stored beside it.
     Receipted {
@@ -98,9 +97,7 @@ impl State {
 /// A node's claim that it recorded a note. It proves nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Recorded {
-    /// The leaf it named.
     pub leaf_index: u64,
-    /// What recording did.
     pub effect: Effect,
 }
 
@@ -134,7 +131,6 @@ impl<D: Disk> Outbox<D> {
         Outbox { disk }
     }
 
-    /// The directory.
     pub fn disk(&self) -> &D {
         &self.disk
     }

@@ -53,7 +53,6 @@ pub struct Sheet<N = i64> {
     /// Numbers of the whole room, by column.
     #[serde(flatten)]
     pub room: Row<N>,
-    /// One row for each group.
     pub groups: BTreeMap<String, Row<N>>,
     /// Games of chance, in the order they were settled.
     #[serde(skip_serializing_if = "Vec::is_empty")]

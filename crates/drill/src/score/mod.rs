@@ -62,7 +62,6 @@ pub struct Score {
     pub delegates: Vec<ContestDelegates>,
 }
 
-/// One of the two verdicts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {

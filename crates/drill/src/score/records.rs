@@ -11,7 +11,6 @@ pub struct Records {
     pub rules: Rules,
     /// The roster in force.
     pub roster: Roster,
-    /// Each unit of the roster.
     pub units: BTreeMap<UnitId, UnitRecord>,
 }
 

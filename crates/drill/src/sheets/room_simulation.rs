@@ -63,7 +63,6 @@ fn to_people((group, size): (GroupId, u64)) -> (GroupId, People) {
     (group, People::of_sum(size))
 }
 
-/// The groups of a room.
 struct Room {
     sizes: BTreeMap<GroupId, u64>,
     preferences: BTreeMap<GroupId, u64>,

@@ -14,12 +14,10 @@ pub enum Priority {
     Warning,
     /// A normal event.
     Info,
-    /// For developers.
     Debug,
 }
 
 impl Priority {
-    /// The prefix of a line.
     pub const fn prefix(self) -> &'static str {
         match self {
             Self::Error => "<3>",

@@ -29,7 +29,6 @@ fn with_key(person: u32, role: Role) -> ListedPerson {
     listed(person, role, ListedCard::Key(key))
 }
 
-/// The key of a person's session.
 fn own(person: u32) -> SignerKey {
     session_key([u8::try_from(person).unwrap(); 32])
 }

@@ -207,7 +207,6 @@ impl Room {
         }
     }
 
-    /// All ended items.
     pub(crate) fn ended(&self) -> Vec<Item> {
         let rows = self.state.rows(Table::Side);
         let ended = rows.filter(|(key, _)| key.starts_with(b"work/ended/"));

@@ -40,7 +40,6 @@ fn sheet(chance: &mut Chance) -> Vec<u64> {
     figures.collect()
 }
 
-/// What a person reads in one row.
 fn read(sheet: &[u64], row: usize, chance: &mut Chance) -> u64 {
     let figure = sheet[row];
     if chance.below(SLIPS) != 0 {

@@ -78,7 +78,6 @@ struct Contest {
     /// The keys of its id and its name.
     keys: [String; 2],
     loose_keys: [String; 2],
-    /// The headings within it.
     headings: Headings,
 }
 

@@ -338,7 +338,6 @@ impl<'a> ContestListing<'a> {
     }
 }
 
-/// One line for each cause.
 fn left_out_lines(causes: &[LeftOut]) -> Vec<String> {
     let line = |LeftOut { lines, why }: &LeftOut| format!("{}: {why}", line_numbers(lines));
     truncate_list(causes.iter().map(line), MAX_LISTED)

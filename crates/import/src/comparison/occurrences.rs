@@ -23,7 +23,6 @@ pub(super) struct Occurrence<'a> {
 /// The rows that were added up because they differ in one column.
 #[derive(Debug, Default, PartialEq, Eq, Serialize)]
 pub struct AddedRows {
-    /// The name of that column.
     pub column: String,
     /// The line numbers of the parts.
     pub lines: BTreeSet<u64>,
@@ -62,7 +61,6 @@ impl RowRemarks {
     }
 }
 
-/// The line of each occurrence.
 pub(super) fn line_numbers(occurrences: &[Occurrence<'_>]) -> impl Iterator<Item = u64> {
     occurrences.iter().map(|it| it.row.line())
 }

@@ -54,7 +54,6 @@ impl CandidateColumns {
             .map(Self)
     }
 
-    /// A row's name on one line.
     pub fn name(&self, row: Row<'_>) -> String {
         let parts = self.0.iter().map(|index| row.on_one_line(row.cell(*index)));
         let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();

@@ -35,7 +35,6 @@ pub struct Clock {
 /// A list of chairs, and the lines that a person should know about.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ChairReading {
-    /// The precincts of the list.
     pub chairs: Vec<ListedChair>,
     /// People without a number, who were left out. The text is their precinct's id, because their names are private.
     pub without_number: Vec<NamedLine>,

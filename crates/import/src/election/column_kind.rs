@@ -19,7 +19,6 @@ const REGIONAL_COUNTY_HEADINGS: &str = "co, cty, cnty, co name, cty name, cnty n
 #[display(rename_all = "kebab-case")]
 pub enum ColumnKind {
     Name,
-    /// Its id or code.
     Id,
     County,
     /// How many people may vote there.

@@ -16,7 +16,6 @@ pub struct Contest {
     pub id: ContestId,
     /// What the table has in place of an id; empty if it has only a name.
     pub(super) code: String,
-    /// Its name for people.
     pub name: String,
     /// In the order of the table, also lines such as `Under Votes`.
     pub candidates: Vec<String>,

@@ -92,7 +92,6 @@ impl ContestColumns {
         Some(Columns::label(table, index))
     }
 
-    /// The columns, or which one is missing.
     pub fn find(table: &Table) -> Result<Self, &'static str> {
         let column = |names| find_column(table, names);
         let candidate =

@@ -15,7 +15,6 @@ pub struct DelegateSettings {
     pub parts: Option<String>,
     /// The share that a candidate needs for any delegate.
     pub threshold: Option<Threshold>,
-    /// The share that takes all delegates.
     pub takes_all: Option<Threshold>,
     /// How shares become whole delegates.
     pub rounding: Option<DelegateRounding>,

@@ -16,7 +16,6 @@ const CHAMBERS: [&str; 5] = ["house", "senate", "assembly", "congress", "legisla
 
 const CONGRESS_WORDS: &str = "cd cg cong congdist congdistrict congressional congressionaldistrict us uscd uscong ushouse united";
 
-/// One district of an office.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct District {
     /// The words that all districts of the office share.

@@ -2,7 +2,6 @@
 
 use caucus::SheetId;
 
-/// One row.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Precinct {
     /// The line number in an editor.

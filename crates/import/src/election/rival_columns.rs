@@ -13,7 +13,6 @@ use super::profile::ColumnProfile;
 pub struct Doubt {
     /// What the column must contain.
     pub kind: ColumnKind,
-    /// The columns to choose from.
     pub columns: Vec<RivalColumn>,
 }
 
@@ -22,7 +21,6 @@ pub struct Doubt {
 pub struct RivalColumn {
     /// `None` for the answer that no column has the number.
     pub index: Option<usize>,
-    /// Its name for `--column`.
     pub label: Option<String>,
     /// What helps a person to recognise it.
     pub contents: String,

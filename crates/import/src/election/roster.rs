@@ -78,7 +78,6 @@ pub fn with_canary(roster: &Roster, night: Night) -> Result<Roster, String> {
     Roster::new(counties, roster.units().cloned().chain([unit]))
 }
 
-/// A county's precincts.
 struct ListedCounty<'a> {
     name_words: Vec<String>,
     precincts: Vec<&'a Precinct>,
@@ -106,7 +105,6 @@ impl<'a> ListedCounty<'a> {
         listed_county
     }
 
-    /// The county of each precinct.
     fn counties(&self, night: Night) -> Result<Vec<County>, Problem> {
         let worth = self.county_worth(night)?;
         let precincts = self.precincts.iter();

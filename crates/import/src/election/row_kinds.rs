@@ -28,7 +28,6 @@ pub(super) enum RowKind {
     Remark,
 }
 
-/// A row with its kind.
 pub(super) struct ClassifiedRow<'a> {
     pub(super) row: Row<'a>,
     pub(super) kind: RowKind,

@@ -23,7 +23,6 @@ const EXCLUDED_WORDS: &str = "chair captain contact first last surname phone ema
 /// A choice of columns under which the precincts differ.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Separation {
-    /// What the columns contain.
     pub kind: ColumnKind,
     /// Their names, joined by `+`. Empty if no column should be read as this kind.
     pub header: String,

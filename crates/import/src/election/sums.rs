@@ -21,9 +21,7 @@ const MIN_SUMMED_PRECINCTS: u64 = 3;
 pub struct SumLine {
     /// The line number in an editor.
     pub line: u64,
-    /// Its name, if it has one.
     pub label: String,
-    /// Its number, if it has one.
     pub size: Option<u64>,
 }
 

@@ -9,10 +9,8 @@ use super::precinct_reader::PrecinctReader;
 use super::sums;
 use super::unit_index::UnitIndex;
 
-/// What a row is about.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RowSubject {
-    /// A unit of the roster.
     Unit(UnitId),
     /// Its label says that it adds up other rows.
     Sum,

@@ -114,7 +114,6 @@ impl GateRow {
 }
 
 impl RemovedRow {
-    /// The unit as it was.
     pub(crate) fn unit(&self) -> Result<Unit, Fault> {
         let table = Table::Gone;
         Unit::from_row(self.roster_line.as_bytes()).map_err(|what| Fault::Corrupt { table, what })

@@ -20,7 +20,6 @@ macro_rules! unit_events {
         }
 
         impl UnitEvent {
-            /// All of them.
             pub const ALL: &'static [Self] = &[$(Self::$event,)*];
 
             const fn number(self) -> u8 {

@@ -108,7 +108,6 @@ pub(crate) const RECOUNTS: TypedTable<(UnitId, LeafIndex), RecountRow> =
     TypedTable::new(Table::CountAgain);
 /// Units that were closed or merged.
 pub(crate) const REMOVED_UNITS: TypedTable<UnitId, RemovedRow> = TypedTable::new(Table::Gone);
-/// The leaf that withdrew a group.
 pub(crate) const WITHDRAWALS: TypedTable<GroupId, LeafIndex> = TypedTable::new(Table::Withdrawn);
 /// How many units are on the roster in force.
 pub(crate) const AREA_UNITS: TypedTable<Area, u64> = TypedTable::new(Table::AreaUnits);
@@ -136,7 +135,6 @@ pub(crate) const WORTH_SCALE: NamedRow<Scale> = NamedRow::new(Table::Meta, "scal
 /// The manifest version in force.
 pub(crate) const VERSION: NamedRow<u64> = NamedRow::new(Table::Meta, "version");
 pub(crate) const UNIT_COUNTS: NamedRow<Counts> = NamedRow::new(Table::Meta, "counts");
-/// The first closing leaf.
 pub(crate) const FIRST_CLOSE: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closed");
 /// When the night opens, in Unix seconds. Only elections with [trials](crate::trials) have this row.
 pub(crate) const OPENING: NamedRow<u64> = NamedRow::new(Table::Meta, "opening");

@@ -21,7 +21,6 @@ use crate::codec::{DecodeError, as_text};
 /// The initial capacity in bytes. It is enough for most keys; a longer one grows.
 const KEY_CAPACITY: usize = 64;
 
-/// A key, or a part of one.
 pub(crate) trait RowKey: Sized {
     /// The separator between this part and the next.
     const SEPARATOR: &'static [u8] = &[];

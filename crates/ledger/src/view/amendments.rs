@@ -18,7 +18,6 @@ pub struct AmendView {
     pub leaf: LeafRef,
     /// The time of signing, as the signers state it.
     pub claimed: UnixSeconds,
-    /// What it has changed.
     pub edits: Vec<AppliedEdit>,
     pub reason: StatedReason,
 }

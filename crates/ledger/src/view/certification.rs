@@ -22,7 +22,6 @@ pub struct Certification {
     pub by: LeafIndex,
     /// The time of signing, as they state it.
     pub signed: UnixSeconds,
-    /// The totals that it names.
     pub totals: LeafIndex,
     /// Whether a precinct's figures differ from those in these totals, or the roster, a name, the title, the
     /// withdrawals or an outcome have changed since the certification. The test line changes nothing.

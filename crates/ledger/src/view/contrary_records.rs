@@ -67,7 +67,6 @@ pub struct ContraryRecord {
     /// Its precinct, which may have left the roster.
     pub unit: Unit,
     pub leaf: LeafIndex,
-    /// What it is.
     pub kind: RecordKind,
     /// The cells that differ, with the numbers that it states. An open record lacks those that were corrected since.
     pub cells: Vec<(Cell, u64)>,

@@ -11,7 +11,6 @@ use crate::tables::{Fault, Tables};
 /// The roster, the rules, and the sums that a satellite's worth depends on.
 #[derive(Debug, Clone)]
 pub struct Worth {
-    /// Every unit.
     pub roster: Arc<Roster>,
     /// The rules in force.
     pub rules: Arc<Rules>,

@@ -15,7 +15,6 @@ use crate::{embargo, second_entry};
 pub enum Reach {
     /// No figures.
     Nothing,
-    /// The records of one unit.
     Unit(UnitId),
     /// The whole log.
     Everything,

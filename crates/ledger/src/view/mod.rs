@@ -86,7 +86,6 @@ pub struct VoucherView {
     pub unit: UnitId,
     /// [`VoucherCode::hash`].
     pub hash: Hash,
-    /// The report that has used it.
     pub used_by: Option<LeafIndex>,
 }
 
@@ -124,7 +123,6 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(self.frontier()?.size())
     }
 
-    /// The root of all leaves.
     pub fn root(&self) -> Result<Hash, Fault> {
         Ok(self.frontier()?.root())
     }
@@ -332,7 +330,6 @@ impl<'a, T: Tables> View<'a, T> {
         })
     }
 
-    /// All manifest versions in their order.
     pub fn manifests(&self) -> Result<Vec<ManifestVersion>, Fault> {
         let rows = rows::MANIFESTS.all(self.tables)?.into_iter();
         let versions = rows.map(|(version, row)| ManifestVersion {
@@ -419,7 +416,6 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(keys)
     }
 
-    /// All vouchers of the roll.
     pub fn vouchers(&self) -> Result<Vec<VoucherView>, Fault> {
         let rows = rows::VOUCHERS.all(self.tables)?.into_iter();
         Ok(rows.map(|(key, row)| VoucherView::new(key, row)).collect())

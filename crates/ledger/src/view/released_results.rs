@@ -30,7 +30,6 @@ pub struct Coverage {
     pub units: u64,
     /// Units with a head.
     pub reported: u64,
-    /// Units that are verified.
     pub verified: u64,
     /// Units with a head that may be shown.
     pub released: u64,
@@ -44,7 +43,6 @@ pub struct ReleasedResults {
     /// How many units these are. On the verified basis only verified units count.
     pub units: u64,
     pub counties: BTreeMap<CountyId, Coverage>,
-    /// The coverage of each satellite pool.
     pub pools: BTreeMap<PoolId, Coverage>,
 }
 

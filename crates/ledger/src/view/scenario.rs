@@ -49,7 +49,6 @@ impl Scenario {
         Ranking::of_contest((rules, roster), &results, &withdrawn, sheets)
     }
 
-    /// Its outcome.
     pub fn winners(&self) -> Winners {
         self.ranking().map_or_default(|it| it.winners())
     }

@@ -159,7 +159,6 @@ pub struct CountAgainView {
     pub kind: CountKind,
     /// Whether its figures became the head.
     pub adopted: Answered,
-    /// The counted figures.
     pub worksheet: Worksheet,
 }
 

@@ -110,7 +110,6 @@ impl Election {
         }
     }
 
-    /// The command that creates the election.
     pub(crate) fn begin(&self) -> Command {
         self.manifest_command(&self.manifest, &["A1", "A2"])
     }
@@ -250,7 +249,6 @@ pub(crate) fn voucher(number: u8) -> VoucherCode {
     VoucherCode::from_bytes([number; 10])
 }
 
-/// A photograph.
 pub(crate) fn photograph() -> Evidence {
     Evidence {
         hash: sha256(b"a photograph"),

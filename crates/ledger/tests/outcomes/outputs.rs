@@ -11,7 +11,6 @@ use results::page::{Colours, Totals};
 use results::{Download, Edition, Format, Issuer, Moment, Publication};
 use serde_json::Value;
 
-/// The outputs of one contest.
 pub(super) struct Outputs {
     pub(super) json: Value,
     pub(super) page: Value,
@@ -29,7 +28,6 @@ pub(super) struct Printed {
     pub(super) rows: Vec<BTreeMap<String, String>>,
 }
 
-/// One for each contest.
 pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
     let write = |download: Download, it: &Publication| download.checked(it).unwrap();
     let parsed = |format, it: &Publication| -> Value {

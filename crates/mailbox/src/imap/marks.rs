@@ -8,7 +8,6 @@ use tlog::{Origin, sha256};
 const DEFAULT_KEYWORD: &str = "$TallyTaken";
 const DEFAULT_FOLDER: &str = "Tally taken";
 
-/// The marks of one log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Marks {
     pub(super) keyword: String,

@@ -33,7 +33,6 @@ pub(crate) enum Typeface {
 }
 
 impl Typeface {
-    /// Its name on every page.
     pub(crate) const fn name(self) -> Name<'static> {
         Name(match self {
             Self::Plain => b"P",
@@ -117,7 +116,6 @@ fn fits_standard_fonts(text: &str) -> bool {
 }
 
 pub(crate) struct EmbeddedFont {
-    /// Its name on every page.
     pub(crate) name: Name<'static>,
     base_name: &'static [u8],
     file: &'static [u8],

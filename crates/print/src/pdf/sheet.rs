@@ -38,7 +38,6 @@ pub struct ReportingSheet<'s> {
 }
 
 impl ReportingSheet<'_> {
-    /// The rules of each variant to draw.
     fn rules_of_variants<'r>(
         &self,
         all_rules: &'r Rules,

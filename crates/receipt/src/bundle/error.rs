@@ -42,7 +42,6 @@ pub enum BundleError {
     BadFile {
         version: u64,
         what: &'static str,
-        /// What is wrong with it.
         why: String,
     },
     /// The SHA-256 of a file is not the hash under which the bundle lists it.

@@ -8,7 +8,6 @@ use tlog::{Hash, LeafHash, b64};
 use super::{Answered, Channel, Earlier, KeyReference, Scope, StatedReason};
 use crate::lines::{self, Lines};
 
-/// A field of a leaf.
 pub(crate) trait Field: Sized {
     /// Reads the field's lines. The keyword is the field's name, unless the type has its own keywords.
     fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, LineError>;

@@ -68,7 +68,6 @@ impl MediaType {
         (text.len() <= 64 && is_token(kind) && is_token(subtype)).then(|| Self(text.into()))
     }
 
-    /// The type as it is written.
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -39,7 +39,6 @@ impl Gate {
 /// The results that a publish or hold applies to. The latest leaf with the narrowest scope decides.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 pub enum Scope {
-    /// Everything.
     #[display("all")]
     All,
     #[display("county {_0}")]

@@ -127,7 +127,6 @@ impl StatedReason {
         (valid && printable).then(|| Self(text.into()))
     }
 
-    /// The text.
     pub fn as_str(&self) -> &str {
         &self.0
     }

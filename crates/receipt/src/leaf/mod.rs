@@ -74,11 +74,8 @@ caucus::words! {
         Hold "hold",
         /// A new key.
         Enrol "enrol",
-        /// Revokes a key.
         Revoke "revoke",
-        /// An amendment of the roster.
         Roster "roster",
-        /// Closes the night.
         Close "close",
         /// Derived totals, which are not signed.
         Totals "totals",

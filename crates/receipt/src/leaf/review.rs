@@ -53,7 +53,6 @@ pub enum Decision {
 }
 
 caucus::words! {
-    /// The word of a decision.
     pub DecisionWord {
         Accept "accept",
         Ask "ask",
@@ -109,7 +108,6 @@ impl FindingName {
         is_valid.then(|| Self(text.into()))
     }
 
-    /// The code.
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -74,7 +74,6 @@ impl SdeText {
         is_valid.then(|| Self(text.into()))
     }
 
-    /// The fraction.
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -37,7 +37,6 @@ pub struct PolicyLog {
 /// A witness that may be counted.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PolicyWitness {
-    /// Its name in the file.
     pub name: String,
     pub key: VerifierKey,
     /// Its URL, if the file has one. It is not used here.

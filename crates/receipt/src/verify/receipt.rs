@@ -67,7 +67,6 @@ pub struct Cosigner {
 pub enum CosignerPlace {
     /// A node of the election, by its ordinal.
     Node(u64),
-    /// An outside witness.
     Witness,
 }
 
@@ -129,7 +128,6 @@ impl Receipt {
         self.signers.iter().map(|signer| signer.time).min()
     }
 
-    /// The receipt file.
     pub fn to_bytes(&self) -> Vec<u8> {
         self.unverified.to_bytes()
     }

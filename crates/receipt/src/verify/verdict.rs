@@ -38,7 +38,6 @@ pub enum Verdict {
 /// All checks, the ignored lines, and the verdict.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Verification {
-    /// The checks in order.
     pub checks: Vec<Check>,
     /// Lines that were not counted, a sentence each.
     pub ignored: Vec<String>,

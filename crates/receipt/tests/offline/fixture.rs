@@ -25,7 +25,6 @@ pub(crate) const ROSTER: &str = "precinct-tally/roster/v1\n\
     unit P-1 precinct 19 5 First church\n\
     unit P-2 precinct 19 7 Second school\n";
 
-/// A different seed for every name.
 fn seed(name: &str) -> [u8; 32] {
     *sha256(name.as_bytes()).as_bytes()
 }
@@ -38,7 +37,6 @@ pub(crate) fn signer(text: &str) -> SignerKey {
     SignerKey::from_seed(name(text), seed(text))
 }
 
-/// A person of headquarters.
 pub(crate) fn person(role: Role, number: u8) -> SignerKey {
     signer(&format!("{ELECTION}/hq/{role}{number}"))
 }
@@ -266,7 +264,6 @@ pub(crate) fn report() -> SignedNote {
     sign(&Leaf::from(submission("P-1")).text(), &[chair("P-1", "a")])
 }
 
-/// A log in memory.
 #[derive(Default)]
 pub(crate) struct Log {
     /// The hashes of each level, from the left.

@@ -45,7 +45,6 @@ fn report() -> SignedNote {
     sign(&Leaf::from(report).text(), &[chair("P-1", "a")])
 }
 
-/// A log of these entries.
 fn log(entries: &[&SignedNote]) -> Log {
     let mut log = Log::default();
     for entry in entries {

@@ -46,7 +46,6 @@ async fn purged_log(disk: &SimDisk) -> SimLog {
     log
 }
 
-/// Records all events.
 #[derive(Default)]
 struct EventRecorder(Mutex<Vec<Event>>);
 

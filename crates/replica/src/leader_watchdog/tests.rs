@@ -8,7 +8,6 @@ use super::*;
 use crate::suite::in_process::InProcessCluster;
 use crate::suite::sim::disk::SimState;
 
-/// What all nodes share.
 #[derive(Default)]
 struct SharedState {
     /// The nodes that answer no report while they lead.

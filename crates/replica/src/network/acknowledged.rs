@@ -20,7 +20,6 @@ pub(super) struct Acknowledgements(Mutex<BTreeMap<u64, AckedLogId>>);
 struct AckedLogId {
     leader: LeaderId,
     log_id: LogId,
-    /// Whether its regression was logged.
     is_logged: bool,
 }
 

@@ -33,7 +33,6 @@ pub(crate) fn members() -> Membership {
 /// A member's vote and the end of its log.
 type VoteState = (Vote, Option<LogId>);
 
-/// The members that answer.
 #[derive(Default)]
 pub(crate) struct OtherMembers {
     snapshots: BTreeMap<u64, LogId>,
@@ -49,7 +48,6 @@ impl OtherMembers {
         }
     }
 
-    /// Members that report their votes.
     pub(crate) fn voting(votes: impl IntoIterator<Item = (u64, VoteState)>) -> Self {
         Self {
             snapshots: BTreeMap::new(),

@@ -21,7 +21,6 @@ pub use image::SimImage;
 pub use log::SimLog;
 pub use state::SimState;
 
-/// The contents of a log.
 #[derive(Clone, Debug, Default)]
 struct Contents {
     purged: Option<(Position, Bytes)>,
@@ -111,7 +110,6 @@ struct Platter {
     slowness: u64,
     /// Whether the next fsync fails, and all writes after it.
     failing: bool,
-    /// Fsyncs that failed.
     failed: u64,
     /// Whether the directory on this disk was admitted to the cluster.
     admitted: bool,
@@ -401,7 +399,6 @@ impl SimDisk {
         SimLog::open(self.clone())
     }
 
-    /// Opens the state.
     pub fn state(&self) -> SimState {
         SimState::open(self.clone())
     }

@@ -31,7 +31,6 @@ pub fn commands() -> Vec<Bytes> {
     COMMANDS.get_or_init(make).clone()
 }
 
-/// The note that a command carries.
 pub fn note(command: &Bytes) -> Vec<u8> {
     match codec::decode(command.clone()).unwrap().act {
         Act::Note { bytes } => bytes,

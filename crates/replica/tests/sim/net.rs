@@ -40,7 +40,6 @@ pub fn host(ordinal: u64) -> String {
     format!("n{ordinal}")
 }
 
-/// The transport of one node.
 #[derive(Debug)]
 pub struct SimTransport {
     pub from: u64,

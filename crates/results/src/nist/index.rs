@@ -16,7 +16,6 @@ use super::{Problem, ProblemKind};
 pub(super) struct DocumentIndex<'a> {
     /// Ids with their classes, in the order of the document.
     pub(super) ids: Vec<(Cow<'a, str>, Cow<'a, str>)>,
-    /// References, in the order of the document.
     pub(super) references: Vec<Reference<'a>>,
     /// Objects whose `Other…` field does not match.
     pub(super) other_mismatches: Vec<Problem>,

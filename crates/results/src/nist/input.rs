@@ -177,7 +177,6 @@ pub(super) struct VoteCounts<'a> {
 }
 
 impl Text {
-    /// The first text.
     pub(super) fn content(&self) -> &str {
         self.text.first().map_or("", |string| &string.content)
     }

@@ -187,7 +187,6 @@ pub(super) struct OutputContest<'a> {
     pub(super) votes_allowed: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) number_elected: Option<u64>,
-    /// The threshold of a question.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) passage_threshold: Option<OutputText<'a>>,
     pub(super) vote_variation: &'static str,

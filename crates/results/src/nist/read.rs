@@ -288,7 +288,6 @@ const ATTENDEES_CELL: Column<'_> = Column::Cell(Basis::Reported, ColumnId::ATTEN
 /// Statuses that are neither a column nor a mark.
 const SPECIAL_STATUSES: [&str; 3] = ["withheld", "second-entry", "under-review"];
 
-/// The statuses of one unit.
 struct Statuses<'a>(&'a [Status]);
 
 impl Statuses<'_> {

@@ -15,7 +15,6 @@ use testkit::{Night, Scale, shared_data};
 use crate::common::{Stage, mixed, publication, whole};
 use crate::poll::{Poll, reason};
 
-/// The official schema.
 pub(crate) fn schema() -> jsonschema::Validator {
     let folder = shared_data("nist-schema").unwrap();
     let path = folder.join("NIST_V2_election_results_reporting.json");

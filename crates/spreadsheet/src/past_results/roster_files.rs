@@ -47,7 +47,6 @@ pub(crate) struct UnitLabel {
     pub(crate) unit: UnitId,
     /// The county or, for a satellite, the pool, as the release names it.
     pub(crate) county: String,
-    /// The unit's code in its county.
     pub(crate) code: String,
     /// When the batch that first showed the unit was published.
     pub(crate) first_published_at: BatchTime,

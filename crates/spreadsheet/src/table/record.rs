@@ -5,7 +5,6 @@ use files::text;
 use super::limits::{MAX_COLUMNS, check_limit};
 use crate::error::Limit;
 
-/// One row.
 #[derive(Debug, Clone)]
 pub(super) struct Record {
     /// Its first line in an editor, or its row in a spreadsheet, from 1.

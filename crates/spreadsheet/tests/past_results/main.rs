@@ -118,7 +118,6 @@ fn refused(file: &str, from: &str, to: &str) -> (String, FieldError) {
     (after.unwrap_or(&text).to_owned(), wrong)
 }
 
-/// The kind of error in a field.
 fn wrong(error: TableError) -> FieldError {
     let field = match error {
         TableError::Field { wrong, .. } => Some(wrong),

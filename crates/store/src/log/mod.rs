@@ -50,7 +50,6 @@ use writer::{WriteStep, Writer};
 pub struct Position {
     /// The entry's index; the first is 0.
     pub index: u64,
-    /// The term it was proposed in.
     pub term: u64,
 }
 
@@ -109,7 +108,6 @@ pub type Callback = Box<dyn FnOnce(Result<(), Error>) + Send>;
 /// One group commit: what one fsync covered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct GroupCommit {
-    /// Operations completed.
     pub operations: usize,
     /// Entries among them.
     pub entries: usize,

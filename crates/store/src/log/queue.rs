@@ -121,7 +121,6 @@ enum Phase {
     Open,
     Closing,
     Closed,
-    /// An error has stopped it.
     Stopped(String),
 }
 

@@ -212,7 +212,6 @@ impl WalReader {
     }
 }
 
-/// The beginning of a write.
 struct WriteHeader {
     first_change: u64,
     change_count: u32,

@@ -255,7 +255,6 @@ impl Writer {
         Ok(())
     }
 
-    /// Raises the mark to what is durable.
     fn raise_mark(&mut self) -> Result<(), Error> {
         if self.is_mark_stale {
             self.mark.position = self.position_before(self.shared.written_end())?;

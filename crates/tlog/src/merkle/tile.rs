@@ -27,7 +27,6 @@ const TILE_HEIGHT: u32 = 8;
 /// The highest level of tiles. Levels 0 to 6 cover every size that a signed text may state.
 const MAX_LEVEL: u8 = 6;
 
-/// A tile of hashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Tile {
     /// Level 0 has the leaf hashes. Each level above has the nodes that are eight tree levels higher.

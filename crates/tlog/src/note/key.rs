@@ -20,7 +20,6 @@ pub enum Algorithm {
 }
 
 impl Algorithm {
-    /// The type byte.
     pub const fn byte(self) -> u8 {
         match self {
             Self::Ed25519 => 0x01,
@@ -119,7 +118,6 @@ impl VerifierKey {
         self.id
     }
 
-    /// What it signs.
     pub const fn algorithm(&self) -> Algorithm {
         self.algorithm
     }

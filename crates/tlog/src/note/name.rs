@@ -24,7 +24,6 @@ impl KeyName {
         }
     }
 
-    /// As text.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -60,7 +59,6 @@ impl Origin {
         }
     }
 
-    /// As text.
     pub fn as_str(&self) -> &str {
         self.0.as_str()
     }

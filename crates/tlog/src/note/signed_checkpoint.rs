@@ -130,7 +130,6 @@ enum SignerRank {
     Log,
     /// A node of the log: the name is the origin, a slash and the node.
     Node,
-    /// Every other signer.
     Outsider,
 }
 

@@ -31,10 +31,8 @@ pub struct OwnRoots {
     pub at_last: Option<Hash>,
 }
 
-/// The times on the clocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Clocks {
-    /// This node's clock.
     pub own: UnixSeconds,
     /// The [`upper_median`] of the clocks of all reachable nodes, this one included.
     pub median: UnixSeconds,
@@ -74,7 +72,6 @@ pub enum Decision {
     /// This node's own tree no longer begins with the tree that it signed. It stops cosigning until
     /// an operator acts.
     Rewrite {
-        /// What it signed.
         signed: LastSigned,
         /// The root of its tree at that size now.
         own: Hash,

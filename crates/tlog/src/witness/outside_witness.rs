@@ -40,7 +40,6 @@ pub struct LastSeen {
 pub enum Considered {
     /// Save `seen` durably, then cosign this checkpoint at this time.
     Cosign {
-        /// What is cosigned.
         checkpoint: Checkpoint,
         /// The witness's own time.
         time: UnixSeconds,

@@ -18,7 +18,6 @@ pub struct AddCheckpoint {
     pub old: TreeSize,
     /// From the old size to the checkpoint's; empty from 0 and for equal sizes.
     pub proof: ConsistencyProof,
-    /// The checkpoint to cosign.
     pub checkpoint: SignedCheckpoint,
 }
 
@@ -77,7 +76,6 @@ pub enum RequestError {
     /// A line between them is not a hash, or there are more than 63.
     #[error("a consistency proof is at most 63 lines of 32 bytes in base64")]
     Proof,
-    /// The checkpoint is invalid.
     #[error("read the checkpoint to be cosigned")]
     Checkpoint(#[from] CheckpointError),
 }

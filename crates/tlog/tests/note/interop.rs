@@ -48,7 +48,6 @@ fn tesseras_17_checkpoints_verify() {
     assert_eq!(verified, 17);
 }
 
-/// The values of `name=` lines.
 fn values<'a>(proof: &'a str, name: &str) -> Vec<&'a str> {
     proof
         .lines()

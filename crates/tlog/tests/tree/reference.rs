@@ -20,7 +20,6 @@ pub(crate) fn vectors() -> PathBuf {
     folder
 }
 
-/// Distinct leaves.
 pub(crate) fn leaves(count: u64) -> Vec<LeafHash> {
     (0..count)
         .map(|index| leaf_hash(format!("leaf {index}").as_bytes()))

@@ -39,7 +39,6 @@ fn origin() -> Origin {
 /// A history that departs from the common one after `fork` leaves.
 struct History {
     leaves: Vec<LeafHash>,
-    /// The root at every size.
     roots: Vec<Hash>,
 }
 
@@ -83,7 +82,6 @@ fn leaves(size: TreeSize) -> usize {
     usize::try_from(size.get()).unwrap()
 }
 
-/// Which nodes have which log key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LogKeys {
     /// Every node has the log's key.

@@ -38,7 +38,6 @@ impl Floor {
     }
 }
 
-/// The night of one cluster.
 #[derive(Debug)]
 pub(super) struct ClusterFigures {
     /// The median, the 99th percentile and the maximum.

@@ -94,7 +94,6 @@ impl VersionFiles {
             .or_fail(Exit::Invalid, "the signed manifest is not valid")
     }
 
-    /// The bundle for publication.
     pub(super) fn into_bundle(mut self) -> Outcome<Bundle> {
         self.verify()?;
         // The folders may contain unsigned texts and other files, which do not belong in a bundle.

@@ -77,7 +77,6 @@ impl Rehearsal {
         self.folder.is_done(START_STEP)
     }
 
-    /// The command that continues it.
     pub(super) fn command(&self) -> String {
         format!("tally rehearse {}", shell::path(self.folder.root()))
     }

@@ -30,7 +30,6 @@ pub(super) const MIN_SIGNERS: usize = 2;
 /// Names the machines' folder, the step that makes it, and the owner of their passphrase.
 pub(super) const MACHINES: &str = "machines";
 
-/// The decisions.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Answers {

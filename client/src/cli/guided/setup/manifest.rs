@@ -259,7 +259,6 @@ pub(super) fn signatures(folder: &Folder, holder: &Holder) -> Outcome<String> {
         .collect())
 }
 
-/// The folder of each version.
 fn versions(folder: &Folder) -> Vec<String> {
     let successors = format!("{CEREMONY_DIR}/successors");
     let names = folder.list(&successors);

@@ -37,12 +37,7 @@ pub enum ReadError {
     Disk(#[from] DiskError),
     /// It differs from what was written.
     #[error("{part}: {damage}")]
-    Damaged {
-        /// The part of the backup.
-        part: String,
-        /// What is wrong with it.
-        damage: Damage,
-    },
+    Damaged { part: String, damage: Damage },
 }
 
 /// What can be wrong with a part of a backup.

@@ -74,12 +74,10 @@ impl Folder {
         Self(path.into())
     }
 
-    /// Where it is.
     pub fn path(&self) -> &Path {
         &self.0
     }
 
-    /// Where the bundle is.
     pub fn bundle(&self) -> PathBuf {
         self.0.join(BUNDLE)
     }

@@ -25,7 +25,6 @@ use super::verify::judge;
 /// While the caucuses are open a checkpoint's newest cosignature is at most this old.
 pub const FRESH_SECONDS: u64 = 60;
 
-/// What the monitor watches.
 #[derive(Debug)]
 pub struct Watched {
     /// Nodes, or web servers with a log's files.
@@ -50,7 +49,6 @@ pub enum Event {
     /// A new leaf.
     Entry {
         index: u64,
-        /// What it is.
         kind: LeafKind,
         /// The unit it is about, if it is about one.
         unit: Option<UnitId>,

@@ -58,7 +58,6 @@ pub fn open_with(
     Ok(Election::open(&bundle, fingerprint)?)
 }
 
-/// The tree that the folder's checkpoint covers.
 fn read_checkpoint_tree(folder: &Folder) -> Result<Hashes, VerifyError> {
     let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
     read_tree(folder, signed.checkpoint().size, &signed.checkpoint().root)

@@ -30,7 +30,6 @@ const MAX_VERSIONS: u64 = 1_000;
 /// A place that has a log.
 #[derive(Debug, Clone)]
 pub enum Source {
-    /// A node's API.
     Node {
         connections: Connections,
         /// The node's place in the list.
@@ -68,7 +67,6 @@ struct ListedVersion {
 }
 
 impl Source {
-    /// One source for each node.
     pub fn nodes(connections: &Connections) -> Vec<Source> {
         let source = |node| Self::Node {
             connections: connections.clone(),
@@ -77,7 +75,6 @@ impl Source {
         (0..connections.addresses().count()).map(source).collect()
     }
 
-    /// Its name in messages.
     pub fn name(&self) -> String {
         match self {
             Self::Node { connections, node } => connections

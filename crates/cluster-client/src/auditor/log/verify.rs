@@ -65,7 +65,6 @@ pub enum VerifyError {
     /// The leaves are those that were cosigned, but they break the rules.
     #[error("`{file}` breaks the rules")]
     Rules {
-        /// The file with the leaf.
         file: String,
         /// Which leaf, and which rule.
         #[source]

@@ -14,7 +14,6 @@ use super::super::election;
 use super::{ScriptStage, Words};
 
 impl ScriptStage {
-    /// The signed note of an act.
     pub(super) fn note(&self, subject: &str, act: &str, words: &Words<'_>) -> SignedNote {
         let (mut leaf, default) = match act {
             "submit" | "draft" => (

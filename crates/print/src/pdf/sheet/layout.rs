@@ -44,7 +44,6 @@ const MIN_NAME_WIDTH: u16 = 130;
 /// The spare row and the totals.
 const CLOSING_ROWS: u16 = 2;
 
-/// A rectangle.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Rect {
     pub(super) x: f32,

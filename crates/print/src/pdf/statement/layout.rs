@@ -17,7 +17,6 @@ const SMALL_PRINT: Style = Style::new(Typeface::Plain, 7.5);
 /// The side of the code beside the signatures: 25 mm.
 pub(super) const QR_SIDE: f32 = 70.0;
 
-/// The height of handwriting.
 const WRITING_HEIGHT: f32 = 24.0;
 
 /// Space between columns, and below a paragraph.
@@ -50,7 +49,6 @@ pub(super) enum Element {
     Qr(String),
 }
 
-/// The texts of one line.
 type Line = Vec<Element>;
 
 pub(super) struct Layout {

@@ -60,7 +60,6 @@ pub enum Block {
 /// One row of [`Block::LabelledRows`]. Empty parts take no room.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LabelledRow {
-    /// What it is about.
     pub label: String,
     /// Small text under the label.
     pub caption: String,

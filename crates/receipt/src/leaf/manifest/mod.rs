@@ -109,7 +109,6 @@ pub struct PersonKey {
     pub key: VerifierKey,
 }
 
-/// A node or a spare.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodeLine {
     /// The node's number in consensus and in short receipts: 1 to [`MAX_ORDINAL`], never used
@@ -159,7 +158,6 @@ impl NodeId {
         is_valid.then(|| Self(text.into()))
     }
 
-    /// The name.
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -76,7 +76,6 @@ impl Shared {
     }
 }
 
-/// An open log.
 pub struct SimLog {
     shared: Arc<Shared>,
     writer: tokio::task::JoinHandle<()>,

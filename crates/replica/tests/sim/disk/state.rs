@@ -12,7 +12,6 @@ use super::super::mutant;
 use super::image::{SimImage, SimIncoming};
 use super::{Rows, SimDisk};
 
-/// An open state.
 pub struct SimState {
     view: Mutex<Rows>,
     disk: SimDisk,
@@ -24,7 +23,6 @@ impl SimState {
         Self { view, disk }
     }
 
-    /// All its rows.
     pub fn rows(&self) -> Memory {
         self.view.lock().unwrap().memory.clone()
     }

@@ -48,7 +48,6 @@ pub struct Problem {
 }
 
 words! {
-    /// The kinds of problems.
     pub ProblemKind {
         /// The file is not JSON, or lacks something that every report has.
         Unreadable "unreadable",

@@ -44,7 +44,6 @@ pub struct Audit {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LocatedFinding {
-    /// The place.
     pub subject: FindingSubject,
     pub finding: Finding,
 }
@@ -161,7 +160,6 @@ impl FindingSubject {
         }
     }
 
-    /// Its id.
     pub fn as_str(&self) -> &str {
         match self {
             Self::Precinct(unit) | Self::Satellite(unit) => unit.as_str(),

@@ -122,7 +122,6 @@ impl Contradiction {
         &self.double_signers
     }
 
-    /// The evidence as a text.
     pub fn to_text(&self) -> String {
         let mut text = format!("{VERSION}\n");
         for key in &self.double_signers {

@@ -5,7 +5,6 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, ToSocketAddrs as _};
 /// Such a proxy answers with addresses of its own, which the list of records does not show.
 const PROXY_ADVICE: &str = "if your DNS provider proxies this name, choose \"DNS only\"";
 
-/// A name with its addresses.
 #[derive(Debug, Clone)]
 pub(super) struct DnsName {
     pub(super) text: String,

@@ -57,7 +57,6 @@ pub(super) struct Requirements<'e> {
 }
 
 impl MachineFacts {
-    /// Each fault with its cure.
     pub(super) fn faults(&self, expected: &Requirements<'_>) -> Vec<String> {
         let Self {
             system,

@@ -44,7 +44,6 @@ use crate::cli::shared::{Exit, Failure, Outcome, file_io, warn};
 /// The private authority and the system's, so that programs reach a node before and after it has a public certificate.
 const TRUSTED_CA_FILE: &str = "ca/trusted.crt";
 
-/// Opens the health page.
 const HEALTH_SCRIPT: &str = "health-page.sh";
 
 /// A run that installs the machines itself.

@@ -13,7 +13,6 @@ pub(super) struct Server {
     /// `None` until it has answered.
     pub(super) session: Option<(Ssh, MachineFacts)>,
     pub(super) has_other_election: bool,
-    /// Whether this run has prepared it.
     pub(super) is_prepared: bool,
     pub(super) faults: Vec<String>,
 }
