@@ -43,7 +43,8 @@ fn build(client: &Path, copy: &Path) -> io::Result<Vec<String>> {
         fs::remove_dir_all(copy)?;
     }
     for name in [files(client, "web/")?, files(client, "verifier/")?].concat() {
-        let (from, to) = (client.join(&name), copy.join(&name));
+        let from = client.join(&name);
+        let to = copy.join(&name);
         println!("cargo::rerun-if-changed={}", from.display());
         fs::create_dir_all(to.parent().unwrap_or(copy))?;
         fs::copy(from, to)?;

@@ -355,7 +355,8 @@ impl Config {
     }
 
     fn contradiction(&self) -> Option<&'static str> {
-        let (raft, limits) = (&self.raft, &self.limits);
+        let raft = &self.raft;
+        let limits = &self.limits;
         if tlog::KeyName::parse(&self.id).is_err() || self.id.contains('/') {
             return Some("`id` is the node's id in the manifest, such as `n1`");
         }

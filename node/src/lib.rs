@@ -386,7 +386,8 @@ impl Core {
     pub(crate) fn disk_stall(&self) -> Duration {
         let accepted = self.replica.last_log_index();
         let accepted = accepted.map_or(0, |index| index.saturating_add(1));
-        let (flushed, now) = (self.disk.log.flushed_end(), self.uptime());
+        let flushed = self.disk.log.flushed_end();
+        let now = self.uptime();
         let since = self.observations().unflushed.update(accepted, flushed, now);
         let log_stall = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
         log_stall.max(self.disk.cosigner.flush_wait())
@@ -428,13 +429,15 @@ impl Core {
 
     /// Records the highest rule level that a peer knows.
     pub(crate) fn record_rule_level(&self, peer: u64, level: u32) {
-        let (level, now) = (RuleLevel::new(level), self.uptime());
+        let level = RuleLevel::new(level);
+        let now = self.uptime();
         self.observations().record_rule_level(peer, level, now);
     }
 
     /// Records a peer's clock, received now.
     pub(crate) fn record_clock(&self, peer: u64, clock: UnixSeconds) {
-        let (own_time, now) = (self.clock.since_epoch(), self.uptime());
+        let own_time = self.clock.since_epoch();
+        let now = self.uptime();
         self.observations()
             .clocks
             .record(peer, clock, own_time, now);

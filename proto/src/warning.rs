@@ -4,7 +4,9 @@ use std::fmt;
 
 impl fmt::Display for crate::v1::Exception {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (name, scope, reported) = (&self.name, &self.scope, self.reported);
+        let name = &self.name;
+        let scope = &self.scope;
+        let reported = self.reported;
         write!(f, "{name} ({scope}, {reported} reported)")
     }
 }

@@ -164,7 +164,8 @@ impl Step {
 /// Writes the receipt of the first report `rounds` times.
 fn issue(fixture: &Fixture, rounds: u64) {
     let state = reported(fixture, &fixture.night.reports);
-    let (view, index) = (View::new(&state), LeafIndex::new(1));
+    let view = View::new(&state);
+    let index = LeafIndex::new(1);
     let size = view.tree_size().unwrap();
     let root = view.root_at(size).unwrap().unwrap();
     let checkpoint = fixture.checkpoint(size, root, &[1, 2]).to_bytes();
@@ -199,10 +200,8 @@ fn night_with_contests(contests: u64, on_sheet: u64) -> Night {
         )
         .unwrap();
     }
-    let (rules, roster) = (
-        Rules::parse(&rules).unwrap(),
-        Roster::parse(&roster).unwrap(),
-    );
+    let rules = Rules::parse(&rules).unwrap();
+    let roster = Roster::parse(&roster).unwrap();
     let reports = roster.units().zip(100..).map(|(unit, votes)| Report {
         unit: unit.id.clone(),
         worksheet: Worksheet::new(rules.of_unit(unit).cells().zip(votes..), Vec::new()),
@@ -299,7 +298,8 @@ fn receipt(fixture: &Fixture, entry: Vec<u8>) -> Vec<u8> {
     for number in 1..1_000_u64 {
         hashes.push(leaf_hash(&number.to_be_bytes()));
     }
-    let (index, size) = (LeafIndex::new(0), hashes.size());
+    let index = LeafIndex::new(0);
+    let size = hashes.size();
     let Ok(proof) = prove_inclusion(&hashes, index, size) else {
         panic!("the first leaf is in the tree")
     };

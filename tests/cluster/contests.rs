@@ -40,7 +40,8 @@ async fn check_results(node: &HttpClient) {
     let path = "/v1/results?contest=house13";
     let house = node.ask(Method::GET, path, &tag, b"").await;
     assert_eq!(house.status, StatusCode::OK);
-    let (first, house) = (first.json(), house.json());
+    let first = first.json();
+    let house = house.json();
     assert_eq!(first["contest"], "governor");
     assert_eq!(first["units_reported"], 12);
     assert_eq!(house["contest_name"], "House district 13");

@@ -44,7 +44,8 @@ impl Harm {
     fn inflict(self, file: &Path) {
         const PAGE: usize = 4096;
         let mut bytes = fs::read(file).unwrap();
-        let (length, middle) = (bytes.len(), bytes.len() / 2);
+        let length = bytes.len();
+        let middle = bytes.len() / 2;
         match self {
             Harm::Flip => bytes[middle] ^= 0x10,
             Harm::FlipLast => bytes[length - 40.min(length)] ^= 0x10,
@@ -508,7 +509,8 @@ async fn a_wrong_row_below_the_checksums_stops_its_node() {
         let state = store::StateStore::open(&directory, &tables)
             .unwrap()
             .current();
-        let (leaf, mut found) = (ledger::Table::Leaf.name(), None);
+        let leaf = ledger::Table::Leaf.name();
+        let mut found = None;
         let mut nth = 0;
         state
             .scan(leaf, &[], &mut |key, value| {

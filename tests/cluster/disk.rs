@@ -200,7 +200,8 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
     stage.report(1).await.unwrap();
 
     // If the node frees space in the meantime, that is filled again, until the node has exited.
-    let (ended, begun) = (AtomicBool::new(false), Instant::now());
+    let ended = AtomicBool::new(false);
+    let begun = Instant::now();
     let ending = async {
         let said = ended_while(stage, 1, 0..0).await;
         ended.store(true, Ordering::Relaxed);

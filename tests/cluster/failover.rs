@@ -58,7 +58,8 @@ async fn a_killed_leader_loses_nothing() {
         let leader = stage.cluster.leader().await.unwrap();
         let numbers = [0, 1, 2, 3, 4, 5].map(|n| round * 6 + n);
         let notes = numbers.map(|n| stage.note(n).unwrap());
-        let (desk, cluster) = (&stage.desk, &stage.cluster);
+        let desk = &stage.desk;
+        let cluster = &stage.cluster;
         let reports = futures::future::try_join_all(notes.iter().map(|note| desk.send(note)));
         let (sent, killed) = tokio::join!(reports, cluster.kill(leader));
         killed.unwrap();
@@ -141,7 +142,8 @@ async fn a_stopped_leader_hands_over() {
     stage.report(0).await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let notes = [1, 2, 3, 4].map(|n| stage.note(n).unwrap());
-    let (desk, cluster) = (&stage.desk, &stage.cluster);
+    let desk = &stage.desk;
+    let cluster = &stage.cluster;
     let reports = futures::future::try_join_all(notes.iter().map(|note| desk.send(note)));
     let (sent, status) = tokio::join!(reports, cluster.stop(leader));
     let status = status.unwrap();
@@ -176,9 +178,7 @@ async fn a_node_that_was_away_catches_up() {
     );
     stage.cluster.start_node(follower).unwrap();
     nothing_is_lost(&stage, 16).await;
-    let (one, other) = (
-        stage.cluster.results(leader).await.unwrap(),
-        stage.cluster.results(follower).await.unwrap(),
-    );
+    let one = stage.cluster.results(leader).await.unwrap();
+    let other = stage.cluster.results(follower).await.unwrap();
     assert_eq!((one.statewide, one.units), (other.statewide, other.units));
 }

@@ -39,7 +39,8 @@ fn controls(stage: &Stage) -> Controls<'_> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_build_takes_part_only_after_upgrade() {
     let stage = Stage::open(2).await.unwrap();
-    let (cluster, controls) = (&stage.cluster, controls(&stage));
+    let cluster = &stage.cluster;
+    let controls = controls(&stage);
     // Node 3 is stopped during the freeze, so it has to learn of it from the others.
     cluster.stop(3).await.unwrap();
     let told = controls.freeze().await.unwrap();
@@ -75,7 +76,8 @@ async fn another_build_takes_part_only_after_upgrade() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_ready_node_that_a_freeze_excludes_keeps_running() {
     let stage = Stage::open(2).await.unwrap();
-    let (cluster, controls) = (&stage.cluster, controls(&stage));
+    let cluster = &stage.cluster;
+    let controls = controls(&stage);
     let third = async || cluster.statuses().await.pop().flatten();
     cluster.stop(3).await.unwrap();
     cluster.start_behind(3, &OTHER).unwrap();
@@ -123,7 +125,8 @@ fn upgraded(root: &Path, frozen: &str) -> PathBuf {
         fs::set_permissions(&file, Permissions::from_mode(0o755)).unwrap();
         file
     };
-    let (installed, builds) = (root.join("bin/tally-node"), root.join("lib/tally/builds"));
+    let installed = root.join("bin/tally-node");
+    let builds = root.join("lib/tally/builds");
     let kept = builds.join(frozen);
     place(&installed);
     place(&kept.join("program"));
@@ -138,7 +141,8 @@ fn upgraded(root: &Path, frozen: &str) -> PathBuf {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn after_an_upgrade_a_frozen_node_starts_with_its_build() {
     let stage = Stage::open(2).await.unwrap();
-    let (cluster, controls) = (&stage.cluster, controls(&stage));
+    let cluster = &stage.cluster;
+    let controls = controls(&stage);
     let told = controls.freeze().await.unwrap();
     let frozen = told.builds.to_string();
     cluster.stop(3).await.unwrap();

@@ -82,7 +82,8 @@ async fn is_well(stage: &Stage) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn without_a_majority_no_leader_is_named() {
     let stage = Stage::open(4).await.unwrap();
-    let (nodes, nothing) = (addresses(&stage), "no majority: nothing can be recorded");
+    let nodes = addresses(&stage);
+    let nothing = "no majority: nothing can be recorded";
     for leader_stays in [true, false] {
         stage.report(usize::from(leader_stays)).await.unwrap();
         is_well(&stage).await;
@@ -117,7 +118,8 @@ async fn without_a_majority_no_leader_is_named() {
 /// Three nodes with one report. The clock of node 2 is shifted, for example by `+1h`.
 async fn open_with_wrong_clock(shift: &str) -> Stage {
     let stage = Stage::prepare(2, 3).unwrap();
-    let (library, shift) = (faketime(), format!("FAKETIME={shift}"));
+    let library = faketime();
+    let shift = format!("FAKETIME={shift}");
     let words = ["env", &library, &shift, "FAKETIME_DONT_FAKE_MONOTONIC=1"];
     for node in stage.cluster.ordinals() {
         let words: &[&str] = if node == 2 { &words } else { &[] };
@@ -196,11 +198,9 @@ async fn a_node_under_another_address_is_named_before_it_lacks_anything() {
 
     let mut nodes = addresses(&stage);
     nodes[index] = free[0].to_string();
-    let (name, old, new) = (
-        format!("n{moved} fails its check \"address\": "),
-        plan.peers.to_string(),
-        free[1].to_string(),
-    );
+    let name = format!("n{moved} fails its check \"address\": ");
+    let old = plan.peers.to_string();
+    let new = free[1].to_string();
     let named = [name.as_str(), &old, &new];
     names(&stage, &["status"], &nodes, &named).await;
     names(&stage, &["cluster", "status"], &nodes, &named).await;

@@ -114,7 +114,9 @@ async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
     let resident = "process_resident_memory_bytes";
     let before = metric(&stage, 1, resident).await.unwrap() >> 20;
     let secure = connector(&stage, b"h2");
-    let (mut silent, mut greeted, mut crowded) = (Vec::new(), Vec::new(), Vec::new());
+    let mut silent = Vec::new();
+    let mut greeted = Vec::new();
+    let mut crowded = Vec::new();
     let idle = room_for(figures::times(IDLE.0, IDLE.1));
     for n in 0..idle {
         let last = u8::try_from(1 + n % 200).unwrap();

@@ -50,10 +50,8 @@ pub(super) fn copy(from: &Path, to: &Path) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_nodes_directory_is_refused() {
     let stage = a_night_then_stop(2).await;
-    let (one, two) = (
-        stage.cluster.folder(1).unwrap(),
-        stage.cluster.folder(2).unwrap(),
-    );
+    let one = stage.cluster.folder(1).unwrap();
+    let two = stage.cluster.folder(2).unwrap();
     std::fs::remove_dir_all(one.join("data")).unwrap();
     copy(&two.join("data"), &one.join("data"));
     let said = refuses_to_start(&stage, 78).await;
@@ -67,10 +65,8 @@ async fn another_nodes_directory_is_refused() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_wrong_key_is_refused() {
     let stage = a_night_then_stop(2).await;
-    let (one, two) = (
-        stage.cluster.folder(1).unwrap(),
-        stage.cluster.folder(2).unwrap(),
-    );
+    let one = stage.cluster.folder(1).unwrap();
+    let two = stage.cluster.folder(2).unwrap();
     let of_log = stage.cluster.made.nodes[0].log.verifier().name().clone();
     let other_log = SecretKey::Signer(SignerKey::from_seed(of_log, [9; 32]));
     let other_node = std::fs::read_to_string(two.join("cosigner.key")).unwrap();

@@ -34,7 +34,8 @@ async fn kill_again_and_again(
 ) -> anyhow::Result<(Times, usize, usize)> {
     let ((gaps, changes), seen) = Load::steady()
         .during(stage, async |tally| {
-            let (mut gaps, mut changes) = (Times::default(), 0);
+            let mut gaps = Times::default();
+            let mut changes = 0;
             for _round in 0..rounds {
                 anyhow::ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
                 let (leader, term) = stage.cluster.leadership().await.context("no leader")?;
@@ -60,7 +61,9 @@ async fn kill_again_and_again(
 
 /// Kills and restarts `rounds` nodes in total, in several clusters.
 async fn kill_in_many_clusters(nodes: u64, rounds: usize, leaders: bool) -> (Times, usize, usize) {
-    let (mut gaps, mut changes, mut receipts) = (Times::default(), 0, 0);
+    let mut gaps = Times::default();
+    let mut changes = 0;
+    let mut receipts = 0;
     while gaps.count() < rounds {
         let stage = stage(nodes).await;
         let few = ROUNDS.min(rounds - gaps.count());

@@ -115,7 +115,8 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
     let stage = Stage::open_with(3, vec![campaign.plan.clone()])
         .await
         .unwrap();
-    let (cluster, patience) = (&stage.cluster, Duration::from_secs(40));
+    let cluster = &stage.cluster;
+    let patience = Duration::from_secs(40);
     let leader = cluster.leader().await.unwrap();
     let node = HttpClient::of(&stage, leader);
     let has_all_lines = async || {
@@ -357,7 +358,8 @@ async fn the_commands_name_who_has_not_signed() {
     std::fs::write(&file, receipt.to_bytes()).unwrap();
     upgrade_waits_for(&stage, &file, &[], &["w1"]).await;
     assert_eq!(std::fs::read(&file).unwrap(), receipt.to_bytes());
-    let (index, out) = (receipt.index().to_string(), format!("{file}.final"));
+    let index = receipt.index().to_string();
+    let out = format!("{file}.final");
     let fetch = [
         "receipt", "fetch", &index, "--level", "final", "--out", &out,
     ];

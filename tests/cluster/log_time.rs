@@ -33,10 +33,8 @@ fn set_clock(switched: &Switched, ordinal: u64, seconds: i64) {
 
 /// Sends the report of unit `n` to one node until that node gives a receipt.
 async fn report_through(stage: &Stage, ordinal: u64, n: usize) {
-    let (note, index) = (
-        stage.note(n).unwrap(),
-        usize::try_from(ordinal).unwrap() - 1,
-    );
+    let note = stage.note(n).unwrap();
+    let index = usize::try_from(ordinal).unwrap() - 1;
     let receipted = stage.cluster.wait("a receipt", END, async || {
         carry(stage, index, note.bytes()).await.ok()?.receipt
     });

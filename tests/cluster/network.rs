@@ -125,7 +125,8 @@ async fn a_follower_isolated_and_healed_changes_no_leader() {
             let before = lab.leadership().await?;
             let mut nodes = lab.stage.cluster.ordinals().into_iter();
             let follower = nodes.find(|one| *one != before.0).context("one node")?;
-            let (mut cut, mut healed) = (Times::default(), Times::default());
+            let mut cut = Times::default();
+            let mut healed = Times::default();
             for _round in 0..figures::times(2, 50) {
                 let from = lab.now();
                 lab.network.isolate(follower);

@@ -54,7 +54,8 @@ const NOISE: Duration = Duration::from_millis(5);
 
 /// Adds the canary's reports until there are so many. It waits for no receipt, which would take twice as long.
 async fn age(stage: &Stage, pages: SocketAddr, reports: u64) -> anyhow::Result<()> {
-    let (cluster, id) = (&stage.cluster, UnitId::parse("canary").unwrap());
+    let cluster = &stage.cluster;
+    let id = UnitId::parse("canary").unwrap();
     let cells = stage.night.rules.cells().map(|cell| (cell, 0));
     let mut report = chair::Report::first(id.clone(), Worksheet::new(cells, Vec::new()));
     if let (200, head) = get(pages, "/v1/units/canary/head").await? {
@@ -81,7 +82,8 @@ async fn age(stage: &Stage, pages: SocketAddr, reports: u64) -> anyhow::Result<(
         cluster
             .wait("a report", Duration::from_mins(1), carry)
             .await?;
-        (report.seq, report.supersedes) = (report.seq + 1, Some(note.leaf_hash()));
+        report.seq = report.seq + 1;
+        report.supersedes = Some(note.leaf_hash());
     }
     Ok(())
 }

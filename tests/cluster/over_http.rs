@@ -28,7 +28,8 @@ async fn a_receipt_is_found_by_hash_and_by_spoken_code() {
         assert_eq!(receipt.leaf_hash(), held.leaf_hash());
     };
 
-    let (hash, code) = (held.leaf_hash(), held.code().to_string());
+    let hash = held.leaf_hash();
+    let code = held.code().to_string();
     for handle in [
         hash.to_hex(),
         code.clone(),

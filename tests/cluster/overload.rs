@@ -239,7 +239,8 @@ async fn flood(
             };
             answers.sent.fetch_add(1, Ordering::Relaxed);
             let channel = channels[n % channels.len()].clone();
-            let (junk, answers) = (Arc::clone(&junk), Arc::clone(answers));
+            let junk = Arc::clone(&junk);
+            let answers = Arc::clone(answers);
             tokio::spawn(async move {
                 answers.count(piece(channel, &junk, n).await);
                 drop(place);
@@ -356,12 +357,14 @@ async fn both_phases(stage: &Stage, chairs: &mut Chairs<'_>, junk: &Arc<Junk>) -
     let phase = u64::try_from(figures::times(PHASE.0, PHASE.1)).unwrap();
     let phase = Duration::from_secs(phase);
     let quiet = chairs.report(phase).await.unwrap();
-    let (before, terms_before) = (memory_mib(stage).await.unwrap(), terms(stage).await);
+    let before = memory_mib(stage).await.unwrap();
+    let terms_before = terms(stage).await;
     let channels = (0..3)
         .flat_map(|node| (1..=SOURCES).map(move |from| (node, from)))
         .map(|(node, from)| channel(stage, node, from).unwrap())
         .collect();
-    let (stop, answers) = (AtomicBool::new(false), Arc::new(Answers::default()));
+    let stop = AtomicBool::new(false);
+    let answers = Arc::new(Answers::default());
     let rate = quiet.rate().max(1) * 10;
     let flooding = flood(channels, Arc::clone(junk), rate, &stop, &answers);
     let working = async {
@@ -407,7 +410,9 @@ fn ms(time: Duration) -> u64 {
 
 impl Measurements {
     fn print(&self) {
-        let (quiet, flooded, flood) = (&self.quiet, &self.flooded, &self.flood);
+        let quiet = &self.quiet;
+        let flooded = &self.flooded;
+        let flood = &self.flood;
         let slower = ms(flooded.percentile(99)) * 100 / ms(quiet.percentile(99)).max(1);
         let sent = u64::try_from(of(&flood.sent)).unwrap();
         let figures = serde_json::json!({
@@ -436,7 +441,8 @@ impl Measurements {
     }
 
     fn check(&self) {
-        let (quiet, flooded) = (self.quiet.percentile(99), self.flooded.percentile(99));
+        let quiet = self.quiet.percentile(99);
+        let flooded = self.flooded.percentile(99);
         assert!(
             of(&self.flood.sent) > 5 * self.flooded.times.len(),
             "too little junk"

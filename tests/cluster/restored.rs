@@ -34,7 +34,8 @@ async fn assert_is_refused(stage: &Stage, node: u64, reason: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_copy_is_refused_after_the_others_have_restarted() {
     let stage = Stage::open(3).await.unwrap();
-    let ([leader, old, third], cluster) = (places(&stage).await, &stage.cluster);
+    let [leader, old, third] = places(&stage).await;
+    let cluster = &stage.cluster;
     cluster.snapshot(&[old]).unwrap();
     cluster.stop(third).await.unwrap();
     stage.report(0).await.unwrap();
@@ -51,7 +52,8 @@ async fn old_copy_is_refused_after_the_others_have_restarted() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_copy_is_refused_after_a_change_of_leader() {
     let stage = Stage::open(1).await.unwrap();
-    let ([_, old, third], cluster) = (places(&stage).await, &stage.cluster);
+    let [_, old, third] = places(&stage).await;
+    let cluster = &stage.cluster;
     cluster.snapshot(&[old]).unwrap();
     let is_tested = async || {
         let view = View::fetch_with_recent_self_test(&cluster.connections, 0).await;
@@ -75,7 +77,8 @@ async fn old_copy_is_refused_after_a_change_of_leader() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn node_with_the_lost_history_keeps_running_and_serves_it() {
     let stage = Stage::open(6).await.unwrap();
-    let ([leader, old, third], cluster) = (places(&stage).await, &stage.cluster);
+    let [leader, old, third] = places(&stage).await;
+    let cluster = &stage.cluster;
     cluster.snapshot(&[old]).unwrap();
     cluster.kill(third).await.unwrap();
     for n in 0..3 {
@@ -110,7 +113,8 @@ async fn node_with_the_lost_history_keeps_running_and_serves_it() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
     let stage = Stage::open(1).await.unwrap();
-    let ([leader, ..], cluster) = (places(&stage).await, &stage.cluster);
+    let [leader, ..] = places(&stage).await;
+    let cluster = &stage.cluster;
     let id = format!("n{leader}");
     for file in std::fs::read_dir(cluster.folder(leader).unwrap().join("data/log")).unwrap() {
         let file = file.unwrap().path();
@@ -139,10 +143,8 @@ async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
 async fn missing_leaf_is_confirmed_only_with_a_majority() {
     let stage = Stage::open(1).await.unwrap();
     let [leader, one, other] = places(&stage).await;
-    let (client, path) = (
-        HttpClient::of(&stage, one),
-        format!("/v1/receipts/{}", "0".repeat(64)),
-    );
+    let client = HttpClient::of(&stage, one);
+    let path = format!("/v1/receipts/{}", "0".repeat(64));
     let answer = client.follow(&path, &[]).await;
     assert_eq!(answer.status(), StatusCode::NOT_FOUND);
     assert!(

@@ -35,7 +35,8 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
         })
         .await
         .unwrap();
-    let (full_receipts, took) = (at_full.receipts.len(), at_full.lasted());
+    let full_receipts = at_full.receipts.len();
+    let took = at_full.lasted();
     // At full load a chair's report takes `turn`. A pause of a quarter of it reduces the load to 80 %.
     let chairs = u32::try_from(CHAIRS).unwrap();
     let turn = took * chairs / u32::try_from(full_receipts).unwrap();

@@ -74,7 +74,8 @@ impl StalledNight {
     /// if the stall can reach the state.
     async fn recover(&self, victim: u64, reaches_state: bool) {
         let stage = &self.switched.stage;
-        let (cluster, operations) = (&stage.cluster, stage.cluster.operations(victim).unwrap());
+        let cluster = &stage.cluster;
+        let operations = stage.cluster.operations(victim).unwrap();
         let livez = reqwest::get(format!("http://{operations}/livez"));
         let livez = tokio::time::timeout(END, livez).await;
         let status = livez.expect("`/livez` hangs").unwrap().status();
@@ -156,7 +157,8 @@ async fn stalled_leader_that_cannot_apply_is_replaced() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn backup_of_a_lone_survivor_has_every_cosigned_report_or_counts_the_rest() {
     let stage = Stage::open(24).await.unwrap();
-    let (cluster, leader) = (&stage.cluster, stage.cluster.leader().await.unwrap());
+    let cluster = &stage.cluster;
+    let leader = stage.cluster.leader().await.unwrap();
     let follower = cluster.ordinals().into_iter().find(|one| *one != leader);
     cluster.kill(follower.unwrap()).await.unwrap();
     for report in join_all((0..24).map(|unit| stage.report(unit))).await {

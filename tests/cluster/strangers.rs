@@ -75,11 +75,9 @@ async fn a_passer_by_with_a_heavy_bundle_keeps_no_chair_waiting() {
     let ended = tokio_util::sync::CancellationToken::new();
     let passers_by: Vec<_> = (0..2)
         .map(|_| {
-            let (mut door, request, ended) = (
-                election(&stage, leader).max_encoding_message_size(16 << 20),
-                request.clone(),
-                ended.clone(),
-            );
+            let mut door = election(&stage, leader).max_encoding_message_size(16 << 20);
+            let request = request.clone();
+            let ended = ended.clone();
             tokio::spawn(async move {
                 let mut answers = Vec::new();
                 while !ended.is_cancelled() {

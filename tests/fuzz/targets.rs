@@ -114,7 +114,9 @@ fn tile(bytes: &[u8]) {
     let Some((width, bytes)) = bytes.split_first() else {
         return;
     };
-    let (level, index, width) = (0, 0, u16::from(*width) + 1);
+    let level = 0;
+    let index = 0;
+    let width = u16::from(*width) + 1;
     let tile = Tile {
         level,
         index,
@@ -134,7 +136,8 @@ fn entry_bundle(bytes: &[u8]) {
     let Some((width, bytes)) = bytes.split_first() else {
         return;
     };
-    let (index, width) = (0, u16::from(*width) + 1);
+    let index = 0;
+    let width = u16::from(*width) + 1;
     if let Some(entries) = (EntryBundle { index, width }).decode(bytes) {
         assert_eq!(entries.len(), usize::from(width));
         assert_eq!(EntryBundle::encode(entries).as_deref(), Some(bytes));

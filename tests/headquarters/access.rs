@@ -23,7 +23,8 @@ async fn nodes_log_and_count_sign_ins_by_card_and_without_names() {
     let place = Headquarters::open(&stage.cluster, &PEOPLE).await.unwrap();
     place.sign_in(1, "desk 1").await.unwrap();
     let supervisor = place.sign_in(2, "desk 2").await.unwrap();
-    let (election, card) = (&stage.cluster.election, &place.cards[0].code);
+    let election = &stage.cluster.election;
+    let card = &place.cards[0].code;
     let guess = Session::begin(&place.desks, election, card, "9999", "desk 3");
     guess.await.unwrap_err();
     let person = PersonNumber(1);
@@ -41,7 +42,8 @@ async fn nodes_log_and_count_sign_ins_by_card_and_without_names() {
     let written = stage
         .cluster
         .wait("the last line", Duration::from_secs(30), read_logs);
-    let (log, mut refused) = (written.await.unwrap(), 0);
+    let log = written.await.unwrap();
+    let mut refused = 0;
     for ordinal in stage.cluster.ordinals() {
         let name = "tally_desk_access_total{event=\"refused\"}";
         refused += metric(&stage, ordinal, name).await.unwrap();

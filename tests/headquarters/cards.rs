@@ -11,7 +11,8 @@ async fn a_list_from_a_spreadsheet_becomes_cards_that_work() {
         .await
         .unwrap();
     let folder = stage.folder();
-    let (list, pdf) = (folder.join("people.csv"), folder.join("cards.pdf"));
+    let list = folder.join("people.csv");
+    let pdf = folder.join("cards.pdf");
     std::fs::write(
         &list,
         "\u{feff}Name;Role\r\nZoë Núñez;Operator\r\nJo;revisor\r\n",

@@ -57,7 +57,8 @@ fn configuration(folder: &Path, port: u16, root: bool) -> String {
     let (uid, gid, accounts) = if root {
         (NOBODY, NOBODY, String::new())
     } else {
-        let (user, group) = (first_line("id", "-un"), first_line("id", "-gn"));
+        let user = first_line("id", "-un");
+        let group = first_line("id", "-gn");
         let accounts = format!(
             "default_internal_user = {user}\ndefault_internal_group = {group}\ndefault_login_user = {user}\n\
              service anvil {{\n  chroot =\n}}\n"

@@ -82,7 +82,8 @@ async fn a_node_cannot_act_or_sign_in_for_anybody() {
 
     // A node knows only the hash of a person's session, and the hashes of the card and its PIN.
     let session = SecretHash::of_session(sam.token());
-    let (code, station) = (place.cards[0].code.to_string(), "desk 9".to_owned());
+    let code = place.cards[0].code.to_string();
+    let station = "desk 9".to_owned();
     let dismiss = Act::Dismiss {
         person: PersonNumber(2),
     };
@@ -144,7 +145,8 @@ async fn an_older_card_signs_in_as_it_always_did() {
     place.desks.ask(Some(token), &next).await.unwrap();
 
     // A program of this release with the same card.
-    let (election, card) = (&stage.cluster.election, &place.cards[number - 1].code);
+    let election = &stage.cluster.election;
+    let card = &place.cards[number - 1].code;
     let program = Session::begin(&place.desks, election, card, "5831", "desk 5");
     let program = program.await.unwrap();
     assert!(!program.is_proven());

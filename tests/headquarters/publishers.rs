@@ -53,10 +53,8 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
     sam.act(Act::Dismiss { person }).await.unwrap();
     is_refused(send(&stage, Leaf::Hold, &keys).await);
 
-    let (id, genesis) = (
-        election.id().to_string(),
-        b64::encode_hash(election.genesis()),
-    );
+    let id = election.id().to_string();
+    let genesis = b64::encode_hash(election.genesis());
     let scan = ScanRelease {
         election: id.clone(),
         genesis: genesis.clone(),

@@ -73,7 +73,8 @@ pub(crate) fn receipt_code(party: &Party) -> String {
 
 /// Does the work while a machine has no power. The reader's packets to it vanish, as on the internet.
 pub(crate) fn without_power(party: &mut Party, node: &'static str, work: impl FnOnce(&Party)) {
-    let (outside, address) = (&party.internet.outside, address_of(node));
+    let outside = &party.internet.outside;
+    let address = address_of(node);
     party.machines.remove(node).unwrap().cut_power();
     outside.run(&format!(
         "ip neighbour replace {address} lladdr 02:00:00:00:00:01 dev host0 nud permanent"
@@ -87,7 +88,8 @@ pub(crate) fn without_power(party: &mut Party, node: &'static str, work: impl Fn
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn machines_of_release_1_2_renew_after_the_upgrade_and_the_public_name_blocks_nothing() {
     let party = Party::rent();
-    let (desk, n1) = (&party.desk, &party.machines["n1"]);
+    let desk = &party.desk;
+    let n1 = &party.machines["n1"];
     let mut scripts = String::new();
     for name in ["prepare-machine", "certbot-hook"] {
         let git = testkit::Program::new("git").folder(crate::root());

@@ -139,7 +139,8 @@ fn strangers_need_only_the_public_authority(party: &Party) {
 }
 
 fn all_else_is_closed(party: &Party) {
-    let (n2, n3) = (&party.machines["n2"], &party.machines["n3"]);
+    let n2 = &party.machines["n2"];
+    let n3 = &party.machines["n3"];
     n2.run("systemd-run systemd-socket-activate --listen 3000 --accept true; sleep 1; : <>/dev/tcp/127.0.0.1/3000");
     let is_open = |port: u16| {
         let connect = format!("timeout 1 bash -c ': <>/dev/tcp/n2.example/{port}'");

@@ -56,7 +56,8 @@ async fn an_evening() {
     let folder = stage.folder().to_path_buf();
     let outbox = folder.join("laptop");
     let (path, key) = sheet(&stage, 0, &folder);
-    let (path, key) = (path.to_str().unwrap(), key.to_str().unwrap());
+    let path = path.to_str().unwrap();
+    let key = key.to_str().unwrap();
     let laptop = Laptop {
         stage: &stage,
         outbox: outbox.clone(),
@@ -91,7 +92,8 @@ async fn an_evening() {
         stage: &stage,
         outbox,
     };
-    let (path, key) = (path.to_str().unwrap(), key.to_str().unwrap());
+    let path = path.to_str().unwrap();
+    let key = key.to_str().unwrap();
     let sent = laptop.json(&["submit", path, "--key", key, "--yes"], 0);
     assert_eq!(sent["effect"], "recorded", "{sent}");
     laptop.json(&["status"], 5);

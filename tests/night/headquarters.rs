@@ -22,7 +22,8 @@ fn report(laptop: &Laptop<'_>, n: usize, folder: &Path, fewer_signed_in: bool) -
         let sheet = serde_json::to_string(&Sheet::of(&unit, &worksheet)).unwrap();
         std::fs::write(&path, sheet).unwrap();
     }
-    let (path, key) = (path.to_str().unwrap(), key.to_str().unwrap());
+    let path = path.to_str().unwrap();
+    let key = key.to_str().unwrap();
     laptop.json(&["submit", path, "--key", key, "--yes"], 0);
     unit.to_string()
 }

@@ -67,13 +67,17 @@ async fn a_lost_chairs_key_is_replaced_and_the_new_one_reports() {
         stage: &stage,
         outbox: stage.folder().join(outbox),
     };
-    let (first, second, chair) = (desk("registrar-1"), desk("registrar-2"), desk("chair"));
+    let first = desk("registrar-1");
+    let second = desk("registrar-2");
+    let chair = desk("chair");
     let registrars = keys(&stage, "registrar");
     let (unit, _) = stage.unit(0).unwrap();
     let (path, old) = sheet(&stage, 0, &files.0);
-    let (path, old) = (text(&path), text(&old));
+    let path = text(&path);
+    let old = text(&old);
 
-    let (new, pdf) = (files.named("new.key"), files.named("card.pdf"));
+    let new = files.named("new.key");
+    let pdf = files.named("card.pdf");
     let which = ["--unit", unit.as_str(), "--print-card", &pdf];
     let half = replace(&first, &which, &new, &registrars[..1]);
     let note = half["notes"][0].as_str().unwrap();
@@ -112,7 +116,8 @@ async fn a_stolen_key_is_revoked_and_what_it_signed_is_held() {
     let two = &registrars[..2];
     let (unit, _) = stage.unit(0).unwrap();
     let (path, old) = sheet(&stage, 0, &files.0);
-    let (path, old) = (text(&path), text(&old));
+    let path = text(&path);
+    let old = text(&old);
     laptop.json(&["submit", &path, "--key", &old, "--yes"], 0);
     assert_eq!(row(&laptop, unit.as_str())["standing"], "received");
 
@@ -158,7 +163,8 @@ async fn a_report_by_telephone_needs_two_operators_and_uses_up_its_voucher() {
         words.extend(hands.iter().flat_map(|key| ["--key", key.as_str()]));
         laptop.json(&words, exit)
     };
-    let (mine, others) = (vouchers(0), vouchers(1));
+    let mine = vouchers(0);
+    let others = vouchers(1);
     phone("submit", 0, &mine[0], &operators[..1], 2);
     let refused = phone("submit", 0, &others[0], &operators[..2], 4);
     assert_eq!(code(&refused), "voucher_unknown", "{refused}");
@@ -290,7 +296,9 @@ async fn a_lost_administrators_key_is_replaced() {
         SignerKey::from_secret_text(secret.trim()).unwrap()
     };
     let admins = keys(&stage, "admin");
-    let (first, old, new) = (read(&admins[0]), read(&admins[1]), read(&new));
+    let first = read(&admins[0]);
+    let old = read(&admins[1]);
+    let new = read(&new);
     let refused = stage
         .act(&activation(&stage, 1), &[&first, &old])
         .await

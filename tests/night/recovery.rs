@@ -218,7 +218,8 @@ async fn old_nodes_that_come_back_are_retired_by_command() {
     let retired = laptop.json(&["recover", "retire", "--bundle", &folders.bundle], 0);
     assert_eq!(retired["retired"].as_array().unwrap().len(), 3, "{retired}");
     let (path, key) = crate::laptop::sheet(&stage, next + 1, stage.folder());
-    let (path, key) = (path.display().to_string(), key.display().to_string());
+    let path = path.display().to_string();
+    let key = key.display().to_string();
     let submit = ["submit", &path, "--key", &key, "--yes", "--wait", "3"];
     let sent = laptop.json(&submit, 3);
     assert_eq!(sent["state"], "waiting", "{sent}");
@@ -232,11 +233,13 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
         .run()
         .await
         .unwrap();
-    let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
+    let folders = Folders::of(&stage);
+    let laptop = laptop(&stage);
     for n in 0..COPIED {
         stage.report(n).await.unwrap();
     }
-    let (reader, backup) = (&keys(&stage, "reader")[0], &format!("{}.tar", folders.copy));
+    let reader = &keys(&stage, "reader")[0];
+    let backup = &format!("{}.tar", folders.copy);
     laptop.json(
         &["backup", "save", "--out", backup, "--read-key", reader],
         0,
@@ -283,7 +286,8 @@ fn amended_and_certified(laptop: &Laptop<'_>) {
     let added = ["early", "hall"].map(|it| (Cell::of(ColumnId::parse(it).unwrap(), &late), 3));
     let sheet = Sheet::of(&unit, &worksheet.with(added));
     std::fs::write(&path, serde_json::to_string(&sheet).unwrap()).unwrap();
-    let (path, key) = (path.to_str().unwrap(), key.to_str().unwrap());
+    let path = path.to_str().unwrap();
+    let key = key.to_str().unwrap();
     laptop.json(&["submit", path, "--key", key, "--yes"], 0);
     sign(
         laptop,
@@ -306,7 +310,8 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     night.rules = night.rules.with_safeguards();
     let stage = Stage::prepare_night_of(night, 3).unwrap();
     let stage = stage.run().await.unwrap();
-    let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
+    let folders = Folders::of(&stage);
+    let laptop = laptop(&stage);
     stage.cluster.settled(1).await.unwrap();
     laptop.json(&["log", "archive", &folders.copy], 0);
     amended_and_certified(&laptop);

@@ -40,7 +40,8 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
     sign(&laptop, "publisher", &["certify"], 0);
 
     let (path, key) = sheet(&stage, 1, stage.folder());
-    let (path, key) = (path.to_str().unwrap(), key.to_str().unwrap());
+    let path = path.to_str().unwrap();
+    let key = key.to_str().unwrap();
     let sent = laptop.tally(&["submit", path, "--key", key, "--yes"]);
     let said = sent.stderr;
     assert!(
@@ -111,7 +112,8 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
     let laptop = laptop(&stage);
     let named = |name: &str| stage.folder().join(name).display().to_string();
     stage.report(0).await.unwrap();
-    let (publishers, saved) = (keys(&stage, "publisher"), named("saved.note"));
+    let publishers = keys(&stage, "publisher");
+    let saved = named("saved.note");
     let publish = ["publish", "--all", "--reason", "time"];
     let first = ["--key", &publishers[0], "--sign-only", &saved, "--yes"];
     laptop.json(&[&publish[..], &first].concat(), 0);
@@ -124,7 +126,8 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
     laptop.json(&["sign", &saved, "--key", &publishers[1], "--yes"], 4);
     laptop.json(&["results", "--unreleased"], 4);
 
-    let (archive, statement) = (named("archive"), named("statement.pdf"));
+    let archive = named("archive");
+    let statement = named("statement.pdf");
     let reader = ["--read-key", &keys(&stage, "reader")[0]];
     laptop.json(&[&["log", "archive", &archive], &reader[..]].concat(), 0);
     sign(&laptop, "publisher", &["certify"], 0);
@@ -163,7 +166,8 @@ async fn refusal_and_question_come_before_the_passphrase() {
         let file = passphrase.to_str().unwrap();
         laptop.json(&["key", "encrypt", key, "--passphrase-file", file], 0);
     }
-    let (one, other) = (&publishers[0], &publishers[1]);
+    let one = &publishers[0];
+    let other = &publishers[1];
     for (words, code) in [
         (format!("certify --key {one} --key {other}"), 2),
         (format!("close --reason done --key {one}"), 2),
@@ -203,7 +207,8 @@ fn declined_at_a_terminal(laptop: &Laptop<'_>, words: &str) -> (String, Option<i
         .spawn()
         .unwrap();
     let mut keyboard = terminal.stdin.take().unwrap();
-    let (mut screen, mut shown) = (BufReader::new(terminal.stdout.take().unwrap()), Vec::new());
+    let mut screen = BufReader::new(terminal.stdout.take().unwrap());
+    let mut shown = Vec::new();
     screen.read_until(b'?', &mut shown).unwrap();
     if shown.ends_with(b"?") {
         write!(keyboard, "n\r").unwrap();

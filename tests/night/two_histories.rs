@@ -74,7 +74,8 @@ fn verdicts(laptop: &Laptop<'_>, options: &[&str]) -> Vec<String> {
 
 /// Two reports vanish, of which a backup has one, and three others take their numbers. Returns that backup.
 async fn lose_two_reports(laptop: &Laptop<'_>, metrics: SocketAddr) -> PathBuf {
-    let (stage, cluster) = (laptop.stage, &laptop.stage.cluster);
+    let stage = laptop.stage;
+    let cluster = &laptop.stage.cluster;
     stage.report(0).await.unwrap();
     cluster.snapshot(&[1, 2, 3]).unwrap();
     let service = keep(stage, metrics, &[]);
@@ -113,7 +114,8 @@ fn collect_outboxes(stage: &Stage) -> String {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     let stage = Stage::open(7).await.unwrap();
-    let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
+    let folders = Folders::of(&stage);
+    let laptop = laptop(&stage);
     let metrics = ports::reserve(1).unwrap()[0];
     let first = lose_two_reports(&laptop, metrics).await;
     assert_eq!(verdicts(&laptop, &[]), ["CURRENT", "LOST", "LOST"]);
@@ -162,7 +164,8 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
     night.rules = night.rules.with_safeguards();
     let stage = Stage::prepare_night_of(night, 3).unwrap();
     let stage = stage.run().await.unwrap();
-    let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
+    let folders = Folders::of(&stage);
+    let laptop = laptop(&stage);
     stage.report(0).await.unwrap();
     stage.cluster.settled(2).await.unwrap();
     laptop.json(&["log", "archive", &folders.copy], 0);

@@ -34,7 +34,8 @@ fn the_files_are_what_the_code_says() {
 #[ignore = "needs Prometheus"]
 async fn every_panel_has_data_and_every_figure_is_true() {
     let night = CanaryNight::start(PRECINCTS, 0).await;
-    let (second, readers) = (night.cluster.made.plan.nodes[2].api, night.pages[0]);
+    let second = night.cluster.made.plan.nodes[2].api;
+    let readers = night.pages[0];
     let sites = format!(
         "--pages http://{readers} --second-pages https://{second} --readers http://{readers}"
     );

@@ -65,7 +65,8 @@ impl CanaryNight {
 
     /// Starts the canary. The cards' addresses are those of the first and the last node.
     pub(crate) fn run_canary(&self, options: &str) -> NodeProcess {
-        let (first, second) = (self.pages[0], self.pages[2]);
+        let first = self.pages[0];
+        let second = self.pages[2];
         self.run_canary_for(&format!(
             "--pages http://{first} --second-pages http://{second} {options}"
         ))
@@ -105,7 +106,8 @@ impl CanaryNight {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
     let night = CanaryNight::start(3, 0).await;
-    let (cluster, place) = (&night.cluster, night.canary);
+    let cluster = &night.cluster;
+    let place = night.canary;
     let running = night.run_canary("--every 1 --wait 2");
     let shows = async |parts: &[&str]| {
         let shown = async || {

@@ -23,7 +23,8 @@ exec unshare --mount sh -ec '
 
 /// Unpacks the layers of an image. No layer removes files of an earlier one.
 fn unpack(archive: &Path, folder: &Path) -> PathBuf {
-    let (layout, root) = (folder.join("layout"), folder.join("image"));
+    let layout = folder.join("layout");
+    let root = folder.join("image");
     for made in [&layout, &root] {
         std::fs::create_dir(made).unwrap();
     }

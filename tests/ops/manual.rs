@@ -137,7 +137,9 @@ struct Setting {
 /// The settings of each struct in the source.
 fn settings(source: &str) -> BTreeMap<String, Vec<Setting>> {
     let mut structures: BTreeMap<String, Vec<Setting>> = BTreeMap::new();
-    let (mut open, mut comment, mut is_hidden) = (None, Vec::new(), false);
+    let mut open = None;
+    let mut comment = Vec::new();
+    let mut is_hidden = false;
     for line in source.lines().map(str::trim) {
         if let Some(text) = line.strip_prefix("/// ") {
             comment.push(text);
@@ -152,7 +154,8 @@ fn settings(source: &str) -> BTreeMap<String, Vec<Setting>> {
             };
             let kind = kind.trim_end_matches([',', '>']);
             let kind = kind.rsplit('<').next().unwrap_or(kind).to_owned();
-            let (name, meaning) = (name.to_owned(), comment.join(" "));
+            let name = name.to_owned();
+            let meaning = comment.join(" ");
             comment.clear();
             if !std::mem::take(&mut is_hidden) {
                 let fields = structures.entry(structure.clone()).or_default();

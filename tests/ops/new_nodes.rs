@@ -20,7 +20,8 @@ const PATIENCE: Duration = Duration::from_mins(2);
 
 /// Replaces the third node by a spare. Returns it, with the addresses of the nodes.
 async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
-    let (cluster, clock) = (&night.cluster, SystemClock::start());
+    let cluster = &night.cluster;
+    let clock = SystemClock::start();
     let folder = night.path("spares");
     let named = spares::named(cluster, &clock, &[4], &folder);
     let (mut spares, connections, manifest) = named.await.unwrap();
@@ -66,10 +67,8 @@ fn recover(night: &CanaryNight) -> (Vec<NodeProcess>, String) {
         .map(ToString::to_string)
         .collect();
     let machines = free.chunks(3).map(|it| format!("--node {}", it.join(",")));
-    let (machines, origin) = (
-        machines.collect::<Vec<_>>().join(" "),
-        &night.cluster.made.plan.origin,
-    );
+    let machines = machines.collect::<Vec<_>>().join(" ");
+    let origin = &night.cluster.made.plan.origin;
     let made = tally(
         night,
         &format!(
@@ -106,7 +105,8 @@ async fn run_canary(night: &CanaryNight, nodes: &str) -> NodeProcess {
 #[ignore = "runs with ./ops/test --only ops"]
 async fn replaced_node_and_recovery_raise_no_alarm_about_the_log() {
     let night = CanaryNight::start(3, 0).await;
-    let (cluster, watching) = (&night.cluster, watch(&night).await);
+    let cluster = &night.cluster;
+    let watching = watch(&night).await;
     let first: Vec<&str> = cluster
         .connections
         .addresses()

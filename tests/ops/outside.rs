@@ -69,7 +69,8 @@ async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
 
 /// Runs `ops/nginx/nginx.conf` with its own copy of the nodes' authority, and returns its address.
 fn start_cache(night: &CanaryNight) -> (NodeProcess, String) {
-    let (election, own) = (night.path("election"), night.path("cache"));
+    let election = night.path("election");
+    let own = night.path("cache");
     fs::create_dir(&own).unwrap();
     fs::copy(election.join("ca.crt"), own.join("ca.crt")).unwrap();
     std::os::unix::fs::symlink(election.join("nodes"), own.join("nodes")).unwrap();
@@ -147,7 +148,8 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
 async fn start_changing_proxy(node: SocketAddr) -> SocketAddr {
     let change = async move |path: Uri| {
         let answer = reqwest::get(format!("http://{node}{path}")).await.unwrap();
-        let (status, mut bytes) = (answer.status(), answer.bytes().await.unwrap().to_vec());
+        let status = answer.status();
+        let mut bytes = answer.bytes().await.unwrap().to_vec();
         if Path::new(path.path())
             .extension()
             .is_some_and(|it| it == "js")
@@ -165,12 +167,11 @@ async fn start_changing_proxy(node: SocketAddr) -> SocketAddr {
 /// Gives n3 a certificate for its public port that has three days left.
 fn shorten_certificate(night: &CanaryNight) {
     let read = |name: &str| fs::read_to_string(night.path("election").join(name)).unwrap();
-    let (certificate, key) = (read("ca.crt"), read("ca.key"));
+    let certificate = read("ca.crt");
+    let key = read("ca.key");
     let authority = Authority::open(Pair { certificate, key }).unwrap();
-    let (now, ends) = (
-        SystemClock::start().unix(),
-        certificate::ends(&read("nodes/n3/api.crt")),
-    );
+    let now = SystemClock::start().unix();
+    let ends = certificate::ends(&read("nodes/n3/api.crt"));
     let age = ends.unwrap().get() - now.get() - 3 * 86_400;
     let name = NodeName {
         election: night.cluster.election.id(),
@@ -189,7 +190,8 @@ fn shorten_certificate(night: &CanaryNight) {
 #[ignore = "runs with ./ops/test --only ops"]
 async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
     let night = CanaryNight::start(3, 0).await;
-    let (cluster, proxy) = (&night.cluster, start_changing_proxy(night.pages[0]).await);
+    let cluster = &night.cluster;
+    let proxy = start_changing_proxy(night.pages[0]).await;
     let second = cluster.made.plan.nodes[2].api;
     let _canary = night.run_canary_for(&format!(
         "--pages http://{proxy} --second-pages https://{second}"

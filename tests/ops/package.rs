@@ -100,7 +100,8 @@ async fn the_package_installs_holds_a_night_and_leaves() {
 /// The checks of `docs/package.md`: first the downloaded files, then the installed programs.
 fn checksums_match(package: &Path, root: &Path) {
     let check = |folder: &Path, sums: &Path| {
-        let (folder, sums) = (folder.to_str().unwrap(), sums.to_str().unwrap());
+        let folder = folder.to_str().unwrap();
+        let sums = sums.to_str().unwrap();
         let words = ["-C", folder, "LC_ALL=C", "sha256sum", "--check", sums];
         run("env", &words)
     };
@@ -155,7 +156,8 @@ fn debian_accepts(package: &Path, node: &Path) {
 fn recount_confirms_a_stored_night(root: &Path) {
     let night = xtask::root().join("client/verifier/test/recount/caucus");
     let fingerprint = std::fs::read_to_string(night.join("fingerprint.txt")).unwrap();
-    let (archive, results) = (night.join("archive"), night.join("certified.json"));
+    let archive = night.join("archive");
+    let results = night.join("certified.json");
     let words = [
         archive.to_str().unwrap(),
         results.to_str().unwrap(),
@@ -167,7 +169,8 @@ fn recount_confirms_a_stored_night(root: &Path) {
 
     let folder = tempfile::tempdir().unwrap();
     let verifier = root.join("usr/share/tally/tally-verifier.tgz");
-    let (prefix, verifier) = (folder.path().to_str().unwrap(), verifier.to_str().unwrap());
+    let prefix = folder.path().to_str().unwrap();
+    let verifier = verifier.to_str().unwrap();
     run(
         "npm",
         &[

@@ -105,7 +105,8 @@ async fn survivor_without_a_majority_serves_both_pages() {
     let stage = Stage::prepare(3, 3).unwrap();
     trust_the_proxy(&stage);
     let stage = stage.run().await.unwrap();
-    let (cluster, places) = (&stage.cluster, ports::reserve(3).unwrap());
+    let cluster = &stage.cluster;
+    let places = ports::reserve(3).unwrap();
     let [first, second] = [0, 1].map(|node| cluster.made.plan.nodes[node].api.to_string());
     for ordinal in [2, 3] {
         cluster.kill(ordinal).await.unwrap();

@@ -21,7 +21,8 @@ fn flipped(bytes: &[u8], position: usize) -> Vec<u8> {
 fn every_bit_of_one_receipt() {
     let log = Log::of_night(12, 3);
     let bytes = log.receipt(3, &[1, 2]).to_bytes();
-    let (mut unreadable, mut refused) = (0, 0);
+    let mut unreadable = 0;
+    let mut refused = 0;
     for position in 0..bytes.len() * 8 {
         match UnverifiedReceipt::parse(&flipped(&bytes, position)) {
             Err(_) => unreadable += 1,
@@ -48,7 +49,8 @@ fn every_bit_of_one_entry() {
     let entry = log.entry(3);
     let whole = log.receipt(3, &[1, 2]);
     for position in 0..entry.len() * 8 {
-        let (proof, signed) = (whole.proof().clone(), whole.checkpoint().clone());
+        let proof = whole.proof().clone();
+        let signed = whole.checkpoint().clone();
         let changed = flipped(entry, position);
         let receipt = UnverifiedReceipt::build(changed, whole.index(), proof, signed);
         let verification = receipt.verify(&log.election);
@@ -77,7 +79,8 @@ fn every_bit_of_one_qr_code() {
 #[test]
 fn every_bit_of_one_manifest() {
     let log = Log::of_night(12, 3);
-    let (bundle, pin) = (log.fixture.bundle(), log.fixture.fingerprint());
+    let bundle = log.fixture.bundle();
+    let pin = log.fixture.fingerprint();
     let bytes = log.fixture.manifest.bytes();
     let flips = (0..bytes.len()).flat_map(|at| {
         let bits = if times(1, 8) == 1 {
@@ -157,7 +160,8 @@ fn every_bit_of_one_tile_and_one_entry_bundle() {
 fn sampled_bits_of_a_nights_receipts() {
     let receipts = u64::try_from(times(30, 300)).unwrap();
     let log = Log::of_night(receipts, 3);
-    let (mut refused, mut weakened) = (0, 0);
+    let mut refused = 0;
+    let mut weakened = 0;
     for index in 1..=receipts {
         let receipt = log.receipt(index, &[1, 2, 3]);
         let bytes = receipt.to_bytes();

@@ -55,7 +55,8 @@ impl Cards {
         if self.staff.is_empty() {
             return Ok(());
         }
-        let (desks, election) = (cluster.desks()?, cluster.night.election()?);
+        let desks = cluster.desks()?;
+        let election = cluster.night.election()?;
         let waiting = waiting_items(&desks.desk(None).await?);
         ensure!(
             waiting == self.waiting,

@@ -194,7 +194,8 @@ pub(super) async fn body_of(request: RequestBuilder) -> anyhow::Result<Vec<u8>> 
 
 /// Replaces the authority too, because it also expires.
 fn renew_certificates(night: &StoredNight, folders: &[PathBuf]) -> anyhow::Result<()> {
-    let (election, now) = (night.election()?, SystemClock::start().unix());
+    let election = night.election()?;
+    let now = SystemClock::start().unix();
     let authority = Authority::new(election.id(), now)?;
     let certificate = &authority.pair().certificate;
     fs::write(night.path("election/ca.crt"), certificate)?;
@@ -234,7 +235,8 @@ fn compile_port_library(library: &Path) -> anyhow::Result<()> {
 }
 
 fn listeners_of(node: &Path) -> anyhow::Result<BTreeMap<String, SocketAddr>> {
-    let (mut listeners, mut section) = (BTreeMap::new(), "");
+    let mut listeners = BTreeMap::new();
+    let mut section = "";
     let configuration = fs::read_to_string(node.join("node.toml"))?;
     for line in configuration.lines() {
         if line.starts_with('[') {

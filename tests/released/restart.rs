@@ -91,7 +91,8 @@ pub(super) fn check_contains(current: &Value, released: &Value, path: &str) -> a
             }
         }
         (Value::Array(current), Value::Array(released)) => {
-            let (now, before) = (current.len(), released.len());
+            let now = current.len();
+            let before = released.len();
             ensure!(now == before, "`{path}` had {before} items and has {now}");
             for (index, (current, value)) in current.iter().zip(released).enumerate() {
                 check_contains(current, value, &format!("{path}[{index}]"))?;
@@ -117,7 +118,8 @@ fn check_export(cluster: &StoredCluster) -> anyhow::Result<()> {
             "the exported row `{released}` became `{current}`"
         );
     }
-    let (now, before) = (current.lines().count(), released.lines().count());
+    let now = current.lines().count();
+    let before = released.lines().count();
     ensure!(now == before, "the export had {before} rows and has {now}");
     Ok(())
 }
@@ -162,8 +164,10 @@ async fn check_metrics(release: &Release, cluster: &StoredCluster) -> anyhow::Re
 
 /// The command with which a chair signs a correction with the printed card.
 fn correction_by_card(cluster: &StoredCluster, cards: &Cards) -> anyhow::Result<Command> {
-    let (night, unit) = (&cluster.night, &cards.chair.unit);
-    let (sheet, typed) = (night.source.join("sheet.toml"), night.path("typed.txt"));
+    let night = &cluster.night;
+    let unit = &cards.chair.unit;
+    let sheet = night.source.join("sheet.toml");
+    let typed = night.path("typed.txt");
     fs::write(&typed, &cards.chair.groups)?;
     let mut correct = cluster.tally()?;
     correct.args(["correct", "--yes", "--card", unit]);
@@ -177,7 +181,8 @@ fn check_new_reports(
     mut correct: Command,
     unit: &str,
 ) -> anyhow::Result<()> {
-    let (night, sheet) = (&cluster.night, cluster.night.source.join("sheet.toml"));
+    let night = &cluster.night;
+    let sheet = cluster.night.source.join("sheet.toml");
     let corrected = json_of(&mut correct)?;
     let key = night.path(&format!("election/chairs/{unit}.s.key"));
     let mut attest = cluster.tally()?;

@@ -224,7 +224,8 @@ pub async fn administrator(crowd: Crowd, number: usize) -> Result<(), Box<dyn st
         sleep(Duration::from_millis(10)).await;
     }
     let mut generator = Random::new(crowd.seed * 47);
-    let (outbox, name) = (Outbox::new(Laptop::default()), name(number));
+    let outbox = Outbox::new(Laptop::default());
+    let name = name(number);
     outbox.keep(&name, crowd.stage.notes[number].bytes())?;
     while crowd.carry(98, &outbox, &name, &mut generator).await {}
     Ok(())

@@ -62,7 +62,8 @@ impl Cluster {
             let disk = SimDisk::new(plan.seed * 10 + ordinal, plan.fsync_micros.clone());
             let place = HostState::new(ordinal, disk, Arc::clone(lines));
             cluster.places.push(place.clone());
-            let (config, stage) = (plan.config.clone(), Arc::clone(stage));
+            let config = plan.config.clone();
+            let stage = Arc::clone(stage);
             cluster.sim.host(host_name(ordinal), move || {
                 host::run(place.clone(), Arc::clone(&stage), config.clone())
             });

@@ -90,7 +90,8 @@ impl Peer for Damaging {
         frames: BoxStream<'static, raft::SnapshotFrame>,
     ) -> Result<raft::SnapshotResponse, PeerFailure> {
         let place = self.place.clone();
-        let (mut leaves, mut sent) = (false, Vec::new());
+        let mut leaves = false;
+        let mut sent = Vec::new();
         let frames = frames.map(move |mut frame| {
             // Only leaves are damaged. Other tables have short values, and their damage could be
             // detected without the hash.

@@ -67,8 +67,10 @@ fn start_from(
     let mut sim = builder.build();
     let running = Running::default();
     for (ordinal, disk) in chosen {
-        let (ordinal, disk) = (*ordinal, disk.copy_after_power_cut());
-        let (config, running) = (plan.config.clone(), Arc::clone(&running));
+        let ordinal = *ordinal;
+        let disk = disk.copy_after_power_cut();
+        let config = plan.config.clone();
+        let running = Arc::clone(&running);
         sim.host(host(ordinal), move || {
             node(ordinal, disk.clone(), config.clone(), Arc::clone(&running))
         });

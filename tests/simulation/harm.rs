@@ -38,7 +38,8 @@ pub fn impose(cluster: &mut Cluster, harms: &[Harm]) {
         }
         cluster.disk(node).slow(1);
         cluster.place(node).skew.store(0, Relaxed);
-        let (place, has) = (cluster.place(node), |harm| harms.contains(&harm));
+        let place = cluster.place(node);
+        let has = |harm| harms.contains(&harm);
         place.no_rounds.store(has(Harm::NoRounds(node)), Relaxed);
         place
             .no_proposals

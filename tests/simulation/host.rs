@@ -89,7 +89,8 @@ async fn run_node(
         }
     }
     let replica = loop {
-        let (log, state) = (Arc::clone(&log), Arc::clone(&state));
+        let log = Arc::clone(&log);
+        let state = Arc::clone(&state);
         match Replica::start(config.clone(), log, state, Arc::clone(&transport)).await {
             Err(Error::Unavailable { .. }) => tokio::time::sleep(PAUSE).await,
             started => break started?,
@@ -104,7 +105,8 @@ async fn run_node(
     tokio::spawn(obey(place.clone(), replica.clone()));
     tokio::spawn(Arc::clone(&desk).rounds());
     if !mutant("leader-not-judged") {
-        let (replica, desk) = (replica.clone(), Arc::clone(&desk));
+        let replica = replica.clone();
+        let desk = Arc::clone(&desk);
         tokio::spawn(async move { replica.judge_leader(&*desk).await });
     }
     tokio::spawn(desk.serve());

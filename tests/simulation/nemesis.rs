@@ -304,7 +304,8 @@ fn separate(node: u64, others: &[u64]) -> Vec<Harm> {
 fn bridge(cluster: &Cluster, leader: u64, generator: &mut Random) -> Vec<Harm> {
     let mut others = cluster.shuffled(generator);
     others.retain(|node| *node != leader);
-    let (beside, far_side) = (others[1], &others[2..]);
+    let beside = others[1];
+    let far_side = &others[2..];
     let mut harms = separate(leader, far_side);
     if generator.below(2) == 0 {
         // Without the middle node neither side has a majority, and the leader has none even with

@@ -11,7 +11,8 @@ impl Panics {
     /// Starts recording. The previous panic hook is still called.
     pub fn watch() -> Self {
         let seen = Arc::new(Mutex::new(Vec::new()));
-        let (before, noted) = (panic::take_hook(), Arc::clone(&seen));
+        let before = panic::take_hook();
+        let noted = Arc::clone(&seen);
         panic::set_hook(Box::new(move |panic| {
             noted.lock().unwrap().push(panic.to_string());
             before(panic);

@@ -158,11 +158,14 @@ fn open_doors(cluster: &mut Cluster, crowd: &Crowd) -> Arc<Mutex<u64>> {
     let senders = Arc::new(Mutex::new(
         cluster.plan.chairs + u64::from(successor.is_some()),
     ));
-    let (of, crowd, counted) = (cluster.plan.chairs, crowd.clone(), Arc::clone(&senders));
+    let of = cluster.plan.chairs;
+    let crowd = crowd.clone();
+    let counted = Arc::clone(&senders);
     cluster.sim.client("town", async move {
         let mut all = Vec::new();
         for number in 0..of {
-            let (crowd, senders) = (crowd.clone(), Arc::clone(&counted));
+            let crowd = crowd.clone();
+            let senders = Arc::clone(&counted);
             all.push(spawn_local(async move {
                 chairs::chair(crowd, number, of).await?;
                 *senders.lock().unwrap() -= 1;

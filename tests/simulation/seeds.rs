@@ -126,7 +126,8 @@ impl Running {
             }
             None => return None,
         };
-        let (mut out, mut err) = (String::new(), String::new());
+        let mut out = String::new();
+        let mut err = String::new();
         self.child
             .stdout
             .take()

@@ -160,7 +160,8 @@ fn faults(kinds: &[Kind], generator: &mut Random) -> (Vec<Fault>, u64) {
     mains.resize_with(GROUPS, || (any(generator), false));
     // The disk is emptied last, so that the missing node does not affect the other groups.
     mains.sort_by_key(|(kind, _)| *kind == Kind::Wipe);
-    let (mut faults, mut at) = (Vec::new(), FIRST_FAULT_MS);
+    let mut faults = Vec::new();
+    let mut at = FIRST_FAULT_MS;
     for (kind, is_alone) in mains {
         let main = fault(kind, at, generator);
         let mut group = vec![main];
@@ -170,7 +171,8 @@ fn faults(kinds: &[Kind], generator: &mut Random) -> (Vec<Fault>, u64) {
             [0, 1, 1, 2][generator.below(4) as usize]
         };
         for _ in 0..more {
-            let (kind, at) = (any(generator), at + generator.below(main.until - at));
+            let kind = any(generator);
+            let at = at + generator.below(main.until - at);
             // Beside an emptied disk, three nodes cannot recover from another loss of data.
             if main.kind != Kind::Wipe || !matches!(kind, Kind::TornLog | Kind::StateLost) {
                 group.push(fault(kind, at, generator));

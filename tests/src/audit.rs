@@ -152,7 +152,8 @@ pub fn same_as_view(
     view: &ledger::View<'_, ledger::Memory>,
 ) -> anyhow::Result<bool> {
     let on = |basis| view.results(basis)?.context("the log has no manifest");
-    let (reported, recomputed) = (&on(Basis::Reported)?, &on(Basis::Recomputed)?);
+    let reported = &on(Basis::Reported)?;
+    let recomputed = &on(Basis::Recomputed)?;
     let verified = &on(Basis::Verified)?;
     let rules = view.rules()?.context("the log has no manifest")?;
     let same_rows = |shown: &[v1::GroupResult], of: &Results, computed: &[ResultRow]| {

@@ -436,7 +436,8 @@ impl Cluster {
         let index = usize::try_from(ordinal)?
             .checked_sub(1)
             .context("ordinals begin at 1")?;
-        (request.units, request.unreleased) = (true, true);
+        request.units = true;
+        request.unreleased = true;
         let request = &request;
         let ask = |channel| async move {
             ResultsClient::new(channel)
@@ -461,7 +462,8 @@ impl Cluster {
                 return Ok(answer);
             }
             if begun.elapsed() > patience {
-                let (seconds, logs) = (patience.as_secs(), self.last_warnings());
+                let seconds = patience.as_secs();
+                let logs = self.last_warnings();
                 bail!("waited {seconds} s for {what}{logs}");
             }
             tokio::time::sleep((begun.elapsed() / 10).clamp(SHORTEST_PAUSE, LONGEST_PAUSE)).await;

@@ -31,7 +31,8 @@ async fn fetch_contest(
         async move { ExportsClient::new(channel).get_export(request).await }
     };
     let mut stream = cluster.connections.any_file(ask).await?;
-    let (mut head, mut file) = (None, Vec::new());
+    let mut head = None;
+    let mut file = Vec::new();
     while let Some(chunk) = stream.message().await? {
         head = head.or(chunk.head);
         file.extend_from_slice(&chunk.data);
@@ -47,7 +48,8 @@ async fn fetch_contest(
 /// Checks all formats of all contests against these tables. Returns the formats that match, or an error that names the
 /// first cell that differs.
 pub async fn check<T: Tables>(cluster: &Cluster, tables: &T) -> anyhow::Result<Vec<&'static str>> {
-    let (whole, mut checked) = (View::new(tables), Vec::new());
+    let whole = View::new(tables);
+    let mut checked = Vec::new();
     let edition = edition_of(&fetch(cluster, Format::Json).await?)?;
     for format in Format::ALL {
         let views = if Download::Data(format).has_all_contests() {

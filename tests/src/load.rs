@@ -52,7 +52,8 @@ pub struct LoadReceipts {
 impl LoadReceipts {
     /// Time from the first receipt to the last.
     pub fn lasted(&self) -> Duration {
-        let (first, last) = (self.receipts.first(), self.receipts.last());
+        let first = self.receipts.first();
+        let last = self.receipts.last();
         let times = first.zip(last);
         times.map_or(Duration::ZERO, |(first, last)| last.saturating_sub(*first))
     }
@@ -151,7 +152,8 @@ impl Load {
         let (unit, sheet) = stage.unit(number)?;
         let (_, other_sheet) = stage.unit(number + self.chairs)?;
         let key = stage.chair(&unit)?;
-        let (mut seq, mut supersedes) = (0, None);
+        let mut seq = 0;
+        let mut supersedes = None;
         while !tally.stop.load(Ordering::Relaxed) {
             seq += 1;
             let sheet = if seq % 2 == 1 { &sheet } else { &other_sheet };

@@ -62,7 +62,8 @@ pub fn steps(page: &str) -> Vec<Step> {
         if let Some((language, path)) = block.info.split_once(' ')
             && language != "sh"
         {
-            let (path, text) = (path.to_owned(), block.text);
+            let path = path.to_owned();
+            let text = block.text;
             return vec![Step::File { path, text }];
         }
         let typed = block

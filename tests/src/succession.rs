@@ -80,7 +80,8 @@ impl Succession {
             authority: &authority,
             witnesses: &[],
         };
-        let (mut configs, mut addresses) = (Vec::new(), Vec::new());
+        let mut configs = Vec::new();
+        let mut addresses = Vec::new();
         for (plan, keys) in &nodes {
             let folder = folder.join(plan.id.as_str());
             configs.push(write_node(&folder, &desk, plan, keys, now)?);

@@ -33,7 +33,8 @@ impl Watchers {
         folder: &Path,
         card_sites: [String; 2],
     ) -> anyhow::Result<Self> {
-        let (phone, ordinals) = (Phone::new(), cluster.ordinals());
+        let phone = Phone::new();
+        let ordinals = cluster.ordinals();
         let pages: BTreeMap<_, _> = ordinals
             .iter()
             .rev()

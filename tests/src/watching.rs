@@ -115,7 +115,8 @@ impl Watching {
         folder: &Path,
         config: &str,
     ) -> anyhow::Result<Self> {
-        let (clock, heard) = (Arc::clone(&phone.clock), phone.heard.subscribe());
+        let clock = Arc::clone(&phone.clock);
+        let heard = phone.heard.subscribe();
         let (address, ear) = listen(phone).await?;
         let [prometheus, alertmanager] = ports::reserve(2)?
             .try_into()

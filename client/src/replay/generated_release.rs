@@ -68,7 +68,8 @@ impl Generator<'_, '_> {
 
     /// A report under a wrong unit is voided and replaced by the right one, which is sent twice.
     fn void_wrong_report(&mut self) -> Result<(), Error> {
-        let (unit, other_unit) = (self.next_precinct()?, self.next_precinct()?);
+        let unit = self.next_precinct()?;
+        let other_unit = self.next_precinct()?;
         let right_sheet = self.sheet(&unit)?;
         let wrong_sheet = self.sheet(&other_unit)?;
         let key = &self.desk.keys.unit(&unit)?.a;

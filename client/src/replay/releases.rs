@@ -86,7 +86,8 @@ fn compare(
             let cells = units.filter_map(|unit| unit.cells.get(group));
             cells.map(count).fold(0, u64::saturating_add)
         };
-        let (first, last) = (sum(|cell| cell.first.get()), sum(|cell| cell.last.get()));
+        let first = sum(|cell| cell.first.get());
+        let last = sum(|cell| cell.last.get());
         let alignments = rules.award().map(AwardRules::reads);
         let counts = alignments.map(|it| (row.of(rules, &it.first), row.of(rules, &it.last)));
         let (own_first, own_last) = counts.unwrap_or_default();

@@ -98,10 +98,8 @@ fn amend_and_roster_name_contests_and_sheets() {
     );
     let shown = stage.tally("election show --bundle night/bundle");
     assert_eq!(shown[0]["sheets"][1], "mayor (2 precincts): gov, mayor");
-    let (amend, add) = (
-        "election amend",
-        "roster add east --name East --county alder",
-    );
+    let amend = "election amend";
+    let add = "roster add east --name East --county alder";
     let cases = [
         (
             amend,

@@ -70,8 +70,10 @@ fn the_next_signer_pastes_what_the_first_was_told() {
     let words = ["election", "new", "--development", FOLDER, "--units", "3"];
     run(folder.path(), &words);
     let at = |name: &str| format!("{FOLDER}/{name}");
-    let (first, note) = (at("keys/publisher/publisher-1.key"), at("all.note"));
-    let (bundle, outbox) = (at("bundle"), at("box"));
+    let first = at("keys/publisher/publisher-1.key");
+    let note = at("all.note");
+    let bundle = at("bundle");
+    let outbox = at("box");
     let said = run(
         folder.path(),
         &[

@@ -84,10 +84,8 @@ fn signed(text: &str, keys: &[&VerifierKey]) -> Option<SignedNote> {
 
 impl Night {
     fn begin(manifest: String, files: Vec<Vec<u8>>) -> Self {
-        let (mut state, start) = (
-            Memory::new(),
-            Command::manifest(UnixMillis::new(1), manifest, files),
-        );
+        let mut state = Memory::new();
+        let start = Command::manifest(UnixMillis::new(1), manifest, files);
         state.absorb(ledger::apply(&state, &start).unwrap().1);
         state.absorb(ledger::raise_rule_level(&state, RuleLevel::NEWEST).unwrap());
         let genesis = View::new(&state).genesis().unwrap().unwrap();
@@ -139,7 +137,8 @@ impl Night {
     fn acts(&self) -> Vec<(&'static str, &'static str, String)> {
         let view = View::new(self);
         let precinct = view.unit(&unit()).unwrap().unwrap();
-        let (true_cells, false_cells) = (self.sheet(60), self.sheet(10));
+        let true_cells = self.sheet(60);
+        let false_cells = self.sheet(10);
         let head = view.head(&unit()).unwrap();
         let (seq, before) =
             head.map_or_else(|| (1, "-".to_owned()), |it| (it.seq + 1, written(it.hash)));
@@ -235,10 +234,8 @@ impl Night {
 
     fn leaf(&self, kind: &str, lines: &str) -> Leaf {
         let view = View::new(self);
-        let (size, genesis) = (
-            view.tree_size().unwrap().get(),
-            b64::encode_hash(&self.genesis),
-        );
+        let size = view.tree_size().unwrap().get();
+        let genesis = b64::encode_hash(&self.genesis);
         let time = view.opening().unwrap().unwrap().get() + size;
         let text = format!(
             "precinct-tally/{kind}/v1\nelection poll\ngenesis {genesis}\nid {size:032x}\ntime {time}\n{lines}"
@@ -398,7 +395,8 @@ impl Election {
         let roll = stage.text("live/sealed/roll.txt");
         let roll = roll.lines().filter_map(|line| {
             let [unit, slot, key] = line.split(' ').collect::<Vec<_>>().try_into().ok()?;
-            let (unit, slot) = (UnitId::parse(unit).ok()?, caucus::Slot::parse(slot)?);
+            let unit = UnitId::parse(unit).ok()?;
+            let slot = caucus::Slot::parse(slot)?;
             Some((Place::Slot { unit, slot }, VerifierKey::parse(key).unwrap()))
         });
         let (canary, mut cards): (Keys, Keys) =
@@ -495,8 +493,10 @@ fn search(start: &Night, keys: &Keys, change: &'static str) -> BTreeSet<&'static
     } else {
         3
     };
-    let (first, mut powers) = (start.public_state(), BTreeSet::new());
-    let (mut open, mut known) = (VecDeque::from([(start.clone(), 0)]), BTreeSet::new());
+    let first = start.public_state();
+    let mut powers = BTreeSet::new();
+    let mut open = VecDeque::from([(start.clone(), 0)]);
+    let mut known = BTreeSet::new();
     while let Some((night, depth)) = open.pop_front() {
         let before = night.public_state();
         for next in night.successors(keys, None) {
@@ -569,7 +569,8 @@ fn no_person_changes_a_certified_result_and_the_manual_names_all_else() {
 #[test]
 fn a_call_without_a_code_stays_unconfirmed_and_yields_to_every_report() {
     let election = Election::by_setup();
-    let (cards, chair) = (&election.cards, &election.card("a"));
+    let cards = &election.cards;
+    let chair = &election.card("a");
     let operators = cards
         .iter()
         .filter(|it| it.0 == Place::Role(Role::Operator));

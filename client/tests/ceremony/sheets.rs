@@ -90,7 +90,8 @@ fn words(stage: &CeremonyStage, page: usize, (left, top): (f32, f32)) -> Vec<(Ed
         let fields: Vec<&str> = line.split('\t').collect();
         let [x, y, width, height] = [6, 7, 8, 9].map(|place| fields[place].parse::<f32>().unwrap());
         // The height of a font includes white above and below its letters.
-        let (x, y) = (x - left, y - top + 0.15 * height);
+        let x = x - left;
+        let y = y - top + 0.15 * height;
         let edges = [x, y, x + width, y + 0.7 * height];
         assert!(
             x >= 0.0 && y >= -9.0 && edges[2] <= 520.0 && edges[3] <= 725.0,
@@ -163,7 +164,8 @@ fn check(rules: &Rules, id: &str, name: &str, (paper, left, top): (pdf::Paper, f
     let fingerprint = stage.text("e/fingerprint.txt").replace('-', "");
     let mut read = Vec::new();
     for page in 1..=printed.page_count {
-        let (code, words) = (scan(&stage, page), words(&stage, page, (left, top)));
+        let code = scan(&stage, page);
+        let words = words(&stage, page, (left, top));
         assert_eq!(
             [&code[0], &code[1], &code[3]],
             ["TALLY1", fingerprint.split_at(8).0, id]
@@ -175,10 +177,8 @@ fn check(rules: &Rules, id: &str, name: &str, (paper, left, top): (pdf::Paper, f
         };
         for (cell, edges) in cells(rules, &code[2]) {
             if let Some(group) = &cell.group {
-                let (row, name) = (
-                    text_in([0.0, edges[1], edges[0], edges[3]]),
-                    &rules.group(group).unwrap().name,
-                );
+                let row = text_in([0.0, edges[1], edges[0], edges[3]]);
+                let name = &rules.group(group).unwrap().name;
                 assert!(
                     name.split(' ').all(|word| row.contains(word)),
                     "{name}: {row}"
@@ -234,7 +234,8 @@ const CONTESTS: &str = "precinct-tally/rules/v1\ntitle Straw polls\nroom ballots
 
 /// The name and the cells of each row of a sheet with contests, as a reader of photographs counts them.
 fn contest_rows(rules: &Rules) -> Vec<(String, Vec<Cell>)> {
-    let (form, mut rows) = (rules.form(), Vec::new());
+    let form = rules.form();
+    let mut rows = Vec::new();
     for part in rules.parts() {
         let contest = part.contest().unwrap();
         rows.push((contest.name.clone(), Vec::new()));
@@ -273,12 +274,12 @@ fn check_contests(text: &str, place: &str) -> Vec<String> {
     };
     let printed = pdf::sheets(LETTER.0, &election, &[sheet]).unwrap();
     std::fs::write(stage.path("s.pdf"), printed.pdf).unwrap();
-    let (all, mut seen, mut first_rows) = (contest_rows(rules), 0, Vec::new());
+    let all = contest_rows(rules);
+    let mut seen = 0;
+    let mut first_rows = Vec::new();
     for page in 1..=printed.page_count {
-        let (code, words) = (
-            scan(&stage, page),
-            words(&stage, page, (LETTER.1, LETTER.2)),
-        );
+        let code = scan(&stage, page);
+        let words = words(&stage, page, (LETTER.1, LETTER.2));
         assert_eq!(code[0], "TALLY2");
         let [first, rows, top, pitch, width] = [12..15, 15..17, 17..20, 20..22, 22..25]
             .map(|digits| code[2].get(digits).unwrap().parse::<u16>().unwrap());

@@ -399,7 +399,8 @@ fn a_rehearsal_becomes_the_night_with_nothing_secret_of_it() {
         let genesis = bundle.manifests[0].note.text_hash();
         Election::open(&bundle, Fingerprint::of(genesis)).unwrap()
     };
-    let (old, new) = (open("rehearsal/bundle"), open("live/bundle"));
+    let old = open("rehearsal/bundle");
+    let new = open("live/bundle");
     assert_eq!(old.latest().roster(), new.latest().roster());
     assert_eq!(
         setup::names_of(old.latest().manifest()),

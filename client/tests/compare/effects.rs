@@ -37,7 +37,8 @@ fn lead(ranking: Option<&caucus::Ranking>) -> String {
 
 #[test]
 fn comparison_orders_by_the_worth_of_moved_delegates() {
-    let (rules, roster) = (Rules::iowa_2020(), roster());
+    let rules = Rules::iowa_2020();
+    let roster = roster();
     // The chair of p2 has awarded the delegates wrongly.
     let sheets = "a1,100,75,75,3,25,25,1\np1,100,55,63,3,30,37,1\np2,100,50,50,1,50,50,3\np3,80,40,49,2,20,31,2\n";
     let rows = results(&rules, &roster, &format!("{HEADER}{sheets}"));
@@ -62,7 +63,8 @@ fn comparison_orders_by_the_worth_of_moved_delegates() {
 
 #[test]
 fn comparison_completes_or_questions_one_candidates_delegates() {
-    let (rules, roster) = (Rules::iowa_2020(), roster());
+    let rules = Rules::iowa_2020();
+    let roster = roster();
     let rows = results(
         &rules,
         &roster,
@@ -107,7 +109,8 @@ fn comparison_orders_a_vote_by_margins_and_reports_a_tie() {
 
 #[test]
 fn comparison_keeps_the_published_worth_beside_a_withheld_site() {
-    let (rules, roster) = (Rules::iowa_2020(), roster());
+    let rules = Rules::iowa_2020();
+    let roster = roster();
     let mut rows = results(&rules, &roster, &format!("{HEADER}s1,10,10,10,4,0,0,0\n"));
     rows[0].elects = 4;
     let biden = rows[0]
@@ -115,7 +118,8 @@ fn comparison_keeps_the_published_worth_beside_a_withheld_site() {
         .iter_mut()
         .find(|row| row.group == "biden")
         .unwrap();
-    (biden.delegates, biden.sde_exact) = (4, "1/4".to_owned());
+    biden.delegates = 4;
+    biden.sde_exact = "1/4".to_owned();
     rows.push(UnitResult {
         unit: "s2".to_owned(),
         ..UnitResult::default()

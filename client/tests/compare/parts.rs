@@ -90,15 +90,18 @@ fn counts_keep_repeats_and_contradictions() {
     check("candidate,mode,votes", rows, &[once, repeat]);
     let rows = "Best,Jo,30;Best,Al,30";
     check("candidate,captain,votes", rows, &[once, repeat, "captain"]);
-    let (header, rows) = ("candidate,absentee,votes", "Best,5,30;Best,6,31");
+    let header = "candidate,absentee,votes";
+    let rows = "Best,5,30;Best,6,31";
     check(header, rows, &[contradiction, "absentee"]);
-    let (header, rows) = ("candidate,type,votes", "Best,Original,30;Best,Recount,31");
+    let header = "candidate,type,votes";
+    let rows = "Best,Original,30;Best,Recount,31";
     check(header, rows, &[contradiction, "type"]);
 }
 
 #[test]
 fn counts_leave_out_what_may_be_parts_or_not() {
-    let (header, rows) = ("candidate,room,votes", "Best,East,30;Best,West,30");
+    let header = "candidate,room,votes";
+    let rows = "Best,East,30;Best,West,30";
     let unclear = "{2, 3} rows for one figure differ in `room`";
     check(header, rows, &[unclear, "room"]);
     let namesakes = "{2, 3} rows for one figure differ in `candidate`";
@@ -134,7 +137,8 @@ fn layout_takes_no_way_of_voting_for_the_county() {
 
 #[test]
 fn read_names_the_added_rows() {
-    let (rules, file) = (vote(GROUPS), tempfile::NamedTempFile::new().unwrap());
+    let rules = vote(GROUPS);
+    let file = tempfile::NamedTempFile::new().unwrap();
     let text = "id,Mode,Best\na1,Early,1\na1,Mail,2\na1,Total,3\np1,Mail,4\n";
     std::fs::write(&file, text).unwrap();
     let headings = Headings::of(&rules);

@@ -56,7 +56,8 @@ fn check(night_kind: NightKind, seeds: &[u64]) {
 
 /// Each file has its own order of columns. Every second one has names instead of ids.
 fn copy_with_slips(night: &Night, seed: u64) -> (String, Slips) {
-    let (mut random, mut slips) = (Random::new(seed), Slips::new());
+    let mut random = Random::new(seed);
+    let mut slips = Slips::new();
     let has_ids = seed.is_multiple_of(2);
     let mut cells: Vec<Cell> = night.rules.cells().collect();
     random.shuffle(&mut cells);

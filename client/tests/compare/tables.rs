@@ -73,7 +73,8 @@ Story,Ward 1,1,,,,
 
 #[test]
 fn layout_does_not_guess_the_alignment() {
-    let (rules, text) = (Rules::iowa_2020(), "id,Attendance,Biden\na1,,5\n");
+    let rules = Rules::iowa_2020();
+    let text = "id,Attendance,Biden\na1,,5\n";
     let refused = read(&rules, &roster(), text, None).unwrap_err();
     assert!(
         refused.ends_with("--figures with one of first, final, delegates"),

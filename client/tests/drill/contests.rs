@@ -115,7 +115,9 @@ fn generate_deals_several_marks_and_makes_seat_and_threshold_close() {
     }
     let mut board = ["ash", "elm", "fir", "oak"].map(|id| sums[&format!("board.{id}")]);
     board.sort_unstable();
-    let (ballots, yes, no) = (sums[""], sums["bylaw.yes"], sums["bylaw.no"]);
+    let ballots = sums[""];
+    let yes = sums["bylaw.yes"];
+    let no = sums["bylaw.no"];
     assert!(board.iter().sum::<u64>() > ballots * 5 / 4, "{sums:?}");
     assert!(board[2] - board[1] < ballots / 100, "{sums:?}");
     assert!(yes.abs_diff(2 * no) < ballots / 50, "{sums:?}");

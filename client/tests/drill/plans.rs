@@ -115,10 +115,8 @@ fn plan_follows_from_its_seed_and_survives_its_file() {
 
 #[test]
 fn plan_of_a_count_has_swaps_that_change_the_leader() {
-    let (rules, roster) = (
-        form("column votes Votes\nresult votes"),
-        roster(NightKind::Count, 150),
-    );
+    let rules = form("column votes Votes\nresult votes");
+    let roster = roster(NightKind::Count, 150);
     let lead = |sheet: &Worksheet| i128::from(sheet.cells()[0].1) - i128::from(sheet.cells()[1].1);
     for seed in 0..10 {
         let plan = plan_of(seed, &rules, &generated(seed, &rules, &roster), true);

@@ -39,7 +39,8 @@ impl Played {
             Leaf::Hold(gate("hide", Scope::Unit(plan.units[0].unit.id.clone()))),
         ];
         let mut notes = vec![fixture.manifest.clone()];
-        let (mut journal, mut last) = (Journal::default(), std::collections::BTreeMap::new());
+        let mut journal = Journal::default();
+        let mut last = std::collections::BTreeMap::new();
         for step in plan.steps() {
             let leaf = leaf_of(
                 step,

@@ -87,7 +87,8 @@ async fn an_archive_that_grew_still_has_the_trees_of_its_earlier_checkpoints() {
             let bundles = bundles.into_iter().map(|bundle| bundle.path());
             for path in tiles.chain(bundles) {
                 let full = path.split(".p/").next().unwrap();
-                let (path, full) = (copy.path().join(&path), copy.path().join(full));
+                let path = copy.path().join(&path);
+                let full = copy.path().join(full);
                 assert_ne!(path.is_file(), path != full && full.is_file(), "{path:?}");
             }
         }
@@ -127,7 +128,8 @@ async fn an_archive_that_was_cut_short_goes_on() {
 async fn a_source_that_is_behind_shows_the_same_log() {
     let fixture = fixture(20);
     let election = election(&fixture);
-    let (old, new) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let old = tempfile::tempdir().unwrap();
+    let new = tempfile::tempdir().unwrap();
     publish(&fixture, 100, old.path());
     publish(&fixture, 300, new.path());
     let mut archive = open(new.path());
@@ -147,7 +149,8 @@ async fn a_source_that_is_behind_shows_the_same_log() {
 async fn another_log_is_never_written_over_the_one_in_the_folder() {
     let fixture = fixture(20);
     let election = election(&fixture);
-    let (ours, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let ours = tempfile::tempdir().unwrap();
+    let other = tempfile::tempdir().unwrap();
     publish(&fixture, 100, ours.path());
     for count in [301, 101, 61] {
         let mut writer = Writer::into(other.path());

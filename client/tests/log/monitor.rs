@@ -78,7 +78,8 @@ async fn nodes_that_are_at_different_places_of_one_log_agree() {
     let (behind, ahead, kept) = three();
     publish(&fixture, 40, behind.path());
     publish(&fixture, 300, ahead.path());
-    let (first, second) = (serve(behind.path()).await, serve(ahead.path()).await);
+    let first = serve(behind.path()).await;
+    let second = serve(ahead.path()).await;
     let mut monitor = watch(kept.path(), &fixture, &[&first, &second], &[]);
     assert_eq!(agreeing(&poll(&mut monitor).await), [40, 300]);
     assert_eq!(agreeing(&poll(&mut monitor).await), [40, 300]);
@@ -91,7 +92,8 @@ async fn two_roots_at_one_size_are_evidence() {
     let (honest, forked, kept) = three();
     let ours = publish(&fixture, 60, honest.path());
     let theirs = publish_without(&fixture, 30, 60, forked.path());
-    let (first, second) = (serve(honest.path()).await, serve(forked.path()).await);
+    let first = serve(honest.path()).await;
+    let second = serve(forked.path()).await;
     let mut monitor = watch(kept.path(), &fixture, &[&first, &second], &[]);
     let (own, other, evidence) = fork(&poll(&mut monitor).await);
     assert_eq!((own, other), (60, 60));
@@ -109,7 +111,8 @@ async fn logs_of_different_sizes_that_are_not_one_are_found() {
     let (short, long, _) = three();
     publish(&fixture, 60, short.path());
     publish_without(&fixture, 30, 300, long.path());
-    let (short, long) = (serve(short.path()).await, serve(long.path()).await);
+    let short = serve(short.path()).await;
+    let long = serve(long.path()).await;
     for (nodes, sizes) in [([&short, &long], (60, 300)), ([&long, &short], (300, 60))] {
         let kept = tempfile::tempdir().unwrap();
         let mut monitor = watch(kept.path(), &fixture, &nodes, &[]);
@@ -156,7 +159,8 @@ async fn monitor_compares_the_checkpoint_of_a_witness() {
         (fork_seen, "forked"),
         (foreign, "trouble"),
     ] {
-        let (kept, witness) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let kept = tempfile::tempdir().unwrap();
+        let witness = tempfile::tempdir().unwrap();
         std::fs::create_dir_all(witness.path().join(&place)).unwrap();
         let file = witness.path().join(&place).join("checkpoint");
         std::fs::write(file, shown.to_bytes()).unwrap();
@@ -253,7 +257,8 @@ async fn monitor_finds_a_log_that_was_rewritten_under_an_embargo() {
     for folder in [&first, &rewritten] {
         std::fs::write(folder.path().join(EMBARGO), "").unwrap();
     }
-    let (honest, lying) = (serve(first.path()).await, serve(rewritten.path()).await);
+    let honest = serve(first.path()).await;
+    let lying = serve(rewritten.path()).await;
     let mut monitor = watch(kept.path(), &fixture, &[&honest], &[]);
     assert_eq!(agreeing(&poll(&mut monitor).await), [30]);
     assert!(monitor.is_embargoed());
@@ -296,7 +301,8 @@ async fn monitor_finds_a_fork_after_a_power_of_two_under_an_embargo() {
         for folder in [&first, &rewritten] {
             std::fs::write(folder.path().join(EMBARGO), "").unwrap();
         }
-        let (honest, lying) = (serve(first.path()).await, serve(rewritten.path()).await);
+        let honest = serve(first.path()).await;
+        let lying = serve(rewritten.path()).await;
         let mut monitor = watch(kept.path(), &fixture, &[&honest, &lying], &[]);
         assert!(poll(&mut monitor).await.iter().any(Event::is_unproven));
         assert!(

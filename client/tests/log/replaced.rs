@@ -119,7 +119,8 @@ fn answer_to(words: &[&str]) -> (i32, Value) {
 fn an_old_backup_holds_whatever_bundle_was_kept() {
     let replaced = Replaced::new();
     let folder = tempfile::tempdir().unwrap();
-    let (log, file) = (folder.path().join("log"), folder.path().join("night.tar"));
+    let log = folder.path().join("log");
+    let file = folder.path().join("night.tar");
     replaced.publish(true, &log);
     let pin = replaced.fixture.fingerprint();
     let (_, election) = packed::open(&Folder::at(&log), Some(pin)).unwrap();
@@ -131,11 +132,14 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
         taken: UnixSeconds::new(1_800_000_000),
     };
     write(&log, &file, &facts).unwrap();
-    let (first, waiting) = (folder.path().join("first"), folder.path().join("waiting"));
+    let first = folder.path().join("first");
+    let waiting = folder.path().join("waiting");
     write_folder(&replaced.fixture.bundle(), &first).unwrap();
     write_folder(&replaced.bundle, &waiting).unwrap();
     let path = |path: &Path| path.to_str().unwrap().to_owned();
-    let (log, file, pin) = (path(&log), path(&file), pin.to_string());
+    let log = path(&log);
+    let file = path(&file);
+    let pin = pin.to_string();
     for judged in [["backup", "verify", &file], ["log", "verify", &log]] {
         let [command, verb, place] = judged;
         for kept in [None, Some(path(&first)), Some(path(&waiting))] {
@@ -166,11 +170,13 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
 fn a_bundle_that_is_older_than_the_log_is_called_old() {
     let replaced = Replaced::new();
     let folder = tempfile::tempdir().unwrap();
-    let (log, first) = (folder.path().join("log"), folder.path().join("first"));
+    let log = folder.path().join("log");
+    let first = folder.path().join("first");
     replaced.publish(true, &log);
     std::fs::remove_dir_all(log.join("bundle")).unwrap();
     write_folder(&replaced.fixture.bundle(), &first).unwrap();
-    let (log, first) = (log.to_str().unwrap(), first.to_str().unwrap());
+    let log = log.to_str().unwrap();
+    let first = first.to_str().unwrap();
     let (code, said) = answer_to(&["log", "verify", "--from", log, "--bundle", first]);
     assert_eq!(code, 11, "{said}");
     assert!(said["why"][0].as_str().unwrap().contains("newer"), "{said}");

@@ -226,7 +226,8 @@ fn statement_gives_current_status_and_lists_amendments() {
     let certified = check(&log, 0, "withheld");
     assert!(certified.contains("Santorum wins"));
     log.act(Role::Publisher, 2, |header| {
-        let (scope, reason) = (Scope::All, reason("all is in"));
+        let scope = Scope::All;
+        let reason = reason("all is in");
         Leaf::Publish(Gate {
             header,
             scope,
@@ -321,7 +322,8 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
         log.push(&fixture.submission(report));
     }
     log.certify();
-    let (first, second) = (log.copy(&[1, 2]), log.copy(&[2, 3]));
+    let first = log.copy(&[1, 2]);
+    let second = log.copy(&[2, 3]);
     assert_eq!(statement(&first, "UTC").0, 0);
     assert_eq!(statement(&second, "Asia/Tokyo").0, 0);
     assert!(pdf_of(&first) == pdf_of(&second));

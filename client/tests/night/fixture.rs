@@ -119,7 +119,8 @@ impl LedgerNight {
     /// The receipt of a leaf with the newest root, cosigned by these nodes.
     pub(crate) fn receipt(&self, leaf: LeafIndex, cosigners: &[usize]) -> UnverifiedReceipt {
         let view = View::new(&self.state);
-        let (size, root) = (view.tree_size().unwrap(), view.root().unwrap());
+        let size = view.tree_size().unwrap();
+        let root = view.root().unwrap();
         let proof = view.inclusion(leaf, size).unwrap();
         let signed = self.checkpoint(size, root, cosigners);
         UnverifiedReceipt::build(view.leaf(leaf).unwrap().unwrap(), leaf, proof, signed)

@@ -119,7 +119,8 @@ async fn two_nodes_of_one_name_are_not_restarted() {
     let folder = tempfile::tempdir().unwrap();
     let nodes = desk(folder.path());
     nodes[2].change(|responses| {
-        (responses.status.node, responses.status.ordinal) = ("n2".to_owned(), 2);
+        responses.status.node = "n2".to_owned();
+        responses.status.ordinal = 2;
     });
     for node in &nodes {
         node.change(|responses| drop(responses.status.members.pop()));

@@ -213,7 +213,8 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
         .unwrap();
     let mut receipts = flipped(&file, from);
     let inside = |entry: Vec<u8>| {
-        let (index, proof) = (good.index(), good.proof().clone());
+        let index = good.index();
+        let proof = good.proof().clone();
         UnverifiedReceipt::build(entry, index, proof, good.checkpoint().clone()).to_bytes()
     };
     receipts.extend(flipped(good.entry(), 0).into_iter().map(inside));
@@ -229,7 +230,8 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
 
 /// The receipt of any text as the leaf after the manifest.
 fn receipt_of(night: &LedgerNight, entry: &str, cosigners: &[usize]) -> Vec<u8> {
-    let (first, own) = (night.made.manifest.leaf_hash(), leaf_hash(entry.as_bytes()));
+    let first = night.made.manifest.leaf_hash();
+    let own = leaf_hash(entry.as_bytes());
     let root = tlog::node_hash(first.as_hash(), own.as_hash());
     let signed = night.checkpoint(TreeSize::new(2), root, cosigners);
     let hashes = vec![*first.as_hash()];
@@ -275,10 +277,8 @@ fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
     let folder = tempfile::tempdir().unwrap();
     cluster_client::bundle::write_folder(bundle, &folder.path().join("bundle")).unwrap();
     std::fs::write(folder.path().join("new.receipt"), &receipts[0]).unwrap();
-    let (first, second) = (
-        env!("CARGO_BIN_EXE_tally"),
-        self::folder().join("bin/verify.mjs"),
-    );
+    let first = env!("CARGO_BIN_EXE_tally");
+    let second = self::folder().join("bin/verify.mjs");
     for line in [
         [first, "receipt", "verify"].as_slice(),
         &[first, "receipt", "page", "--out", "page.html"],

@@ -163,7 +163,8 @@ async fn headquarters_is_asked_where_the_nodes_are() {
 
 #[tokio::test]
 async fn a_bundle_of_another_election_is_refused() {
-    let (ours, theirs) = (night(), Arc::new(Mutex::new(night_of(1))));
+    let ours = night();
+    let theirs = Arc::new(Mutex::new(night_of(1)));
     let authority = authority(&ours);
     let node = start(&theirs, &authority, Manner::Honest);
     let connections = connect(&[NOBODY, node.address], &authority);
@@ -176,10 +177,8 @@ async fn a_bundle_of_another_election_is_refused() {
 /// The first node in the list serves another election. The client continues with the next one.
 #[tokio::test]
 async fn where_one_node_serves_another_election_the_next_is_asked() {
-    let (ours, theirs) = (
-        Arc::new(Mutex::new(night())),
-        Arc::new(Mutex::new(night_of(1))),
-    );
+    let ours = Arc::new(Mutex::new(night()));
+    let theirs = Arc::new(Mutex::new(night_of(1)));
     let authority = authority(&ours.lock().unwrap());
     let liar = start(&theirs, &authority, Manner::Honest);
     let honest = start(&ours, &authority, Manner::Honest);
@@ -259,12 +258,10 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
     );
     assert_eq!(again["effect"], "already_recorded");
     // The receipt verifies offline, with the bundle that the program has fetched and stored.
-    let (receipt, bundle) = (
-        sent["receipt"].as_str().unwrap(),
-        format!(
-            "box/bundle-{}",
-            night.lock().unwrap().made.fingerprint.code()
-        ),
+    let receipt = sent["receipt"].as_str().unwrap();
+    let bundle = format!(
+        "box/bundle-{}",
+        night.lock().unwrap().made.fingerprint.code()
     );
     let (exit, verified) = answer_in(
         folder.path(),
@@ -291,10 +288,8 @@ async fn figures_from_another_outbox_get_the_same_answer_each_time() {
     let authority = authority(&night.lock().unwrap());
     let node = start(&night, &authority, Manner::Honest);
     let folder = tempfile::tempdir().unwrap();
-    let (nodes, code) = (
-        node.address.to_string(),
-        night.lock().unwrap().made.fingerprint.to_string(),
-    );
+    let nodes = node.address.to_string();
+    let code = night.lock().unwrap().made.fingerprint.to_string();
     let submit = |outbox: &str, people: i64| {
         prepare(
             folder.path(),
@@ -413,10 +408,8 @@ async fn the_program_sends_nothing_to_another_election() {
     let node = start(&night, &authority, Manner::Honest);
     let folder = tempfile::tempdir().unwrap();
     prepare(folder.path(), &mut night.lock().unwrap(), &authority, 24);
-    let (nodes, code) = (
-        node.address.to_string(),
-        night_of(1).made.fingerprint.to_string(),
-    );
+    let nodes = node.address.to_string();
+    let code = night_of(1).made.fingerprint.to_string();
     let (exit, error) = answer_in(
         folder.path(),
         &[
@@ -451,10 +444,8 @@ async fn the_program_sends_nothing_to_another_election() {
 /// and stays in the outbox. The nodes receive only that note.
 #[tokio::test(flavor = "multi_thread")]
 async fn where_every_node_serves_another_election_the_bundle_kept_here_is_used() {
-    let (ours, theirs) = (
-        Arc::new(Mutex::new(night())),
-        Arc::new(Mutex::new(night_of(1))),
-    );
+    let ours = Arc::new(Mutex::new(night()));
+    let theirs = Arc::new(Mutex::new(night_of(1)));
     let authority = authority(&ours.lock().unwrap());
     let folder = tempfile::tempdir().unwrap();
     prepare(folder.path(), &mut ours.lock().unwrap(), &authority, 24);

@@ -49,10 +49,8 @@ pub(super) fn published_totals(data: &str) -> files::Totals {
 
 pub(super) fn outlook_of(ledger: &Ledger, contest: &str) -> Outlook {
     let view = ledger.contest(contest);
-    let (rules, roster) = (
-        view.rules().unwrap().unwrap(),
-        view.roster().unwrap().unwrap(),
-    );
+    let rules = view.rules().unwrap().unwrap();
+    let roster = view.roster().unwrap().unwrap();
     let units: Vec<_> = roster
         .units()
         .map(|it| view.unit(&it.id).unwrap().unwrap())

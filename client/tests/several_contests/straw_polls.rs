@@ -55,10 +55,8 @@ fn correction_of_one_contest_changes_no_total_of_another() {
         ["governor", "house12", "levy"]
             .map(|id| ledger.contest(id).results(Basis::Reported).unwrap())
     };
-    let (before, mut expected) = (
-        others(&ledger),
-        files::totals(&ledger, results::Download::Press),
-    );
+    let before = others(&ledger);
+    let mut expected = files::totals(&ledger, results::Download::Press);
 
     let unit = ledger.unit("alder-001");
     let sheet = with_votes(unit.worksheet.unwrap(), "house13.pine", -30);

@@ -154,7 +154,8 @@ const BATCH_BYTES: usize = 3 * 1024 * 1024;
 fn recovery_requests(start: v1::InitRequest, leaves: &[Vec<u8>]) -> Vec<v1::RecoverRequest> {
     use v1::recover_request::Part;
     let mut parts = vec![Part::Start(start)];
-    let (mut entries, mut bytes) = (Vec::new(), 0_usize);
+    let mut entries = Vec::new();
+    let mut bytes = 0_usize;
     for leaf in leaves {
         if entries.len() >= BATCH_LEAVES || bytes.saturating_add(leaf.len()) > BATCH_BYTES {
             let entries = std::mem::take(&mut entries);

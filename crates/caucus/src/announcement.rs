@@ -296,10 +296,12 @@ impl Ranking {
 
     /// A line's votes beside those that the threshold demands.
     fn threshold_sentence(&self, line: &Line, is_final: bool) -> Option<Sentence> {
-        let (threshold_text, threshold) = (self.method().needs()?.in_words(), self.threshold()?);
+        let threshold_text = self.method().needs()?.in_words();
+        let threshold = self.threshold()?;
         let numbers = [line.total.floor(), threshold.base, threshold.votes];
         let [votes, base, needed] = numbers.map(|it| with_commas(&it));
-        let (name, share) = (self.join_names([line], ""), self.share_of_base(line)?);
+        let name = self.join_names([line], "");
+        let share = self.share_of_base(line)?;
         let ratio = format!("{votes} of {base} {}", self.base_name);
         let (kind, lead_in) = match (self.in_favour(), is_final, line.seat == Seat::Short) {
             (Some(_), true, _) => (

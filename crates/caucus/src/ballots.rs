@@ -50,7 +50,9 @@ impl Rules {
     /// The seats and the threshold of this count, for people: `2 seats, vote for up to 2`. Empty for the default.
     pub fn method_in_words(&self) -> Vec<String> {
         let method = self.method();
-        let (seats, marks, threshold) = (method.seats(), method.marks(), method.needs());
+        let seats = method.seats();
+        let marks = method.marks();
+        let threshold = method.needs();
         let seats_text = match (seats, marks) {
             (1, _) => None,
             (_, 1) => Some(format!("{seats} seats, vote for 1")),

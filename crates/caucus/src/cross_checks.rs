@@ -195,7 +195,8 @@ impl Finding {
 
     /// A group that has withdrawn, if the sheet counts people or delegates for it.
     pub fn withdrawn_group(rules: &Rules, group: &GroupId, worksheet: &Worksheet) -> Option<Self> {
-        let (mut nonzero, mut details) = (Vec::new(), Vec::new());
+        let mut nonzero = Vec::new();
+        let mut details = Vec::new();
         for column in rules.form().columns() {
             let number = worksheet.number(column.id, Some(group));
             details.push(match column.id {

@@ -14,7 +14,8 @@ impl DelegateWorth {
     /// The product `numer` over the product `denom`. `None` if the latter is 0.
     pub fn new(numer: [u64; 2], denom: [u64; 2]) -> Option<Self> {
         let product = |[one, other]: [u64; 2]| u128::from(one).checked_mul(u128::from(other));
-        let (numer, denom) = (product(numer)?, product(denom)?);
+        let numer = product(numer)?;
+        let denom = product(denom)?;
         (denom > 0).then_some(Self { numer, denom })
     }
 

@@ -122,7 +122,8 @@ impl Edit {
         earlier: &'a [AppliedEdit],
         fold: impl Fn(&str) -> K,
     ) -> Option<&'a GroupId> {
-        let (group, folded) = (self.subject.group()?, fold(&self.text));
+        let group = self.subject.group()?;
+        let folded = fold(&self.text);
         let current = sibling_names(rules, group);
         let former = earlier
             .iter()

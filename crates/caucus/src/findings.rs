@@ -170,10 +170,8 @@ impl SheetFacts<'_> {
     }
 
     fn check_missing(&self, findings: &mut Vec<Finding>) {
-        let (has_first, has_final) = (
-            self.first_total > People::ZERO,
-            self.final_total > People::ZERO,
-        );
+        let has_first = self.first_total > People::ZERO;
+        let has_final = self.final_total > People::ZERO;
         let has_delegates = self.reported_total > Delegates::ZERO;
         let mut report = |code, column| {
             let detail = alloc::format!(
@@ -200,7 +198,8 @@ impl SheetFacts<'_> {
 
     fn check_totals(&self, findings: &mut Vec<Finding>) {
         let attendees = self.counts.attendees;
-        let (first, last) = (self.first_total, self.final_total);
+        let first = self.first_total;
+        let last = self.final_total;
         let mut compare = |code, column, total: People| {
             let detail = alloc::format!("{column} {total}, attendees {attendees}");
             findings.push(column_finding(code, column, detail));
@@ -270,7 +269,9 @@ impl SheetFacts<'_> {
         let is_locked = self.each_gets_one
             || self.count_viable(needed, |row| row.first_size) <= self.seats.get();
         for row in &self.rows {
-            let (group, first, last) = (row.group, row.first_size, row.final_size);
+            let group = row.group;
+            let first = row.first_size;
+            let last = row.final_size;
             let mut report = |code| {
                 let cells = group_cells(&[ColumnId::FIRST, ColumnId::FINAL], group);
                 let detail = alloc::format!("first {first}, final {last}, needed {needed}");

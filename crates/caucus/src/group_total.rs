@@ -20,7 +20,8 @@ pub struct GroupTotal(pub [u64; ROW_WIDTH]);
 impl GroupTotal {
     /// Adds the cells of a sheet or of another sum, or subtracts them.
     pub(crate) fn change(&mut self, cells: &Self, sign: Sign) -> Result<(), TotalsError> {
-        let ([first, second, third], [one, two, three]) = (&mut self.0, cells.0);
+        let [first, second, third] = &mut self.0;
+        let [one, two, three] = cells.0;
         *first = sign.apply(*first, one)?;
         *second = sign.apply(*second, two)?;
         *third = sign.apply(*third, three)?;

@@ -134,7 +134,8 @@ impl Ranking {
     /// A line's share of the threshold's base, in percent. It has more than one decimal if rounding would carry it
     /// across the threshold. `None` without a threshold.
     pub fn share_of_base(&self, line: &Line) -> Option<String> {
-        let (threshold, needed) = (self.method().needs()?, self.threshold()?);
+        let threshold = self.method().needs()?;
+        let needed = self.threshold()?;
         let yes_line = self.in_favour();
         let threshold_applies = yes_line.map_or_else(|| line.can_lead(), |it| it == line);
         let thresholds = Vec::from_iter(threshold_applies.then_some(threshold));
@@ -173,7 +174,8 @@ impl Ranking {
         let tied = take_prefix(remaining, |it| it.seat == Seat::Tied);
         let mut sentences = Vec::new();
         if !leaders.is_empty() {
-            let (number, names) = (seats.to_string(), self.join_names(leaders, "and"));
+            let number = seats.to_string();
+            let names = self.join_names(leaders, "and");
             let text = format!("Leading for {number} seats: {names}");
             sentences.push(Sentence::new("leading_for_seats", leaders, number, text));
         }
@@ -196,7 +198,8 @@ impl Ranking {
     /// Whether a line has enough votes to `pass` or to `win`. `None` without a threshold.
     fn threshold_verdict(&self, line: &Line) -> Option<Sentence> {
         let verb = self.in_favour().map_or("win", |_| "pass");
-        let (threshold, needed) = (self.method().needs()?.in_words(), self.threshold()?);
+        let threshold = self.method().needs()?.in_words();
+        let needed = self.threshold()?;
         let votes = line.total.floor();
         let (kind, verdict) = match (votes >= needed.votes, verb) {
             (true, "pass") => ("passes", "Enough"),
@@ -206,7 +209,8 @@ impl Ranking {
         };
         let share = self.share_of_base(line)?;
         let [votes, base, needed] = [votes, needed.base, needed.votes].map(|it| with_commas(&it));
-        let (name, noun) = (self.join_names([line], ""), &self.base_name);
+        let name = self.join_names([line], "");
+        let noun = &self.base_name;
         let text = format!(
             "{verdict} to {verb}: {name} has {votes} of {base} {noun} ({share}%); {threshold} is {needed}"
         );

@@ -188,7 +188,8 @@ impl Apportionment {
 impl DelegateRule {
     /// The group that takes all delegates with these votes of the whole state.
     pub(crate) fn winner<'v>(&self, votes: &'v Votes) -> Option<&'v GroupId> {
-        let (rule, total) = (self.takes_all?, votes.values().cloned().sum());
+        let rule = self.takes_all?;
+        let total = votes.values().cloned().sum();
         let mut lines = votes
             .iter()
             .filter(|(id, _)| !self.never_winning.contains(id));
@@ -245,7 +246,8 @@ impl DelegateRule {
 
 /// Rounds descending shares up, until no seat is left. Each of equal groups gets what it would get as the last of them.
 fn round_up(shares: &mut [(&GroupId, Delegates, Sde)], seats: Delegates) -> OpenSeats {
-    let (mut vacant, mut open) = (seats.get(), OpenSeats::None);
+    let mut vacant = seats.get();
+    let mut open = OpenSeats::None;
     for equal_shares in shares.chunk_by_mut(|one, other| (one.1, &one.2) == (other.1, &other.2)) {
         let count = u64::try_from(equal_shares.len()).unwrap_or(u64::MAX);
         let mut undivided = vacant;

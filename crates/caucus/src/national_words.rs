@@ -65,7 +65,8 @@ impl Ranking {
     /// The delegates that are another candidate's than in the ranking `before`. `None` if none is, and if sheets that
     /// cannot be right decide them.
     pub fn delegate_moves(&self, before: &Self) -> Option<Sentence> {
-        let (old, new) = (before.delegates()?, self.delegates()?);
+        let old = before.delegates()?;
+        let new = self.delegates()?;
         let surplus = |more: &NationalDelegates, fewer: &NationalDelegates| {
             let surplus = |it: &Line| more.of(&it.group).checked_sub(fewer.of(&it.group));
             let lines = self.lines().iter();
@@ -107,7 +108,8 @@ impl Ranking {
         lines: &[&Line],
         is_final: bool,
     ) -> Option<Sentence> {
-        let (leader, rule) = (*lines.first()?, &apportionment.rule);
+        let leader = *lines.first()?;
+        let rule = &apportionment.rule;
         let (start, shared_kind, takes_all_kind) = if is_final {
             ("Delegates", "national", "takes_all")
         } else {
@@ -118,7 +120,8 @@ impl Ranking {
         let takes_all = rule.rounding == DelegateRounding::MostVotes
             || rule.winner(&apportionment.statewide).is_some();
         let (kind, args, text) = if takes_all {
-            let (share, name) = (self.share_of(&leader.group)?, self.join_names([leader], ""));
+            let share = self.share_of(&leader.group)?;
+            let name = self.join_names([leader], "");
             let text = format!("{name} takes all {total}, with {share}% of the votes");
             (takes_all_kind, vec![share], text)
         } else {

@@ -326,7 +326,8 @@ impl<'a> OutlookInput<'a> {
         };
         let ranking = Ranking::of(self.rules, rows.map_or(&[], Vec::as_slice), &[])?;
         let (top, trailing) = ranking.candidates().split_first()?;
-        let (leader, unbounded) = (top.place, self.count_unbounded(&area));
+        let leader = top.place;
+        let unbounded = self.count_unbounded(&area);
         let rivals = trailing.iter().map(|line| {
             let margin = top.total.minus(&line.total).unwrap_or_default();
             let open = self.open_sizes(&area, leader, line.place);

@@ -262,7 +262,8 @@ pub fn changed_after_publication(earlier: &PublishedRow, later: &PublishedRow) -
     let mut groups: Vec<&GroupId> = earlier.keys().chain(later.keys()).collect();
     groups.sort();
     groups.dedup();
-    let (mut cells, mut details) = (Vec::new(), Vec::new());
+    let mut cells = Vec::new();
+    let mut details = Vec::new();
     for group in groups {
         let [old, new] = [earlier, later].map(|row| row.get(group).copied().unwrap_or_default());
         let mut add = |column, old: &dyn fmt::Display, new: &dyn fmt::Display| {

@@ -129,7 +129,8 @@ impl Ranking {
             let answer = answer.map(|it| &it.id);
             let answer = ranking.lines.iter().find(|it| Some(&it.group) == answer);
             ranking.in_favour = answer.map(|line| line.place);
-            (ranking.method, ranking.base) = (method, part.base_terms_in(rows));
+            ranking.method = method;
+            ranking.base = part.base_terms_in(rows);
             ranking.base_name = part.base_name();
             ranking.assign_seats();
         }
@@ -248,7 +249,8 @@ impl Ranking {
         mut self,
         sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, BaseTerms)>,
     ) -> Self {
-        let (mut without_doubtful, mut units) = (self.clone(), Vec::new());
+        let mut without_doubtful = self.clone();
+        let mut units = Vec::new();
         for (unit, sdes, base) in sheets {
             units.push(unit.clone());
             without_doubtful.base = without_doubtful.base.without(base);
@@ -265,7 +267,8 @@ impl Ranking {
         };
         let is_contested = self.candidates().len() > usize::from(self.method.seats())
             || self.threshold().is_some();
-        let (with, without) = (self.winners(), without_doubtful.winners());
+        let with = self.winners();
+        let without = without_doubtful.winners();
         let have_write_ins = with.write_ins_could_win || without.write_ins_could_win;
         if is_contested && seats(&without_doubtful) != seats(&self)
             || have_write_ins && with != without
@@ -359,7 +362,8 @@ impl Ranking {
             winners.passed = (answer.seat != Seat::Out).then_some(answer.seat == Seat::In);
             return winners;
         }
-        let (seats, write_ins) = (usize::from(self.method.seats()), self.write_ins());
+        let seats = usize::from(self.method.seats());
+        let write_ins = self.write_ins();
         let last = self.candidates().get(seats.saturating_sub(1));
         winners.write_ins_could_win = write_ins >= self.threshold().map_or(1, |it| it.votes)
             && last.is_none_or(|it| Sde::of_number(write_ins) >= it.total);
@@ -415,7 +419,8 @@ impl Ranking {
             let line = self.lines.get(index).filter(|it| it.can_lead());
             line.map_or_default(|it| it.total.clone())
         };
-        let (last, next) = (total(seats.saturating_sub(1)), total(seats));
+        let last = total(seats.saturating_sub(1));
+        let next = total(seats);
         let has_votes = total(0) > Sde::zero();
         let needed = Sde::of_number(self.threshold().map_or(0, |it| it.votes));
         for line in &mut self.lines {

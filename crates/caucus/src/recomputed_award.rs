@@ -67,7 +67,9 @@ fn as_reported(reported: &Reported) -> Recomputed {
 /// The delegates that groups keep whatever the result of the open game of chance, and the number of delegates that it
 /// decides. Of `groups` tied to give one up or to realign, all but `prizes` keep theirs.
 fn certain_part(tie: TieToBreak) -> Recomputed {
-    let (groups, prizes, mut awards) = (tie.groups, tie.prizes, tie.so_far);
+    let groups = tie.groups;
+    let prizes = tie.prizes;
+    let mut awards = tie.so_far;
     let undecided = match tie.kind {
         TieKind::Award => prizes,
         TieKind::Reduce | TieKind::Merge => {

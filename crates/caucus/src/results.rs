@@ -152,7 +152,8 @@ impl Totals {
         rules: &Rules,
         scale: &Scale,
     ) -> Result<Results, TotalsError> {
-        let (mut pools, mut districts) = (BTreeMap::new(), BTreeMap::new());
+        let mut pools = BTreeMap::new();
+        let mut districts = BTreeMap::new();
         for (id, total) in &self.pools {
             pools.insert(id.clone(), total.rows(rules.pool(id), rules));
         }

@@ -220,7 +220,8 @@ impl Roster {
                 .sections
                 .entry(id.clone())
                 .or_insert_with(|| old.clone());
-            (county.id, county.district) = (id.clone(), district.cloned());
+            county.id = id.clone();
+            county.district = district.cloned();
             county.name = name.unwrap_or_else(|| old.name.clone());
         }
         if let Some(Unit {

@@ -137,7 +137,8 @@ impl Rules {
 
     #[must_use]
     pub fn without_safeguards(mut self) -> Self {
-        (self.has_safeguards, self.level) = (false, 0);
+        self.has_safeguards = false;
+        self.level = 0;
         self.with_parts_rebuilt()
     }
 

@@ -201,7 +201,8 @@ fn reduced_ratio(county: &County) -> (u64, u64) {
 
 fn gcd(mut one: u64, mut other: u64) -> u64 {
     while let Some(rest) = one.checked_rem(other) {
-        (one, other) = (other, rest);
+        one = other;
+        other = rest;
     }
     one
 }

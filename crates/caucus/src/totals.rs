@@ -187,7 +187,8 @@ impl Totals {
         roster: &Roster,
         sheets: impl IntoIterator<Item = (&'s Unit, &'s Worksheet, Standing)>,
     ) -> Result<Self, TotalsError> {
-        let (mut counties, mut pools) = (BTreeMap::new(), BTreeMap::new());
+        let mut counties = BTreeMap::new();
+        let mut pools = BTreeMap::new();
         let mut attendance: BTreeMap<&PoolId, People> = BTreeMap::new();
         for (unit, worksheet, standing) in sheets {
             let counted = basis.sheet(rules, unit, worksheet, standing);

@@ -214,10 +214,12 @@ impl Worksheet {
 impl RawWorksheet {
     /// Checks the sheet for this unit under these rules. The error lists all problems at once.
     pub fn check(&self, unit: &Unit, rules: &Rules) -> Result<Worksheet, Vec<Problem>> {
-        let (election_rules, rules) = (rules, rules.of_unit(unit));
+        let election_rules = rules;
+        let rules = rules.of_unit(unit);
         let mut problems = Vec::new();
         if self.unit != unit.id.as_str() {
-            let (stated, actual) = (&self.unit, &unit.id);
+            let stated = &self.unit;
+            let actual = &unit.id;
             let what = alloc::format!("the sheet says `{stated}`, it is sent for `{actual}`");
             problems.push(problem("unit", what));
         }
@@ -238,7 +240,8 @@ impl RawWorksheet {
                 problems.push(problem(row, "this precinct does not have that contest"));
             }
         }
-        let (form, empty) = (rules.form(), RawRow::new());
+        let form = rules.form();
+        let empty = RawRow::new();
         let groups = rules.groups().iter().map(|it| (&it.id, form.columns()));
         let contests = rules.parts().filter_map(Rules::contest_row);
         let contests = contests.filter(|_| rules.has_contests());

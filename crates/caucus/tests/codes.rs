@@ -83,7 +83,8 @@ fn counted(room: [u64; 3], votes: [u64; 2], may: u64) -> Vec<Finding> {
 /// The findings of two sheets with the same counts.
 fn beside(one: &Worksheet, other: &Worksheet) -> Vec<Finding> {
     let rules = &Rules::iowa_2020();
-    let (one, other) = (Prints::of(rules, one), Prints::of(rules, other));
+    let one = Prints::of(rules, one);
+    let other = Prints::of(rules, other);
     let partner = [UnitId::parse("P-2").unwrap()];
     let mut found = Vec::new();
     if one.all.is_some() && one.all == other.all {

@@ -221,7 +221,8 @@ fn prints_cover_the_whole_sheet_unless_it_may_be_chance() {
 
 #[test]
 fn edits_and_a_new_heading_reach_every_part_and_sheet() {
-    let (mut rules, mut roster) = (rules(), Roster::parse(ROSTER).unwrap());
+    let mut rules = rules();
+    let mut roster = Roster::parse(ROSTER).unwrap();
     let mut earlier = Vec::new();
     for (subject, text, error) in [
         (EditSubject::Group(group("governor.ash")), "Fir", ""),

@@ -184,10 +184,8 @@ fn with_parts_reads_parts_as_parties_write_them() {
 /// The ranking of these precincts, of which all but the first cannot be right.
 fn ranking(lines: &str, votes: &[&str], withdrawn: &[GroupId]) -> Ranking {
     let groups: Vec<&str> = votes[0].split(' ').step_by(2).collect();
-    let (rules, roster) = (
-        parse(lines, &groups.join(" ")).unwrap(),
-        roster(&[("1", 1), ("2", 1)]),
-    );
+    let rules = parse(lines, &groups.join(" ")).unwrap();
+    let roster = roster(&[("1", 1), ("2", 1)]);
     let sheets: Vec<Worksheet> = votes.iter().map(|it| sheet(pairs(it))).collect();
     let doubted = roster.units().zip(&sheets).skip(1);
     let doubted: Vec<_> = doubted
@@ -307,10 +305,8 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
 #[test]
 fn most_votes_by_part_gives_each_district_to_its_first() {
     let lines = "delegates district 1 2|delegates district 2 3|delegates at-large 10|delegates rounding most-votes-by-part";
-    let (rules, roster) = (
-        parse(lines, "ash elm").unwrap(),
-        roster(&[("1", 99), ("2", 99)]),
-    );
+    let rules = parse(lines, "ash elm").unwrap();
+    let roster = roster(&[("1", 99), ("2", 99)]);
     let sheets = ["ash 30 elm 10", "ash 20 elm 21"].map(|it| sheet(pairs(it)));
     let delegates = national(&rules, &results(&rules, &roster, &sheets)).unwrap();
     let seats = ["ash", "elm"].map(|it| delegates.of(&GroupId::parse(it).unwrap()).get());
@@ -339,10 +335,8 @@ fn headline_names_no_delegates_without_votes() {
 
 #[test]
 fn winners_change_with_a_delegate_and_not_with_a_withdrawal() {
-    let (before, gone) = (
-        ranking(TEN, &["ash 70 elm 30"], &[]),
-        [GroupId::parse("ash").unwrap()],
-    );
+    let before = ranking(TEN, &["ash 70 elm 30"], &[]);
+    let gone = [GroupId::parse("ash").unwrap()];
     assert_ne!(
         before.winners(),
         ranking(TEN, &["ash 60 elm 40"], &[]).winners()
@@ -438,10 +432,8 @@ fn delegates_can_change(
 
 #[test]
 fn delegates_can_change_ignores_a_line_without_votes_that_cannot_win_one() {
-    let (rules, roster) = (
-        parse(TEN, "ash elm write-ins").unwrap(),
-        roster(&[("-", 9999), ("-", 20)]),
-    );
+    let rules = parse(TEN, "ash elm write-ins").unwrap();
+    let roster = roster(&[("-", 9999), ("-", 20)]);
     let now = results(&rules, &roster, &[sheet(pairs("ash 700 elm 300"))]);
     let open = UnitState {
         unit: roster.units().last().unwrap(),

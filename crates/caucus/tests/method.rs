@@ -178,10 +178,8 @@ fn threshold_counts_abstentions_only_among_ballots() {
 
 #[test]
 fn a_tied_seat_is_undecided_although_first_place_is_decided() {
-    let (poll, sheet) = (
-        Poll::new("seats 2\n", PEOPLE, "1"),
-        [[2_000, 1_080, 1_000, 1_000]],
-    );
+    let poll = Poll::new("seats 2\n", PEOPLE, "1");
+    let sheet = [[2_000, 1_080, 1_000, 1_000]];
     let seats: Vec<Seat> = poll
         .ranking(&sheet)
         .lines()

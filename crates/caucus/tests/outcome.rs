@@ -65,7 +65,8 @@ fn sheet(rules: &Rules, numbers: &[u64]) -> Worksheet {
 }
 
 fn ranking(rules: &Rules, numbers: &[u64], withdrawn: &[GroupId]) -> Ranking {
-    let (roster, sheet) = (roster([1, 1]), sheet(rules, numbers));
+    let roster = roster([1, 1]);
+    let sheet = sheet(rules, numbers);
     let sheets = roster
         .units()
         .take(1)
@@ -169,11 +170,9 @@ proptest! {
 #[test]
 #[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn final_words_elect_nobody_where_the_party_must_settle() {
-    let (race, question, majority) = (
-        "ash elm fir write-ins",
-        "no yes",
-        "needs more-than 1/2 of votes\n",
-    );
+    let race = "ash elm fir write-ins";
+    let question = "no yes";
+    let majority = "needs more-than 1/2 of votes\n";
     let two_thirds = "needs at-least 2/3 of votes\n";
     for (method, lines, votes, withdrawn, words) in [
         (
@@ -297,10 +296,8 @@ fn final_words_elect_nobody_where_the_party_must_settle() {
             "Most votes in this count: “yes”. “yes” has the most votes, 8 more than “no”. This count does not decide the contest.",
         ),
     ] {
-        let (rules, withdrawn) = (
-            rules(method, lines),
-            Vec::from_iter(GroupId::parse(withdrawn).ok()),
-        );
+        let rules = rules(method, lines);
+        let withdrawn = Vec::from_iter(GroupId::parse(withdrawn).ok());
         assert!(rules.to_string().contains(method));
         let ranking = ranking(&rules, &[&[9999, 0], votes].concat(), &withdrawn);
         assert_eq!(with_full_stops(ranking.final_sentences()), words);
@@ -309,13 +306,15 @@ fn final_words_elect_nobody_where_the_party_must_settle() {
 
 #[test]
 fn words_before_a_certification_name_a_partial_count_and_a_seat_that_a_correction_opens() {
-    let (race, votes) = ("ash elm yew", &[9999, 0, 9, 5, 3]);
+    let race = "ash elm yew";
+    let votes = &[9999, 0, 9, 5, 3];
     let partial = rules("seats 2\npartial\n", race);
     assert_eq!(
         with_full_stops(ranking(&partial, votes, &[]).interim_sentences()),
         "Most votes in this count: ash and elm. This count does not decide the contest."
     );
-    let (whole, withdrawn) = (rules("seats 2\n", race), [GroupId::parse("elm").unwrap()]);
+    let whole = rules("seats 2\n", race);
+    let withdrawn = [GroupId::parse("elm").unwrap()];
     let words = with_full_stops(ranking(&whole, votes, &withdrawn).correction_sentences(&[]));
     assert!(
         words.ends_with("The party must settle who is elected instead."),

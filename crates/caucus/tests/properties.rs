@@ -372,7 +372,9 @@ fn a_corrected_satellite_moves_its_whole_pool() {
         },
         name: name.to_owned(),
     };
-    let (first, second, other) = (site("S-1", "CD1"), site("S-2", "CD1"), site("S-3", "CD4"));
+    let first = site("S-1", "CD1");
+    let second = site("S-2", "CD1");
+    let other = site("S-3", "CD4");
     let sheet = |room| sheet(&rules, room, &[room], &[4]);
     let mut totals = Totals::default();
     let roster = Roster::new([], [first.clone(), second.clone(), other.clone()]).unwrap();

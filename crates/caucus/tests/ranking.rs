@@ -27,7 +27,8 @@ fn ranking(case: &Value) -> Ranking {
         Some((head, _)) if is_award => head.to_owned(),
         _ => format!("{COUNT}{}", case["method"].as_str().unwrap_or("")),
     };
-    let (mut rows, mut withdrawn) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut withdrawn = Vec::new();
     for group in case["groups"].as_array().unwrap() {
         let [group_id, name] = ["id", "name"].map(|field| group[field].as_str().unwrap());
         writeln!(text, "group {group_id} {name}").unwrap();
@@ -49,7 +50,8 @@ fn ranking(case: &Value) -> Ranking {
     });
     let sheets: Vec<BTreeMap<GroupId, Sde>> = sheets.collect();
     let unit = Unit::parse_line("unit mill precinct alder - Mill").unwrap();
-    let (rules, empty) = (Rules::parse(&text).unwrap(), Worksheet::new([], Vec::new()));
+    let rules = Rules::parse(&text).unwrap();
+    let empty = Worksheet::new([], Vec::new());
     let ranking = Ranking::of(&rules, &rows, &withdrawn).unwrap();
     let ranking = ranking.omitting_reports(case["unpublished"] == true);
     ranking.with_doubtful_sheets(&rules, sheets.iter().map(|sheet| (&unit, sheet, &empty)))

@@ -227,7 +227,8 @@ pub async fn shown(
             if let Ok(newer) = Election::open(&extended, fingerprint)
                 && newer.in_force_count() > election.in_force_count()
             {
-                (bundle, election) = (extended, newer);
+                bundle = extended;
+                election = newer;
                 break;
             }
         }

@@ -128,7 +128,8 @@ pub fn read_input(path: &Path) -> io::Result<Option<Vec<u8>>> {
     } else {
         Box::new(File::open(path)?)
     };
-    let (mut input, mut bytes) = (input.take(LARGEST_INPUT + 1), Vec::new());
+    let mut input = input.take(LARGEST_INPUT + 1);
+    let mut bytes = Vec::new();
     input.read_to_end(&mut bytes)?;
     Ok((input.limit() > 0).then_some(bytes))
 }

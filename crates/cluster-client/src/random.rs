@@ -88,11 +88,9 @@ mod tests {
 
     #[test]
     fn the_same_seed_repeats_and_another_does_not() {
-        let (mut one, mut again, mut other) = (
-            SeededRandom::new(7),
-            SeededRandom::new(7),
-            SeededRandom::new(8),
-        );
+        let mut one = SeededRandom::new(7);
+        let mut again = SeededRandom::new(7);
+        let mut other = SeededRandom::new(8);
         let first = one.seed();
         assert_eq!(first, again.seed());
         assert_ne!(first, other.seed());

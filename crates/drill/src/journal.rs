@@ -99,7 +99,8 @@ impl Journal {
 
     /// The outages, in the order in which they began.
     pub fn outages(&self) -> Vec<Outage> {
-        let (mut outages, mut last_leader) = (Vec::<Outage>::new(), None);
+        let mut outages = Vec::<Outage>::new();
+        let mut last_leader = None;
         for entry in &self.0 {
             let open = outages.iter_mut().filter(|outage| outage.to_ms.is_none());
             match &entry.event {

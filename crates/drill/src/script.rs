@@ -50,7 +50,8 @@ impl Plan {
     pub fn steps(&self) -> Vec<Step<'_>> {
         let mut steps = Vec::new();
         for unit_plan in &self.units {
-            let (unit, start) = (&unit_plan.unit.id, Duration::from_millis(unit_plan.at_ms));
+            let unit = &unit_plan.unit.id;
+            let start = Duration::from_millis(unit_plan.at_ms);
             for (delay, action) in self.actions(unit_plan) {
                 steps.push((start + delay, unit, action));
             }

@@ -223,7 +223,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// What the registrars have decided about a person's keys.
     pub fn key_status(&self, election: &str, number: PersonNumber) -> Result<KeyStatus, Fault> {
-        let (ledger, mut status) = (self.rows.ledger(), KeyStatus::NotAdmitted);
+        let ledger = self.rows.ledger();
+        let mut status = KeyStatus::NotAdmitted;
         for name in ["person", "desk"].map(|kind| format!("{election}/{kind}/{}", number.0)) {
             for key in ledger.keys_in_force(&name)? {
                 if !self.refuses_key(&key.name, key.id)? {
@@ -254,10 +255,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// A text that changes whenever the log or headquarters' work does. `None` while the rule level counts no changes.
     pub fn version(&self) -> Result<Option<String>, Fault> {
-        let (leaves, changes) = (
-            self.rows.ledger().tree_size()?,
-            self.rows.get(CHANGE_COUNT, "")?,
-        );
+        let leaves = self.rows.ledger().tree_size()?;
+        let changes = self.rows.get(CHANGE_COUNT, "")?;
         Ok(changes.map(|changes| format!("{leaves}.{changes}")))
     }
 
@@ -297,7 +296,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 person.queue == Some(queue) || taken_items.iter().any(works_on)
             });
             let owners = owners.map(|person| person.name.clone()).collect();
-            let (mut waiting, taken) = (to_u64(waiting_items.len()), to_u64(taken_items.len()));
+            let mut waiting = to_u64(waiting_items.len());
+            let taken = to_u64(taken_items.len());
             if queue == Queue::Review {
                 waiting = waiting.saturating_add(unassigned_reviews);
             }
@@ -338,7 +338,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// Everybody with a card, and what they work on.
     pub fn staff(&self) -> Result<Vec<PersonView>, Fault> {
-        let (sessions, now) = (self.rows.all(SESSIONS)?, self.rows.now);
+        let sessions = self.rows.all(SESSIONS)?;
+        let now = self.rows.now;
         let people = self.rows.all(PEOPLE)?.into_iter();
         let staff = people.map(|person| {
             let own_sessions = sessions.iter().filter(|it| it.person == person.number);

@@ -121,7 +121,8 @@ fn end_time(chair: &ListedChair) -> Option<Timestamp> {
 /// The earliest and the latest end, as they were understood.
 pub fn describe_end_times(chairs: &[ListedChair], clock: &Clock) -> Option<String> {
     let end_times = || chairs.iter().filter_map(end_time);
-    let (earliest, latest) = (end_times().min()?, end_times().max()?);
+    let earliest = end_times().min()?;
+    let latest = end_times().max()?;
     Some(if earliest == latest {
         format!("at {}", clock.words(earliest))
     } else {

@@ -44,7 +44,8 @@ impl<'f> ContestFile<'f> {
             .map_err(|problems| lines_error(file, &problems))?;
         let unused = columns.unused(&table);
         if !unused.is_empty() {
-            let (file, unused) = (file.display(), unused.join(", "));
+            let file = file.display();
+            let unused = unused.join(", ");
             warn(&format!("`{file}`: these columns are not used: {unused}"));
         }
         let doubts = columns.doubts(&table, &contests);

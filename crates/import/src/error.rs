@@ -16,7 +16,9 @@ pub(crate) type Result<T> = std::result::Result<T, ListError>;
 
 impl ListError {
     pub(crate) fn new(what: impl Into<String>) -> Self {
-        let (what, why, advice) = (what.into(), Vec::new(), None);
+        let what = what.into();
+        let why = Vec::new();
+        let advice = None;
         Self { what, why, advice }
     }
 

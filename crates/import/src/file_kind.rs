@@ -38,7 +38,8 @@ impl ExpectedFileKind {
         let Some(found) = FoundFileKind::detect(path).filter(|found| !self.accepts(*found)) else {
             return Ok(());
         };
-        let (actual, expected) = (found.description(), self.description());
+        let actual = found.description();
+        let expected = self.description();
         let what = format!("`{}` is {actual}, not {expected}", path.display());
         Err(ListError::new(what).advise(self.remedy(found, path)))
     }

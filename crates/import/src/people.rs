@@ -89,7 +89,9 @@ fn whole_name(row: Row<'_>) -> String {
         let mut cells = columns.iter().map(|column| row.text(column));
         row.on_one_line(cells.find(|cell| !cell.is_empty()).unwrap_or_default())
     };
-    let (first, name, last) = (cell(&FIRST_NAMES), cell(&FULL_NAMES), cell(&LAST_NAMES));
+    let first = cell(&FIRST_NAMES);
+    let name = cell(&FULL_NAMES);
+    let last = cell(&LAST_NAMES);
     let name_words = words(&name);
     let lacks = |part: &str| words(part).iter().any(|word| !name_words.contains(word));
     let parts = [

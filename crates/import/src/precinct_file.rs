@@ -110,7 +110,9 @@ impl<'a> PrecinctFile<'a> {
         join: Option<JoinRows>,
         previous: Option<&Roster>,
     ) -> Result<(Reading, Roster, ContestsAndSheets)> {
-        let (file, columns, night) = (self.file, &self.columns, self.night);
+        let file = self.file;
+        let columns = &self.columns;
+        let night = self.night;
         let mut reading =
             election::read_precincts(&self.table, columns, night, join, names::find_fault)
                 .map_err(|problems| lines_error(file, &problems))?;
@@ -138,7 +140,8 @@ impl<'a> PrecinctFile<'a> {
         precincts: &[Precinct],
         problems: &[Problem],
     ) -> ListError {
-        let (table, columns) = (&self.table, &self.columns);
+        let table = &self.table;
+        let columns = &self.columns;
         let failure = if problems.len() > MAX_LISTED && columns.repeats_too_often(table) {
             repeated_key_error(table, columns, problems)
         } else {
@@ -216,7 +219,8 @@ fn lines_error(file: &Path, problems: &[Problem]) -> ListError {
 }
 
 fn repeated_key_error(table: &Table, columns: &Columns, problems: &[Problem]) -> ListError {
-    let (key, repeats) = (columns.key(), columns.repeats(table));
+    let key = columns.key();
+    let repeats = columns.repeats(table);
     ListError::new(format!("{repeats} lines repeat the county and {key} of another line; nothing was written"))
         .why(problems.first())
         .why([describe_columns(table)])

@@ -140,7 +140,8 @@ pub fn named_lines(lines: &[NamedLine]) -> String {
 
 /// The error for a list with lines that cannot be used; `consequence` says what was not done.
 pub(crate) fn problems_error(list: &Path, problems: &[Problem], consequence: &str) -> ListError {
-    let (count, list) = (problems.len(), list.display());
+    let count = problems.len();
+    let list = list.display();
     let lines = counted(count, "line");
     let what = format!("`{list}` has {lines} that cannot be used; {consequence}");
     let more =

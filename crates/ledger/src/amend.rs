@@ -40,7 +40,8 @@ pub(crate) fn record<T: Tables>(
     let view = View::new(&*txn);
     let old_rules = view.rules()?.ok_or(Refusal::NoManifest)?;
     let mut roster = view.roster()?.ok_or(Refusal::NoManifest)?;
-    let (mut rules, mut edits) = (old_rules.clone(), view.edits()?);
+    let mut rules = old_rules.clone();
+    let mut edits = view.edits()?;
     let mut old_texts = Vec::new();
     for edit in &amend.edits {
         let applied_edit = edit.apply(&mut rules, &mut roster, &edits);

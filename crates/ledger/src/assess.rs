@@ -200,7 +200,8 @@ fn reassess<T: Tables>(
     };
     comparison.compare_rivals(txn)?;
     comparison.compare_second_entries(txn, rules)?;
-    let (mut reasons, mut confirmations) = (comparison.reasons, comparison.confirmations);
+    let mut reasons = comparison.reasons;
+    let mut confirmations = comparison.confirmations;
     confirmations.sort_unstable();
     status.confirmations = confirmations;
 
@@ -219,7 +220,8 @@ fn reassess<T: Tables>(
     status.open_codes = reasons.into_open_codes(&settlements);
     // Nothing shows who gave the figures of a call without a code, so nothing confirms them.
     if !call_without_code::has_proper_report(txn, &status)? {
-        (status.confirmations, status.acceptance_leaf) = (Vec::new(), None);
+        status.confirmations = Vec::new();
+        status.acceptance_leaf = None;
     }
     Ok(status)
 }

@@ -24,7 +24,8 @@ pub(crate) fn dispute<T: Tables>(
     act: &AuthenticAct,
     dispute: &Dispute,
 ) -> Result<Outcome, ApplyError> {
-    let (unit, head_hash) = (&dispute.unit, dispute.of);
+    let unit = &dispute.unit;
+    let head_hash = dispute.of;
     rows::require_head(txn, unit, head_hash)?;
     let disputes = rows::DISPUTES.with_prefix(txn, unit)?;
     for signer in &act.signers {

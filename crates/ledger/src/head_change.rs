@@ -41,7 +41,8 @@ impl<'c> HeadChange<'c> {
     /// Replaces the head and recomputes the unit's standing.
     pub(crate) fn apply<T: Tables>(self, txn: &mut Transaction<'_, T>) -> Result<(), ApplyError> {
         self.reset_rivals(txn)?;
-        let (decided_figures, old_status) = (self.decided_figures(txn)?, self.old_status);
+        let decided_figures = self.decided_figures(txn)?;
+        let old_status = self.old_status;
         // Whether the old figures were shown matters only now. A first head needs no lookup.
         let was_published = match old_status.head() {
             Some(old_head) => publish_gates::was_shown(txn, self.unit, old_head.index)?,

@@ -81,7 +81,8 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
     let unit = subject_unit(&parsed.leaf).cloned();
     let head = || rows::head_of(tables, unit.as_ref());
     if let Some(leaf) = rows::leaf_by_text(tables, &parsed.text_hash)? {
-        let (effect, head) = (Effect::AlreadyRecorded, head()?);
+        let effect = Effect::AlreadyRecorded;
+        let head = head()?;
         return Ok(Admission::Decided(Outcome::Recorded { effect, leaf, head }));
     }
     if let Some(refusal) = contact_details::refusal(tables, &parsed.leaf)? {
@@ -200,13 +201,15 @@ fn check_election<'l, T: Tables>(
     };
     let header = leaf.header().ok_or(Refusal::WrongRole)?;
     if header.election != election {
-        let (expected, found) = (election.to_string(), header.election.to_string());
+        let expected = election.to_string();
+        let found = header.election.to_string();
         return Err(Refusal::WrongElection { expected, found }.into());
     }
     if header.genesis != Some(genesis) {
         // A rehearsal or another instance can have the same name. Only the genesis differs.
         let describe = |hash| alloc::format!("{election}, genesis {}", b64::encode_hash(hash));
-        let (expected, found) = (describe(&genesis), header.genesis.as_ref());
+        let expected = describe(&genesis);
+        let found = header.genesis.as_ref();
         let found = found.map_or_else(|| "-".to_string(), describe);
         return Err(Refusal::WrongElection { expected, found }.into());
     }

@@ -72,7 +72,8 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
     check_heads(tables)?;
     read_files(tables)?;
     let view = View::new(tables);
-    let (size, root) = (view.tree_size()?, view.root()?);
+    let size = view.tree_size()?;
+    let root = view.root()?;
     if view.root_of_tree_nodes(size)? != root {
         return Err(violation(Table::Node, "the root does not match the nodes"));
     }

@@ -372,7 +372,8 @@ fn change_keys<T: Tables>(
         let vkey = key.to_string();
         let names_of_key = keys::public_key_text(&vkey).and_then(|public| names.get(public));
         if let Some(other) = names_of_key.into_iter().flatten().find(|it| **it != name) {
-            let (name, other) = (&name.name, &other.name);
+            let name = &name.name;
+            let other = &other.name;
             let what = format!("the key of `{name}` is known as that of `{other}`");
             return Err(bad_manifest(what));
         }

@@ -24,7 +24,8 @@ pub(crate) fn check_operator_entry<T: Tables>(
         return Ok(());
     }
     let is_this_operator = |signer: &KeyReference| is_same_person(signer, key);
-    let (mut entry_count, mut paper_entry) = (0_usize, None);
+    let mut entry_count = 0_usize;
+    let mut paper_entry = None;
     for index in rows::unit_trail(tables, unit)? {
         if let Leaf::Attest(entry) = &*rows::parsed_leaf(tables, index)?
             && signers_of_leaf(tables, index)?.iter().any(is_this_operator)

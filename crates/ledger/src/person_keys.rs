@@ -39,7 +39,9 @@ enum NameScheme {
 
 fn parse_person(name: &KeyName) -> Option<(Person<'_>, NameScheme)> {
     let mut parts = name.as_str().splitn(3, '/');
-    let (election, kind, number) = (parts.next()?, parts.next()?, parts.next()?);
+    let election = parts.next()?;
+    let kind = parts.next()?;
+    let number = parts.next()?;
     let scheme = match kind {
         "desk" => NameScheme::Legacy,
         "person" => NameScheme::Person,

@@ -107,7 +107,8 @@ impl<'f, S: Absorb> Replay<'f, S> {
         let index = self.leaf_count;
         self.leaf_count = self.leaf_count.saturating_add(1);
         if let Ok(parsed_note) = leaf.content() {
-            let (hash, parsed) = (leaf.leaf_hash().as_hash(), Arc::clone(&parsed_note.leaf));
+            let hash = leaf.leaf_hash().as_hash();
+            let parsed = Arc::clone(&parsed_note.leaf);
             self.cache.get_mut().put(*hash, parsed);
         }
         let tables = CachedTables {

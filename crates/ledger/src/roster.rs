@@ -34,7 +34,8 @@ pub(crate) fn amend<T: Tables>(
             into,
             delegates,
         } => {
-            let (from, into) = (require_unit(txn, from)?, require_unit(txn, into)?);
+            let from = require_unit(txn, from)?;
+            let into = require_unit(txn, into)?;
             merge(txn, act, &rules, &from, &into, *delegates)
         }
         Amendment::Withdraw(group) => withdraw(txn, act, &rules, group),

@@ -168,7 +168,8 @@ mod tests {
 
     #[test]
     fn level_holds_once_it_is_reached() {
-        let (mut state, later) = (Memory::new(), RuleLevel::new(7));
+        let mut state = Memory::new();
+        let later = RuleLevel::new(7);
         for (level, holds) in [(6, false), (7, true), (8, true)] {
             state.absorb(raise_rule_level(&state, RuleLevel::new(level)).unwrap());
             assert_eq!(later.holds(&state).unwrap(), holds, "level {level}");

@@ -27,7 +27,8 @@ pub(crate) fn check<T: Tables>(
     parsed: &ParsedNote,
     first_manifest: Option<&Manifest>,
 ) -> Result<Vec<Signer>, ApplyError> {
-    let (note, leaf) = (&parsed.note, &*parsed.leaf);
+    let note = &parsed.note;
+    let leaf = &*parsed.leaf;
     let source = match first_manifest {
         Some(manifest) => KeySource::Manifest(authority_of(manifest)),
         None => KeySource::Tables(tables),

@@ -44,7 +44,8 @@ pub(crate) struct SignerKnowledge {
 impl SignerKnowledge {
     pub(crate) fn of_act<T: Tables>(tables: &T, act: &Leaf) -> Result<Self, Fault> {
         let Some(header) = act.header() else {
-            let (named_leaf, time) = (None, UnixSeconds::new(0));
+            let named_leaf = None;
+            let time = UnixSeconds::new(0);
             return Ok(Self { named_leaf, time });
         };
         let matches = rows::LEAF_HASHES.scan(tables, header.named(), 1)?;

@@ -56,6 +56,7 @@ pub(crate) fn record<T: Tables>(
     txn.put(rows::OTHER_RECORDS, &key, row);
     txn.add_event(unit, UnitEvent::Stray);
     txn.finish_leaf(leaf.index)?;
-    let (effect, head) = (Effect::Stray, None);
+    let effect = Effect::Stray;
+    let head = None;
     Ok(Outcome::Recorded { effect, leaf, head })
 }

@@ -361,7 +361,8 @@ impl Report<'_> {
         let status = rows::status(txn, &self.unit.id)?;
         let head = status.head();
         assess::update_unit(txn, self.unit, self.rules, status, None)?;
-        let (effect, leaf) = (head.map_or(Effect::Rival, |_| effect), self.leaf);
+        let effect = head.map_or(Effect::Rival, |_| effect);
+        let leaf = self.leaf;
         Ok(Outcome::Recorded { effect, leaf, head })
     }
 

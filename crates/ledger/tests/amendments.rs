@@ -141,7 +141,8 @@ fn amend_starts_at_its_rule_level_and_is_replayed_at_the_first() {
         (2, false, "applied"),
     ] {
         let mut stage = AmendmentStage::at(RuleLevel::new(level));
-        let (leaf, state) = (stage.leaf("amend", ADD), &stage.night.state);
+        let leaf = stage.leaf("amend", ADD);
+        let state = &stage.night.state;
         assert_eq!(
             premature(state, leaf.text().as_bytes()).unwrap(),
             is_early.then_some(Refusal::NeedsUpgrade { level: 2 })

@@ -294,7 +294,8 @@ fn memory_parses_the_rules_once_and_follows_an_amendment() {
 #[test]
 fn report_writes_as_much_with_100_contests_as_with_2() {
     let written = |contests: usize| {
-        let (mut rules, mut sheets) = (FORM.to_owned(), String::new());
+        let mut rules = FORM.to_owned();
+        let mut sheets = String::new();
         for number in 1..contests {
             write!(
                 rules,

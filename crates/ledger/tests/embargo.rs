@@ -225,10 +225,8 @@ fn reader_without_an_embargo_is_refused_without_a_trace() {
     assert_eq!(stage.enrol_reader(), "malformed");
     assert_eq!(stage.view().refused_counts(), Ok(Vec::new()));
 
-    let (role, key) = (
-        Role::Reader,
-        stage.election.key("reader1").verifier().clone(),
-    );
+    let role = Role::Reader;
+    let key = stage.election.key("reader1").verifier().clone();
     stage.election.manifest.keys.push(PersonKey { role, key });
     stage.election.manifest.keys.sort_by_key(|it| it.role);
     let first = CheckedNight::empty().apply(&stage.election.begin());
@@ -247,9 +245,11 @@ fn totals_under_an_embargo_cannot_be_guessed_with_safeguards() {
         let report = stage.election.report("a", "P-1", &[16, 24]);
         stage.night.apply(&command(&report));
         assert_eq!(stage.act("hold", "scope all", &PUBLISHERS), "applied");
-        let (view, of) = (stage.view(), LeafIndex::new(2));
+        let view = stage.view();
+        let of = LeafIndex::new(2);
         let results = view.results(Basis::Reported).unwrap().unwrap();
-        let (id, genesis) = (&stage.election.id, stage.election.genesis());
+        let id = &stage.election.id;
+        let genesis = stage.election.genesis();
         let act = view.leaf(of).unwrap().unwrap();
         let totals = view.leaf(LeafIndex::new(3)).unwrap().unwrap();
         let totals = String::from_utf8(totals).unwrap();

@@ -63,11 +63,13 @@ mod tests {
     fn recent_trail_reads_as_many_rows_whatever_came_before() {
         let election = Election::new("night");
         let mut state = CheckedNight::of(&election).state;
-        let (unit, mut before) = (UnitId::parse("P-1").unwrap(), None);
+        let unit = UnitId::parse("P-1").unwrap();
+        let mut before = None;
         let mut rows = Vec::new();
         for seq in 1..=300 + 512 {
             let mut report = election.submission(&format!("{seq}"), "P-1", &[50, 30, seq]);
-            (report.seq, report.supersedes) = (seq, before);
+            report.seq = seq;
+            report.supersedes = before;
             let note = election.sign(&report.into(), &["P-1/a"]);
             before = Some(note.leaf_hash());
             let (_, changes) = apply(&state, &command(&note)).unwrap();

@@ -80,7 +80,8 @@ mod tests {
             .keys
             .sort_by_key(|person| format!("{} {}", person.role, person.key));
         let roll = String::from_utf8(election.files[&second.roll.hash].clone()).unwrap();
-        let (old, new) = (election.key("P-4/a"), election.key("P-4/a/2"));
+        let old = election.key("P-4/a");
+        let new = election.key("P-4/a/2");
         let unit = UnitId::parse("P-5").unwrap();
         let hash_of = |number| tlog::b64::encode_hash(&voucher(number).hash(&unit));
         let mut lines: Vec<String> = roll

@@ -12,7 +12,8 @@ mod tests {
     #[test]
     fn every_night_plays_out_as_written() {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/nights");
-        let (mut played, mut wrong) = (0, Vec::new());
+        let mut played = 0;
+        let mut wrong = Vec::new();
         for entry in std::fs::read_dir(folder).unwrap() {
             let path = entry.unwrap().path();
             println!("{}", path.display());

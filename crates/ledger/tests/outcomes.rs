@@ -46,7 +46,8 @@ fn random_nights_have_one_outcome_in_every_output() {
     for number in 0..nights {
         let election = &elections[number % elections.len()];
         let mut night = RandomNight::new(election, &format!("{seed} {number}"));
-        let (mut memory, mut files) = (Memory::default(), Vec::new());
+        let mut memory = Memory::default();
+        let mut files = Vec::new();
         let mut failed = BTreeSet::new();
         let before_reports = night.before_reports();
         let is_live = election.manifest.kind == receipt::ElectionKind::Live;

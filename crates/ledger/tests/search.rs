@@ -39,7 +39,8 @@ struct Search<'s> {
 
 impl<'s> Search<'s> {
     fn after(stage: &'s SearchStage, start: &[Act]) -> Self {
-        let (state, record) = (stage.state.clone(), Record::default());
+        let state = stage.state.clone();
+        let record = Record::default();
         let mut search = Self {
             stage,
             points: vec![Point { state, record }],
@@ -85,7 +86,8 @@ impl<'s> Search<'s> {
 
     /// Returns whether the act was recorded. Only then the path is longer.
     fn step(&mut self, act: Act, made_in: usize) -> bool {
-        let (now, at_signing) = (self.path.len(), &self.points[made_in].state);
+        let now = self.path.len();
+        let at_signing = &self.points[made_in].state;
         let Some(signed) = act.sign(self.stage, at_signing, made_in, now) else {
             return false;
         };
@@ -137,7 +139,8 @@ impl<'s> Search<'s> {
 
 /// The guarantees that some path breaks, each with such a path. `drawn` paths follow each start.
 fn search(guards: Guards, ids: Ids, depth: usize, drawn: usize) -> BTreeMap<Guarantee, String> {
-    let (mut broken, acts) = (BTreeMap::new(), Act::all());
+    let mut broken = BTreeMap::new();
+    let acts = Act::all();
     for (number, (has_embargo, start)) in STARTS.into_iter().enumerate() {
         let stage = SearchStage::new(guards, has_embargo, ids);
         let mut search = Search::after(&stage, start);
@@ -221,7 +224,8 @@ fn search_finds_the_known_faults_without_safeguards() {
 #[test]
 fn search_records_every_act_that_is_allowed() {
     let stage = SearchStage::new(SAFEGUARDS, false, Ids::NameLeaves);
-    let (mut search, acts) = (Search::after(&stage, &[]), Act::all());
+    let mut search = Search::after(&stage, &[]);
+    let acts = Act::all();
     let mut missing = acts.clone();
     for seed in 0..300 {
         search.wander(seed, &acts, |_| ());

@@ -94,7 +94,8 @@ impl ExternalFormat {
         max_pictures: usize,
         time_limit: Duration,
     ) -> io::Result<Option<Vec<Vec<u8>>>> {
-        let (input, output) = (folder.join("in"), folder.join("out"));
+        let input = folder.join("in");
+        let output = folder.join("out");
         fs::write(&input, bytes)?;
         let max_pages = max_pictures.to_string();
         let jpeg = folder.join("out.jpg");

@@ -86,7 +86,8 @@ pub(super) fn parse_message(raw: &[u8]) -> (Taken, String) {
 impl Taken {
     /// Collects the contents of a message, and then those of the messages that were forwarded with it.
     fn collect_contents(&mut self, message: MessageRef<'_>, search_text: &mut Vec<String>) {
-        let (mut pictures, mut text_budget) = (Pictures::new(), MAX_SEARCHED_BYTES);
+        let mut pictures = Pictures::new();
+        let mut text_budget = MAX_SEARCHED_BYTES;
         let mut messages = VecDeque::from([(message, 0_usize)]);
         while let Some((message, depth)) = messages.pop_front() {
             if depth == MAX_DEPTH {
@@ -226,8 +227,10 @@ mod tests {
     fn a_precinct_is_known_by_its_id_and_by_what_people_call_it() {
         let roster = Night::small(20).roster;
         let units: Vec<_> = roster.units().collect();
-        let (one, other) = (units[3], units[7]);
-        let (id, name) = (one.id.to_string(), one.name.clone());
+        let one = units[3];
+        let other = units[7];
+        let id = one.id.to_string();
+        let name = one.name.clone();
         for text in [
             id.clone(),
             format!("({})", id.to_lowercase()),

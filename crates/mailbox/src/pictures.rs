@@ -139,7 +139,8 @@ impl Pictures {
         let in_order = |part| BTreeMap::from_iter(part).into_values().collect::<Vec<_>>();
         let why = format!("there are more than {MAX_IMAGES} photographs");
         self.remark_left_out(&in_order(left_out), &why);
-        let (mut images, mut pixels) = (Vec::new(), 0_u64);
+        let mut images = Vec::new();
+        let mut pixels = 0_u64;
         for picture in in_order(largest) {
             pixels = pixels.saturating_add(picture.pixels());
             let jpeg = if pixels > MAX_PIXELS {

@@ -172,9 +172,11 @@ mod tests {
 
     #[test]
     fn the_later_one_holds_and_two_of_one_second_have_an_order() {
-        let (early, late) = (freeze(100, "1.0.0"), freeze(101, "*"));
+        let early = freeze(100, "1.0.0");
+        let late = freeze(101, "*");
         assert!(late.replaces(&early) && !early.replaces(&late));
-        let (one, two) = (freeze(100, "1.0.0"), freeze(100, "1.0.1"));
+        let one = freeze(100, "1.0.0");
+        let two = freeze(100, "1.0.1");
         assert_ne!(one.replaces(&two), two.replaces(&one));
         assert!(!one.replaces(&one));
     }

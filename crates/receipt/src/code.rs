@@ -93,7 +93,8 @@ impl VoucherCode {
     ///
     /// Fewer than 13 symbols are refused, because 13 already leave 32,768 vouchers.
     pub fn beginning_with(text: &str) -> Result<Vec<Self>, BadCode> {
-        let (mut prefix, mut symbols) = (0_u128, 0_u32);
+        let mut prefix = 0_u128;
+        let mut symbols = 0_u32;
         for character in text.chars().filter(|character| !is_separator(*character)) {
             let value = crockford::value(character).ok_or(BadCode::Symbol(character))?;
             symbols = symbols.saturating_add(1);
@@ -110,7 +111,8 @@ impl VoucherCode {
         }
         // The first 16 symbols are the ten bytes; the 17th is the first half of the check bits.
         let bits = symbols.saturating_mul(5);
-        let (missing, surplus) = (80_u32.saturating_sub(bits), bits.saturating_sub(80));
+        let missing = 80_u32.saturating_sub(bits);
+        let surplus = bits.saturating_sub(80);
         let lowest = (prefix >> surplus) << missing;
         let codes = (0..1_u128 << missing).map(|rest| {
             let [_, _, _, _, _, _, bytes @ ..] = (lowest | rest).to_be_bytes();
@@ -156,7 +158,8 @@ pub(crate) fn encode(bytes: &[u8]) -> String {
     let check = check_bits(bytes);
     let low_bits = |value: u16| u8::try_from(value & 31).unwrap_or(0);
     let mut symbols = Vec::new();
-    let (mut pending, mut bits) = (0_u16, 0_u32);
+    let mut pending = 0_u16;
+    let mut bits = 0_u32;
     for byte in bytes {
         // At most four bits are left of the previous byte.
         pending = (pending << 8) | u16::from(*byte);
@@ -191,7 +194,9 @@ const fn is_separator(character: char) -> bool {
 pub(crate) fn decode<const BYTES: usize>(text: &str) -> Result<[u8; BYTES], BadCode> {
     let mut bytes = [0_u8; BYTES];
     let mut unfilled = bytes.iter_mut();
-    let (mut pending, mut bits, mut symbols) = (0_u16, 0_u32, 0_usize);
+    let mut pending = 0_u16;
+    let mut bits = 0_u32;
+    let mut symbols = 0_usize;
     let length = (BYTES.saturating_mul(8) / 5).saturating_add(2);
     for character in text.chars().filter(|character| !is_separator(*character)) {
         let value = crockford::value(character).ok_or(BadCode::Symbol(character))?;
@@ -292,7 +297,8 @@ mod tests {
     #[test]
     fn a_voucher_is_bound_to_its_unit() {
         let code = VoucherCode::from_bytes([7; 10]);
-        let (here, there) = (UnitId::parse("P-1").unwrap(), UnitId::parse("P-2").unwrap());
+        let here = UnitId::parse("P-1").unwrap();
+        let there = UnitId::parse("P-2").unwrap();
         assert_ne!(code.hash(&here), code.hash(&there));
         assert!(!format!("{code:?}").contains(&code.to_string()));
     }

@@ -239,7 +239,8 @@ impl CompactReceipt {
             return Err(CompactError::OtherEntry);
         }
         let checkpoint = self.checkpoint(election)?;
-        let (index, proof) = (self.index(), self.proof.clone());
+        let index = self.index();
+        let proof = self.proof.clone();
         Ok(UnverifiedReceipt::build(entry, index, proof, checkpoint))
     }
 

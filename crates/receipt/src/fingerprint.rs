@@ -88,7 +88,8 @@ mod tests {
 
     #[test]
     fn hash_and_codes_pin_the_same_manifest() {
-        let (genesis, other) = (tlog::sha256(b"one"), tlog::sha256(b"other"));
+        let genesis = tlog::sha256(b"one");
+        let other = tlog::sha256(b"other");
         let whole = Fingerprint::parse(&b64::encode_hash(&genesis)).unwrap();
         let code = Fingerprint::parse(&whole.to_string().to_lowercase()).unwrap();
         let short = Fingerprint::parse(&whole.code().to_string()).unwrap();
@@ -125,7 +126,8 @@ mod tests {
     #[test]
     fn the_published_code_begins_like_the_short_one() {
         let whole = Fingerprint::of(tlog::sha256(b"one"));
-        let (published, short) = (whole.to_string(), whole.code().to_string());
+        let published = whole.to_string();
+        let short = whole.code().to_string();
         assert_eq!(published.len(), 34 + 8);
         let both = published.chars().zip(short.chars());
         assert!(both.take(20).all(|(one, other)| one == other));

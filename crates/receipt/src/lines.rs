@@ -28,7 +28,8 @@ impl<'t> Lines<'t> {
         if !text.ends_with('\n') {
             return Err(LineError::new(1, "the text does not end with a line feed"));
         }
-        let (mut number, mut previous) = (1_u32, b'\n');
+        let mut number = 1_u32;
+        let mut previous = b'\n';
         for byte in text.bytes() {
             match byte {
                 0x20..=0x7e => {}

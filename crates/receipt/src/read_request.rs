@@ -50,7 +50,8 @@ impl ReadRequest {
 
     /// Whether a node whose clock shows `now` accepts the request's times.
     pub fn is_valid_at(&self, now: UnixSeconds) -> bool {
-        let (time, until) = (self.header.time.get(), self.until.get());
+        let time = self.header.time.get();
+        let until = self.until.get();
         until.saturating_sub(time) <= MAX_SECONDS
             && (time.saturating_sub(SKEW_SECONDS)..until).contains(&now.get())
     }

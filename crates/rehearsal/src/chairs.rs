@@ -153,7 +153,8 @@ impl Chairs<'_> {
             return Ok(None);
         };
         let keys = self.keys_of(step.unit)?;
-        let (chair_key, secretary_key) = (&keys.a, &keys.s);
+        let chair_key = &keys.a;
+        let secretary_key = &keys.s;
         let key = if matches!(step.action, Action::SecondEntry(_)) {
             secretary_key
         } else {
@@ -195,7 +196,8 @@ impl Chairs<'_> {
                 return Ok(Answer::Done);
             }
         };
-        let (now, chair_key) = (self.clock.unix(), &self.keys_of(step.unit)?.a);
+        let now = self.clock.unix();
+        let chair_key = &self.keys_of(step.unit)?.a;
         let signed = request(self.client.election(), step.unit, wish, now, chair_key)?;
         let attempt = async || {
             self.desks.ask(None, &signed).await?;

@@ -99,7 +99,8 @@ impl Drill {
             let Some(Photograph { degrees, .. }) = unit_plan.photograph else {
                 continue;
             };
-            let (unit, true_sheet) = (&unit_plan.unit, &unit_plan.paper);
+            let unit = &unit_plan.unit;
+            let true_sheet = &unit_plan.paper;
             let pages = photograph(
                 election,
                 Some(unit),

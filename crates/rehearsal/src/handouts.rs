@@ -67,7 +67,8 @@ impl Handouts<'_> {
     }
 
     fn timetable(&self) -> Vec<Block> {
-        let (drill, plan) = (self.drill, &self.drill.saved.plan);
+        let drill = self.drill;
+        let plan = &self.drill.saved.plan;
         let row = |when: &str, action: &str| [when.to_owned(), action.to_owned()];
         let publish_hint = self.publish_hint();
         let mut rows = vec![
@@ -99,7 +100,8 @@ impl Handouts<'_> {
             let planted = units
                 .filter(|unit_plan| unit_plan.mistake == Some(kind))
                 .count();
-            let (task, remedy) = (words::task_label(Task::Planted(kind)), words::remedy(kind));
+            let task = words::task_label(Task::Planted(kind));
+            let remedy = words::remedy(kind);
             (planted > 0).then(|| [task.to_owned(), planted.to_string(), remedy.to_owned()])
         });
         vec![

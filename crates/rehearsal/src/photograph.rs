@@ -113,7 +113,9 @@ fn table_scene(pixels: &[u8], degrees: i16) -> Vec<u8> {
     } else {
         (SHORT_SIDE, LONG_SIDE)
     };
-    let (page_w, page_h, name) = (f32::from(PAGE_PX.0), f32::from(PAGE_PX.1), Name(b"Sheet"));
+    let page_w = f32::from(PAGE_PX.0);
+    let page_h = f32::from(PAGE_PX.1);
+    let name = Name(b"Sheet");
     let mut scene = Content::new();
     scene
         .set_fill_rgb(0.41, 0.32, 0.24)

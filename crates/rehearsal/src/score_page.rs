@@ -145,7 +145,8 @@ impl ScorePage<'_> {
     }
 
     fn system_text(&self) -> (String, Vec<String>) {
-        let (receipts, outages) = (&self.score.receipts, &self.score.outages);
+        let receipts = &self.score.receipts;
+        let outages = &self.score.outages;
         let total = receipts.verified + receipts.problems.len();
         let mut sentences = vec![format!(
             "Receipts of reports and second entries: {} of {total} are valid and in the log.",
@@ -181,7 +182,9 @@ impl ScorePage<'_> {
     fn faults(&self) -> Vec<String> {
         let receipts = &self.score.receipts;
         let refused = self.score.refused.iter().filter_map(|it| {
-            let (action, unit, why) = (&it.action, &it.unit, it.refusal.as_ref()?);
+            let action = &it.action;
+            let unit = &it.unit;
+            let why = it.refusal.as_ref()?;
             Some(format!("the {action} of {unit} was refused: {why}"))
         });
         let unflagged = self.score.unflagged_contradictions.iter();
@@ -220,13 +223,16 @@ impl ScorePage<'_> {
         let Score { units, misses, .. } = self.score;
         let is_missing = |miss: &&Miss| miss.state == MissState::Missing;
         let missing = misses.iter().filter(is_missing).count();
-        let (right, wrong) = (units - misses.len(), misses.len() - missing);
+        let right = units - misses.len();
+        let wrong = misses.len() - missing;
         let mut sentences = vec![
             format!("Precincts: {right} right, {wrong} wrong, {missing} missing."),
             self.leaders_text(),
         ];
         sentences.extend(self.score.delegates.iter().map(|it| {
-            let (name, current, on_paper) = (&it.name, &it.current_delegates, &it.true_delegates);
+            let name = &it.name;
+            let current = &it.current_delegates;
+            let on_paper = &it.true_delegates;
             if current == on_paper {
                 format!("{name}, as on the true sheets: {current}")
             } else {
@@ -245,7 +251,8 @@ impl ScorePage<'_> {
 
     /// With contests, it names only those whose leader is wrong.
     fn leaders_text(&self) -> String {
-        let (score, contests) = (self.score, &self.score.contests);
+        let score = self.score;
+        let contests = &self.score.contests;
         if contests.is_empty() {
             let leaders = compare_leaders(&score.current_leaders, &score.true_leaders);
             return format!("In these precincts {leaders}.");

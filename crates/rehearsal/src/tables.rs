@@ -87,7 +87,8 @@ pub fn read_true_sheets(
     let columns = layout.unread_columns().into_iter();
     let columns = columns.map(|name| format!("the column `{name}` is not read"));
     let lines = counts.left_out.iter().filter_map(|it| {
-        let (first, more) = (it.lines.first()?, it.lines.len() - 1);
+        let first = it.lines.first()?;
+        let more = it.lines.len() - 1;
         Some(format!("line {first}, and {more} like it: {}", it.why))
     });
     let problems = columns.chain(lines).collect();

@@ -21,7 +21,8 @@ pub fn playable_units(
     keys_folder: &Path,
     keys_of: impl Fn(&UnitId) -> Option<UnitKeys>,
 ) -> Result<(TelephoneCodes, Vec<String>), Fault> {
-    let (mut playable, mut without_cards) = (TelephoneCodes::new(), Vec::new());
+    let mut playable = TelephoneCodes::new();
+    let mut without_cards = Vec::new();
     let played = played_units::read(keys_folder);
     for Unit { id, .. } in view.units()? {
         if id.is_canary() || played.contains(&id) || view.head(&id)?.is_some() {
@@ -61,11 +62,9 @@ impl UnitsOfRun {
         journal: &Journal,
         planned: Vec<(UnitId, UnitKeys)>,
     ) -> Result<Self, Fault> {
-        let (mut units, played, skipped) = (
-            Self::default(),
-            played_units::read(keys_folder),
-            journal.left_out(),
-        );
+        let mut units = Self::default();
+        let played = played_units::read(keys_folder);
+        let skipped = journal.left_out();
         for (id, keys) in planned {
             let should_play = if journal.0.is_empty() {
                 view.head(&id)?.is_none() && are_in_force(view, &keys)? && !played.contains(&id)
@@ -88,6 +87,7 @@ fn are_in_force(view: &View<'_, impl Tables>, keys: &UnitKeys) -> Result<bool, F
         view.keys_in_force(key.name().as_str())
             .map(|keys| keys.contains(&key.into()))
     };
-    let (chair_key, secretary_key) = (keys.a.verifier(), keys.s.verifier());
+    let chair_key = keys.a.verifier();
+    let secretary_key = keys.s.verifier();
     Ok(is_in_force(chair_key)? && is_in_force(secretary_key)?)
 }

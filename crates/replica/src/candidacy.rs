@@ -82,7 +82,8 @@ impl Candidacy {
 
     /// Runs `saving`, which puts `vote` on disk, and starts the pause after it.
     pub(crate) async fn while_saving<T>(&self, vote: &Vote, saving: impl Future<Output = T>) -> T {
-        let (start, term) = (Instant::now(), vote.leader_id.term);
+        let start = Instant::now();
+        let term = vote.leader_id.term;
         self.blockers.send_modify(|it| it.is_saving_vote = true);
         let saved = saving.await;
         self.blockers.send_modify(|it| {
@@ -95,7 +96,8 @@ impl Candidacy {
                 Some(_) | None => 0,
             };
             it.pause = pause_after_vote(&self.config, start.elapsed(), it.failed_rounds);
-            (it.is_saving_vote, it.last_vote) = (false, Some((term, Instant::now())));
+            it.is_saving_vote = false;
+            it.last_vote = Some((term, Instant::now()));
         });
         saved
     }

@@ -148,7 +148,8 @@ async fn fetch<L: Log, S: State>(
     let received = timeout(config.snapshot_deadline, receiving)
         .await
         .unwrap_or_else(|_| Err(FetchFailure::Peer("it took too long".to_owned())))?;
-    let (last, image) = (received.header, received.image);
+    let last = received.header;
+    let image = received.image;
     let fatal = |error| FetchFailure::Local(Error::fatal(error));
     truncate_conflicting(config, log, last)
         .await

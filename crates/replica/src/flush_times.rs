@@ -59,7 +59,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn delay_shows_a_stall_at_once_and_a_slow_disk_after_two_flushes() {
-        let (flushes, slow) = (FlushTimes::default(), Duration::from_millis(700));
+        let flushes = FlushTimes::default();
+        let slow = Duration::from_millis(700);
         for expected in [Duration::ZERO, slow] {
             flushes.begin();
             sleep(slow).await;

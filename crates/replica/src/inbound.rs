@@ -172,10 +172,12 @@ impl<S: State> Inbound<S> {
             return stream::iter([refused]).boxed();
         }
         let refused = Arc::new(Mutex::new(None));
-        let (refusal, inbound) = (Arc::clone(&refused), Arc::new(self.clone()));
+        let refusal = Arc::clone(&refused);
+        let inbound = Arc::new(self.clone());
         let checked = requests
             .then(move |request| {
-                let (refusal, inbound) = (Arc::clone(&refusal), Arc::clone(&inbound));
+                let refusal = Arc::clone(&refusal);
+                let inbound = Arc::clone(&inbound);
                 // An error means that the connection has ended, which the caller notices itself.
                 let request = request.ok();
                 async move {

@@ -26,7 +26,8 @@ pub(crate) async fn watch<S: State, T: Transport>(
     let max_silence = config.heartbeat * 2;
     let mut handled = links.last_append();
     loop {
-        let (heard, old_vote) = (links.last_append(), vote());
+        let heard = links.last_append();
+        let old_vote = vote();
         if heard == handled || !old_vote.committed {
             sleep(max_silence).await;
             continue;
@@ -37,7 +38,8 @@ pub(crate) async fn watch<S: State, T: Transport>(
             continue;
         }
         handled = heard;
-        let (leader, report) = (old_vote.leader_id.node_id, own_link_report(&links, &raft));
+        let leader = old_vote.leader_id.node_id;
+        let report = own_link_report(&links, &raft);
         let members = Arc::clone(&raft.metrics().borrow_watched().membership_config);
         let probe = async |to: u64, lane| {
             let peer = transport.peer(to, members.membership().get_node(&to)?, lane);

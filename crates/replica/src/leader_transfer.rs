@@ -28,7 +28,8 @@ impl<S: State> Replica<S> {
     /// do this. It refuses a voter that cannot lead, or whose disk is slow.
     pub async fn transfer_leadership_to(&self, target: u64) -> Result<(), Error> {
         self.inner.links.wait_until_can_lead(target).await;
-        let (status, links) = (self.leader_status()?, self.links());
+        let status = self.leader_status()?;
+        let links = self.links();
         let slow_message = || {
             let milliseconds = links.flush_time(target).as_millis();
             format!(
@@ -48,7 +49,8 @@ impl<S: State> Replica<S> {
     }
 
     async fn hand_over(&self, target: u64, term: u64) -> Result<(), Error> {
-        let (config, trigger) = (&self.inner.config, self.inner.raft.trigger());
+        let config = &self.inner.config;
+        let trigger = self.inner.raft.trigger();
         let call = self.inner.rng.run_seeded(trigger.transfer_leader(target));
         call.await.map_err(Error::fatal)?;
         let elected = async {
@@ -86,7 +88,8 @@ impl<S: State> Replica<S> {
     /// Among the voters that answer and can lead: one that was not deposed last, then one with a quick
     /// disk, then the one with the longest log, then the one that answered last.
     fn successor(&self, status: &ReplicaStatus) -> Option<u64> {
-        let (links, own_id) = (self.links(), status.ordinal);
+        let links = self.links();
+        let own_id = status.ordinal;
         let max_wait = self.inner.config.probe_period.as_millis();
         let voters = status.members.voters.iter().copied();
         let candidates = voters

@@ -114,13 +114,17 @@ impl<S: State> Replica<S> {
 
     /// Counts checks instead of seconds, so that a node that was suspended does not blame the leader when it continues.
     async fn watch_progress(&self, health: &impl LeaderHealthSource) {
-        let (watchdog, links) = (&self.inner.watchdog, &self.inner.links);
+        let watchdog = &self.inner.watchdog;
+        let links = &self.inner.links;
         let period = self.inner.config.probe_period;
         let interval = period / CHECKS_PER_PERIOD;
-        let (mut last_checkpoint, mut last_applied, mut stalled_checks) = (None, None, 0_u32);
+        let mut last_checkpoint = None;
+        let mut last_applied = None;
+        let mut stalled_checks = 0_u32;
         let mut leaderless_checks = 0_u32;
         loop {
-            let (link_map, checkpoint) = (links.link_map(), health.checkpoint_size());
+            let link_map = links.link_map();
+            let checkpoint = health.checkpoint_size();
             let (own_id, leader, term, committed, applied) =
                 self.read_status(|it| (it.ordinal, it.leader, it.term, it.committed, it.applied));
             let is_stalled = committed > applied && applied == last_applied;
@@ -131,7 +135,8 @@ impl<S: State> Replica<S> {
             let has_progress = checkpoint.is_none()
                 || checkpoint > last_checkpoint
                 || (watchdog.has_leader_passed.load(Relaxed) && !has_waiting_leaves);
-            (last_checkpoint, last_applied) = (checkpoint, applied);
+            last_checkpoint = checkpoint;
+            last_applied = applied;
             let is_waiting = watchdog
                 .has_unanswered_report
                 .fetch_and(!has_progress, Relaxed);
@@ -159,7 +164,8 @@ impl<S: State> Replica<S> {
                 self.checkpoint_wait() >= period * 2 || leaderless_checks > CHECKS_PER_PERIOD * 2;
             self.inner.candidacy.set_leader_needed(is_leader_needed);
             // A node that has stopped cosigning may lack checkpoints for good.
-            let (can_lead, is_late) = (health.can_lead(), self.checkpoint_wait() >= period / 2);
+            let can_lead = health.can_lead();
+            let is_late = self.checkpoint_wait() >= period / 2;
             links.set_watchdog_status(WatchdogStatus {
                 is_waiting: (is_waiting && !has_progress)
                     || (has_waiting_leaves && is_late && can_lead),
@@ -172,14 +178,16 @@ impl<S: State> Replica<S> {
 
     /// A test that has passed counts for one period, so that one node that always waits causes few entries.
     async fn run_leader_tests(&self, health: &impl LeaderHealthSource) {
-        let (watchdog, period) = (&self.inner.watchdog, self.inner.config.probe_period);
+        let watchdog = &self.inner.watchdog;
+        let period = self.inner.config.probe_period;
         loop {
             sleep(period / CHECKS_PER_PERIOD).await;
             if !watchdog.needs_leader_test.load(Relaxed) {
                 continue;
             }
             let new_leader = self.until_leader_after(self.read_status(|status| status.term));
-            let (testing, new_leader) = (pin!(health.test_leader()), pin!(new_leader));
+            let testing = pin!(health.test_leader());
+            let new_leader = pin!(new_leader);
             if let Either::Left((true, _)) = select(testing, new_leader).await {
                 watchdog.has_leader_passed.store(true, Relaxed);
                 sleep(period).await;

@@ -190,7 +190,9 @@ impl<S: State> Replica<S> {
             tokio::spawn(probing),
         ];
         if torn_log.is_torn() {
-            let (raft, config, torn_log) = (raft.clone(), config.clone(), Arc::clone(&torn_log));
+            let raft = raft.clone();
+            let config = config.clone();
+            let torn_log = Arc::clone(&torn_log);
             let candidacy = Arc::clone(&candidacy);
             let recovering = torn_log::recover(raft, log, transport, config, torn_log, candidacy);
             tasks.push(tokio::spawn(recovering));
@@ -477,7 +479,8 @@ async fn watermark_at_start<L: Log, S: State>(
     });
     let durable = syncing.await.map_err(Error::fatal)?;
     let bounds = log.bounds().map_err(Error::fatal)?;
-    let (applied, last) = (durable.log_index, bounds.last.map(|last| last.index));
+    let applied = durable.log_index;
+    let last = bounds.last.map(|last| last.index);
     config.observer.on_event(&Event::Started { applied, last });
     Ok(DurableWatermark::new(durable, last))
 }

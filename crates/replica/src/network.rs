@@ -180,7 +180,8 @@ impl<P: Peer, S: State> NetVote<TypeConfig> for PeerLink<P, S> {
         request: VoteRequest<TypeConfig>,
         _option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
-        let (start, limit) = (Instant::now(), self.settings.vote_deadline);
+        let start = Instant::now();
+        let limit = self.settings.vote_deadline;
         let answer = self.control.vote(wire::encode_vote_request(&request));
         let answer = self.with_timeout(limit, RPCTypes::Vote, answer).await?;
         // A process that was suspended takes an answer before it looks at the time. By then the
@@ -210,7 +211,8 @@ impl<P: Peer, S: State> NetTransferLeader<TypeConfig> for PeerLink<P, S> {
         request: TransferLeaderRequest<TypeConfig>,
         _option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RpcError> {
-        let (limit, action) = (self.settings.vote_deadline, RPCTypes::TransferLeader);
+        let limit = self.settings.vote_deadline;
+        let action = RPCTypes::TransferLeader;
         let request = wire::encode_transfer(&request);
         let answer = self.control.transfer_leader(request);
         let answer = self.with_timeout(limit, action, answer).await?;
@@ -265,7 +267,8 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
         let header = snapshot::header(Some(&vote), &snapshot.meta);
         let last = snapshot.meta.last_log_id;
         let failure = ErrorSlot::default();
-        let (image, blocking) = (snapshot.snapshot, self.settings.blocking);
+        let image = snapshot.snapshot;
+        let blocking = self.settings.blocking;
         let frames = snapshot::frames(header, image, blocking, Arc::clone(&failure));
         let start = Instant::now();
         let sending = timeout(option.hard_ttl(), self.stream.snapshot(frames));

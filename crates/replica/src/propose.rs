@@ -73,7 +73,8 @@ impl<S: State> Replica<S> {
     async fn propose_bytes(&self, bytes: Result<Bytes, codec::CodecError>) -> Result<Reply, Error> {
         let bytes = bytes.map_err(Error::invalid)?;
         let deadline = deadline_for(bytes.len(), self.inner.config.proposal_deadline);
-        let (command, raft) = (CommandBytes(bytes), &self.inner.raft);
+        let command = CommandBytes(bytes);
+        let raft = &self.inner.raft;
         let writing = Box::pin(self.write(|| raft.client_write(command.clone())));
         let Ok(result) = timeout(deadline, writing).await else {
             return Err(Error::Unavailable {

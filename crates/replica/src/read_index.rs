@@ -41,7 +41,8 @@ impl<T: Clone> CoalescedReadIndex<T> {
             }
             sleep_until(round.start + MIN_INTERVAL).await;
         }
-        let (arrivals, start) = (self.arrivals.load(Ordering::SeqCst), Instant::now());
+        let arrivals = self.arrivals.load(Ordering::SeqCst);
+        let start = Instant::now();
         let answer = request().await;
         *last_round = Some(Round {
             arrivals,
@@ -92,7 +93,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn read_index_comes_from_a_round_that_began_after_the_call() {
-        let (peers, start) = (Peers::default(), Instant::now());
+        let peers = Peers::default();
+        let start = Instant::now();
         let all = (0..1_000).map(|n| {
             let peers = &peers;
             async move {
@@ -109,7 +111,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn read_index_of_a_single_caller_is_not_delayed() {
-        let (peers, start) = (Peers::default(), Instant::now());
+        let peers = Peers::default();
+        let start = Instant::now();
         for _ in 0..10 {
             let (round, at) = peers.request(start).await;
             assert_eq!(round, at);
@@ -119,7 +122,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_round_that_is_given_up_leaves_the_others_to_make_their_own() {
-        let (peers, start) = (Peers::default(), Instant::now());
+        let peers = Peers::default();
+        let start = Instant::now();
         let given_up = tokio::time::timeout(TRIP / 2, peers.request(start));
         let other = async {
             tokio::time::sleep(TRIP / 4).await;

@@ -143,7 +143,8 @@ impl<I: Image> SnapshotSender<I> {
     async fn chunk(&self, file: &ImageFile, offset: u64) -> io::Result<Bytes> {
         let remaining = file.bytes.saturating_sub(offset);
         let max_len = usize::try_from(remaining).map_or(CHUNK_BYTES, |it| it.min(CHUNK_BYTES));
-        let (image, name) = (self.image.clone(), file.name.clone());
+        let image = self.image.clone();
+        let name = file.name.clone();
         let read = move || image.read(&name, offset, max_len);
         let chunk = self.blocking.run(read).await?;
         if chunk.is_empty() || chunk.len() > max_len {

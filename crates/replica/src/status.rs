@@ -144,7 +144,8 @@ pub(crate) fn spawn_reporter<S: State>(
     let mut metrics = raft.metrics();
     let (sender, receiver) = watch::channel(ReplicaStatus::from(&*metrics.borrow_watched()));
     let reporter = tokio::spawn(async move {
-        let (mut led_term, mut next_report) = (None, tokio::time::Instant::now());
+        let mut led_term = None;
+        let mut next_report = tokio::time::Instant::now();
         while metrics.changed().await.is_ok() {
             let has_changed = |metrics: &Metrics| !sender.borrow().has_same_leadership(metrics);
             let can_wait =

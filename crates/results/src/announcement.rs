@@ -235,13 +235,15 @@ impl Wording {
         let certification = match summary.official() {
             _ if summary.progress().unpublished > 0 && view.certification()?.is_some() => {
                 wording.sentences = caucus::Sentence::outcome_withheld().into();
-                (wording.stage, wording.hides_outcome) = ("counting", true);
+                wording.stage = "counting";
+                wording.hides_outcome = true;
                 return Ok(wording);
             }
             Official::Unofficial => None,
             Official::Certified | Official::Withheld => {
-                (wording.stage, wording.sentences, wording.names_winners) =
-                    ("certified", ranking.final_sentences(), true);
+                wording.stage = "certified";
+                wording.sentences = ranking.final_sentences();
+                wording.names_winners = true;
                 return Ok(wording);
             }
             Official::Corrected => view.certification()?,
@@ -253,7 +255,8 @@ impl Wording {
         let Some((certified_ranking, changed_units)) =
             certified_totals.and_then(|(it, changed_units)| Some((it.ranking()?, changed_units)))
         else {
-            (wording.stage, wording.sentences) = ("counting", ranking.interim_sentences());
+            wording.stage = "counting";
+            wording.sentences = ranking.interim_sentences();
             let revoked = view.revoked_certification()?;
             wording
                 .sentences

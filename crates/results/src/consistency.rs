@@ -183,7 +183,8 @@ fn check_area_sum(
         let listed_sde = row.map_or_else(Sde::zero, |row| row.sde.clone());
         if listed_sde != summed_sde {
             let column = Column::Cell(basis, ColumnId::SDE, name);
-            let (listed_sde, summed_sde) = (listed_sde.exact(), summed_sde.exact());
+            let listed_sde = listed_sde.exact();
+            let summed_sde = summed_sde.exact();
             let what = format!("`{listed_sde}` is listed, but its parts add up to `{summed_sde}`");
             return Err(inconsistency(format, Key { place, column }, &what));
         }

@@ -358,7 +358,8 @@ impl<'a> ExpectedValues<'a> {
         }
         self.add_field(place, Field::Undecided, recomputed.undecided);
         for group in rules.groups() {
-            let (id, name) = (&group.id, group.id.as_str());
+            let id = &group.id;
+            let name = group.id.as_str();
             for column in rules.form().result().columns() {
                 let column = Column::Cell(Basis::Recomputed, column, name);
                 self.add(place, column, recomputed.by.get(id));
@@ -443,7 +444,8 @@ impl<'a> ExpectedValues<'a> {
             return Err(self.fault(place, column, Difference::Stranger { written }));
         };
         if expected.text != written {
-            let (written, meant) = (written.to_owned(), expected.text.clone());
+            let written = written.to_owned();
+            let meant = expected.text.clone();
             return Err(self.fault(place, column, Difference::Differs { written, meant }));
         }
         Ok(expected.is_matched.replace(true))

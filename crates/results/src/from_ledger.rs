@@ -104,8 +104,8 @@ fn national_rows(rules: &Rules, delegates: Option<&NationalDelegates>) -> Option
     let districts = rules.national_rule()?.districts.into_iter();
     let parts = districts.map(|(id, _)| id.to_string());
     let parts = parts.chain(["at-large", "leaders"].map(str::to_owned));
-    let (mut allocations, mut rows) =
-        (delegates.iter().flat_map(|it| it.allocations()), Vec::new());
+    let mut allocations = delegates.iter().flat_map(|it| it.allocations());
+    let mut rows = Vec::new();
     for part in parts {
         let seats = allocations.next();
         rows.extend(rules.groups().iter().map(|group| NationalRow {

@@ -91,7 +91,8 @@ impl Map {
             }
             _ => return Err(NoMap::NoState),
         };
-        let (mut fips_codes, mut names) = (BTreeMap::new(), Vec::new());
+        let mut fips_codes = BTreeMap::new();
+        let mut names = Vec::new();
         for (county, county_key) in counties.iter().zip(&keys) {
             match state.fips_code(county_key) {
                 None => names.push(county.name.clone()),

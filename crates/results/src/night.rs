@@ -80,7 +80,8 @@ impl Night {
             if released.results.basis == Basis::Verified {
                 released_verified = released.units;
             }
-            (counties, pools) = (released.counties, released.pools);
+            counties = released.counties;
+            pools = released.pools;
             results.push(released.results);
         }
         if shown == Shown::Everything {

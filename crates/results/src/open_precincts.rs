@@ -125,7 +125,8 @@ impl OpenPrecincts {
         summary: &Summary,
         other_units: impl Iterator<Item = UnitState<'a>>,
     ) -> Result<Vec<Outlook>, Fault> {
-        let (mut units, mut claims): (Vec<_>, _) = (self.states().collect(), self.claims.clone());
+        let mut units: Vec<_> = self.states().collect();
+        let mut claims: _ = self.claims.clone();
         for state in other_units {
             if let Some(claims) = claims.get_mut(&state.unit.id) {
                 claims.is_complete &= state.open.is_none();
@@ -196,7 +197,8 @@ impl OpenPrecinct {
         let mut ranges: BTreeMap<Cell, [u64; 2]> = current.collect();
         for (cell, claim) in cells.filter_map(|(cell, it)| Some((rules.part_cell(&cell)?, it))) {
             let [lowest, highest] = ranges.entry(cell).or_default();
-            (*lowest, *highest) = (claim.min(*lowest), claim.max(*highest));
+            *lowest = claim.min(*lowest);
+            *highest = claim.max(*highest);
         }
         let sheet = |side: fn([u64; 2]) -> u64| {
             let ties = self.sheet.iter().flat_map(|it| it.ties.clone()).collect();

@@ -82,7 +82,8 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let headings = FIRST_HEADINGS.into_iter().chain(headings);
     let contest = publication.rules.contest().map(|_| CONTEST_HEADING);
     let headings = headings.chain(LAST_HEADINGS).chain(contest);
-    let (rules, holders) = (&publication.rules, delegate_headings(&publication.rules));
+    let rules = &publication.rules;
+    let holders = delegate_headings(&publication.rules);
     let headings = headings.chain(EXTRA_HEADINGS);
     table.write_record(headings.chain(holders.iter().map(String::as_str)))?;
     let national = publication
@@ -120,8 +121,10 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         .into_iter()
         .flat_map(|it| it.districts);
     for (district, _) in districts.filter(|(id, _)| !id.is_state()) {
-        let (level, id) = (Level::District, district.as_str());
-        let (name, place) = (format!("District {id}"), PlaceId { level, id });
+        let level = Level::District;
+        let id = district.as_str();
+        let name = format!("District {id}");
+        let place = PlaceId { level, id };
         let mut units = units.clone();
         units.retain(|(unit, _)| publication.roster.district_of(rules, unit) == Some(&district));
         let row = area_row(publication, &columns, (&name, place), &units);
@@ -187,7 +190,8 @@ fn extra_cells(
 
 /// The room's columns, then one column after the other for all groups. The figures that rank the groups come first.
 fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
-    let (rules, form) = (&publication.rules, publication.rules.form());
+    let rules = &publication.rules;
+    let form = publication.rules.form();
     let id_and_name = |column: &Column| (column.id, column.name.clone());
     let total_column = match rules.award() {
         Some(_) => Some((ColumnId::SDE, "State delegates".to_owned())),

@@ -208,7 +208,8 @@ impl Publication {
     /// The name of its files, without their ending: the election, the contest if it is one of several, and the size of
     /// the log.
     pub(crate) fn file_stem(&self) -> String {
-        let (election, size) = (&self.election, self.log.size);
+        let election = &self.election;
+        let size = self.log.size;
         match self.rules.contest() {
             Some(contest) => format!("{election}-{}-{size}", contest.id),
             None => format!("{election}-{size}"),

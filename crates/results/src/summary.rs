@@ -46,7 +46,8 @@ impl Summary {
         let Some(roster) = view.shared_roster()? else {
             return Ok(Vec::new());
         };
-        let (units, contests) = (precincts(view, &roster)?, view.contests()?);
+        let units = precincts(view, &roster)?;
+        let contests = view.contests()?;
         let summaries = contests.iter().map(|view| Self::of(view, shown, &units));
         summaries.filter_map(Result::transpose).collect()
     }
@@ -68,8 +69,9 @@ impl Summary {
             Shown::Released if view.is_wholly_embargoed()? => None,
             Shown::Released => view.released_results(Basis::Reported)?.map(|it| it.results),
         };
-        let (mut progress, mut doubted_units, mut open_units) =
-            (Progress::default(), Vec::new(), Vec::new());
+        let mut progress = Progress::default();
+        let mut doubted_units = Vec::new();
+        let mut open_units = Vec::new();
         for summary in contest_units.clone() {
             let is_shown = shown == Shown::Everything || summary.release == Release::Released;
             let is_impossible = is_shown && summary.is_impossible;
@@ -126,7 +128,8 @@ impl Summary {
 
     /// The ranking of the whole contest. `None` for several contests, and for the public under an embargo.
     pub fn ranking(&self) -> Option<Ranking> {
-        let (contest, doubted) = ((self.rules(), &*self.roster), self.doubted_sheets());
+        let contest = (self.rules(), &*self.roster);
+        let doubted = self.doubted_sheets();
         let ranking = Ranking::of_contest(contest, self.results()?, &self.withdrawn, doubted)?;
         Some(ranking.omitting_reports(self.progress.unpublished > 0))
     }

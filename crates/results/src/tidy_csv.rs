@@ -191,7 +191,9 @@ fn write_rows<'a>(
         return table.serialize(row);
     }
     for (basis, group, column, figure) in figures {
-        (row.basis, row.group, row.set) = (basis.as_str(), group, column);
+        row.basis = basis.as_str();
+        row.group = group;
+        row.set = column;
         row.figure = figure;
         table.serialize(&row)?;
     }

@@ -76,7 +76,8 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
 
 /// The headings of all figures, in the order of [`sheet_figures`].
 fn figure_headings(rules: &Rules) -> Vec<String> {
-    let (form, name) = (rules.form(), |column: &Column| column.id.to_string());
+    let form = rules.form();
+    let name = |column: &Column| column.id.to_string();
     let mut headings: Vec<String> = form.room().iter().map(name).collect();
     let mut group_headings: Vec<String> = form.columns().iter().map(name).collect();
     if rules.award().is_some() {

@@ -18,14 +18,16 @@ pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
     diff_fields(before, after, &mut lines);
     diff_lists(&before.keys, &after.keys, describe_person, &mut lines);
     diff_nodes(before, after, &mut lines);
-    let (old, new) = (&before.witnesses, &after.witnesses);
+    let old = &before.witnesses;
+    let new = &after.witnesses;
     diff_lists(old, new, describe_witness, &mut lines);
     lines
 }
 
 fn diff_fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
     let field_texts = |manifest: &Manifest| {
-        let (node_count, receipt_quorum) = (manifest.nodes.len(), manifest.receipt_quorum());
+        let node_count = manifest.nodes.len();
+        let receipt_quorum = manifest.receipt_quorum();
         let quorums = format!(
             "{receipt_quorum} of {node_count} for a receipt, {} of {node_count} for final level",
             manifest.final_quorum()

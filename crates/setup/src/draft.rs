@@ -111,7 +111,8 @@ pub(super) fn build_draft(
     id: [u8; 16],
     now: UnixSeconds,
 ) -> Draft {
-    let (roster, rules) = (parts.roster.to_string(), parts.rules.to_string());
+    let roster = parts.roster.to_string();
+    let rules = parts.rules.to_string();
     let roll = parts.roll.to_string();
     let counted_file = |lines, file: &str| CountedFile {
         count: to_u64(lines),
@@ -173,7 +174,8 @@ pub(super) fn check_manifest(content: &Manifest) -> Result<(), Error> {
     let text = content.text();
     let limits = tlog::Limits::MANIFEST;
     // The signatures are added later. There is room for thirty-two with the longest names.
-    let (bytes, lines) = (text.len(), text.lines().count());
+    let bytes = text.len();
+    let lines = text.lines().count();
     if bytes > limits.bytes || lines > limits.lines {
         return Err(Error::BadManifest(format!(
             "it has {bytes} bytes and {lines} lines; a manifest has at most {} and {}",

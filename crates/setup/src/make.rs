@@ -217,7 +217,9 @@ pub fn make_units(
             let name = key_name(&format!("{election}/{}/{slot}", unit.id))?;
             Ok::<_, Error>(SignerKey::from_seed(name, random.card_seed()))
         };
-        let (a, b, s) = (key(Slot::A)?, key(Slot::B)?, key(Slot::S)?);
+        let a = key(Slot::A)?;
+        let b = key(Slot::B)?;
+        let s = key(Slot::S)?;
         let vouchers = (0..vouchers_per_unit)
             .map(|_| {
                 let mut bytes = [0; 10];
@@ -338,7 +340,8 @@ mod tests {
 
     #[test]
     fn a_made_election_opens_under_its_own_fingerprint_and_no_other() {
-        let (made, other) = (made(1), made(2));
+        let other = made(2);
+        let made = made(1);
         assert!(Election::open(&made.bundle, made.fingerprint).is_ok());
         assert!(Election::open(&made.bundle, other.fingerprint).is_err());
     }

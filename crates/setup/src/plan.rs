@@ -40,7 +40,9 @@ impl WitnessPlan {
     /// Reads `<id> <url> <vkey>`.
     pub fn parse(text: &str) -> Option<Self> {
         let mut words = text.split(' ');
-        let (id, url, key) = (words.next()?, words.next()?, words.next()?);
+        let id = words.next()?;
+        let url = words.next()?;
+        let key = words.next()?;
         let line = WitnessLine {
             id: NodeId::parse(id)?,
             key: VerifierKey::parse(key).ok()?,

@@ -108,7 +108,8 @@ fn apply_enrolments(mut people: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<P
         let Place::Role(role) = enrol.place else {
             continue;
         };
-        let (key, replaced) = (enrol.key, enrol.replaces);
+        let key = enrol.key;
+        let replaced = enrol.replaces;
         people.retain(|person| {
             let is_replaced = replaced.as_ref().is_some_and(|replaced| {
                 person.key.id() == replaced.id && *person.key.name() == replaced.name
@@ -139,7 +140,8 @@ mod tests {
     /// Otherwise, if all administrators were replaced, no administrator could order the log to continue.
     #[test]
     fn recovering_lists_enrolled_keys_in_place_of_replaced_ones() {
-        let (one, two) = (admin("desk/hq/admin-1", 1), admin("desk/hq/admin-2", 2));
+        let one = admin("desk/hq/admin-1", 1);
+        let two = admin("desk/hq/admin-2", 2);
         let enrol = |person: &PersonKey, replaces: Option<&PersonKey>| Enrol {
             header: Header {
                 election: caucus::ElectionId::parse("desk").unwrap(),
@@ -155,7 +157,8 @@ mod tests {
             }),
             reason: StatedReason::parse("lost").unwrap(),
         };
-        let (again, other) = (admin("desk/hq/admin-1", 3), admin("desk/hq/admin-3", 4));
+        let again = admin("desk/hq/admin-1", 3);
+        let other = admin("desk/hq/admin-3", 4);
         let enrolments = vec![enrol(&again, None), enrol(&other, Some(&two))];
         let people = apply_enrolments(vec![one, two], enrolments);
         assert_eq!(people, [again, other]);

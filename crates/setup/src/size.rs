@@ -165,7 +165,8 @@ mod tests {
         let columns =
             (1..=columns).map(|column| format!("column column-{column} Votes {column}\n"));
         let groups = (10..40).map(|group| format!("group candidate{group} Candidate {group}\n"));
-        let (columns, groups): (String, String) = (columns.collect(), groups.collect());
+        let columns: String = columns.collect();
+        let groups: String = groups.collect();
         let head = "precinct-tally/rules/v1\ntitle A long sheet\nroom ballots Ballots\n";
         Rules::parse(&format!("{head}{columns}result column-1\n{groups}")).unwrap()
     }

@@ -119,7 +119,8 @@ impl Table {
     }
 
     fn new(file: &str, source: Source, body: Body, required: &[&str]) -> Result<Self, TableError> {
-        let (header, rows) = (body.header, body.rows);
+        let header = body.header;
+        let rows = body.rows;
         let widths = rows.iter().map(Record::filled_width);
         let width = widths.fold(header.filled_width(), usize::max);
         let names = header.cells.iter().take(width);
@@ -180,7 +181,8 @@ impl Table {
         let lines = self.short_lines.iter().take(MAX_LISTED);
         let lines: Vec<String> = lines.map(u64::to_string).collect();
         let short_rows = (!lines.is_empty()).then(|| {
-            let (count, lines) = (caucus::counted(self.short_lines.len(), "line"), lines.join(", "));
+            let count = caucus::counted(self.short_lines.len(), "line");
+let lines = lines.join(", ");
             format!("the last cells are missing in {count}, and are read as empty; check that none is missing further left, first in line {lines}")
         });
         let source_warnings = self.source.warnings.iter().cloned();

@@ -263,7 +263,8 @@ mod tests {
     fn a_directory_of_another_node_is_refused_with_both_names() {
         let folder = tempfile::tempdir().unwrap();
         let directory = DataDir::lock(folder.path()).unwrap();
-        let (genesis, origin) = (identity(1).genesis, identity(1).origin);
+        let genesis = identity(1).genesis;
+        let origin = identity(1).origin;
         assert_eq!(
             directory.check_identity(&genesis, &origin, 1).unwrap(),
             None

@@ -81,7 +81,8 @@ fn parse_contests(table: &Table) -> Result<Vec<ListedContest>, TableError> {
     for row in table.rows() {
         let id = row.parse("contest", ContestId::parse, FieldError::NotAContest)?;
         if contests.iter().all(|contest| contest.id != id) {
-            let (name, groups) = (row.name("name")?, BTreeMap::new());
+            let name = row.name("name")?;
+            let groups = BTreeMap::new();
             let method = parse_method(row)?;
             contests.push(ListedContest {
                 id,
@@ -275,7 +276,8 @@ impl<'a> Figures<'a> {
         let here = row.count("ballots")?;
         match self.store_figure(row, subject, "ballots", None)? {
             Some(before) if before != here => {
-                let (here, before) = (here.to_string(), before.to_string());
+                let here = here.to_string();
+                let before = before.to_string();
                 Err(row.wrong("ballots", FieldError::OtherAttendance { here, before }))
             }
             Some(_) | None => Ok(()),

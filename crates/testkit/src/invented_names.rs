@@ -50,7 +50,8 @@ impl Night {
 
 fn with_invented_ids(sheet: &Worksheet) -> Worksheet {
     let cells = sheet.cells().iter().map(|(cell, number)| {
-        let (column, group) = (cell.column, cell.group.as_ref().map(invented_id));
+        let column = cell.column;
+        let group = cell.group.as_ref().map(invented_id);
         (Cell { column, group }, *number)
     });
     let ties = sheet.ties.iter().map(|tie| {

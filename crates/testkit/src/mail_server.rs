@@ -96,7 +96,8 @@ impl MailServer {
     pub fn receive_in(&self, folder: &str, mail: Vec<u8>) {
         let mut state = lock(&self.state);
         state.last_uid += 1;
-        let (number, flags) = (state.last_uid, BTreeSet::new());
+        let number = state.last_uid;
+        let flags = BTreeSet::new();
         let messages = state.folders.entry(folder.to_owned()).or_default();
         messages.insert(number, Message { bytes: mail, flags });
     }

@@ -166,7 +166,8 @@ impl Night {
             .map(|name| format!("{name} is another vote, which is an election of its own"))
             .collect();
         let mut current_sheets: BTreeMap<UnitId, Worksheet> = BTreeMap::new();
-        let (mut reports, mut corrections) = (Vec::new(), Vec::new());
+        let mut reports = Vec::new();
+        let mut corrections = Vec::new();
         for state in snapshots {
             let missing = current_sheets
                 .keys()

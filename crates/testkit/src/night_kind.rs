@@ -73,10 +73,8 @@ impl NightKind {
     /// The roster that these rules need.
     pub(crate) fn roster(self, geography: &Geography, random: &mut Random) -> Roster {
         let Geography { roster, attendance } = geography;
-        let (mut counties, mut units): (Vec<County>, Vec<Unit>) = (
-            roster.sections().cloned().collect(),
-            roster.units().cloned().collect(),
-        );
+        let mut counties: Vec<County> = roster.sections().cloned().collect();
+        let mut units: Vec<Unit> = roster.units().cloned().collect();
         match self {
             Self::Iowa2020 => {}
             Self::Nevada2020 => split_largest_county(&mut counties, &mut units),

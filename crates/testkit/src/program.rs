@@ -174,7 +174,9 @@ impl Answer {
 
     #[track_caller]
     fn fail(&self, expected: &str) -> ! {
-        let (command, code, printed) = (&self.command, self.code, self.printed());
+        let command = &self.command;
+        let code = self.code;
+        let printed = self.printed();
         panic!("expected {expected} from {command}\nIt ended with {code} and printed:\n{printed}");
     }
 }

@@ -85,7 +85,8 @@ fn findings_name_the_contradictions_of_a_sheet() {
 fn votes_in_the_wrong_line_are_found_by_the_second_reader() {
     let none: [FindingCode; 0] = [];
     assert_eq!(found(213, 0, [0, 0, 213]), none);
-    let (typed, read) = (sheet(213, 0, [0, 0, 213]), sheet(213, 0, [0, 213, 0]));
+    let typed = sheet(213, 0, [0, 0, 213]);
+    let read = sheet(213, 0, [0, 213, 0]);
     let differs = differences(&Rules::parse(RULES).unwrap(), &typed, &read);
     let cells: Vec<String> = differs.iter().map(|it| it.cell.to_string()).collect();
     assert_eq!(cells, ["mas votes", "mts votes"]);

@@ -50,7 +50,8 @@ fn codes(night: &Night, report: &Report) -> BTreeSet<FindingCode> {
 fn every_unit_is_worth_what_was_published() {
     let night = release();
     let totals = totals(&night);
-    let (mut precincts, mut satellites) = (0, 0);
+    let mut precincts = 0;
+    let mut satellites = 0;
     for report in &night.reports {
         let unit = night.unit(report);
         let published = &night.published.get(&report.unit).unwrap().cells;
@@ -162,9 +163,12 @@ fn the_rules_reproduce_as_many_precincts_as_were_counted() {
         FindingCode::UnderAwarded,
     ];
     let night = release();
-    let (mut all, mut clean, mut early) = ([0, 0], [0, 0], [0, 0]);
+    let mut all = [0, 0];
+    let mut clean = [0, 0];
+    let mut early = [0, 0];
     for report in &night.reports {
-        let (unit, sheet) = (night.unit(report), &report.worksheet);
+        let unit = night.unit(report);
+        let sheet = &report.worksheet;
         let read = Alignments::of(&night.rules, sheet);
         let counted = |total| total > People::ZERO;
         if !is_precinct(unit) || !counted(read.first.total()) || !counted(read.last.total()) {
@@ -199,7 +203,8 @@ fn two_implementations_agree_on_every_real_unit() {
     let night = release();
     let mut tied = 0;
     for report in &night.reports {
-        let (unit, sheet) = (night.unit(report), &report.worksheet);
+        let unit = night.unit(report);
+        let sheet = &report.worksheet;
         let read = Alignments::of(&night.rules, sheet);
         let (ids, sizes): (Vec<&GroupId>, Vec<u64>) = read
             .last

@@ -228,10 +228,8 @@ mod tests {
         let fixture = Fixture::small();
         let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
         let folder = tempfile::tempdir().unwrap();
-        let (origin, name) = (
-            Pin::origin(&election).clone(),
-            KeyName::parse("observer").unwrap(),
-        );
+        let origin = Pin::origin(&election).clone();
+        let name = KeyName::parse("observer").unwrap();
         let memory = Memory::open(folder.path(), &origin, &name, &mut SeededRandom::new(1));
         let witness = router(Keeper::new(memory.unwrap()), election, SystemClock::start());
         let ask = |body| {

@@ -77,10 +77,8 @@ fn name_variants(name: &str, schema: &mut Value, named_schemas: &mut Schemas) {
             .map(|variant| variant.get("const"))
             .collect();
         let meanings = unit_variants.iter().map(|variant| {
-            let (variant, meaning) = (
-                as_text(variant.get("const")),
-                as_text(variant.get("description")),
-            );
+            let meaning = as_text(variant.get("description"));
+            let variant = as_text(variant.get("const"));
             format!("\n- `{variant}`: {meaning}")
         });
         let description =

@@ -217,14 +217,19 @@ impl Panel {
 impl Dashboard {
     /// The JSON that Grafana imports.
     pub(crate) fn json(&self) -> Value {
-        let (mut x, mut y, mut row_height) = (0, 0, 0);
+        let mut x = 0;
+        let mut y = 0;
+        let mut row_height = 0;
         let panels = self.panels.iter().enumerate().map(|(index, panel)| {
             let (w, h) = panel.size;
             if x + w > GRID_WIDTH {
-                (x, y, row_height) = (0, y + row_height, 0);
+                x = 0;
+                y = y + row_height;
+                row_height = 0;
             }
             let position = (x, y);
-            (x, row_height) = (x + w, row_height.max(h));
+            row_height = row_height.max(h);
+            x = x + w;
             panel.json(index + 1, position)
         });
         let panels: Vec<Value> = panels.collect();

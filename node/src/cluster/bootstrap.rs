@@ -40,7 +40,8 @@ impl InitialMembers {
             ));
         }
         let check_member = |member: Member| {
-            let (ordinal, incarnation) = (member.ordinal, member.incarnation);
+            let ordinal = member.ordinal;
+            let incarnation = member.incarnation;
             if incarnation.parse::<Incarnation>().is_err() {
                 return Err(Status::invalid_argument(format!(
                     "the members must name their data directories: 32 hexadecimal digits, as in each \

@@ -47,7 +47,8 @@ async fn follow_manifest(core: &Arc<Core>) {
     let (true, Ok(Some(members))) = (is_current, members) else {
         return;
     };
-    let (version, order) = (members.version(), OrderVerb::Voters(voters));
+    let version = members.version();
+    let order = OrderVerb::Voters(voters);
     match change(core, &members, status.membership_index, &order).await {
         Ok(()) => tracing::info!(%order, version, "the voters follow the manifest"),
         Err(why) => tracing::info!(%order, version, code = why.code, %why, "the voters stay"),

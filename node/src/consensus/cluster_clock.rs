@@ -45,7 +45,8 @@ impl Core {
 
     /// The cluster's time since the Unix epoch; `None` while no other node has confirmed or outvoted this node's clock.
     pub(crate) fn cluster_time(&self) -> Option<Duration> {
-        let (own_time, uptime) = (self.clock.since_epoch(), self.uptime());
+        let own_time = self.clock.since_epoch();
+        let uptime = self.uptime();
         let cluster_time = self.observations().clocks.cluster_time(own_time, uptime);
         cluster_time.or_else(|| {
             let node_count = self.replica.read_status(|it| it.members.nodes.len());
@@ -217,7 +218,8 @@ mod tests {
 
     #[test]
     fn cluster_time_keeps_the_milliseconds_of_a_right_clock() {
-        let (mut clocks, own) = (PeerClocks::default(), Duration::from_millis(9_750));
+        let mut clocks = PeerClocks::default();
+        let own = Duration::from_millis(9_750);
         for peer in [2, 3] {
             clocks.record(peer, UnixSeconds::new(9), own, Duration::ZERO);
         }

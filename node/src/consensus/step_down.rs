@@ -25,7 +25,9 @@ const SLOW_PAUSE: Duration = Duration::from_mins(10);
 /// Checks for as long as the node runs. A node that stops hands over by itself.
 pub(crate) async fn run(core: Arc<Core>) {
     let mut tick = every(CHECK_INTERVAL);
-    let (mut has_failed, mut slow_checks, mut paused_until) = (false, 0_u32, Duration::ZERO);
+    let mut has_failed = false;
+    let mut slow_checks = 0_u32;
+    let mut paused_until = Duration::ZERO;
     while !core.shutdown.is_cancelled() {
         let is_watched = core.uptime() >= paused_until && core.is_leader();
         match has_only_slow_links(&core) {
@@ -60,10 +62,8 @@ pub(crate) async fn run(core: Arc<Core>) {
 
 /// Whether this node reaches no other voter quickly. `None` if too few of them are known to run to form a majority.
 fn has_only_slow_links(core: &Core) -> Option<bool> {
-    let (links, voters) = (
-        core.replica.links(),
-        core.replica.read_status(|it| it.members.voters.clone()),
-    );
+    let links = core.replica.links();
+    let voters = core.replica.read_status(|it| it.members.voters.clone());
     let others = voters
         .iter()
         .filter(|it| **it != core.whoami.ordinal && links.has_link_report(**it));

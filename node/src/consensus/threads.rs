@@ -24,7 +24,8 @@ impl ConsensusRuntime {
     /// priority over the node's other threads, because it would have to wait for them on a machine whose cores are all
     /// busy.
     pub(crate) fn start() -> Result<Self, NodeError> {
-        let (is_first_started, is_first_named) = (AtomicBool::new(true), AtomicBool::new(true));
+        let is_first_started = AtomicBool::new(true);
+        let is_first_named = AtomicBool::new(true);
         tokio::runtime::Builder::new_multi_thread()
             .worker_threads(1)
             .max_blocking_threads(8)

@@ -104,7 +104,8 @@ impl ActiveManifest {
 
     /// Whether the checkpoint has a valid line of this key.
     pub(crate) fn is_signed_by(&self, signed: &SignedCheckpoint, key: &VerifierKey) -> bool {
-        let (checkpoint, line) = (signed.checkpoint(), signed.line_of(key));
+        let checkpoint = signed.checkpoint();
+        let line = signed.line_of(key);
         line.is_some_and(|line| self.verified_lines.signs_checkpoint(key, checkpoint, line))
     }
 
@@ -126,7 +127,8 @@ impl ActiveManifest {
     /// Removes the lines of keys that the manifest does not name. Otherwise a publishing node could add as many lines
     /// as fit, and every receipt with this checkpoint would contain them.
     pub(crate) fn retain_known_lines(&self, signed: SignedCheckpoint) -> SignedCheckpoint {
-        let (logs, witnesses) = (self.receipt_policy.logs(), self.receipt_policy.witnesses());
+        let logs = self.receipt_policy.logs();
+        let witnesses = self.receipt_policy.witnesses();
         let is_known = |line: &&SignatureLine| {
             logs.iter().any(|log| log.key.claims(line))
                 || witnesses.iter().any(|witness| witness.key.claims(line))

@@ -327,7 +327,8 @@ impl RecordFile {
     /// reads its size.
     fn scan(&mut self, length: u64) -> io::Result<()> {
         let mut reader = BufReader::with_capacity(READ_AHEAD, &self.file);
-        let (mut records, mut end) = (Vec::new(), 0_u64);
+        let mut records = Vec::new();
+        let mut end = 0_u64;
         let mut content = Vec::new();
         while let Some(record) = next_record(&mut reader, length.saturating_sub(end), &mut content)?
         {
@@ -446,7 +447,8 @@ fn next_record(
     if remaining < HEADER_BYTES {
         return Ok(None);
     }
-    let (mut length, mut sum) = ([0; 4], [0; 8]);
+    let mut length = [0; 4];
+    let mut sum = [0; 8];
     reader.read_exact(&mut length)?;
     reader.read_exact(&mut sum)?;
     let length = u32::from_be_bytes(length);

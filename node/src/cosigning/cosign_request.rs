@@ -159,7 +159,8 @@ fn handle_declined(core: &Core, caller: u64, tree: Asked, decision: Decision) ->
         // The request alone proves nothing. The tree head that came with it is signed, and is evaluated like any other
         // (`gossip::compare_request`).
         Decision::Mismatch { own } => {
-            let (size, root) = (tree.size, tree.root);
+            let size = tree.size;
+            let root = tree.root;
             tracing::warn!(peer = caller, %size, ?root, ?own, "a peer requested a signature for another tree than this node has");
             Err(Refusal::Mismatch)
         }

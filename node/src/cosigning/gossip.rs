@@ -66,7 +66,8 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
     };
     let mut calls = JoinSet::new();
     for (peer, _) in core.other_members() {
-        let (core, mut request) = (Arc::clone(core), request.clone());
+        let core = Arc::clone(core);
+        let mut request = request.clone();
         let disputed = state_digests::disputed_positions(&core, peer);
         request.compare_at.extend(disputed);
         calls.spawn(async move {
@@ -109,7 +110,8 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
 /// The information that this node sends to every peer.
 fn own_gossip(core: &Core, tables: &TablesSnapshot<'_>) -> Result<GossipResponse, Fault> {
     let encode = |signed: &SignedCheckpoint| Bytes::from(signed.to_bytes());
-    let (cosigner, checkpoints) = (&core.disk.cosigner, &core.disk.checkpoints);
+    let cosigner = &core.disk.cosigner;
+    let checkpoints = &core.disk.checkpoints;
     let signed = cosigner.last_signed();
     let signed = signed.map(|(checkpoint, line)| SignedCheckpoint::new(checkpoint, line));
     let newest_final = tree_heads::warn_if_unreadable(checkpoints.newest_final());
@@ -281,7 +283,8 @@ fn receive_checkpoint<T: Tables>(
     view: &View<'_, T>,
     signed: SignedCheckpoint,
 ) -> Result<bool, Fault> {
-    let (size, root) = (signed.checkpoint().size, signed.checkpoint().root);
+    let size = signed.checkpoint().size;
+    let root = signed.checkpoint().root;
     let known = core.disk.checkpoints.at_size(size).unwrap_or_default();
     if known.is_some_and(|known| known == signed) {
         return Ok(true);

@@ -146,7 +146,8 @@ impl Transfers {
                 None => {}
             }
             self.deliveries.insert(peer, Delivery::InFlight);
-            let (core, checkpoint) = (Arc::clone(core), Arc::clone(checkpoint));
+            let core = Arc::clone(core);
+            let checkpoint = Arc::clone(checkpoint);
             self.sending.spawn(async move {
                 let bytes = checkpoint.to_bytes().into();
                 if core.peers.publish(peer, bytes).await.is_ok() {

@@ -58,7 +58,8 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     let mut status = core.replica.watch();
     let mut late_rounds = LateRounds::new();
-    let (mut collecting, mut open_sizes) = (JoinSet::new(), BTreeSet::new());
+    let mut collecting = JoinSet::new();
+    let mut open_sizes = BTreeSet::new();
     // This is a fixed time, not a pause: any change of the status or the tree restarts the loop.
     let mut repeat_at = Instant::now() + COMPLETION_INTERVAL;
     loop {
@@ -178,11 +179,13 @@ impl LateRounds {
         if self.rounds.len() >= MAX_LATE_ROUNDS {
             return;
         }
-        let (core, sender) = (Arc::clone(core), self.sender.clone());
+        let core = Arc::clone(core);
+        let sender = self.sender.clone();
         self.rounds.spawn(async move {
             while let Some(reply) = round.replies.join_next().await {
                 if reply.is_ok_and(|reply| round.add_reply(&core, reply)) {
-                    let (active, signed) = (Arc::clone(&round.active), round.signed.clone());
+                    let active = Arc::clone(&round.active);
+                    let signed = round.signed.clone();
                     // The receiver is closed once this node stops.
                     let _ = sender.send(ExtendedCheckpoint { active, signed });
                 }
@@ -285,12 +288,14 @@ impl Round {
         let active = Arc::clone(&self.active);
         let is_own = |node: &&NodeLine| node.ordinal == core.whoami.ordinal;
         if let Some(own) = active.nodes().iter().find(is_own) {
-            let (task_core, ordinal) = (Arc::clone(core), own.ordinal);
+            let task_core = Arc::clone(core);
+            let ordinal = own.ordinal;
             let mut own_task =
                 tokio::spawn(
                     async move { cosign_request::handle(&task_core, ordinal, tree).await },
                 );
-            let (name, key) = (own.id.to_string(), own.cosigner.clone());
+            let name = own.id.to_string();
+            let key = own.cosigner.clone();
             // A timeout of zero would still wait for the timer's next millisecond.
             let own_answer = if max_wait.is_zero() {
                 None
@@ -312,8 +317,11 @@ impl Round {
             }
         }
         for node in active.nodes().iter().filter(|node| !is_own(node)) {
-            let (core, signed) = (Arc::clone(core), self.signed.clone());
-            let (ordinal, name, key) = (node.ordinal, node.id.to_string(), node.cosigner.clone());
+            let core = Arc::clone(core);
+            let signed = self.signed.clone();
+            let ordinal = node.ordinal;
+            let name = node.id.to_string();
+            let key = node.cosigner.clone();
             let request = async move { (name, key, request_line(&core, ordinal, &signed).await) };
             self.replies.spawn(request);
         }

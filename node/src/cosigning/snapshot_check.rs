@@ -119,7 +119,8 @@ mod tests {
         published: impl Fn(&Fixture) -> Option<SignedCheckpoint>,
     ) -> Result<(), String> {
         let fixture = Fixture::small();
-        let (here, there) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let here = tempfile::tempdir().unwrap();
+        let there = tempfile::tempdir().unwrap();
         let receiver = open(here.path());
         let vetted = SnapshotCheck::new(&receiver);
         send(&sender(there.path(), &fixture, more), &receiver);

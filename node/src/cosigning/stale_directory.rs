@@ -101,7 +101,8 @@ pub(crate) fn detect(
     state: &RocksState,
     (peer, answer): (u64, &GossipResponse),
 ) -> Option<Evidence> {
-    let (key, last_signed) = (cosigner.verifier(), cosigner.last_size());
+    let key = cosigner.verifier();
+    let last_signed = cosigner.last_size();
     if let Ok(signed) = SignedCheckpoint::parse(&answer.caller_signed)
         && let (head, Some(line)) = (signed.checkpoint(), signed.line_of(key))
         && last_signed < head.size

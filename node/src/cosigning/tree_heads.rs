@@ -90,7 +90,8 @@ fn find_contradiction<T: Tables>(
     active: &ActiveManifest,
     head: &SignedCheckpoint,
 ) -> Result<Option<Contradiction>, Fault> {
-    let (head_size, own_size) = (head.checkpoint().size, view.tree_size()?);
+    let head_size = head.checkpoint().size;
+    let own_size = view.tree_size()?;
     let newest = warn_if_unreadable(core.disk.checkpoints.newest_within(own_size));
     let Some(larger) = newest.filter(|newest| newest.checkpoint().size > head_size) else {
         return Ok(None);

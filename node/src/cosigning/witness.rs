@@ -130,8 +130,9 @@ impl WitnessClient {
                     let next = self.next_checkpoint(&core, newest);
                     match self.request_signature(&core, &next).await {
                         Ok(RequestResult::Signed) => {
-                            (pause, had_size_mismatch, self.suspects_split_view) =
-                                (MIN_RETRY_PAUSE, false, false);
+                            pause = MIN_RETRY_PAUSE;
+                            had_size_mismatch = false;
+                            self.suspects_split_view = false;
                             Some(SUCCESS_PAUSE)
                         }
                         Ok(RequestResult::AlreadySigned) => {
@@ -191,7 +192,8 @@ impl WitnessClient {
         let since = if core.is_leader() {
             self.backlog.update(published, signed, core.uptime())
         } else {
-            (self.backlog, self.suspects_split_view) = (Backlog::default(), false);
+            self.backlog = Backlog::default();
+            self.suspects_split_view = false;
             None
         };
         let lag = since.map_or(0, |_| published.saturating_sub(signed));
@@ -256,7 +258,8 @@ impl WitnessClient {
             StatusCode::OK => {
                 let line = parse_line(key, signed, &body).ok_or(WitnessError::NoLine)?;
                 let extended = signed.clone().with_line(line);
-                (self.old_size, self.signed_size) = (size, size);
+                self.old_size = size;
+                self.signed_size = size;
                 gossip::store_published(core, &active, extended);
                 Ok(RequestResult::Signed)
             }
@@ -317,7 +320,8 @@ impl WitnessClient {
         core: &Arc<Core>,
         signed: &SignedCheckpoint,
     ) -> Result<Option<AddCheckpoint>, ReadError> {
-        let (old, size) = (self.old_size, signed.checkpoint().size);
+        let old = self.old_size;
+        let size = signed.checkpoint().size;
         if old > size {
             return Ok(None);
         }
@@ -373,7 +377,8 @@ mod tests {
     fn a_refusal_that_may_be_a_split_view_is_told_from_the_others() {
         let old = TreeSize::new(12);
         let parse_answer = |status, body: &str| size_from_refusal(status, body.as_bytes(), old);
-        let (conflict, proof) = (StatusCode::CONFLICT, StatusCode::UNPROCESSABLE_ENTITY);
+        let conflict = StatusCode::CONFLICT;
+        let proof = StatusCode::UNPROCESSABLE_ENTITY;
         assert!(matches!(parse_answer(conflict, "40\n"), Ok(old_size) if old_size.get() == 40));
         for (status, body) in [
             (conflict, ""),

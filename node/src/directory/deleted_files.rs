@@ -14,7 +14,8 @@ const PERIOD: Duration = Duration::from_secs(1);
 
 /// Watches for as long as the node runs. The node then signs no more receipts, and keeps serving the log for a backup.
 pub(crate) async fn watch(core: Arc<Core>) {
-    let (mut tick, mut last_missing) = (every(PERIOD), None);
+    let mut tick = every(PERIOD);
+    let mut last_missing = None;
     loop {
         tick.tick().await;
         let task_core = Arc::clone(&core);

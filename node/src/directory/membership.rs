@@ -85,7 +85,8 @@ impl DirectoryMembership {
                          replace`",
             })?,
         };
-        let (file, membership) = (Mutex::new(file), Mutex::new(membership));
+        let file = Mutex::new(file);
+        let membership = Mutex::new(membership);
         Ok(Self { file, membership })
     }
 

@@ -264,8 +264,10 @@ pub(crate) async fn start_replica(
 ) -> Result<Replica<RocksState>, NodeError> {
     let deadline = Instant::now() + RETRY_TIMEOUT;
     loop {
-        let (settings, log) = (settings.clone(), Arc::clone(&log));
-        let (state, transport) = (Arc::clone(&state), Arc::clone(transport));
+        let settings = settings.clone();
+        let log = Arc::clone(&log);
+        let state = Arc::clone(&state);
+        let transport = Arc::clone(transport);
         let starting = consensus.spawn(replica::rocks::start(settings, log, state, transport));
         match starting.await {
             Ok(Ok(replica)) => return Ok(replica),

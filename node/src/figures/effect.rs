@@ -128,7 +128,8 @@ fn compute<T: Tables>(
     if let Some(totals) = certified_totals(&leaf) {
         effect.totals_outdated = !view.are_current(&totals)?;
     }
-    let (mut details, mut at_risk) = (PreviewDetails::default(), None);
+    let mut details = PreviewDetails::default();
+    let mut at_risk = None;
     if let Some(recorded_leaf) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
         effect.recorded = true;
         list_units(&mut effect, &leaf, Some(recorded_leaf.index), &view, &view)?;
@@ -217,7 +218,8 @@ fn preview<T: Tables>(
     extra_scopes: &[Scope],
     effect: &mut ActEffect,
 ) -> Result<PreviewDetails, Fault> {
-    let (view, mut details) = (View::new(tables), PreviewDetails::default());
+    let view = View::new(tables);
+    let mut details = PreviewDetails::default();
     if let Leaf::Enrol(enrol) = leaf {
         effect.other_keys = other_keys(&view, enrol)?;
     }
@@ -225,7 +227,8 @@ fn preview<T: Tables>(
         Preview::Recorded(tables_after) => {
             let release = release_decision(leaf).map_or(Release::Withheld, |(_, release)| release);
             let overlay = ledger::as_if_decided(&tables_after, extra_scopes, release)?;
-            let (after, index) = (View::new(&overlay), LeafIndex::new(effect.tree_size));
+            let after = View::new(&overlay);
+            let index = LeafIndex::new(effect.tree_size);
             effect.after = Some(night_state(&after)?);
             list_units(effect, leaf, Some(index), &view, &after)?;
             if let Leaf::Review(_)

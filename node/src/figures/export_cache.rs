@@ -73,7 +73,8 @@ impl ExportCache {
 
     /// The current publication of one contest, or of the whole election.
     async fn newest(&self, contest: Option<ContestId>) -> Result<Arc<ExportSet>, Problem> {
-        let (core, cache) = (&self.core, &self.by_contest);
+        let core = &self.core;
+        let cache = &self.by_contest;
         let compute = async {
             let read = core.read_low_priority(move |core, view| {
                 ExportSet::read(core, &view.of_contest(contest))

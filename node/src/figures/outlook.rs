@@ -154,7 +154,8 @@ fn encode_area(
     let units = outlook.questions.iter();
     let units = units.filter(|it| is_wanted(it.kind)).take(limit);
     let units = units.map(|question| {
-        let (id, pool) = (&question.unit, question.pool.as_ref());
+        let id = &question.unit;
+        let pool = question.pool.as_ref();
         let unit = roster.unit(id).or_else(|| open_units.unit(id));
         v1::OpenUnit {
             unit: id.to_string(),
@@ -207,7 +208,8 @@ mod tests {
     #[test]
     fn reasons_count_the_same_precincts_as_the_progress() {
         let night = Night::generate(2020, &Scale::iowa_2020());
-        let (fixture, now) = (Fixture::new(night, 3, 1), UnixMillis::new(1));
+        let fixture = Fixture::new(night, 3, 1);
+        let now = UnixMillis::new(1);
         let manifest = Command::manifest(now, fixture.manifest.bytes(), fixture.files.clone());
         let reports = fixture.night.reports.iter().skip(30);
         let reports = reports.map(|it| Command::note(now, fixture.submission(it).bytes()));
@@ -224,7 +226,8 @@ mod tests {
             usize::MAX,
         )
         .unwrap();
-        let (whole, progress) = (&outlook.contests[0], summary.progress());
+        let whole = &outlook.contests[0];
+        let progress = summary.progress();
         assert_eq!(whole.questions["held"], progress.under_review);
         assert_eq!(whole.questions["silent"], progress.not_reported);
         let listed = u64::try_from(whole.units.len()).unwrap();

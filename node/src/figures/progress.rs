@@ -30,7 +30,8 @@ pub(crate) struct LastChange {
 
 impl Progress {
     pub(crate) fn read<T: Tables>(view: &View<'_, T>) -> Result<Self, Fault> {
-        let (roster, counts) = (view.shared_roster()?, view.counts()?);
+        let roster = view.shared_roster()?;
+        let counts = view.counts()?;
         let mut units = roster.iter().flat_map(|roster| roster.units());
         let canary = units.find(|unit| unit.id.is_canary());
         let canary = canary.map(|unit| view.standing(&unit.id)).transpose()?;
@@ -66,7 +67,8 @@ impl Progress {
 
     fn stalled(self, last: &mut LastChange, (opens, closes): (u64, u64), now: u64) -> u64 {
         if last.reported != self.reported {
-            (last.reported, last.unix_seconds) = (self.reported, now);
+            last.reported = self.reported;
+            last.unix_seconds = now;
         }
         if now > closes || self.missing() < MIN_MISSING.max(self.total / 5) {
             return 0;

@@ -164,7 +164,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn newest_never_answers_with_a_state_from_before_the_call() {
-        let (tree, begun) = (Tree::default(), Instant::now());
+        let tree = Tree::default();
+        let begun = Instant::now();
         for size in 1..=20 {
             tree.size.set(size);
             assert!(tree.get(SHORT).await >= size);
@@ -177,7 +178,9 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn making_answers_takes_a_small_part_of_the_time_however_long_one_takes() {
-        let (tree, long, begun) = (Tree::default(), Duration::from_secs(1), Instant::now());
+        let tree = Tree::default();
+        let long = Duration::from_secs(1);
+        let begun = Instant::now();
         for size in 1..=20 {
             tree.size.set(size);
             tree.get(long).await;
@@ -188,7 +191,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn at_most_drops_the_kind_that_was_not_requested_for_the_longest_time() {
-        let (newest, mut computations) = (ResponseCache::with_capacity(2), Vec::new());
+        let newest = ResponseCache::with_capacity(2);
+        let mut computations = Vec::new();
         for key in ["a", "b", "a", "c", "a", "b"] {
             let compute = async {
                 computations.push(key);
@@ -211,7 +215,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn an_answer_is_made_anew_when_the_tree_has_grown_and_a_moment_has_passed() {
-        let (recent, computations) = (ResponseCache::default(), Cell::new(0));
+        let recent = ResponseCache::default();
+        let computations = Cell::new(0);
         let get = async |size| {
             let compute = async {
                 computations.set(computations.get() + 1);

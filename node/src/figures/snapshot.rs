@@ -25,7 +25,8 @@ pub(crate) fn read<T: Tables>(
     let active = core.manifests.at(view, size)?;
     let night = Night::read(view, visibility, detail == Detail::Units)?;
     let ContestNames { current, others } = ContestNames::read(view)?;
-    let (mut units, mut summary) = (Vec::new(), None);
+    let mut units = Vec::new();
+    let mut summary = None;
     let has_areas = detail != Detail::Statewide;
     if let Some(night) = night
         .as_ref()

@@ -12,7 +12,8 @@ pub(super) fn encode<T: Tables>(
     view: &View<'_, T>,
     summary: &Summary,
 ) -> Result<v1::Summary, Fault> {
-    let (rules, progress) = (summary.rules(), summary.progress());
+    let rules = summary.rules();
+    let progress = summary.progress();
     let contest = rules.contest();
     Ok(v1::Summary {
         outcome: outcome(view, summary)?,

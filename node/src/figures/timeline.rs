@@ -221,7 +221,8 @@ impl Moment {
         }
         let reported = |standing| standing != Standing::Silent;
         let verified = |standing| standing == Standing::Verified;
-        let (before, after) = (change.before.standing, change.after.standing);
+        let before = change.before.standing;
+        let after = change.after.standing;
         adjust_count(&mut self.units_reported, reported(before), reported(after));
         adjust_count(&mut self.units_verified, verified(before), verified(after));
     }

@@ -44,7 +44,8 @@ fn read_more<T: Tables>(
     view: &View<'_, T>,
     timeline: &mut Timeline,
 ) -> Result<ControlFlow<()>, Fault> {
-    let (start, applied) = (timeline.size.get(), view.tree_size()?);
+    let start = timeline.size.get();
+    let applied = view.tree_size()?;
     while timeline.size.get().saturating_sub(start) < LEAVES_PER_READ {
         let next = LeafIndex::new(timeline.size.get());
         let signed = log_if_unreadable(core.disk.checkpoints.covering(next));

@@ -12,7 +12,8 @@ use super::rows;
 /// change with the attendance of its whole pool. Figures that must not be shown are omitted.
 pub(crate) fn encode_result(unit: &Unit, night_unit: &NightUnit, rules: &Rules) -> UnitResult {
     let NightUnit { row, release, .. } = night_unit;
-    let (head, rules) = (row.report.head(), rules.of_unit(unit));
+    let head = row.report.head();
+    let rules = rules.of_unit(unit);
     let findings = night_unit.held_for.iter().map(ToString::to_string);
     let mut result = UnitResult {
         unit: unit.id.to_string(),

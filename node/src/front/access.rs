@@ -214,7 +214,8 @@ impl Credential {
             }
             Self::Request(source, note) => {
                 let read_scope = View::new(tables).reach_of(note, core.clock.seconds())?;
-                let (reputation, now) = (&core.admission.reputation, Instant::now());
+                let reputation = &core.admission.reputation;
+                let now = Instant::now();
                 match (&read_scope, note.signatures().first()) {
                     (None, Some(line)) => reputation.record_failure(*source, line.id, now),
                     (Some(_), Some(line)) if reputation.record_reader(line.id, now) => {

@@ -240,7 +240,8 @@ impl Connection {
     /// Its rank among those that may be closed: idle readers, busy readers, idle others, each the longest idle first.
     fn need(&self) -> Option<(bool, bool, Instant)> {
         let activity = self.activity.lock();
-        let (is_reader, is_busy) = (activity.user == User::Reader, !activity.calls.is_empty());
+        let is_reader = activity.user == User::Reader;
+        let is_busy = !activity.calls.is_empty();
         (is_reader || !is_busy).then_some((!is_reader, is_busy, activity.idle_since))
     }
 
@@ -315,7 +316,8 @@ mod tests {
 
     #[test]
     fn the_one_that_rested_longest_makes_room() {
-        let (connections, now) = (Connections::new(RULES), Instant::now());
+        let connections = Connections::new(RULES);
+        let now = Instant::now();
         let at = |seconds| now + Duration::from_secs(seconds);
         let second = connections.admit(from(2), at(2)).unwrap();
         let first = connections.admit(from(1), at(1)).unwrap();
@@ -328,7 +330,8 @@ mod tests {
 
     #[test]
     fn a_connection_at_work_is_not_given_up_and_a_newcomer_is_turned_away() {
-        let (connections, now) = (Connections::new(RULES), Instant::now());
+        let connections = Connections::new(RULES);
+        let now = Instant::now();
         let entries: Vec<ConnectionEntry> = (1..=3)
             .map(|last_octet| connections.admit(from(last_octet), now).unwrap())
             .collect();
@@ -345,7 +348,8 @@ mod tests {
 
     #[test]
     fn readers_make_room_before_a_chair_who_has_rested_longer() {
-        let (connections, now) = (Connections::new(RULES), Instant::now());
+        let connections = Connections::new(RULES);
+        let now = Instant::now();
         let at = |seconds| now + Duration::from_secs(seconds);
         let [chair, streaming, idle] =
             [1, 2, 3].map(|it| connections.admit(from(it), at(it.into())).unwrap());
@@ -362,7 +366,8 @@ mod tests {
 
     #[test]
     fn a_source_with_too_many_gives_up_its_own() {
-        let (connections, now) = (Connections::new(RULES), Instant::now());
+        let connections = Connections::new(RULES);
+        let now = Instant::now();
         let other = connections.admit(from(2), now).unwrap();
         let at = |seconds| now + Duration::from_secs(seconds);
         let first = connections.admit(from(1), at(1)).unwrap();
@@ -374,7 +379,8 @@ mod tests {
 
     #[test]
     fn sweep_closes_silent_idle_and_stalled_connections() {
-        let (connections, now) = (Connections::new(RULES), Instant::now());
+        let connections = Connections::new(RULES);
+        let now = Instant::now();
         let at = |seconds| now + Duration::from_secs(seconds);
         let silent = connections.admit(from(1), now).unwrap();
         let rested = connections.admit(from(2), now).unwrap();
@@ -397,7 +403,8 @@ mod tests {
 
     #[test]
     fn a_connection_that_ends_leaves_the_list() {
-        let (connections, now) = (Connections::new(RULES), Instant::now());
+        let connections = Connections::new(RULES);
+        let now = Instant::now();
         drop(connections.admit(from(1), now).unwrap());
         assert_eq!(connections.count(), 0);
         assert!(connections.table.lock().per_source.is_empty());

@@ -59,7 +59,8 @@ pub(super) async fn admit_call(
     next: Next,
 ) -> Response {
     let id = port.core().request_ids.get_or_create(request.headers());
-    let (path, request_id) = (request.uri().path(), id.to_str().unwrap_or_default());
+    let path = request.uri().path();
+    let request_id = id.to_str().unwrap_or_default();
     let span =
         trace_span!(target: TARGET, "call", otel.kind = "server", path, request = request_id);
     handle(&port, id, request, next).instrument(span).await
@@ -158,7 +159,8 @@ async fn call_service(
 /// Logs the result of a call. Errors of the node itself are warnings, because callers may ask operators about the id.
 fn log_call(id: &HeaderValue, uri: &Uri, response: &Response) {
     let request = id.to_str().unwrap_or_default();
-    let (path, status) = (uri.path(), response.status());
+    let path = uri.path();
+    let status = response.status();
     let grpc = response.headers().get(Status::GRPC_STATUS);
     let grpc = grpc.map(|code| Code::from_bytes(code.as_bytes()));
     let is_failure = match grpc {

@@ -180,7 +180,8 @@ pub(crate) struct Admission {
 impl Admission {
     pub(crate) fn new(limits: Limits, metrics: Arc<Metrics>) -> Self {
         let seven_eighths = |all: usize| all.saturating_sub(all.div_euclid(8)).max(1);
-        let (submissions, strangers) = (limits.submissions_in_flight, limits.strangers_in_flight);
+        let submissions = limits.submissions_in_flight;
+        let strangers = limits.strangers_in_flight;
         Self {
             // Bodies of up to 16 KiB. This is more than all notes in progress.
             small_bodies: Permits::half_per_source(4_096),
@@ -335,7 +336,8 @@ impl Admission {
 
     /// Records whether a note was signed by the key that it names.
     pub(crate) fn record_authenticity(&self, caller: &Caller, authentic: bool) {
-        let (source, now) = (caller.source, Instant::now());
+        let source = caller.source;
+        let now = Instant::now();
         let key = match caller.claim {
             Claim::Key(key) => Some(key),
             Claim::Nothing | Claim::DeskSecret => None,

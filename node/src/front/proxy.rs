@@ -139,7 +139,8 @@ mod tests {
 
     #[tokio::test]
     async fn both_versions_name_the_caller_and_leave_the_rest_of_the_stream() {
-        let (chair, node) = (SocketAddr::from(CHAIR), SocketAddr::from(NODE));
+        let chair = SocketAddr::from(CHAIR);
+        let node = SocketAddr::from(NODE);
         let with_name = HeaderBuilder::v2_proxy(chair, node).with_authority("n1.example");
         for (header, expected) in [
             (HeaderBuilder::v1_proxy(chair, node), Some(chair)),

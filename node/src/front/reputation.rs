@@ -120,7 +120,8 @@ mod tests {
 
     #[test]
     fn the_third_failure_makes_a_claim_suspect_until_a_minute_has_passed() {
-        let (reputation, now) = (Reputation::default(), Instant::now());
+        let reputation = Reputation::default();
+        let now = Instant::now();
         let here = source(1);
         for n in 0..MAX_FAILURES {
             assert!(!reputation.is_suspect(here, CHAIR, now), "after {n}");
@@ -137,7 +138,8 @@ mod tests {
 
     #[test]
     fn reputation_keeps_an_authentic_caller_in_its_lane() {
-        let (reputation, now) = (Reputation::default(), Instant::now());
+        let reputation = Reputation::default();
+        let now = Instant::now();
         let here = source(1);
         assert!(!reputation.is_proven(here, now));
         reputation.record_authentic(here, Some(CHAIR), now);

@@ -153,7 +153,8 @@ mod tests {
             first_call_timeout: Duration::MAX,
             idle_timeout: Duration::MAX,
         };
-        let (connections, now) = (Connections::new(limits), Instant::now());
+        let connections = Connections::new(limits);
+        let now = Instant::now();
         let from = SocketAddr::from(([192, 0, 2, 1], 1));
         let open = connections.admit(from, now).unwrap();
         let call = open.connection().start_call(None);

@@ -53,7 +53,8 @@ impl Exports for Service {
     ) -> Result<Response<FeedPage>, Status> {
         let request = request.into_inner();
         let contest = contest::choose(&self.core, &request.contest)?;
-        let (cursor, limit) = (request.cursor, request.limit.into());
+        let cursor = request.cursor;
+        let limit = request.limit.into();
         let page = self.exports.page(contest, cursor, limit).await?;
         Ok(Response::new(page))
     }

@@ -119,7 +119,8 @@ impl Peer for PeerService {
         let (line_sender, line_receiver) = oneshot::channel();
         // Without callers, it is enough to complete the last request if no checkpoint follows it.
         if self.core.awaited_receipts.has_callers() {
-            let (core, checkpoint) = (Arc::clone(&self.core), request.checkpoint.clone());
+            let core = Arc::clone(&self.core);
+            let checkpoint = request.checkpoint.clone();
             self.client_runtime
                 .spawn(gossip::complete_checkpoint(core, checkpoint, line_receiver));
         } else {

@@ -177,7 +177,8 @@ impl ResultsService {
             requested => requested.min(MAX_UNITS),
         };
         let reading = self.core.read_low_priority(move |_, view| {
-            let (contest_view, visibility) = (view.of_contest(contest), Shown::Everything);
+            let contest_view = view.of_contest(contest);
+            let visibility = Shown::Everything;
             let mut outlook = outlook::read(&contest_view, visibility, OpenUnitFilter::All, limit)?;
             if wants_all && contest.is_some() {
                 outlook.outcomes = outlook::outcomes(&view.of_contest(None), visibility)?;

@@ -46,7 +46,8 @@ impl Transparency for Service {
         };
         let response = self.core.read_low_priority(move |_, view| {
             let tree_size = view.tree_size()?.get();
-            let (mut entries, mut bytes) = (Vec::new(), 0_usize);
+            let mut entries = Vec::new();
+            let mut bytes = 0_usize;
             for index in from..from.saturating_add(limit).min(tree_size) {
                 let Some(leaf) = view.leaf(LeafIndex::new(index))? else {
                     break;

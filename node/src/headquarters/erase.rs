@@ -108,7 +108,8 @@ async fn erase(
     erasure_count: u64,
 ) -> Result<(), EraseError> {
     // The deletions must be in the database before it is rewritten.
-    let (rocks_state, database) = (Arc::clone(core.replica.state()), Arc::clone(state));
+    let rocks_state = Arc::clone(core.replica.state());
+    let database = Arc::clone(state);
     run_rewrite(move || rocks_state.write().and_then(|()| database.rewrite())).await?;
     truncate_log(core).await?;
     let log = Arc::clone(&core.disk.log);
@@ -120,7 +121,8 @@ async fn erase(
         .iter()
         .filter_map(|image| Some(*b64::decode_hash(&image.hash)?.as_bytes()));
     let to_keep: BTreeSet<[u8; 32]> = to_keep.collect();
-    let (core, state) = (Arc::clone(core), Arc::clone(state));
+    let core = Arc::clone(core);
+    let state = Arc::clone(state);
     run_disk_io(move || {
         core.disk.directory.delete_states_set_aside()?;
         core.metrics.states_set_aside.set(0);

@@ -144,7 +144,8 @@ async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
     let majority = voters.len() / 2 + 1;
     let mut sending = JoinSet::new();
     for &peer in voters.iter().filter(|peer| **peer != core.whoami.ordinal) {
-        let (core, bytes) = (Arc::clone(core), bytes.clone());
+        let core = Arc::clone(core);
+        let bytes = bytes.clone();
         sending.spawn(async move { core.peers.store_image(peer, hash, bytes).await });
     }
     let mut holders = usize::from(voters.contains(&core.whoami.ordinal));
@@ -166,7 +167,8 @@ async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
 }
 
 fn unavailable(what: &str) -> ImageError {
-    let (what, leader) = (what.to_owned(), None);
+    let what = what.to_owned();
+    let leader = None;
     RecordError::Unavailable { what, leader }.into()
 }
 

@@ -133,7 +133,8 @@ mod tests {
     #[test]
     fn challenges_that_nobody_answers_keep_no_key_out() {
         let token = Token(SignerKey::from_seed(KeyName::parse("a").unwrap(), [7; 32]));
-        let (challenges, now) = (Challenges::default(), Instant::now());
+        let challenges = Challenges::default();
+        let now = Instant::now();
         let first = challenges.new_challenge(now).unwrap();
         for _ in 0..2_000 {
             challenges.new_challenge(now).unwrap();
@@ -146,7 +147,8 @@ mod tests {
     #[test]
     fn a_challenge_is_answered_once_and_by_a_touch() {
         let token = Token(SignerKey::from_seed(KeyName::parse("a").unwrap(), [7; 32]));
-        let (challenges, now) = (Challenges::default(), Instant::now());
+        let challenges = Challenges::default();
+        let now = Instant::now();
         let challenge = challenges.new_challenge(now).unwrap();
         let added = token.add(&challenge);
         let credential = challenges.accept_key(&added, now).unwrap();

@@ -30,7 +30,8 @@ pub(super) async fn page(
         Some(text) => tlog::parse_decimal(text)
             .ok_or_else(|| Problem::invalid(format!("`{name}` is a number, from 0"))),
     };
-    let (cursor, limit) = (number("cursor")?, number("limit")?);
+    let cursor = number("cursor")?;
+    let limit = number("limit")?;
     let page = exports.page(contest, cursor, limit).await?;
     Ok(([(header::CONTENT_TYPE, JSON)], cache_headers, page.page).into_response())
 }

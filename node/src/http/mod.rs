@@ -105,7 +105,8 @@ impl_from_ref!(core: Core, exports: ExportCache, results: ResultsCache, events: 
 
 /// The pages and health checks, which are not for programs.
 fn pages() -> Vec<(&'static str, Policy, MethodRouter<AppState>)> {
-    let (page, probe) = (PAGE.no_figures(), PROBE.no_figures());
+    let page = PAGE.no_figures();
+    let probe = PROBE.no_figures();
     vec![
         ("/", page, get(static_files::page)),
         ("/report", page, get(static_files::page)),
@@ -124,7 +125,8 @@ fn pages() -> Vec<(&'static str, Policy, MethodRouter<AppState>)> {
 
 /// All routes, with the admission rules for each.
 pub(crate) fn router(state: &AppState) -> (Router, RoutePolicies) {
-    let (mut router, mut policies) = (Router::new(), RoutePolicies::new());
+    let mut router = Router::new();
+    let mut policies = RoutePolicies::new();
     let api_routes = routes::all().map(|route| (route.path, route.policy, route.handler));
     for (path, policy, handler) in api_routes.chain(pages()) {
         router = router.route(path, handler);

@@ -318,7 +318,8 @@ fn add_field(object: &mut Value, name: &str, field: Value, is_required: bool) {
 
 /// The names of the schemas that the document refers to, also through other schemas.
 fn used_schemas(document: &Value, schemas: &Schemas) -> BTreeSet<String> {
-    let (mut used, mut pending) = (BTreeSet::new(), vec![document]);
+    let mut used = BTreeSet::new();
+    let mut pending = vec![document];
     while let Some(value) = pending.pop() {
         let target = value.get("$ref").and_then(Value::as_str);
         if let Some((_, name)) = target.and_then(|target| target.rsplit_once('/'))

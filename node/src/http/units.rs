@@ -189,7 +189,8 @@ pub(super) async fn sheet(
         let opens = opens.unwrap_or_default().get();
         let rehearsal = active.is_some_and(|active| active.is_rehearsal());
         let awards_delegates = rules.award().is_some();
-        let (head, settled) = (view.head(&id)?, view.is_settled(unit)?);
+        let head = view.head(&id)?;
+        let settled = view.is_settled(unit)?;
         let suspended = view.suspended_keys(&id)?;
         Ok(Some(SheetJson {
             election: core.whoami.election.clone(),

@@ -28,7 +28,8 @@ impl NodeKeys {
             secret_policy.check("secret key", file, key.exposure())?;
             Ok::<_, NodeError>(key)
         };
-        let (log_file, cosigner_file) = (read(&config.keys.log)?, read(&config.keys.cosigner)?);
+        let log_file = read(&config.keys.log)?;
+        let cosigner_file = read(&config.keys.cosigner)?;
         let passphrase = match &config.keys.passphrase_file {
             // The passphrase is read only if a key needs it, so that unencrypted keys work without it.
             Some(file) if log_file.is_sealed() || cosigner_file.is_sealed() => {

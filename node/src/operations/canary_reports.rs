@@ -16,7 +16,8 @@ pub(crate) fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<CanaryR
     let Some(unit) = units.find(|unit| unit.id.is_canary()) else {
         return Ok(CanaryReports::NoUnit);
     };
-    let (mut ages, now) = (Vec::new(), core.now_seconds());
+    let mut ages = Vec::new();
+    let now = core.now_seconds();
     let mut next = view.head(&unit.id)?.map(|head| head.index);
     for _ in 0..MAX_REPORTS {
         let Some(index) = next else { break };

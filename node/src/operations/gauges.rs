@@ -23,7 +23,8 @@ const CHAIR_COUNT_SECONDS: u64 = 14 * 86_400;
 
 /// Sets every gauge to its current value.
 pub(crate) async fn measure(core: &Arc<Core>) {
-    let (metrics, status) = (&core.metrics, core.replica.status());
+    let metrics = &core.metrics;
+    let status = core.replica.status();
     measure_consensus(core, &status);
     metrics.store_free.set(free_bytes(core));
     metrics.disk_stall.set(core.disk_stall());
@@ -66,7 +67,8 @@ async fn measure_chairs(core: &Arc<Core>) {
     let Ok(Some(active)) = core.active_manifest_now() else {
         return;
     };
-    let (metrics, opens) = (&core.metrics, active.manifest.opens.get());
+    let metrics = &core.metrics;
+    let opens = active.manifest.opens.get();
     metrics.election_opens.set(opens);
     let seconds_left = opens.saturating_sub(core.clock.seconds().get());
     let mut counties = Vec::new();
@@ -139,7 +141,8 @@ async fn measure_units(core: &Arc<Core>) {
 
 /// Checks whether reports wait for their receipts. Returns since when they have waited without any progress.
 fn observe_receipts(core: &Core) -> Option<Duration> {
-    let (applied, cosigned_size) = (core.applied_size(), core.disk.checkpoints.newest_size());
+    let applied = core.applied_size();
+    let cosigned_size = core.disk.checkpoints.newest_size();
     let mut observed = core.observations();
     let receipts = &mut observed.unreceipted;
     receipts.update(applied.get(), cosigned_size.get(), core.uptime())

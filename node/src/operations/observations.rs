@@ -149,7 +149,8 @@ impl Observations {
 
     /// Records that another node called this one.
     pub(crate) fn record_call(&mut self, now: Duration) {
-        (self.last_call, self.uncalled_since) = (Some(now), None);
+        self.last_call = Some(now);
+        self.uncalled_since = None;
     }
 
     /// Records that another node answered this one.
@@ -223,7 +224,8 @@ mod tests {
 
     #[test]
     fn present_counts_nodes_that_answered_lately() {
-        let (mut observed, voters) = (Observations::default(), BTreeSet::from([1, 2, 3]));
+        let mut observed = Observations::default();
+        let voters = BTreeSet::from([1, 2, 3]);
         assert_eq!(observed.count_present(&voters, 1, at(9)), 1);
         for peer in [2, 4] {
             let sent = tlog::UnixSeconds::new(0);

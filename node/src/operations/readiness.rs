@@ -202,7 +202,8 @@ fn check_initialized(initialized: bool, lost_directory: bool, id: &str) -> Verdi
 
 /// A node with a full, slow or stalled disk still serves reads, so it stays ready.
 fn check_store(core: &Core) -> Verdict {
-    let (stall, flush) = (core.disk_stall(), core.replica.flush_time());
+    let stall = core.disk_stall();
+    let flush = core.replica.flush_time();
     if core.observations().has_deleted_files {
         let why = "files were deleted, so the node cannot start again; do not restart it, but save a backup and replace it";
         Verdict::Failed(Cause::FilesDeleted, why.to_owned())
@@ -284,7 +285,8 @@ fn check_refusals(reason: Refusal, seconds: u64) -> Verdict {
 
 /// A node is ready only after another member has told it which builds may take part.
 fn check_build(core: &Core, status: &ReplicaStatus) -> Verdict {
-    let (builds, build) = (&core.disk.allowed_builds, crate::build_name());
+    let builds = &core.disk.allowed_builds;
+    let build = crate::build_name();
     if builds.check_build(build).is_err() {
         let allowed = builds.names().join(" and ");
         let why = format!(
@@ -359,12 +361,14 @@ fn check_expiry(core: &Core) -> Verdict {
 
 /// Fails while entries wait and none is committed. Under load some always wait.
 fn check_commits(core: &Core, status: &ReplicaStatus) -> Verdict {
-    let (logged, now) = (status.last_log.unwrap_or_default(), core.uptime());
+    let logged = status.last_log.unwrap_or_default();
+    let now = core.uptime();
     let mut observed = core.observations();
     let committed = status.committed.unwrap_or(0).max(observed.committed());
     let since = observed.uncommitted.update(logged, committed, now);
     let waited = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
-    let (waiting, seconds) = (logged.saturating_sub(committed), waited.as_secs());
+    let waiting = logged.saturating_sub(committed);
+    let seconds = waited.as_secs();
     let why = format!(
         "{waiting} entries wait, and no majority has stored one for {seconds} s; check the other nodes' disks and links"
     );

@@ -85,7 +85,8 @@ mod tests {
 
     #[test]
     fn sum_forgets_answers_after_a_minute() {
-        let (minute, at) = (RecentAnswers::default(), Duration::from_secs);
+        let minute = RecentAnswers::default();
+        let at = Duration::from_secs;
         minute.add_receipt(at(1), Duration::from_millis(900));
         minute.add_refusal(at(1), "stale");
         minute.add_receipt(at(30), Duration::from_millis(7));

@@ -81,7 +81,8 @@ pub(crate) fn recent_result(
         let mut last = core.self_tester.last.lock().await;
         let (start, result) = &mut *last;
         let is_current = |test: &SelfTestResult| {
-            let (age, signature_age) = (test.ended.elapsed(), core.disk.cosigner.signature_age());
+            let age = test.ended.elapsed();
+            let signature_age = core.disk.cosigner.signature_age();
             let is_refuted = test.fault.is_some() && signature_age.is_some_and(|it| it < age);
             test.ended >= call_time || (age < max_age && !is_refuted)
         };
@@ -144,7 +145,8 @@ async fn run_steps(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'
         return Err(UNWRITTEN);
     }
     // Under load the nodes have signed a larger tree already, and its checkpoint is the proof.
-    let (size, checkpoints) = (core.applied_size(), &core.disk.checkpoints);
+    let size = core.applied_size();
+    let checkpoints = &core.disk.checkpoints;
     let old_size = checkpoints.newest_size();
     let is_signed = || async {
         !core.is_leader()

@@ -31,7 +31,8 @@ mod tests {
     #[test]
     fn only_a_signature_that_verifies_counts() {
         let key = |seed| SignerKey::from_seed(KeyName::parse("e/hq/admin-1").unwrap(), [seed; 32]);
-        let (admin, other) = (key(1), key(2));
+        let admin = key(1);
+        let other = key(2);
         let note = |line| SignedNote::assemble("one\n", vec![line]).unwrap();
         let keys = [admin.verifier().clone()];
         assert!(signed_by(&note(admin.sign("one\n")), &keys));

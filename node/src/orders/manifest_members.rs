@@ -31,7 +31,8 @@ impl ManifestMembers {
     }
 
     fn from_versions(versions: Vec<Manifest>) -> Option<Self> {
-        let (mut current, mut departed) = (BTreeSet::new(), BTreeSet::new());
+        let mut current = BTreeSet::new();
+        let mut departed = BTreeSet::new();
         for manifest in &versions {
             let listed = ordinals(manifest);
             departed.extend(current.difference(&listed).copied());
@@ -73,7 +74,8 @@ impl ManifestMembers {
         voters: &BTreeSet<u64>,
         status: &NodeStatus,
     ) -> Result<(), OrderRefusal> {
-        let (current_voters, version) = (members::voters(status), self.version());
+        let current_voters = members::voters(status);
+        let version = self.version();
         for voter in voters {
             self.check_not_departed(*voter)?;
             if self.entry_kind(*voter) != "node" {

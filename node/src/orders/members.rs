@@ -18,7 +18,8 @@ pub(crate) async fn change(
     expected: u64,
     verb: &OrderVerb,
 ) -> Result<(), OrderRefusal> {
-    let (replica, status) = (&core.replica, cluster_status(core, Some(manifest)));
+    let replica = &core.replica;
+    let status = cluster_status(core, Some(manifest));
     let changed = match verb {
         OrderVerb::Add {
             ordinal,
@@ -84,7 +85,8 @@ fn describe_members(status: &NodeStatus) -> String {
         let names: Vec<&str> = members.map(|member| member.name.as_str()).collect();
         names.join(", ")
     };
-    let (voters, learners) = (names_of(true), names_of(false));
+    let voters = names_of(true);
+    let learners = names_of(false);
     if learners.is_empty() {
         format!("now {voters} vote")
     } else {
@@ -120,7 +122,8 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
             ..Member::default()
         }];
     }
-    let (observed, links) = (core.observations(), core.replica.links());
+    let observed = core.observations();
+    let links = core.replica.links();
     let member = |(ordinal, node): (&u64, &PeerNode)| Member {
         ordinal: *ordinal,
         name: node.name.clone(),

@@ -35,7 +35,8 @@ fn verify(core: &Core, bytes: &[u8]) -> Result<SignedBuildFreeze, OrderRefusal> 
     let signed = SignedBuildFreeze::parse(bytes).map_err(malformed)?;
     let header = &signed.freeze.header;
     check_election(core, header)?;
-    let (time, now) = (header.time, core.clock.seconds());
+    let time = header.time;
+    let now = core.clock.seconds();
     if time.get().abs_diff(now.get()) > MAX_AGE_SECONDS {
         let message = format!("the freeze was signed at {time}, and this node's clock shows {now}");
         let advice = "compare the clocks of the two machines and give it again";

@@ -112,7 +112,8 @@ impl NodeError {
         file: &Path,
         reason: &(impl ToString + ?Sized),
     ) -> Self {
-        let (file, reason) = (file.to_owned(), reason.to_string());
+        let file = file.to_owned();
+        let reason = reason.to_string();
         Self::Credential { what, file, reason }
     }
 
@@ -210,8 +211,10 @@ mod tests {
     fn exit_code_is_74_for_disk_errors_at_every_step() {
         let steps = |number| {
             let source = || io::Error::from_raw_os_error(number);
-            let (action, file) = ("read", PathBuf::from("file"));
-            let (table, what) = (ledger::Table::Side, source().to_string());
+            let action = "read";
+            let file = PathBuf::from("file");
+            let table = ledger::Table::Side;
+            let what = source().to_string();
             let errors = [
                 NodeError::Config(ConfigError::Unreadable {
                     file: file.clone(),
@@ -232,11 +235,17 @@ mod tests {
             ];
             errors.map(|error| error.exit_code())
         };
-        let (failed, full, read_only, stale, quota) = (5, 28, 30, 116, 122);
+        let failed = 5;
+        let full = 28;
+        let read_only = 30;
+        let stale = 116;
+        let quota = 122;
         for number in [failed, full, read_only, stale, quota] {
             assert_eq!(steps(number), [74; 6], "error {number}");
         }
-        let (missing, denied, not_a_folder) = (2, 13, 20);
+        let missing = 2;
+        let denied = 13;
+        let not_a_folder = 20;
         for number in [missing, denied, not_a_folder] {
             assert_eq!(steps(number), [64, 64, 78, 78, 70, 70], "error {number}");
         }

@@ -65,7 +65,8 @@ mod tests {
     #[test]
     fn only_a_node_that_ran_before_goes_on_with_a_secret_that_everybody_may_read() {
         let folder = tempfile::tempdir().unwrap();
-        let (data, key) = (folder.path().join("data"), folder.path().join("api.key"));
+        let data = folder.path().join("data");
+        let key = folder.path().join("api.key");
         std::fs::write(&key, "secret").unwrap();
         std::fs::set_permissions(&key, std::fs::Permissions::from_mode(0o644)).unwrap();
         let read = || SecretFilePolicy::for_data_dir(&data).read("api key", &key);

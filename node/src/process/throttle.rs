@@ -45,7 +45,8 @@ mod tests {
     #[tokio::test]
     async fn one_is_looked_at_at_a_time_and_for_half_of_the_time() {
         const WORK: Duration = Duration::from_millis(20);
-        let (throttle, start) = (Throttle::new(), Instant::now());
+        let throttle = Throttle::new();
+        let start = Instant::now();
         let work = || std::thread::sleep(WORK);
         let (first, second) = tokio::join!(throttle.run(work), throttle.run(work));
         first.and(second).unwrap();

@@ -138,7 +138,8 @@ mod tests {
     #[test]
     fn a_trace_goes_on_in_a_new_file_after_a_rotation() {
         let folder = tempfile::tempdir().unwrap();
-        let (path, rotated) = (folder.path().join("trace"), folder.path().join("trace.1"));
+        let path = folder.path().join("trace");
+        let rotated = folder.path().join("trace.1");
         let trace = TraceFile::open(&path, 2, Arc::new(Still)).unwrap();
         trace.write(&Event::Leads { term: 3 });
         std::fs::rename(&path, &rotated).unwrap();

@@ -243,7 +243,8 @@ impl RunningNode {
 
     async fn shut_down(self) {
         tracing::info!("stopping");
-        let (core, ports) = (&self.core, self.ports);
+        let core = &self.core;
+        let ports = self.ports;
         core.admission.drain();
         core.shutdown.cancel();
         grpc::report_health(&self.health, false).await;
@@ -308,8 +309,9 @@ impl Ports {
         let sweeping = sweep(api.connections(), connections, Arc::clone(&core.metrics));
         tasks.spawn("connections", sweeping);
 
-        let (api_handle, secondary_handle, stopping) =
-            (Handle::new(), Handle::new(), CancellationToken::new());
+        let api_handle = Handle::new();
+        let secondary_handle = Handle::new();
+        let stopping = CancellationToken::new();
         let api_routes = routes.api.fallback(http::unknown);
         let api = log_failure("api", api.serve(api_routes, api_handle.clone()));
         let peers = peer_service::serve(

@@ -104,7 +104,8 @@ pub(super) async fn screen_and_record(
 /// Brings the test entry into the log, in the same way as an authentic note.
 pub(crate) fn record_test_entry(core: &Arc<Core>) -> BoxFuture<'_, Result<Outcome, RecordError>> {
     Box::pin(async {
-        let (command, level) = (&replica::leader_test_entry(), RuleLevel::FIRST);
+        let command = &replica::leader_test_entry();
+        let level = RuleLevel::FIRST;
         let local = || batches::propose(core, command.clone(), level);
         let remote = |peer| core.peers.forward(peer, command, level, true);
         run_on_leader(core, local, remote).await
@@ -146,7 +147,8 @@ pub(crate) fn verify_in_background(core: &Arc<Core>, runtime: &Handle, command: 
     if matches!(command.act, Act::Manifest { .. }) || batches::pending_entries(core) > 0 {
         return;
     }
-    let (core, command) = (Arc::clone(core), command.clone());
+    let core = Arc::clone(core);
+    let command = command.clone();
     // If the state cannot be read, the read itself ends the node.
     runtime.spawn(
         async move { core.read_on_this_thread(|_, tables| ledger::screen(tables, &command)) },

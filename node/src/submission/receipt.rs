@@ -148,7 +148,8 @@ mod tests {
     fn awaited_receipts_forget_callers_that_gave_up() {
         let awaited = AwaitedReceipts::default();
         let leaf = LeafIndex::new(3);
-        let (receiver, gone) = (awaited.add(leaf), awaited.add(leaf));
+        let receiver = awaited.add(leaf);
+        let gone = awaited.add(leaf);
         drop(gone);
         for (leaf, senders) in awaited.take_within(TreeSize::new(4)) {
             awaited.put_back(leaf, senders);

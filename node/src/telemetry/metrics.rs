@@ -297,7 +297,8 @@ The canary (port 7310) and the backups (port 7320) have their own:
         let row = |family: &MetricFamily| {
             let listed = catalogue_line(family);
             let mut words = listed.split(' ');
-            let (name, kind) = (words.next().unwrap(), words.next().unwrap());
+            let name = words.next().unwrap();
+            let kind = words.next().unwrap();
             let labels = words.next().unwrap_or_default().replace(',', ", ");
             let help = family.help().replace('|', "\\|");
             format!("| `{name}` | {kind} | {labels} | {help} |\n")
@@ -324,7 +325,8 @@ The canary (port 7310) and the backups (port 7320) have their own:
     fn every_metric_of_ours_has_the_prefix_and_every_counter_its_suffix() {
         for line in metrics().catalogue() {
             let mut words = line.split(' ');
-            let (name, kind) = (words.next().unwrap(), words.next().unwrap());
+            let name = words.next().unwrap();
+            let kind = words.next().unwrap();
             assert!(
                 name.starts_with("tally_") || name.starts_with("process_"),
                 "{name}"

@@ -79,7 +79,8 @@ mod tests {
     fn queued_output_drops_and_counts_lines_that_nobody_reads() {
         let (mut reader, writer) = io::pipe().unwrap();
         let mut output = QueuedOutput::start(writer).unwrap();
-        let (line, lines) = ([b'x'; 1_000], 3 * QUEUE_LINES);
+        let line = [b'x'; 1_000];
+        let lines = 3 * QUEUE_LINES;
         for _ in 0..lines {
             output.write_all(&line).unwrap();
         }

@@ -33,7 +33,8 @@ pub fn from_wire(wire: v1::Bundle) -> Option<Bundle> {
             receipt,
         })
     };
-    let (manifests, files) = (wire.manifests.into_iter(), wire.files.into_iter());
+    let manifests = wire.manifests.into_iter();
+    let files = wire.files.into_iter();
     Some(Bundle {
         manifests: manifests.map(version).collect::<Option<_>>()?,
         files: files.map(|file| (sha256(&file), file.to_vec())).collect(),

@@ -33,7 +33,8 @@ fn message_schema(
     message: &DescriptorProto,
     attributes: &[(&str, &str)],
 ) -> Value {
-    let (mut properties, mut required) = (Map::new(), Vec::new());
+    let mut properties = Map::new();
+    let mut required = Vec::new();
     for (number, field) in (0..).zip(&message.field) {
         let full = format!("{}.{}", message.name(), field.name());
         let attribute = attributes.iter().find(|(name, _)| *name == full);

@@ -156,7 +156,8 @@ impl Publishers {
 
     /// Signs an act about everything, and waits for its receipt.
     async fn sign(&self, number: u64, act: fn(Gate) -> Leaf) -> anyhow::Result<()> {
-        let (election, now) = (self.desk.client.election(), SystemClock::start().unix());
+        let election = self.desk.client.election();
+        let now = SystemClock::start().unix();
         let leaf = act(Gate {
             header: chair::header(election, &mut SeededRandom::new(u64::MAX - number), now),
             scope: Scope::All,
@@ -184,7 +185,8 @@ impl Cache {
         let address = *ports::reserve(1)?.first().context("no free port")?;
         let authority = Certificate::from_pem(nodes.authority()?.as_bytes())?;
         let reader = reqwest::Client::builder().tls_certs_only([authority]);
-        let (reader, folder) = (reader.no_gzip().build()?, tempfile::tempdir()?);
+        let reader = reader.no_gzip().build()?;
+        let folder = tempfile::tempdir()?;
         let process = std::process::Command::new(script)
             .arg(&nodes.cluster().written.folder)
             .arg(address.port().to_string())

@@ -101,11 +101,10 @@ fn panel(drawing: &mut Drawing, row: &Row) {
 /// The 50th and the 99th percentile of each interval.
 fn curves(measured: &Measurement) -> Vec<[Duration; 2]> {
     let intervals = (0..INTERVALS).map(|index| {
-        let (from, until) = (index, index + 1);
-        let (from, until) = (
-            measured.length * from / INTERVALS,
-            measured.length * until / INTERVALS,
-        );
+        let from = index;
+        let until = index + 1;
+        let from = measured.length * from / INTERVALS;
+        let until = measured.length * until / INTERVALS;
         let within = measured.samples.iter();
         let within = within.filter(|one| one.at >= from && one.at < until);
         quantiles(within.map(|one| one.took), [0.5, 0.99])

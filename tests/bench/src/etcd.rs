@@ -136,7 +136,8 @@ impl Machine {
         let members: Vec<String> = members
             .map(|(index, machine)| format!("m{index}=https://{}", machine.peer))
             .collect();
-        let (certificate, key) = (certificate(folder), key(folder));
+        let certificate = certificate(folder);
+        let key = key(folder);
         let client = format!("https://{}", self.client);
         let peer = format!("https://{}", self.peer);
         let mut command = Command::new("env");

@@ -86,7 +86,8 @@ impl Page {
             .map(|it| format!("https://{it}"))
             .collect();
         let units: Vec<_> = nodes.cluster().election.latest().roster().units().collect();
-        let (mut pages, mut client) = (Vec::new(), connect()?);
+        let mut pages = Vec::new();
+        let mut client = connect()?;
         for (number, unit) in (1..).zip(units.iter().cycle().take(count)) {
             if pages.len() % PAGES_PER_CLIENT == 0 {
                 client = connect()?;
@@ -128,10 +129,8 @@ impl Page {
     }
 
     async fn read_document(self) {
-        let (mut timer, path) = (
-            self.timer(DOCUMENT_PAUSE),
-            format!("/v1/page/precinct/{}", self.unit),
-        );
+        let mut timer = self.timer(DOCUMENT_PAUSE);
+        let path = format!("/v1/page/precinct/{}", self.unit);
         loop {
             timer.tick().await;
             self.get(&self.own_node, &path).await;
@@ -148,10 +147,8 @@ impl Page {
 
     /// Asks one node for the current report, and reads the story when that changes.
     async fn follow_news(self) {
-        let (mut timer, path) = (
-            self.timer(Duration::from_secs(8)),
-            format!("/v1/units/{}", self.unit),
-        );
+        let mut timer = self.timer(Duration::from_secs(8));
+        let path = format!("/v1/units/{}", self.unit);
         let mut known = None;
         loop {
             timer.tick().await;

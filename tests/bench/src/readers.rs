@@ -149,7 +149,8 @@ async fn measure(
     target: &mut Target<TallyNodes>,
     load: LoadSettings,
 ) -> anyhow::Result<ReaderMeasurements> {
-    let (begun, before) = (Instant::now(), processor(target.nodes())?);
+    let begun = Instant::now();
+    let before = processor(target.nodes())?;
     let measured = target.measure(load).await?;
     let after = processor(target.nodes())?;
     Ok(ReaderMeasurements {

@@ -134,7 +134,8 @@ struct Ratios {
 impl Ratios {
     fn of(own: &Measurement, etcd: &Measurement) -> Self {
         let shares = [0.5, 0.99];
-        let ([own_p50, own_p99], [p50, p99]) = (own.latencies(shares), etcd.latencies(shares));
+        let [own_p50, own_p99] = own.latencies(shares);
+        let [p50, p99] = etcd.latencies(shares);
         let quotient = |own: Duration, other: Duration| own.as_secs_f64() / other.as_secs_f64();
         Self {
             throughput: own.per_second() / etcd.per_second(),

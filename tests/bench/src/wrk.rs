@@ -62,7 +62,8 @@ impl Wrk {
         connections: u16,
     ) -> anyhow::Result<Self> {
         let connections = u64::from(connections);
-        let (paths, warm_up) = (paths.join("\", \""), WARM_UP_REQUESTS * connections);
+        let paths = paths.join("\", \"");
+        let warm_up = WARM_UP_REQUESTS * connections;
         let script = folder.join("requests.lua");
         let settings = format!("local paths, warm_up = {{ \"{paths}\" }}, {warm_up}");
         std::fs::write(&script, settings + SCRIPT)?;

@@ -24,20 +24,16 @@ impl Drop for Nginx {
 async fn cache_gets_no_figure_with_a_readers_key_and_keeps_no_refusal() {
     let stage = &prepare().run().await.unwrap();
     let (_, marks) = marked_night(stage).await;
-    let (address, folder) = (
-        tests::ports::reserve(1).unwrap()[0],
-        tempfile::tempdir().unwrap(),
-    );
+    let address = tests::ports::reserve(1).unwrap()[0];
+    let folder = tempfile::tempdir().unwrap();
     let mut script = Command::new(xtask::root().join("ops/dev/cache.sh"));
     script
         .arg(&stage.cluster.written.folder)
         .arg(address.port().to_string())
         .arg(folder.path());
     let _nginx = Nginx(script.spawn().unwrap());
-    let (client, signed) = (
-        web_client(stage),
-        signed_request(stage, &stage.people(Role::Reader).unwrap()[0], 0),
-    );
+    let client = web_client(stage);
+    let signed = signed_request(stage, &stage.people(Role::Reader).unwrap()[0], 0);
     let ask = async |path: &str| {
         let request = client
             .get(format!("https://{address}/v1/{path}"))

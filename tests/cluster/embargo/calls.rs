@@ -47,7 +47,9 @@ impl Targets<'_> {
             .filter(|line| !line.starts_with('#'))
         {
             let words: Vec<_> = line.split(' ').collect();
-            let (shows, method, route) = (words[0], words[1], words[2]);
+            let shows = words[0];
+            let method = words[1];
+            let route = words[2];
             let messages = match (method, shows) {
                 ("grpc", "Released" | "Files" | "OneUnit" | "Figures") => self.messages(),
                 _ => vec![Vec::new()],
@@ -129,7 +131,8 @@ impl Targets<'_> {
     }
 
     fn values(&self, parameter: &str) -> Vec<String> {
-        let (made, size) = (&self.stage.cluster.made, self.size);
+        let made = &self.stage.cluster.made;
+        let size = self.size;
         let fixed: &[&str] = match parameter {
             "unit" => return self.units.clone(),
             "handle" => {
@@ -169,10 +172,8 @@ impl Targets<'_> {
     /// Acts whose effect is asked for.
     fn acts(&self) -> Vec<String> {
         let report = &self.receipts[0];
-        let (unit, hash) = (
-            report.leaf().unit().unwrap(),
-            b64::encode_hash(report.leaf_hash().as_hash()),
-        );
+        let unit = report.leaf().unit().unwrap();
+        let hash = b64::encode_hash(report.leaf_hash().as_hash());
         let acts = [
             ("publish", "scope all".to_owned()),
             ("void", format!("unit {unit}\nof {hash}")),

@@ -44,7 +44,8 @@ fn potosi() -> Night {
 async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
     let campaign = Campaign::prepare().await;
     let stage = Stage::prepare_embargoed(potosi(), vec![campaign.plan.clone()]).unwrap();
-    let (stage, tables) = (&stage.run().await.unwrap(), 2_338);
+    let stage = &stage.run().await.unwrap();
+    let tables = 2_338;
     assert_eq!(stage.night.reports.len(), tables);
     let _witness = campaign.start(stage);
     let monitor = format!("log monitor watch --once --witness {}", campaign.plan.url);
@@ -140,11 +141,13 @@ async fn chair_reads_only_her_own_receipt(stage: &Stage) {
 }
 
 async fn headquarters_works(stage: &Stage) {
-    let (cluster, unit) = (&stage.cluster, &stage.unit(0).unwrap().0);
+    let cluster = &stage.cluster;
+    let unit = &stage.unit(0).unwrap().0;
     let people = [("Ana", DeskRole::Operator), ("Ben", DeskRole::Operator)];
     let desks = Headquarters::open(cluster, &people).await.unwrap();
     desks.let_sign(cluster).await.unwrap();
-    let (phone, caller) = ("515-555-0101".to_owned(), "Eva".to_owned());
+    let phone = "515-555-0101".to_owned();
+    let caller = "Eva".to_owned();
     desks
         .chair_asks(cluster, unit, Wish::Call { phone, caller })
         .await

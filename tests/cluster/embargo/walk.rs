@@ -142,10 +142,8 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
         .max()
         .unwrap();
     stage.cluster.settled(size).await.unwrap();
-    let (units, image) = (
-        vec![secret.to_string(), "S-1".to_owned()],
-        tlog::sha256(&image).to_hex(),
-    );
+    let units = vec![secret.to_string(), "S-1".to_owned()];
+    let image = tlog::sha256(&image).to_hex();
     let targets = Targets {
         stage,
         api: stage.cluster.made.plan.nodes[0].api.to_string(),
@@ -215,13 +213,12 @@ async fn other_callers_are_refused(stage: &Stage, desks: &Headquarters, unit: &U
         .settled(enrolment.index().get() + 1)
         .await
         .unwrap();
-    let (keys, reader) = (
-        &stage.cluster.made.units[unit],
-        &stage.people(Role::Reader).unwrap()[0],
-    );
+    let keys = &stage.cluster.made.units[unit];
+    let reader = &stage.people(Role::Reader).unwrap()[0];
     let text = ReadRequest::new(header(stage, 0)).to_string();
     let forged = SignedNote::assemble(&text, vec![reader.sign("another text\n")]).unwrap();
-    let (node, path) = (HttpClient::of(stage, 1), format!("/v1/units/{unit}"));
+    let node = HttpClient::of(stage, 1);
+    let path = format!("/v1/units/{unit}");
     for (authorization, status) in [
         (signed_request(stage, reader, 0), 200),
         (signed_request(stage, &keys.a, 0), 200),
@@ -252,7 +249,8 @@ async fn other_callers_are_refused(stage: &Stage, desks: &Headquarters, unit: &U
 
 async fn stream_ends_with_its_key(stage: &Stage) {
     let reader = &stage.people(Role::Reader).unwrap()[0];
-    let (node, signed) = (HttpClient::of(stage, 1), signed_request(stage, reader, 0));
+    let node = HttpClient::of(stage, 1);
+    let signed = signed_request(stage, reader, 0);
     let mut stream = node
         .follow(
             "/v1/results/events?unreleased=true",
@@ -292,7 +290,8 @@ async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &Marks
             )
         );
     }
-    let (folder, operations) = (&cluster.written.folder, cluster.operations(1).unwrap());
+    let folder = &cluster.written.folder;
+    let operations = cluster.operations(1).unwrap();
     std::fs::write(folder.join("odd.receipt"), receipt.to_bytes()).unwrap();
     run_expecting_exit(
         stage,
@@ -318,7 +317,8 @@ async fn spans_have_no_figure(stage: &Stage, collector: &Collector, unit: &UnitI
 }
 
 async fn new_node_keeps_the_embargo(stage: &Stage) {
-    let (cluster, folder) = (&stage.cluster, stage.folder().join("spares"));
+    let cluster = &stage.cluster;
+    let folder = stage.folder().join("spares");
     let (mut spares, connections, _) = named(cluster, &stage.desk.clock, &[4], &folder)
         .await
         .unwrap();

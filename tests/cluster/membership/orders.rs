@@ -20,10 +20,8 @@ use super::{code, controls, voters, with_spares};
 async fn of_two_administrators_one_is_told_to_look_again() {
     let stage = Stage::open(4).await.unwrap();
     let (_spares, connections, _) = with_spares(&stage).await;
-    let (one, two) = (
-        controls(&stage, &connections, 0),
-        controls(&stage, &connections, 1),
-    );
+    let one = controls(&stage, &connections, 0);
+    let two = controls(&stage, &connections, 1);
     let view = one.led().await.unwrap();
     let leader = view.leader().unwrap();
     let add = |ordinal: u64| OrderVerb::Add {
@@ -125,7 +123,8 @@ async fn drained_node_with_the_longest_log_ends_a_time_without_a_leader() {
     let stage = Stage::open(2).await.unwrap();
     let cluster = &stage.cluster;
     let leader = cluster.leader().await.unwrap();
-    let (drained, behind) = (leader % 3 + 1, (leader + 1) % 3 + 1);
+    let drained = leader % 3 + 1;
+    let behind = (leader + 1) % 3 + 1;
     let controls = controls(&stage, &cluster.connections, 0);
     controls.drain(&format!("n{drained}")).await.unwrap();
     cluster.kill(behind).await.unwrap();

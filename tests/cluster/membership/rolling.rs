@@ -20,7 +20,8 @@ async fn a_hand_over_is_hardly_seen() {
     let rounds = times(3, 100);
     let desk = controls(&stage, &connections, 0);
     let (gaps, seen) = under_load(&stage, 8, async |tally| {
-        let (mut gaps, mut tries) = (Times::default(), 0);
+        let mut gaps = Times::default();
+        let mut tries = 0;
         while gaps.count() < rounds {
             let view = desk.led().await.unwrap();
             let leader = view.leader().unwrap().status;

@@ -42,7 +42,8 @@ async fn faulty_follower_is_named_and_changes_no_leader() {
         for (place, packets) in [(1, Packets::CLOSED), (2, Packets::LARGE)] {
             let places = lab.healthy().await?;
             let before = last_election(lab)?;
-            let (kind, begun) = (Kind::Drop(packets), Instant::now());
+            let kind = Kind::Drop(packets);
+            let begun = Instant::now();
             lab.begin(Fault { place, kind }, &places).await?;
             is_named(lab, places[place]).await?;
             sleep(WATCH).await;
@@ -60,7 +61,9 @@ async fn faulty_leader(scenario: &'static str, packets: Packets) {
     let mut gap = Duration::ZERO;
     let run = Lab::run(3, 0, "", async |lab| {
         let places = lab.healthy().await?;
-        let (faulty, kind, begun) = (places[0], Kind::Drop(packets), Instant::now());
+        let faulty = places[0];
+        let kind = Kind::Drop(packets);
+        let begun = Instant::now();
         lab.begin(Fault { place: 0, kind }, &places).await?;
         lab.traffic.longest_gap_since(begun).await?;
         is_named(lab, faulty).await?;

@@ -46,7 +46,8 @@ async fn livez_fails_while_consensus_hangs() {
 async fn follower_without_new_connections_forbids_other_maintenance() {
     let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
         let places = lab.healthy().await?;
-        let (leader, faulty) = (format!("n{}", places[0]), format!("n{}", places[1]));
+        let leader = format!("n{}", places[0]);
+        let faulty = format!("n{}", places[1]);
         lab.block_new_connections(places[1]);
         let status = lab.tally()?.word("status").run_async().await;
         let is_alone = status.json["restartable"] == json!([faulty]);
@@ -99,7 +100,8 @@ async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {
     let period = Duration::from_secs(if is_long { 60 } else { 12 });
     let run = Lab::run(3, 0, "", async |lab| {
         let places = lab.healthy().await?;
-        let (before, kind) = (last_election(lab)?, Kind::SlowDisks(1_000));
+        let before = last_election(lab)?;
+        let kind = Kind::SlowDisks(1_000);
         let longest_pause = async || {
             let begun = Instant::now();
             sleep(period).await;
@@ -130,7 +132,8 @@ async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {
 
 /// Runs the canary, and reads its health page and `tally status` every second.
 async fn keep_looking(lab: &Lab) -> anyhow::Result<()> {
-    let (stage, page) = (&lab.stage, ports::reserve(1)?[0]);
+    let stage = &lab.stage;
+    let page = ports::reserve(1)?[0];
     let canary = lab
         .tally()?
         .line(&format!("canary --every 10 --metrics {page}"));

@@ -196,7 +196,8 @@ impl Lab {
     /// Waits until no member reports a fault, and each has the leaves that any had at first. Returns the members by
     /// place: the leader comes first.
     pub(super) async fn healthy(&self) -> anyhow::Result<Vec<u64>> {
-        let (begun, mut leaves) = (Instant::now(), None);
+        let begun = Instant::now();
+        let mut leaves = None;
         loop {
             let view = View::fetch(&self.connections).await;
             let largest = view.responding().map(|seen| seen.status.tree_size).max();

@@ -288,7 +288,8 @@ impl Machine {
     /// The node must not have panicked, and must have noticed every torn log.
     pub(super) fn check_output(&self) -> anyhow::Result<()> {
         let log = self.folder.join("node.log");
-        let (output, log) = (self.output()?, log.display());
+        let output = self.output()?;
+        let log = log.display();
         let is_excused =
             |line: &str| self.has_flipped_bit.get() && line.contains("ledger/src/value.rs");
         let mut panics = output.lines().filter(|line| line.contains("panicked at"));

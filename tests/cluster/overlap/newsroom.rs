@@ -48,7 +48,8 @@ impl Newsroom {
             return Ok(());
         };
         let page: Value = serde_json::from_slice(&page)?;
-        let (cursor, next) = (self.cursor, page["next"].as_u64().context("a cursor")?);
+        let cursor = self.cursor;
+        let next = page["next"].as_u64().context("a cursor")?;
         ensure!(
             page["from"] == cursor && next >= cursor,
             "{node} after {cursor}: {page}"
@@ -83,9 +84,11 @@ impl Newsroom {
             .split_inclusive('\n')
             .filter_map(|it| it.strip_prefix("id: ")?.strip_suffix('\n'))
         {
-            let (id, last) = (id.parse()?, self.last_event);
+            let id = id.parse()?;
+            let last = self.last_event;
             ensure!(id > last, "{node} sends the event {id} after {last}");
-            (self.last_event, self.events) = (id, self.events + 1);
+            self.last_event = id;
+            self.events = self.events + 1;
         }
         Ok(())
     }

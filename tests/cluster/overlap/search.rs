@@ -97,7 +97,9 @@ async fn search_all(scenario: &'static str, nodes: u64, place: usize) {
 
 /// Tries every fault, also after one has failed, and names all that have.
 async fn search(scenario: &'static str, nodes: u64, place: usize, cases: &[Harm]) {
-    let (mut gaps, mut failures, mut next) = (Times::default(), Vec::new(), 0);
+    let mut gaps = Times::default();
+    let mut failures = Vec::new();
+    let mut next = 0;
     while next < cases.len() {
         let batch = cases[next..].iter().take(FAULTS_PER_CLUSTER);
         let spares = batch.clone().any(|harm| matches!(harm, Harm::WrongTree));
@@ -203,7 +205,8 @@ async fn try_harm(lab: &Lab, harm: &Harm, place: usize) -> anyhow::Result<Durati
 }
 
 pub(super) async fn begin(lab: &Lab, harm: &Harm, node: u64) -> anyhow::Result<()> {
-    let (machine, inside) = (&lab.machines[&node], lab.machines[&node].inside()?);
+    let machine = &lab.machines[&node];
+    let inside = lab.machines[&node].inside()?;
     match harm {
         Harm::Thread(name, rank) => {
             let threads = inside.threads()?.remove(name).context("no such thread")?;
@@ -267,7 +270,8 @@ async fn first_subtree(lab: &Lab, node: u64) -> anyhow::Result<tlog::Hash> {
 
 /// If the wrong tree has reached the disk, the node refuses to start. Otherwise it starts with the right one.
 async fn restart_with_wrong_tree(lab: &Lab, node: u64) -> anyhow::Result<()> {
-    let (machine, cluster) = (&lab.machines[&node], &lab.stage.cluster);
+    let machine = &lab.machines[&node];
+    let cluster = &lab.stage.cluster;
     machine.stop()?;
     let has_ended = async || machine.inside().is_err().then_some(());
     cluster.wait("its end", STUCK, has_ended).await?;

@@ -117,7 +117,8 @@ impl Traffic {
     pub(super) async fn longest_gap_since(&self, since: Instant) -> anyhow::Result<Duration> {
         let asked = Instant::now();
         loop {
-            let (from, to) = (since - self.begun, self.begun.elapsed());
+            let from = since - self.begun;
+            let to = self.begun.elapsed();
             let gap = longest_gap(&self.receipt_times.borrow(), from, to);
             ensure!(gap <= deadline::PROMISED, "no receipt for {gap:.1?}");
             if self.large_sent.iter().all(|sent| sent.get() > asked) {
@@ -134,7 +135,8 @@ impl Traffic {
 
     async fn report(&self, stage: &Stage, chair: usize) -> anyhow::Result<()> {
         let (unit, sheet) = stage.unit(chair)?;
-        let (mut seq, mut supersedes) = (0, None);
+        let mut seq = 0;
+        let mut supersedes = None;
         while !self.is_over.get() {
             seq += 1;
             let is_large = seq % 2 == 0;
@@ -182,7 +184,8 @@ impl Traffic {
         self.record(chair, sent, OperationKind::Write { id, written });
         // The receipt's tree has the new leaf, so it is also a read.
         let tree = receipt.checkpoint().checkpoint();
-        let (size, root) = (tree.size.get(), tree.root.as_bytes().to_vec());
+        let size = tree.size.get();
+        let root = tree.root.as_bytes().to_vec();
         self.record(chair, sent, OperationKind::Read { size, root });
     }
 
@@ -199,7 +202,8 @@ impl Traffic {
             let asked = Instant::now();
             let answer = self.client.connections().one(node, Duration::ZERO, ask);
             if let Ok(results) = answer.await {
-                let (size, root) = (results.tree_size, results.root.to_vec());
+                let size = results.tree_size;
+                let root = results.root.to_vec();
                 self.record(CHAIRS + node, asked, OperationKind::Read { size, root });
                 self.history.borrow_mut().reads += 1;
             }

@@ -66,9 +66,11 @@ type Expected = (&'static str, &'static str);
 
 /// Each fault with what people must see: if it is the only one, and if a machine is dead already.
 fn table() -> Vec<(Fault, Expected, Option<Expected>)> {
-    let (at_risk, outage) = ((NO_MARGIN, "TallyQuorumAtRisk"), Some((STOPPED, OUTAGE)));
+    let at_risk = (NO_MARGIN, "TallyQuorumAtRisk");
+    let outage = Some((STOPPED, OUTAGE));
     let death = Some((STOPPED, "TallyNoLeader TallyNoWatcher"));
-    let (lost, changed) = ((LOST, "TallyLogLost"), (CHANGED, "TallyScriptsChanged"));
+    let lost = (LOST, "TallyLogLost");
+    let changed = (CHANGED, "TallyScriptsChanged");
     let stalled = (NO_MARGIN, "TallyDiskStalled");
     let leader = Fault::Leader;
     vec![
@@ -141,7 +143,8 @@ fn cases() -> Vec<Case> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces; needs Prometheus"]
 async fn watchers_agree_on_drawn_faults() {
-    let (mut random, cases) = (Random::new(tests::seed::of_this_run().unwrap()), cases());
+    let mut random = Random::new(tests::seed::of_this_run().unwrap());
+    let cases = cases();
     let draws = (0..3).map(|_| random.pick(&cases).unwrap().clone());
     run_all("watched_draws", draws.collect()).await;
 }
@@ -149,7 +152,8 @@ async fn watchers_agree_on_drawn_faults() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces; runs with ./ops/test --only ops"]
 async fn watchers_agree_on_every_fault() {
-    let (mut cases, wanted) = (cases(), std::env::var("TALLY_SEARCH").unwrap_or_default());
+    let mut cases = cases();
+    let wanted = std::env::var("TALLY_SEARCH").unwrap_or_default();
     cases.retain(|case| wanted.split(',').any(|it| case.to_string().contains(it)));
     assert!(!cases.is_empty(), "no case has `{wanted}`");
     run_all("watched_faults", cases).await;
@@ -207,7 +211,8 @@ async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
         night.hears("TallyQuorumAtRisk", Duration::ZERO).await?;
     }
     night.begin(&case.fault).await?;
-    let (began, (headline, alerts)) = (night.watchers.phone()?.now(), case.expected);
+    let began = night.watchers.phone()?.now();
+    let (headline, alerts) = case.expected;
     let mut delay = Duration::ZERO;
     if alerts.is_empty() {
         sleep(PROMISED).await;
@@ -241,7 +246,8 @@ async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
 
 impl<'l> Night<'l> {
     async fn start(lab: &'l Lab) -> anyhow::Result<Self> {
-        let (cluster, changes_scripts) = (&lab.stage.cluster, Arc::default());
+        let cluster = &lab.stage.cluster;
+        let changes_scripts = Arc::default();
         let card_sites = [
             start_card_site(lab, 0, &changes_scripts).await?,
             start_card_site(lab, 1, &changes_scripts).await?,
@@ -268,7 +274,8 @@ impl<'l> Night<'l> {
     }
 
     async fn begin(&mut self, fault: &Fault) -> anyhow::Result<()> {
-        let (lab, cluster) = (self.lab, &self.lab.stage.cluster);
+        let lab = self.lab;
+        let cluster = &self.lab.stage.cluster;
         let leader = cluster
             .wait("a leader", PATIENCE, async || cluster.leader().await)
             .await?;
@@ -294,7 +301,8 @@ impl<'l> Night<'l> {
     }
 
     async fn slow_down_twice(&self, node: u64) -> anyhow::Result<()> {
-        let (lab, delay) = (self.lab, Duration::from_millis(400));
+        let lab = self.lab;
+        let delay = Duration::from_millis(400);
         lab.delay(node, delay);
         let successor = async || lab.stage.cluster.leader().await.filter(|it| *it != node);
         lab.stage
@@ -425,19 +433,15 @@ async fn start_card_site(
     index: usize,
     changes: &Arc<AtomicBool>,
 ) -> anyhow::Result<String> {
-    let (node, changes) = (
-        lab.stage.cluster.made.plan.nodes[index].api,
-        Arc::clone(changes),
-    );
+    let node = lab.stage.cluster.made.plan.nodes[index].api;
+    let changes = Arc::clone(changes);
     let client = https_client()?;
     let forward = async move |path: Uri| {
         let Ok(answer) = client.get(format!("https://{node}{path}")).send().await else {
             return (StatusCode::BAD_GATEWAY, Vec::new());
         };
-        let (status, mut bytes) = (
-            answer.status(),
-            answer.bytes().await.unwrap_or_default().to_vec(),
-        );
+        let status = answer.status();
+        let mut bytes = answer.bytes().await.unwrap_or_default().to_vec();
         if changes.load(Ordering::Relaxed) && path.path().starts_with("/assets/") {
             bytes.extend(b"\nsteal();");
         }

@@ -31,7 +31,8 @@ fn text_of(pdf: &Path) -> String {
 
 /// Plans all units but the first, which has reported, and the second, which is left to its chair.
 async fn plan(laptop: &Laptop<'_>) -> Plan {
-    let (stage, folder) = (laptop.stage, laptop.stage.folder());
+    let stage = laptop.stage;
+    let folder = laptop.stage.folder();
     stage.report(0).await.unwrap();
     std::fs::write(folder.join("except.txt"), stage.unit(1).unwrap().0.as_str()).unwrap();
     std::fs::write(
@@ -186,10 +187,8 @@ fn system_fails_with_a_short_log_or_a_wrong_export(laptop: &Laptop<'_>) {
             .contains("the log lacks"),
         "{score}"
     );
-    let (liar, honest) = (
-        lying_node::start(laptop),
-        laptop.stage.cluster.made.plan.nodes[0].api,
-    );
+    let liar = lying_node::start(laptop);
+    let honest = laptop.stage.cluster.made.plan.nodes[0].api;
     let score = tally(
         laptop,
         &format!("drill score @drill --nodes {liar},{honest}"),

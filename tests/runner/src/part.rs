@@ -22,7 +22,8 @@ impl FromStr for Part {
     fn from_str(text: &str) -> anyhow::Result<Self> {
         let usage = || format!("`{text}` is not a part: write it like 2/5");
         let (number, count) = text.split_once('/').with_context(usage)?;
-        let (number, count) = (number.parse().ok(), count.parse().ok());
+        let number = number.parse().ok();
+        let count = count.parse().ok();
         let (number, count) = number.zip(count).with_context(usage)?;
         ensure!((1..=count).contains(&number) && count <= 1_000, usage());
         Ok(Self { number, count })
@@ -34,7 +35,8 @@ impl Part {
     pub(crate) fn take<T: Ord>(self, mut items: Vec<(u64, T)>) -> (Vec<T>, u64) {
         items.sort_by(|one, other| (Reverse(one.0), &one.1).cmp(&(Reverse(other.0), &other.1)));
         let mut loads: Vec<(u64, u64)> = (1..=self.count).map(|number| (0, number)).collect();
-        let (mut taken, mut total) = (Vec::new(), 0);
+        let mut taken = Vec::new();
+        let mut total = 0;
         for (milliseconds, item) in items {
             if milliseconds > LONGEST_WHOLE_TEST_MILLISECONDS {
                 total += milliseconds / self.count;

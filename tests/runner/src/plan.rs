@@ -59,7 +59,8 @@ pub(crate) fn print(root: &Path, words: &[&str]) -> anyhow::Result<()> {
 }
 
 fn parse<'w>(root: &Path, words: &[&'w str]) -> anyhow::Result<(Selection<'w>, Option<Part>)> {
-    let (mut selection, mut part) = (Selection::default(), None);
+    let mut selection = Selection::default();
+    let mut part = None;
     let mut words = words.iter().copied();
     while let Some(word) = words.next() {
         let mut value = || {

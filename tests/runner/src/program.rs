@@ -88,7 +88,8 @@ mod tests {
 
     #[test]
     fn package_features_selects_the_features_of_the_whole_workspace() {
-        let (all, selected) = (packages("--workspace"), packages("--package=features"));
+        let all = packages("--workspace");
+        let selected = packages("--package=features");
         let differing: Vec<_> = all.symmetric_difference(&selected).collect();
         assert!(
             differing.is_empty(),

@@ -66,7 +66,8 @@ impl Selection<'_> {
         }
         let named = catalog.iter().filter(|test| self.is_named(test));
         let Some(tier) = self.tier else {
-            let (tests, sentence) = (named.collect(), None);
+            let tests = named.collect();
+            let sentence = None;
             return Ok(Choice { tests, sentence });
         };
         let ordinary = named.filter(|test| {
@@ -255,7 +256,8 @@ mod tests {
         );
         assert_eq!(ids.len(), 3 + DRAWN_RUST_TESTS + DRAWN_BROWSER_FILES);
         assert_eq!(ids, of_tier(Tier::Ci, 7, &[]).0);
-        let (functions, files) = (2 * DRAWN_RUST_TESTS + 1, 2 * DRAWN_BROWSER_FILES);
+        let functions = 2 * DRAWN_RUST_TESTS + 1;
+        let files = 2 * DRAWN_BROWSER_FILES;
         let left_out = format!("--all: {functions} Rust tests and {files} files of browser tests");
         assert!(sentence.ends_with(&format!("{left_out}.")), "{sentence}");
     }

@@ -55,7 +55,8 @@ impl Invariant for Identical {
         let Some(first) = states.first() else {
             return Err("no node is up".to_owned());
         };
-        let (rows, label) = (first.rows(), first.applied().unwrap());
+        let rows = first.rows();
+        let label = first.applied().unwrap();
         for state in &states {
             self.evaluations += 1;
             if state.rows() != rows || state.applied().unwrap() != label {

@@ -52,7 +52,8 @@ pub(super) struct PartResults {
 
 impl PartResults {
     async fn fetch(cluster: &Cluster, view: &View<'_, Memory>) -> anyhow::Result<Self> {
-        let (mut is_same_on_all_nodes, mut shown) = (true, None);
+        let mut is_same_on_all_nodes = true;
+        let mut shown = None;
         for ordinal in cluster.ordinals() {
             let answer = cluster.contest_results(ordinal, view.contest()).await?;
             is_same_on_all_nodes &= same_as_view(&answer, view)?;
@@ -128,7 +129,8 @@ pub(super) async fn after_the_night(
     ensure!(!log.entries.is_empty(), "the log is empty");
 
     let recomputed = log.recompute(&cluster.made.bundle)?;
-    let (whole, mut parts) = (View::new(&recomputed.tables), Vec::new());
+    let whole = View::new(&recomputed.tables);
+    let mut parts = Vec::new();
     for view in whole.contests()? {
         parts.push(PartResults::fetch(cluster, &view).await?);
     }

@@ -176,7 +176,8 @@ impl fmt::Display for CountComparison {
             .votes
             .values()
             .filter(|pair| pair.here == pair.published);
-        let (same, all) = (same.count(), self.votes.len());
+        let same = same.count();
+        let all = self.votes.len();
         writeln!(
             f,
             "  {same} of {all} candidates have as many votes as in the files"

@@ -90,7 +90,8 @@ fn compare(night: &Night, checked: &PartResults) -> anyhow::Result<FeedCompariso
             .iter()
             .map(|row| (row.group.as_str(), row))
             .collect();
-        let (mut votes, mut sde) = (true, true);
+        let mut votes = true;
+        let mut sde = true;
         for (group, cell) in &published.cells {
             let row = rows
                 .get(group.as_str())

@@ -125,7 +125,8 @@ async fn hear(
 
 async fn show_page(watchers: &Watchers, options: &DemoOptions) -> anyhow::Result<()> {
     let (_, page) = watchers.running().next().context("no watcher runs")?;
-    let (headline, problem) = (headline(page).await?, first_problem(page).await?);
+    let headline = headline(page).await?;
+    let problem = first_problem(page).await?;
     // Every page ends with the hidden text for a lost connection.
     let problem = Some(problem.replace("&quot;", "\"")).filter(|it| !it.starts_with("This page"));
     options.say(&format!(
@@ -161,7 +162,8 @@ impl fmt::Display for AlertTimes {
         let seconds = |ms: u64| Duration::from_millis(ms).as_secs_f64();
         let line = |f: &mut fmt::Formatter<'_>, what: &str, ms: u64, within: u64| {
             let mark = if ms <= within { "✓" } else { "✗" };
-            let (took, within) = (seconds(ms), seconds(within));
+            let took = seconds(ms);
+            let within = seconds(within);
             writeln!(f, "  {mark} {what} after {took:.1} s, {within:.0} allowed")
         };
         writeln!(f, "\nWatched by Prometheus and Alertmanager")?;

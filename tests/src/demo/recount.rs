@@ -37,7 +37,8 @@ pub(super) fn start(
     cluster: &Cluster,
     folder: PathBuf,
 ) -> AbortOnDropHandle<anyhow::Result<Recount>> {
-    let (variables, fingerprint) = (cluster.variables(), cluster.made.fingerprint);
+    let variables = cluster.variables();
+    let fingerprint = cluster.made.fingerprint;
     let recount = async move { run(&variables, fingerprint, &folder).await };
     AbortOnDropHandle::new(tokio::spawn(recount))
 }
@@ -50,7 +51,8 @@ async fn run(
     if let Some(reason) = reason_to_skip().await {
         return Ok(Recount::Skipped { reason });
     }
-    let (archive, results) = (folder.join("archive"), folder.join("results"));
+    let archive = folder.join("archive");
+    let results = folder.join("results");
     let export = ["export", "--format", "json", "--all-contests", "--out"];
     write_with_tally(variables, &export, &results).await?;
     let files = std::fs::read_dir(&results)?.map(|file| file.map(|file| file.path()));

@@ -310,7 +310,9 @@ fn tamper(random: &mut Random, ops: &mut [Op], after: &mut FinalLog) {
 #[test]
 fn a_checker_that_searches_says_the_same_of_every_small_history() {
     let mut random = Random::fork(1, "small histories");
-    let (mut right, mut wrong, mut refused_once) = (0, 0, 0);
+    let mut right = 0;
+    let mut wrong = 0;
+    let mut refused_once = 0;
     for number in 0..15_000 {
         let (mut ops, mut after) = happened(&mut random);
         let untouched = number % 3 == 0;

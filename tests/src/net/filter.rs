@@ -95,7 +95,8 @@ mod tests {
 
     fn packet(from: (u64, u16), to: (u64, u16), length: usize) -> Header {
         let mut bytes = vec![0; length];
-        (bytes[0], bytes[9]) = (0x45, TCP);
+        bytes[0] = 0x45;
+        bytes[9] = TCP;
         bytes[20..22].copy_from_slice(&from.1.to_be_bytes());
         bytes[22..24].copy_from_slice(&to.1.to_be_bytes());
         Header::read(from.0, to.0, &bytes)

@@ -23,7 +23,8 @@ impl Namespace {
         let name = format!("tally-{network}-{ordinal}");
         ip(&["netns", "add", &name])?;
         let made = Self { name };
-        let (device, address) = (device_name(network, ordinal), format!("{address}/24"));
+        let device = device_name(network, ordinal);
+        let address = format!("{address}/24");
         ip(&["link", "set", &device, "netns", &made.name])?;
         let inside = |words: &[&str]| ip(&[&["-n", made.name.as_str()], words].concat());
         inside(&["link", "set", "lo", "up"])?;

@@ -172,10 +172,12 @@ impl Checker {
     }
 
     fn started(&mut self, line: &Line, node: &mut NodeTrace) -> Result<(), Violation> {
-        let (applied, last) = (line.number("applied"), line.number("last"));
+        let applied = line.number("applied");
+        let last = line.number("last");
         let has = applied.max(last);
         let flushed = node.flushed.max(node.snapshot);
-        let (before, now) = (node.incarnation, line.incarnation);
+        let before = node.incarnation;
+        let now = line.incarnation;
         self.hold(line, "incarnations ascend", now > before, || {
             format!("incarnation {before} was before")
         })?;
@@ -260,7 +262,8 @@ impl Checker {
         node: &mut NodeTrace,
         index: Option<u64>,
     ) -> Result<(), Violation> {
-        let (before, committed) = (node.applied, node.committed);
+        let before = node.applied;
+        let committed = node.committed;
         let size = line.number("size").unwrap_or_default();
         let size_before = node.size;
         node.applied = index;

@@ -179,7 +179,8 @@ fn verify_unpacked(
         ));
     }
     let log = verify_folder(folder, trust)?;
-    let (verified, election) = (&log.verified, &log.election);
+    let verified = &log.verified;
+    let election = &log.election;
     let version = election.in_force(&inventory.origin, verified.size);
     let manifest = version.map(|version| version.manifest().version);
     let is_consistent = inventory.genesis == *election.genesis()

@@ -141,7 +141,8 @@ impl Canary {
             listener::serve(address, page.merge(metrics)).await?;
         }
         self.start_comparisons(&monitor)?;
-        let (stats, every_seconds) = (stats.clone(), self.every);
+        let stats = stats.clone();
+        let every_seconds = self.every;
         tokio::spawn(monitor.watch(move || {
             let stats = stats.lock();
             Some(CanaryState {
@@ -156,7 +157,8 @@ impl Canary {
     /// Starts to compare the log with the remembered one, the nodes' totals with each other, and the served scripts with
     /// this program's.
     fn start_comparisons(&self, monitor: &Monitor) -> Outcome<()> {
-        let (network, card_sites) = (&self.remote.network, self.watch_flags.card_sites());
+        let network = &self.remote.network;
+        let card_sites = self.watch_flags.card_sites();
         let folder = self.state.clone().or_else(|| args::data_folder("canary"));
         let folder = folder.unwrap_or_else(|| PathBuf::from("."));
         let log_monitor = LogMonitor::new(folder, network.connect()?, self.fingerprint()?);
@@ -232,7 +234,8 @@ impl Reporter<'_> {
     async fn sign_next(&self) -> Outcome<SignedNote> {
         let election = self.client.election();
         let rules = election.latest().rules().of_unit(&self.unit);
-        let (connections, unit) = (self.client.connections(), &self.unit.id);
+        let connections = self.client.connections();
+        let unit = &self.unit.id;
         let find = async || current_report::find(connections, unit).await;
         let current = match poll_until(&self.clock, LEADER_CHANGE_TIMEOUT, find).await {
             Ok(current) => current,

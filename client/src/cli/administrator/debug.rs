@@ -100,7 +100,8 @@ impl DebugBundle {
         let bytes = archive(&texts)
             .ok_or_else(|| Failure::new(Exit::Failed, "a name is too long for the archive"))?;
         file_io::write_private(&self.out, &bytes)?;
-        let (file, names) = (self.out.display().to_string(), texts.into_iter());
+        let file = self.out.display().to_string();
+        let names = texts.into_iter();
         let names: Vec<String> = names.map(|(name, _)| name).collect();
         let json = json!({ "file": file, "holds": names });
         output.result("tally.debug/v1", &json, || {

@@ -33,7 +33,8 @@ impl EtcFolder {
         let metadata = std::fs::metadata(&folder)
             .or_fail(Exit::Usage, format!("cannot use `{path}`"))
             .advise("install the Debian package `tally` on this machine: it creates the folder")?;
-        let (user, group) = (metadata.uid(), metadata.gid());
+        let user = metadata.uid();
+        let group = metadata.gid();
         if root == Path::new("/") && group == 0 {
             let what = format!("`{path}` belongs to the group root");
             return Err(Failure::usage(what)

@@ -126,7 +126,8 @@ impl LogMonitor {
     /// Judges each history, and remembers the newest checkpoint. Returns its size if a majority has it.
     async fn compare(&mut self) -> Option<TreeSize> {
         let logs = self.valid_logs().await?;
-        let (election, record) = (self.election.as_ref()?, &mut self.record);
+        let election = self.election.as_ref()?;
+        let record = &mut self.record;
         let majority = current_report::majority(&self.connections, election);
         let checkpoints = logs.iter().filter_map(|it| it.checkpoint.as_ref());
         let mut checkpoints: Vec<_> = checkpoints.collect();
@@ -149,7 +150,9 @@ impl LogMonitor {
         if majority_proves(current).await != Some(true) {
             return None;
         }
-        let (mut histories, mut size, mut is_decided) = (Vec::new(), current.size, true);
+        let mut histories = Vec::new();
+        let mut size = current.size;
+        let mut is_decided = true;
         let now = SystemClock::start().unix().get();
         for mut history in std::mem::take(&mut record.histories) {
             let Some(tree) = history.parse_checkpoint() else {

@@ -120,7 +120,9 @@ impl Keygen {
         }
         let [(log_file, _), (cosigner_file, _)] = &files;
         let keyword = if self.spare { "spare" } else { "node" };
-        let (id, log, cosigner) = (&self.id, log.verifier(), cosigner.verifier());
+        let id = &self.id;
+        let log = log.verifier();
+        let cosigner = cosigner.verifier();
         let line = format!("{keyword} {ordinal} {id} {log} {cosigner}");
         let json = json!({
             "line": line,
@@ -137,7 +139,8 @@ impl Keygen {
             return Ok(make_log_key(&self.origin, &mut SystemRandom));
         };
         let key = self.passphrases.signer(output, file)?;
-        let (name, origin) = (key.verifier().name(), &self.origin);
+        let name = key.verifier().name();
+        let origin = &self.origin;
         if name == origin.key_name() {
             return Ok(key);
         }

@@ -148,7 +148,9 @@ impl StartRecovery {
         };
         // The photographs that are named by reports in the log.
         let photographs = images_of(&leaves).len();
-        let (origin, leaves, nodes) = (&manifest.origin, leaves.len(), manifest.nodes.len());
+        let origin = &manifest.origin;
+        let leaves = leaves.len();
+        let nodes = manifest.nodes.len();
         let json = json!({
             "origin": origin.to_string(),
             "leaves": leaves,
@@ -180,7 +182,8 @@ impl StartRecovery {
         leaves: &[Vec<u8>],
         output: Output,
     ) -> Outcome<RefillSummary> {
-        let (manifest, clock) = (recovering_version(opened)?, SystemClock::start());
+        let manifest = recovering_version(opened)?;
+        let clock = SystemClock::start();
         let check = |step: Result<(), cluster::Error>| {
             step.or_fail(Exit::Unhealthy, "the log was not recovered")
                 .advise("fix the problem and run this command again; it continues where it stopped")
@@ -237,7 +240,8 @@ fn recovering_version(opened: &VerifiedElection) -> Outcome<&receipt::Manifest> 
 fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> Outcome<()> {
     match &manifest.recovered {
         Some(recovered) if recovered.root != root_of(leaves) => {
-            let (signed_size, size) = (recovered.size, leaves.len());
+            let signed_size = recovered.size;
+            let size = leaves.len();
             let what = "this is not the copy that the authority has signed";
             let why = format!(
                 "that copy has {signed_size} leaves; this one has {size}, and another root"
@@ -255,7 +259,8 @@ impl RetireNodes {
         let opened = trust::open_bundle(&self.remote.trust)?;
         recovering_version(&opened)?;
         let connections = self.remote.network.connect()?;
-        let (mut retired, mut not_reached) = (Vec::new(), Vec::new());
+        let mut retired = Vec::new();
+        let mut not_reached = Vec::new();
         for (address, answer) in cluster::retire(&connections, &opened.bundle).await {
             match answer {
                 Ok(()) => retired.push(address.to_string()),

@@ -154,7 +154,8 @@ fn compare(expected: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<D
 fn to_check(differences: &[(String, Difference)], must_match: bool) -> Check {
     let version = files::VERSION;
     let mut sentences = Vec::new();
-    let (mut verdict, mut remedy) = (Verdict::Warning, NOT_COMPARED_ADVICE);
+    let mut verdict = Verdict::Warning;
+    let mut remedy = NOT_COMPARED_ADVICE;
     for (server, difference) in differences {
         sentences.push(match difference {
             Difference::Unknown(cause) => {
@@ -164,7 +165,8 @@ fn to_check(differences: &[(String, Difference)], must_match: bool) -> Check {
                 "{server} serves other scripts than version {version}, which no node that responds runs"
             ),
             Difference::Files(paths) => {
-                (verdict, remedy) = (Verdict::Failed, CHANGED_ADVICE);
+                verdict = Verdict::Failed;
+remedy = CHANGED_ADVICE;
                 let first_path = paths.first().map_or("", String::as_str);
                 let more = match paths.len().saturating_sub(1) {
                     0 => String::new(),

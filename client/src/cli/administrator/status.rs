@@ -178,7 +178,8 @@ fn role_text(status: &NodeStatus) -> &str {
 
 fn node_json(address: &NodeAddress, status: &NodeStatus) -> Value {
     let checks = faults::list(status).into_iter().map(|it| {
-        let (cause, severity) = (it.cause.as_str(), it.severity.as_str());
+        let cause = it.cause.as_str();
+let severity = it.severity.as_str();
         json!({ "name": it.name, "cause": cause, "severity": severity, "node": it.node, "sentence": it.sentence })
     });
     without_nulls(json!({

@@ -17,7 +17,8 @@ pub(super) async fn look(
     network: &NetworkFlags,
     mut card_sites: Vec<Site>,
 ) -> Outcome<(View, Verdict)> {
-    let (connections, ca_pem) = (network.connect()?, file_io::read(network.ca_file()?)?);
+    let connections = network.connect()?;
+    let ca_pem = file_io::read(network.ca_file()?)?;
     if card_sites.is_empty() {
         card_sites.extend(
             ["TALLY_PAGES", "TALLY_SECOND_PAGES"]

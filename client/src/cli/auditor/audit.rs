@@ -128,7 +128,8 @@ impl Audit {
         let share = |fraction: Fraction| json!({ "reproduced": fraction.matching, "of": fraction.total, "percent": fraction.percent() });
         let exact =
             |fraction: Fraction| json!({ "exact": fraction.matching, "of": fraction.total });
-        let (reproduction, exact_sdes) = (&audit.reproduction, &audit.exact_sdes);
+        let reproduction = &audit.reproduction;
+        let exact_sdes = &audit.exact_sdes;
         without_nulls(json!({
             "release": audit.name,
             "units": audit.units.matching,

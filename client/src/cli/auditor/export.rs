@@ -239,7 +239,9 @@ fn file_text(path: &Path, metadata: &v1::ExportHead) -> String {
         "" => String::new(),
         name => format!(" ({name})"),
     };
-    let (file, bytes, hash) = (path.display(), metadata.bytes, hex(&metadata.sha256));
+    let file = path.display();
+    let bytes = metadata.bytes;
+    let hash = hex(&metadata.sha256);
     format!("{file}{contest}: {bytes} bytes, SHA-256 {hash}")
 }
 
@@ -340,13 +342,15 @@ impl CheckExport {
         let bytes = file_io::read(&self.file)?;
         let problems = results::check_nist(&bytes);
         let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
-        let (file, is_valid) = (self.file.display().to_string(), problems.is_empty());
+        let file = self.file.display().to_string();
+        let is_valid = problems.is_empty();
         let value = json!({ "file": file, "holds": is_valid, "problems": problems });
         output.result("tally.export-checked/v1", &value, || {
             if is_valid {
                 return format!("{file}: no problems found");
             }
-            let (count, list) = (problems.len(), problems.join("\n  "));
+            let count = problems.len();
+            let list = problems.join("\n  ");
             format!("{file}: {count} problems\n  {list}")
         })?;
         Ok(Exit::Invalid.or_done_if(is_valid))

@@ -125,7 +125,8 @@ impl ReplayReleases {
     /// The election's keys and bundle: from its folder, or made here.
     fn keys(&self, roster_files: &RosterFiles, rules: &Rules) -> Outcome<(Keys, Bundle)> {
         let Some(folder) = &self.election else {
-            let (mut random, now) = (SeededRandom::new(self.seed), UnixSeconds::new(CAUCUS_START));
+            let mut random = SeededRandom::new(self.seed);
+            let now = UnixSeconds::new(CAUCUS_START);
             let election = setup::make(plan(roster_files, rules)?, &mut random, now);
             let election = election.or_fail(Exit::Usage, "cannot create this election")?;
             let bundle = election.bundle.clone();
@@ -150,7 +151,8 @@ impl ReplayReleases {
         let mut releases = Vec::new();
         for step in &series.steps {
             let differences = replay::release(replayer, rules, &roster_files.roster, step)?;
-            let (release, added) = (step.snapshot.name.clone(), step.added.len());
+            let release = step.snapshot.name.clone();
+            let added = step.added.len();
             output.say(&format!("{release}: {added} units"));
             releases.push(ReplayedRelease {
                 added,
@@ -184,7 +186,9 @@ impl ReplayReleases {
         let connections = self.network.connect()?;
         let client = Client::new(connections.clone(), opened.election);
         let send_one = |record: &Noted| {
-            let (outbox, client, note) = (&outbox, &client, record.note.clone());
+            let outbox = &outbox;
+            let client = &client;
+            let note = record.note.clone();
             let what = record.what;
             let retry = self.retry;
             async move {
@@ -321,7 +325,8 @@ fn to_json(
         it.json(rules, without_nulls(fields))
     };
     let act = |it: &Noted| {
-        let (unit, outcome) = (it.unit.as_ref().map(ToString::to_string), it.outcome.name());
+        let unit = it.unit.as_ref().map(ToString::to_string);
+        let outcome = it.outcome.name();
         without_nulls(json!({ "what": it.what, "unit": unit, "outcome": outcome }))
     };
     let acts: Value = acts.iter().map(act).collect();

@@ -93,7 +93,8 @@ fn contests_text(outcomes: &[v1::Outcome]) -> String {
         .collect();
     let open_contests = outcomes.iter().filter(|it| it.can_change);
     let open_contests: Vec<String> = open_contests.map(|it| it.contest_name.clone()).collect();
-    let (count, total) = (open_contests.len(), outcomes.len());
+    let count = open_contests.len();
+    let total = outcomes.len();
     let verdict = match count {
         0 => format!("No open precinct can change the outcome of any of the {total} contests."),
         _ => format!(

@@ -96,7 +96,8 @@ impl Results {
         }
         let wording = snapshot.wording(output, &self.network).await;
         output.result("tally.results/v1", &snapshot, || {
-            let (wire, text) = (&snapshot.wire, snapshot.to_text(self.areas, &wording));
+            let wire = &snapshot.wire;
+            let text = snapshot.to_text(self.areas, &wording);
             self.contest
                 .with_hint(text, &wire.contest, &wire.other_contests)
         })

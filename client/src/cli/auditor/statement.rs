@@ -59,7 +59,8 @@ const READ_ERROR: &str = "cannot read the result from the log";
 impl PrintStatement {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let (log, state) = self.source.read(output, replay).await?;
-        let (view, zone) = (View::new(&state), self.zone().await);
+        let view = View::new(&state);
+        let zone = self.zone().await;
         let document = Document::read(&view, &log, &zone).or_fail(Exit::Failed, READ_ERROR)?;
         let mut document =
             document.ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))?;
@@ -75,8 +76,10 @@ impl PrintStatement {
         }
         let official = log.official;
         self.write(&pdf, &log)?;
-        let (file, hash) = (self.out.display(), tlog::sha256(&pdf).to_hex());
-        let (summary, outlook) = (&document.canvass.summary, &document.canvass.lead.outlook);
+        let file = self.out.display();
+        let hash = tlog::sha256(&pdf).to_hex();
+        let summary = &document.canvass.summary;
+        let outlook = &document.canvass.lead.outlook;
         let contests = &document.canvass.contests;
         let value = without_nulls(json!({
             "file": file.to_string(),

@@ -135,7 +135,8 @@ impl AmendElection {
     fn additions(&self, rules: &Rules, contest: Option<ContestId>) -> Outcome<Vec<Edit>> {
         let contest_rules = contest.and_then(|id| rules.part(id));
         let contest_rules = contest_rules.map_or(rules, AsRef::as_ref);
-        let (mut groups, mut edits) = (contest_rules.groups().to_vec(), Vec::new());
+        let mut groups = contest_rules.groups().to_vec();
+        let mut edits = Vec::new();
         for input in &self.add_candidate {
             if contest_rules.has_contests() {
                 let what = format!("the contest of `{input}` was not given");
@@ -229,7 +230,8 @@ fn find_id<'k, I: Clone + ToString + 'k>(
     input: &str,
     choices: impl Iterator<Item = (&'k I, &'k String)>,
 ) -> Outcome<I> {
-    let (words, mut matches) = (text::words(input), Vec::new());
+    let words = text::words(input);
+    let mut matches = Vec::new();
     for (id, name) in choices {
         if id.to_string() == input {
             return Ok(id.clone());
@@ -308,7 +310,8 @@ fn check_applicable(edits: &[Edit], election: &Election) -> Outcome<()> {
             .advise("`tally election show` lists the candidates and all earlier changes")
     };
     let latest = election.latest();
-    let (mut rules, mut roster) = (latest.rules().clone(), latest.roster().clone());
+    let mut rules = latest.rules().clone();
+    let mut roster = latest.roster().clone();
     let mut past_edits = election.edits().to_vec();
     for edit in edits {
         if let Some(owner) = edit.other_owner(&rules, &past_edits, text::words) {

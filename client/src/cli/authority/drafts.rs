@@ -125,7 +125,8 @@ impl MakeChairKeys {
     pub(crate) fn run(self, output: Output) -> Outcome {
         container::expect_lasting(&self.out)?;
         let roster = input_files::read_roster(&self.roster)?;
-        let (chairs, roll_file) = (self.out.join("chairs"), self.out.join("roll.txt"));
+        let chairs = self.out.join("chairs");
+        let roll_file = self.out.join("roll.txt");
         if chairs.exists() || roll_file.exists() {
             let what = format!("`{}` already contains chairs' keys", self.out.display());
             let advice = "give another folder; keys are never overwritten";

@@ -226,7 +226,8 @@ impl ImportOptions {
         {
             let precincts = options.precincts.sheet.get_or_insert(precincts);
             output.say(&format!("the precincts are read from the sheet `{precincts}`, and the contests from `{contests}`"));
-            (options.contests, contest_tab) = (Some(file.to_owned()), Some(contests));
+            options.contests = Some(file.to_owned());
+            contest_tab = Some(contests);
         }
         options.read_with(file, contest_tab.as_deref(), output)
     }

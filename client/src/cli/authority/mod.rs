@@ -358,7 +358,8 @@ fn print_result(output: Output, created: &Made, written: &Written) -> Outcome {
         .with("node_configs", &written.node_configs);
     output.result("tally.election/v1", &facts, || {
         let Plan { election, kind, .. } = &created.plan;
-        let (units, nodes) = (created.units.len(), created.plan.nodes.len());
+        let units = created.units.len();
+        let nodes = created.plan.nodes.len();
         let fingerprint = &created.fingerprint;
         format!("{election} ({kind}), {units} units, {nodes} nodes\nfingerprint {fingerprint}")
     })?;
@@ -426,7 +427,8 @@ impl ShowElection {
     fn run(self, output: Output) -> Outcome {
         let election = amendments::open_latest(&self.remote)?;
         let latest = election.latest();
-        let (rules, fingerprint) = (latest.rules(), Fingerprint::of(*election.genesis()));
+        let rules = latest.rules();
+        let fingerprint = Fingerprint::of(*election.genesis());
         let edits = election.edits().iter().map(|it| it.words(rules));
         let groups = rules.groups().iter().map(|group| group.id.as_str());
         let versions = election.versions().iter().map(|version| {

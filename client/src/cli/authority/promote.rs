@@ -124,7 +124,8 @@ impl PromoteRehearsal {
 
     fn live_plan(&self, output: Output, latest: &Version) -> Outcome<setup::Plan> {
         let zone = self.zone_flag.local_zone();
-        let (opens, closes) = (self.opens.resolve(&zone)?, self.closes.resolve(&zone)?);
+        let opens = self.opens.resolve(&zone)?;
+        let closes = self.closes.resolve(&zone)?;
         output.say(&hours_in_words(opens, closes, &self.opens.zone_or(&zone)));
         let opening = OpeningTime::new(Some(opens), zone);
         let rules = latest.rules().clone().with_first_results(None);

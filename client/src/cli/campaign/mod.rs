@@ -213,7 +213,8 @@ impl Compare {
         }
         let advice = "give a new name, or leave out --template to compare this file";
         file_io::expect_absent(&self.file, advice)?;
-        let (rules, roster) = (session.rules(), session.election.latest().roster());
+        let rules = session.rules();
+        let roster = session.election.latest().roster();
         let bytes = match contest {
             Some(contest_rules) => template_of(rules, roster, contest_rules),
             None => template(rules, roster),
@@ -292,7 +293,8 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
         let why = format!("they are of the election `{}`", results.election);
         return Err(unusable_results(why));
     }
-    let (rules, roster) = (election.latest().rules(), election.latest().roster());
+    let rules = election.latest().rules();
+    let roster = election.latest().roster();
     let mut added_units = Vec::new();
     let ids = results.units.iter().flat_map(|it| UnitId::parse(&it.unit));
     for id in ids.filter(|id| roster.unit(id).is_none()) {

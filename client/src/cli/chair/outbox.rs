@@ -185,7 +185,8 @@ impl Send {
         })?;
         let connections = self.reader.add_to(output, connections)?;
         let client = Client::new(connections, Arc::clone(&opened.election));
-        let (mut results, mut acts) = (Vec::new(), Vec::new());
+        let mut results = Vec::new();
+        let mut acts = Vec::new();
         for (name, note) in in_send_order(entries) {
             let leaf = Leaf::parse(&note).ok();
             let result = match self.confirm_send(output, &client, leaf.as_ref()).await? {

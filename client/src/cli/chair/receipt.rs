@@ -306,7 +306,8 @@ fn figures_text(leaf: &Leaf, election: &receipt::Election) -> String {
     let Leaf::Submission(submission) = leaf else {
         return String::new();
     };
-    let (roster, rules) = (election.latest().roster(), election.latest().rules());
+    let roster = election.latest().roster();
+    let rules = election.latest().rules();
     let unit = roster.unit(&submission.unit);
     unit.map_or_default(|unit| describe::summary(rules, unit, &submission.figures.worksheet))
 }
@@ -354,7 +355,8 @@ impl ShowReceipt {
         let checkpoint = receipt.checkpoint();
         let kind = Leaf::parse_entry(receipt.entry()).map(|(leaf, _)| leaf.kind().to_string());
         let code = receipt.code().to_string();
-        let (index, size) = (receipt.index(), checkpoint.checkpoint().size);
+        let index = receipt.index();
+        let size = checkpoint.checkpoint().size;
         let hash = receipt.leaf_hash().to_hex();
         let origin = &checkpoint.checkpoint().origin;
         let entry = String::from_utf8_lossy(receipt.entry());

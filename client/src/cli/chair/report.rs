@@ -62,7 +62,8 @@ impl ReportSession {
         sheet: Option<&Path>,
         unit: Option<String>,
     ) -> Outcome<ReportSession> {
-        let (photos, channel) = (signing.photos, signing.channel);
+        let photos = signing.photos;
+        let channel = signing.channel;
         let voucher = signing.voucher.read(output, channel, sheet)?;
         check_channel(channel, voucher.as_ref(), &photos)?;
         let session = signing.signers.open(output).await?;
@@ -264,7 +265,8 @@ impl ReportSession {
     /// Shows the findings and asks whether to send the sheet. Without a terminal, a sheet that contradicts the rules is
     /// sent only with `--yes`.
     fn confirm(&self, worksheet: &Worksheet) -> Outcome<Vec<Finding>> {
-        let (output, options) = (self.session.prompt_output(), &self.session.options);
+        let output = self.session.prompt_output();
+        let options = &self.session.options;
         let rules = self.session.rules();
         let findings = caucus::findings(&self.unit, rules, worksheet);
         let has_error = findings.iter().any(|it| it.severity() == Severity::Error);

@@ -48,7 +48,8 @@ pub(super) fn units_with_later_cards(folder: &Folder) -> Outcome<BTreeSet<UnitId
 /// A rehearsal's roster and rules with its amendments and added precincts.
 pub(super) fn roster_and_rules(output: Output, folder: &Folder) -> Outcome<(Roster, Rules)> {
     let election = trust::open_at(&folder.path("bundle"), None)?.election;
-    let (roster, rules) = (election.latest().roster(), election.latest().rules());
+    let roster = election.latest().roster();
+    let rules = election.latest().rules();
     let changes = read_lasting_acts(folder)?;
     let added = added_units(changes.iter().map(|(_, leaf)| leaf));
     for unit in &added {

@@ -90,7 +90,8 @@ pub(super) async fn send(
     session: &SigningSession,
     enrolments: Vec<Enrolment>,
 ) -> Outcome<SendOutcome> {
-    let (mut people, mut exit) = (Vec::with_capacity(enrolments.len()), Exit::Done);
+    let mut people = Vec::with_capacity(enrolments.len());
+    let mut exit = Exit::Done;
     for enrolment in enrolments {
         match session.sign_and_send(&enrolment.leaf).await? {
             // If the nodes refuse one key, continue with the others.
@@ -144,7 +145,8 @@ async fn fetch_offered_keys(desks: &Desks, session: &SigningSession) -> Outcome<
     // An empty list changes nothing; its signature proves that a registrar asks.
     let empty_staff_lists = notes_of(&session.election, &[], registrar)
         .or_fail(Exit::Usage, "this cannot be signed")?;
-    let (mut answers, mut refusal) = (Vec::new(), None);
+    let mut answers = Vec::new();
+    let mut refusal = None;
     for request in &empty_staff_lists {
         for answer in desks.ask_each(request).await {
             match answer {

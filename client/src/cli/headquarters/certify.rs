@@ -105,7 +105,8 @@ async fn newest_totals(connections: &Connections, tree_size: u64) -> Outcome<Cer
     let mut end = tree_size;
     while end > 0 {
         let from = end.saturating_sub(PAGE_SIZE);
-        let (mut next, mut newest) = (from, None);
+        let mut next = from;
+        let mut newest = None;
         // A node returns fewer entries at a time if they are long.
         while next < end {
             let page = fetch_entries(connections, next, end.saturating_sub(next)).await?;

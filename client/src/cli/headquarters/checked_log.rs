@@ -84,7 +84,8 @@ fn change_text<T: Tables>(
         .filter_map(ledger::card_number)
         .collect();
     let figures = |head: Option<_>| head.map_or(Ok(None), |head| view.figures_of(&head));
-    let (before, after) = (change.before.head, change.after.head);
+    let before = change.before.head;
+    let after = change.after.head;
     let is_accepted = change.deeds.contains(&UnitEvent::Accepted);
     let is_listed = match cards.as_slice() {
         [] => before.is_some() && before != after && leaf.kind == receipt::LeafKind::Submission,
@@ -100,7 +101,8 @@ fn change_text<T: Tables>(
     ) else {
         return Ok(None);
     };
-    let (rules, before) = (rules.of_unit(&unit.unit), figures(before)?);
+    let rules = rules.of_unit(&unit.unit);
+    let before = figures(before)?;
     let wording = Wording::from_rules(rules);
     let cells = after.cells().iter().filter_map(|(cell, new)| {
         let name = describe::cell(rules, cell, &wording);
@@ -124,7 +126,9 @@ fn change_text<T: Tables>(
         [] => "the precinct's card or a key file".to_owned(),
         numbers => format!("card {}", numbers.join(" and card ")),
     };
-    let (name, id, index) = (unit.unit.name, unit.unit.id, leaf.leaf.index);
+    let name = unit.unit.name;
+    let id = unit.unit.id;
+    let index = leaf.leaf.index;
     Ok(Some(format!(
         "  {name} ({id}), entry {index}, {who}, {how}{cells}"
     )))

@@ -122,7 +122,8 @@ async fn check_preconditions(
     desks: &Desks,
     earlier_signers: usize,
 ) -> Outcome<()> {
-    let (desk_states, options) = (desks.each().await, &session.options);
+    let desk_states = desks.each().await;
+    let options = &session.options;
     let refusal_reasons: Option<Vec<String>> = desk_states
         .into_iter()
         .map(|state| state.still_open)
@@ -147,7 +148,8 @@ async fn offer_to_save(
     desks: &Desks,
     folder_flag: Option<PathBuf>,
 ) -> Outcome<()> {
-    let (output, options) = (session.output, &session.options);
+    let output = session.output;
+    let options = &session.options;
     let question =
         "Some organisations must keep the photographs of sheets. Save them by precinct first?";
     let folder = match folder_flag {
@@ -161,7 +163,8 @@ async fn offer_to_save(
         None => return Ok(()),
     };
     let count = photographs::save(session, desks, &folder).await?;
-    let (count_text, folder) = (counted(count, "photograph"), folder.display());
+    let count_text = counted(count, "photograph");
+    let folder = folder.display();
     session.explain(&format!(
         "saved {count_text} in `{folder}`, which only you can open; they may show names"
     ));

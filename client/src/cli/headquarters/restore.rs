@@ -87,7 +87,8 @@ impl RestoreData {
             restore_photographs(&uploader, images, &reported, &mut counts).await?;
         }
         output.result("tally.headquarters-restored/v1", &counts, || {
-            let (lists, known) = (counts.lists, counts.known);
+            let lists = counts.lists;
+let known = counts.known;
             let queued = counts.photographs;
             format!(
                 "{lists} lists of cards work again; {queued} photographs are in headquarters' queue, {known} were already there"

@@ -143,7 +143,8 @@ fn split_notes(bytes: &[u8]) -> Vec<Vec<u8>> {
 }
 
 async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
-    let (election, leaf) = (&session.election, &acts.first.leaf);
+    let election = &session.election;
+    let leaf = &acts.first.leaf;
     let is_of_election = |act: &PendingAct| act.leaf.is_of(election.id(), election.genesis());
     if !acts.all().all(is_of_election) {
         return Err(

@@ -71,7 +71,8 @@ impl SecondPagesFlag {
     /// Both addresses. It warns if they are not fit for a live election.
     pub(crate) fn addresses(&self, first: &str, election: &Election) -> Outcome<CardAddresses> {
         let trim = |address: &str| address.trim_end_matches('/').to_owned();
-        let (first, second) = (trim(first), self.second_pages.as_deref().map(trim));
+        let first = trim(first);
+        let second = self.second_pages.as_deref().map(trim);
         if let Some(second) = &second
             && second.eq_ignore_ascii_case(&first)
         {

@@ -155,7 +155,8 @@ pub(super) async fn fetch_trace(
         return connections.any(ask).await;
     }
     // One node may have old data, so a majority is asked if it answers, and the newest answer counts.
-    let (mut answers, nodes) = (Vec::new(), connections.addresses().count());
+    let mut answers = Vec::new();
+    let nodes = connections.addresses().count();
     let answer = connections.any_that(ask, |trace| {
         answers.push(trace);
         let too_few = || Trouble::Unavailable("too few nodes have answered".to_owned());

@@ -167,7 +167,8 @@ fn sheet_lines(rules: &Rules, figures: &AttestedFigures, wording: &Wording) -> V
         let number = sheet.get(&Cell::total(column.id)).map(cell_text);
         row(&column.name, number.unwrap_or_default())
     };
-    let (full_sheet, form) = (&figures.worksheet, rules.form());
+    let full_sheet = &figures.worksheet;
+    let form = rules.form();
     let precinct_totals = form.room().iter().map(|it| total_row(full_sheet, it));
     let mut lines: Vec<String> = precinct_totals.collect();
     let contests = rules.parts();
@@ -397,7 +398,8 @@ impl Describer<'_> {
     fn with_sheet(&self, mut lines: Vec<String>, figures: &AttestedFigures) -> Vec<String> {
         lines.extend(sheet_lines(self.rules(), figures, self.wording));
         for file in &figures.evidence {
-            let (media_type, hash) = (file.media_type.as_str(), file.hash.to_hex());
+            let media_type = file.media_type.as_str();
+            let hash = file.hash.to_hex();
             let text = format!("{media_type}, {} bytes, sha256 {hash}", file.bytes);
             lines.push(row("evidence", text));
         }
@@ -416,7 +418,8 @@ impl Describer<'_> {
                 into,
                 delegates,
             } => {
-                let (from, into) = (self.unit(from), self.unit(into));
+                let from = self.unit(from);
+                let into = self.unit(into);
                 match (self.rules().award(), delegates.get()) {
                     (Some(_), _) => format!(
                         "{from} meets together with {into}, which elects {} from now on",

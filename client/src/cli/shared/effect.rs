@@ -136,7 +136,9 @@ impl EffectView<'_> {
         };
         let mut rows = vec!["The state now:".to_owned()];
         rows.extend(self.unit_rows());
-        let (reported, units, review) = (night.reported, night.units, night.under_review);
+        let reported = night.reported;
+        let units = night.units;
+        let review = night.under_review;
         let progress = format!("{reported} of {units} precincts, {review} under review");
         rows.push(row("reported", progress));
         rows.push(row("published", published_text(night)));
@@ -162,7 +164,9 @@ impl EffectView<'_> {
 }
 
 fn total_row(total: &v1::TotalEffect) -> String {
-    let (name, before, after) = (&total.name, &total.before, &total.after);
+    let name = &total.name;
+    let before = &total.before;
+    let after = &total.after;
     let national = match (total.national_before, total.national_after) {
         (old, new) if old == new && before == after => {
             return row("total", format!("{name} {after}"));
@@ -226,7 +230,8 @@ fn night_changes(before: &NightState, after: &NightState, wording: &Wording) -> 
 }
 
 fn published_text(night: &NightState) -> String {
-    let (published, reported) = (night.published, night.reported);
+    let published = night.published;
+    let reported = night.reported;
     format!("{published} of {reported} reported precincts")
 }
 

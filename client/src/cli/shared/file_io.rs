@@ -15,7 +15,8 @@ use super::{Advise, Exit, Failure, OrFail, Outcome, Output};
 /// Reads all bytes of a file; `-` is standard input.
 pub(crate) fn read(path: &Path) -> Outcome<Vec<u8>> {
     read_input(path).or_unreadable(path)?.ok_or_else(|| {
-        let (path, max_mib) = (path.display(), LARGEST_INPUT >> 20);
+        let path = path.display();
+        let max_mib = LARGEST_INPUT >> 20;
         Failure::usage(format!("`{path}` is larger than {max_mib} MiB"))
             .advise("check that it is the right file; no file of an election is so large")
     })

@@ -25,7 +25,8 @@ impl Progress {
     pub(crate) fn start(output: Output, step: &str, items: usize, noun: &str) -> Self {
         let (running, stop_signal) = mpsc::channel();
         let done = Arc::new(AtomicUsize::new(0));
-        let (step, counter) = (format!("{step} {items} {noun}"), Arc::clone(&done));
+        let step = format!("{step} {items} {noun}");
+        let counter = Arc::clone(&done);
         let start = Instant::now();
         let report = move || {
             while stop_signal.recv_timeout(REPORT_INTERVAL) == Err(RecvTimeoutError::Timeout) {

@@ -100,12 +100,14 @@ fn ask_contests(
         for column in rules.form().columns() {
             for group in contest_rules.groups() {
                 let qualified_id = contest_rules.whole_group(&group.id);
-                let (id, name) = (qualified_id, group.name.clone());
+                let id = qualified_id;
+                let name = group.name.clone();
                 ask_cell(prompter, &mut raw, &caucus::Group { id, name }, column)?;
                 save(&raw)?;
             }
         }
-        let (id, name) = (contest.id.row(), contest.name.clone());
+        let id = contest.id.row();
+        let name = contest.name.clone();
         let contest_row = caucus::Group { id, name };
         for column in contest_rules.per_contest_columns() {
             ask_cell(prompter, &mut raw, &contest_row, column)?;

@@ -366,7 +366,8 @@ impl SigningSession {
             .with("signers_needed", signers.needed)
             .with("text", leaf.text());
         self.output.result("tally.planned/v1", &facts, || {
-            let (description, signers) = (description.join("\n"), signers.describe());
+            let description = description.join("\n");
+let signers = signers.describe();
             format!("{description}\nwould be signed by {signers}; nothing was signed and nothing was sent")
         })
     }

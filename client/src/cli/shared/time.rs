@@ -91,7 +91,8 @@ pub(crate) fn zoned(time: &LocalTime) -> Option<ZonedDateTime> {
 
 /// Tells a person which opening and closing time a command understood.
 pub(crate) fn hours_in_words(opens: UnixSeconds, closes: UnixSeconds, zone: &TimeZone) -> String {
-    let (opens, closes) = (in_words(opens, zone), in_words(closes, zone));
+    let opens = in_words(opens, zone);
+    let closes = in_words(closes, zone);
     format!("opens   {opens}\ncloses  {closes}")
 }
 

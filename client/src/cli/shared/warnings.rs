@@ -49,7 +49,8 @@ pub(crate) fn failure(warning: &Warning, wording: &Wording) -> Failure {
 }
 
 fn sentence(warning: &Warning, wording: &Wording) -> String {
-    let (text, time) = (&warning.text, UnixSeconds::new(warning.time));
+    let text = &warning.text;
+    let time = UnixSeconds::new(warning.time);
     if warning.is(Code::BeforePlannedTime) {
         let planned_time = wording.time(time);
         format!("this is EARLY: the release is planned for {planned_time}")

@@ -7,7 +7,8 @@ use crate::health::observation::{Comparison, Observation, SiteProbe};
 use crate::health::verdict::{State, Verdict};
 
 pub(crate) fn encode(observation: &Observation, verdict: &Verdict) -> String {
-    let (external, comparisons) = (&observation.external, &observation.comparisons);
+    let external = &observation.external;
+    let comparisons = &observation.comparisons;
     let card_sites = || external.card_sites.iter().flatten();
     let diff_series = |it: &Comparison| (String::new(), it.differs().into());
     let results_age = external.results_age.iter();

@@ -52,6 +52,7 @@ fn write_section(f: &mut fmt::Formatter<'_>, title: &str, rows: &[Row]) -> fmt::
 }
 
 fn write_row(f: &mut fmt::Formatter<'_>, name: &str, badge: Badge, message: &str) -> fmt::Result {
-    let (mark, label) = (badge.state.mark(), badge.label);
+    let mark = badge.state.mark();
+    let label = badge.label;
     writeln!(f, "  {name:<21} {mark} {label:<16} {message}")
 }

@@ -62,7 +62,8 @@ impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.state.mark(), self.headline)?;
         for problem in &self.problems {
-            let (message, runbook) = (&problem.message, problem.runbook);
+            let message = &problem.message;
+            let runbook = problem.runbook;
             write!(
                 f,
                 "\n  {message}\n    What to do: ops/runbooks/{runbook}.md"

@@ -161,7 +161,8 @@ pub fn restartable(view: &View) -> Vec<String> {
     };
     let voters = || leader.status.members.iter().filter(|member| member.voter);
     let is_caught_up = |member: &&_| view::is_near(leader.status, member);
-    let (total, synced) = (voters().count(), voters().filter(is_caught_up).count());
+    let total = voters().count();
+    let synced = voters().filter(is_caught_up).count();
     let keeps_majority =
         |member: &&_| synced.saturating_sub(usize::from(is_caught_up(member))) > total / 2;
     let mut stoppable: Vec<_> = voters().filter(keeps_majority).collect();
@@ -225,7 +226,8 @@ fn check_margin(view: &View) -> Check {
     let responding_ids: Vec<&str> = responding_ids.map(|member| member.name.as_str()).collect();
     let responding = responding_ids.len();
     let linked = links::largest_linked(view, &responding_ids).len();
-    let (total, needed) = (voters().count(), voters().count() / 2 + 1);
+    let total = voters().count();
+    let needed = voters().count() / 2 + 1;
     let impact = if responding < needed || health::blackout(view).is_some() {
         "reporting has stopped"
     } else if linked < responding {
@@ -290,7 +292,8 @@ fn check_certificates(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>
     let min_expiry = now.get().saturating_add(limits::CERTIFICATE_SECONDS);
     let problems = view.statuses().filter_map(|status| {
         let expiry = status.certificate_expires?;
-        let (node, day) = (&status.node, format_day(expiry));
+        let node = &status.node;
+        let day = format_day(expiry);
         if expiry < now.get() {
             return Some(format!("a certificate of {node} expired on {day}"));
         }
@@ -330,7 +333,9 @@ fn check_versions(view: &View) -> Check {
 fn check_upgrades(view: &View) -> Check {
     let problems = view.responding().filter_map(|node| {
         let status = node.status;
-        let (id, running, installed) = (&status.node, &status.version, &status.installed_build);
+        let id = &status.node;
+        let running = &status.version;
+        let installed = &status.installed_build;
         if installed.is_empty() {
             return None;
         }
@@ -487,7 +492,9 @@ mod tests {
     fn checkup_accepts_nodes_that_do_not_report_on_their_machines() {
         let mut nodes = three(&[]);
         for node in &mut nodes {
-            (node.time, node.free_bytes, node.certificate_expires) = (None, None, None);
+            node.time = None;
+            node.free_bytes = None;
+            node.certificate_expires = None;
         }
         assert_eq!(problems(&view(nodes)), []);
     }

@@ -36,7 +36,9 @@ fn connection_faults(view: &View) -> Vec<String> {
     let mut faults = Vec::new();
     for status in view.statuses() {
         for member in status.members.iter().filter(|member| !member.unreached) {
-            let (from, to, why) = (&status.node, &member.name, &member.connection_error);
+            let from = &status.node;
+            let to = &member.name;
+            let why = &member.connection_error;
             let is_unexplained = view.node(to).is_ok_and(|it| is_valid(it.status));
             if !why.is_empty() && is_unexplained && is_valid(status) {
                 faults.push(format!("{from} can open no new connection to {to}: {why}"));

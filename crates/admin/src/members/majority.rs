@@ -69,7 +69,8 @@ impl Voters {
         let mut working: Vec<&str> = working.map(|member| member.name.as_str()).collect();
         working.sort_by_key(|id| *id != status.node);
         let linked = links::largest_linked(view, &working);
-        let (mut healthy, mut others) = (Vec::new(), Vec::new());
+        let mut healthy = Vec::new();
+        let mut others = Vec::new();
         for member in voters() {
             let unlinked = (!linked.contains(&member.name.as_str())).then_some("has a broken link");
             match problem(member).or(unlinked) {
@@ -88,7 +89,8 @@ impl Voters {
     /// sick node still votes until it stops. A healthy node is not replaced while another is missing, because the
     /// majority would depend on the new node alone.
     pub fn is_endangered_by(&self, loss: Loss, id: &str) -> bool {
-        let (remaining, total) = (self.healthy.len().saturating_sub(1), self.count());
+        let remaining = self.healthy.len().saturating_sub(1);
+        let total = self.count();
         let mut others = self.others.iter();
         if others.any(|(other, problem)| {
             other == id && ![NOT_RESPONDING, NO_ANSWER_TO_LEADER].contains(problem)

@@ -140,7 +140,8 @@ impl Controls<'_> {
 
     /// Waits until the spare votes and the old node does not. The leader arranges this.
     async fn wait_for_vote(&self, replacement: &Replacement) -> Result<(), Error> {
-        let (old_node, spare) = (&replacement.out, &replacement.by);
+        let old_node = &replacement.out;
+        let spare = &replacement.by;
         let poll = async || {
             let view = self.led().await?;
             let leader = view.leader()?;
@@ -174,7 +175,8 @@ impl Controls<'_> {
         replacement: &Replacement,
         signers: &[SignerKey],
     ) -> Result<Manifest, Error> {
-        let (old_node, spare) = (&replacement.out, &replacement.by);
+        let old_node = &replacement.out;
+        let spare = &replacement.by;
         let has_node =
             |version: &Manifest, id: &str| version.nodes.iter().any(|it| it.id.as_str() == id);
         let is_swap =

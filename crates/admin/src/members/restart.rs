@@ -155,7 +155,8 @@ impl Controls<'_> {
         let Some(other) = others.find(|it| it.status.node == id) else {
             return Ok(node);
         };
-        let (address, duplicate) = (node.address, other.address);
+        let address = node.address;
+        let duplicate = other.address;
         Err(Error::FalseNode(format!(
             "{address} and {duplicate} both answer as node `{id}`"
         )))

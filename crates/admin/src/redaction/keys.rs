@@ -22,7 +22,8 @@ pub(super) fn redact_pem(text: &str) -> String {
     let mut output = String::with_capacity(text.len());
     let mut in_block = false;
     for line in text.split_inclusive('\n') {
-        let (begins, ends) = (is_boundary(line, PEM_BEGIN), is_boundary(line, PEM_END));
+        let begins = is_boundary(line, PEM_BEGIN);
+        let ends = is_boundary(line, PEM_END);
         if ends && !begins && !in_block {
             output.clear();
         }

@@ -64,7 +64,8 @@ struct CheckoutFiles;
 static BUILT_BY_CARGO: LazyLock<BTreeMap<&str, PageFile>> = LazyLock::new(|| {
     let files: &[(&str, &'static [u8])] = &include!(concat!(env!("OUT_DIR"), "/files.rs"));
     let hashed = files.iter().map(|&(name, data)| {
-        let (hash, data) = (tlog::sha256(data), Cow::Borrowed(data));
+        let hash = tlog::sha256(data);
+        let data = Cow::Borrowed(data);
         (name, PageFile { data, hash })
     });
     hashed.collect()

@@ -101,7 +101,8 @@ impl CheckSide {
     }
 
     pub(super) fn from_sheet(unit: &Unit, rules: &Rules, worksheet: &Worksheet, sum: &Sum) -> Self {
-        let (total, is_split) = (worksheet.total(sum), rules.is_split_in(unit));
+        let total = worksheet.total(sum);
+        let is_split = rules.is_split_in(unit);
         if rules.method().marks() == 1 && !is_split {
             return Self::exactly(total);
         }
@@ -135,7 +136,8 @@ fn run_check(
     side: impl Fn(&Sum) -> CheckSide,
     group: Option<&GroupId>,
 ) -> Option<Finding> {
-    let (left, right) = (side(&check.left), side(&check.right));
+    let left = side(&check.left);
+    let right = side(&check.right);
     let is_larger = left.min > right.max;
     let overlaps = !is_larger && right.min <= left.max;
     let (passes, demand) = match check.relation {
@@ -150,7 +152,8 @@ fn run_check(
         Weight::Must => FindingCode::Must,
         Weight::Should => FindingCode::Should,
     };
-    let (left, right) = (left.describe(is_larger), right.describe(!is_larger));
+    let left = left.describe(is_larger);
+    let right = right.describe(!is_larger);
     let detail = alloc::format!(
         "{} {left}, {} {right}: {demand}",
         rules.form().names(&check.left),

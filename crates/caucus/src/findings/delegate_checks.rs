@@ -33,7 +33,8 @@ impl SheetFacts<'_> {
         for row in &self.rows {
             let mut report = |code| {
                 let cells = award_cells(row.group);
-                let (size, count) = (row.final_size, row.reported);
+                let size = row.final_size;
+                let count = row.reported;
                 let detail = alloc::format!("final {size}, needed {needed}, {count} delegates");
                 findings.push(Finding::new(code, cells, detail));
             };

@@ -57,7 +57,8 @@ pub(super) fn can_change(
         let free = units.map(|it| worth(it, it.max_votes().unwrap_or(0)));
         extreme_cases(votes, &widths, &free.sum())
     };
-    let (rule, statewide) = (&fixed.rule, cases_in(None, &fixed.statewide));
+    let rule = &fixed.rule;
+    let statewide = cases_in(None, &fixed.statewide);
     let winners: BTreeSet<Option<&GroupId>> =
         statewide.iter().map(|votes| rule.winner(votes)).collect();
     if winners.iter().any(Option::is_some) {
@@ -99,7 +100,8 @@ fn raised(mut votes: Votes, id: &GroupId, gain: &Sde) -> Votes {
 /// The allocations must have the same base, and if the order decides the rounding, the same order.
 fn outcomes_differ(rule: &DelegateRule, extreme_cases: &BTreeSet<Votes>, seats: Delegates) -> bool {
     let outcomes = extreme_cases.iter().map(|votes| {
-        let (allocation, qualified) = (rule.allocate(votes, seats), rule.qualified(votes));
+        let allocation = rule.allocate(votes, seats);
+        let qualified = rule.qualified(votes);
         let groups = || qualified.iter().map(|(group, _)| *group);
         let base: BTreeSet<&GroupId> = groups().filter(|_| rule.threshold.is_some()).collect();
         let is_ordered = rule.rounding == DelegateRounding::UpFromTop;

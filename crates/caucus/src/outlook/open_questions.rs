@@ -68,7 +68,9 @@ pub(super) struct OpenPool<'a> {
 impl<'a> OpenUnit<'a> {
     /// The unit, if something is open about it.
     pub(super) fn new(rules: &Rules, state: &UnitState<'a>, claims: &ClaimsByUnit) -> Option<Self> {
-        let (unit, worksheet, claims) = (state.unit, state.worksheet, claims.get(&state.unit.id));
+        let unit = state.unit;
+        let worksheet = state.worksheet;
+        let claims = claims.get(&state.unit.id);
         let result_columns = rules.form().result();
         let results = |sheet: Option<&Worksheet>| -> Vec<u64> {
             let result = |id| sheet.map_or(0, |it| it.of_group(result_columns, id));

@@ -46,7 +46,8 @@ pub fn lead_and_delegates_can_change(
 impl OutlookInput<'_> {
     pub(super) fn with_outcome(&self, mut outlook: Outlook) -> Outlook {
         let area = outlook.contest.clone();
-        let (results, open) = (self.results, self.open_precincts(&area));
+        let results = self.results;
+        let open = self.open_precincts(&area);
         let ranking = match &area {
             OutlookArea::Statewide => Ranking::of(self.rules, &results.statewide, &[]),
             OutlookArea::District(id) => {

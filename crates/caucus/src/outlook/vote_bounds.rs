@@ -59,7 +59,8 @@ impl VoteBounds<'_> {
     }
 
     fn is_decided(&self) -> bool {
-        let (method, candidates) = (self.ranking.method(), self.ranking.candidates());
+        let method = self.ranking.method();
+        let candidates = self.ranking.candidates();
         let ranges: Vec<(u64, u64)> = candidates.iter().map(|it| self.range(it, 1)).collect();
         let [least_needed, most_needed] = self.needed;
         if let Some(yes_line) = self.ranking.in_favour() {

@@ -71,7 +71,8 @@ impl DistrictId {
 
     /// The one of these districts that a word names, by its id or else by its number.
     pub fn find<'d>(word: &str, districts: &[&'d Self]) -> Option<&'d Self> {
-        let (all, number) = (districts.iter().copied(), Self::number_in(word));
+        let all = districts.iter().copied();
+        let number = Self::number_in(word);
         let mut same_number = all
             .clone()
             .filter(|id| number.is_some() && Self::number_in(id.as_str()) == number);
@@ -131,10 +132,8 @@ impl DelegateRule {
         let [takes_all, threshold] =
             [self.takes_all, self.threshold].map(|it| it.map(Needs::in_words));
         let condition = threshold.map(|it| format!(" with {it} of the votes{location}"));
-        let (who, proportion) = (
-            condition.unwrap_or_default(),
-            "share them in proportion to their votes",
-        );
+        let who = condition.unwrap_or_default();
+        let proportion = "share them in proportion to their votes";
         let division = match self.rounding {
             DelegateRounding::LargestFraction => format!(
                 "{start} candidates{who} {proportion}. Each gets her whole delegates, and the largest fractions get the rest"

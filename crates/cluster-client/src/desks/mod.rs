@@ -321,7 +321,8 @@ fn sign_as_lists<T: Clone, S: Signable>(
     make_list: impl Fn(Vec<T>) -> S,
     key: &SignerKey,
 ) -> Result<Vec<String>, NoteError> {
-    let (mut notes, mut chunk) = (Vec::new(), Vec::new());
+    let mut notes = Vec::new();
+    let mut chunk = Vec::new();
     for item in items {
         chunk.push(item);
         if chunk.len() > 1 && text_to_sign(&make_list(chunk.clone())).len() > MAX_LIST_BYTES {

@@ -8,7 +8,8 @@ use headquarters::Offer;
 /// once, however often it names a key.
 pub fn compare(node_offers: &[Vec<Offer>], majority: usize) -> (Vec<Offer>, Vec<(Offer, usize)>) {
     let mut visited: Vec<&Offer> = Vec::new();
-    let (mut agreed, mut minority_offers) = (Vec::new(), Vec::new());
+    let mut agreed = Vec::new();
+    let mut minority_offers = Vec::new();
     for offer in node_offers.iter().flatten() {
         if visited.contains(&offer) {
             continue;

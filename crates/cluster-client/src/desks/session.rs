@@ -44,7 +44,8 @@ impl Session {
     ) -> Result<Self, NotDone> {
         let time = desks.desk(None).await?.time;
         let time = time.unwrap_or_else(|| SystemClock::start().unix().get().saturating_mul(1_000));
-        let (card_signer, key) = (card_key(card), session_key(SystemRandom.seed()));
+        let card_signer = card_key(card);
+        let key = session_key(SystemRandom.seed());
         let token = b64::encode(SystemRandom.seed());
         let code = card.to_string();
         let new_session = NewSession {

@@ -22,7 +22,8 @@ pub fn header(election: &Election, random: &mut impl Random, now: UnixSeconds) -
 /// The address that opens a chair's page with her key. The secret comes after the `#`, so the browser
 /// never sends it. With the fingerprint, the page can verify the election without trusting a node.
 pub fn page_of(base_url: &str, key: &SignerKey, fingerprint: Fingerprint) -> String {
-    let (page, secret) = (address_of(base_url), key.to_secret_text());
+    let page = address_of(base_url);
+    let secret = key.to_secret_text();
     format!("{page}#{secret}&election={fingerprint}")
 }
 

@@ -40,7 +40,8 @@ impl<'de, N: Written> Deserialize<'de> for Rows<N> {
 impl<N> Rows<N> {
     /// The parsers of TOML and JSON limit the depth.
     fn add(&mut self, id: String, table: Table<N>) -> Result<(), String> {
-        let (mut row, mut has_tables) = (Row::new(), false);
+        let mut row = Row::new();
+        let mut has_tables = false;
         for (key, entry) in table {
             match entry {
                 Entry::Cell(cell) => row.extend(cell.map(|cell| (key, cell))),

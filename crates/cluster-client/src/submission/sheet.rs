@@ -253,7 +253,8 @@ fn blank_table(contest_rules: &Rules) -> String {
         let _ = writeln!(text, "{} = 0  # {}", column.id, column.name);
     }
     for Group { id, name } in clashing_groups {
-        let (qualified_id, zeros) = (contest_rules.whole_group(id), zeros.join("\n"));
+        let qualified_id = contest_rules.whole_group(id);
+        let zeros = zeros.join("\n");
         let _ = writeln!(text, "\n[groups.\"{qualified_id}\"]  # {name}\n{zeros}");
     }
     text

@@ -29,7 +29,8 @@ impl Written for i64 {
 /// JSON with spaces in place of the `.0` of numbers such as `1050.0`, which programs for tables write. After parsing,
 /// `7.0` could not be told from `7.000`, which may mean 7000.
 pub(crate) fn without_point_zero(json: &str) -> String {
-    let (mut is_quoted, mut is_escaped) = (false, false);
+    let mut is_quoted = false;
+    let mut is_escaped = false;
     let mut plain = String::with_capacity(json.len());
     for character in json.chars() {
         if !is_quoted

@@ -105,14 +105,16 @@ impl Score {
         receipts: ReceiptsCheck,
         totals: Option<TotalsCheck>,
     ) -> Self {
-        let (done, left_out) = (journal.steps(), journal.left_out());
+        let done = journal.steps();
+        let left_out = journal.left_out();
         let units = played_units(plan, journal, records);
         let results = || done.values().map(|(_, step)| *step);
         let waits = || results().filter_map(|step| step.leaf.map(|_| step.took_ms));
         let count = |predicate: fn(&StartedUnit<'_>) -> bool| {
             units.iter().filter(|unit| predicate(unit)).count()
         };
-        let (mut true_sheets, mut reports) = (Vec::new(), Vec::new());
+        let mut true_sheets = Vec::new();
+        let mut reports = Vec::new();
         for StartedUnit { plan, record, .. } in &units {
             true_sheets.push((&plan.unit, &plan.paper));
             reports.extend(record.current().map(|sheet| (&plan.unit, sheet)));

@@ -63,7 +63,8 @@ impl TotalsCheck {
 
 /// The number of all published reports, and their sums in one contest.
 fn sum_reports(records: &Records, part: &Rules) -> (usize, Sums) {
-    let (mut reports, mut sums) = (0, Sums::new());
+    let mut reports = 0;
+    let mut sums = Sums::new();
     for unit in records.roster.units() {
         let record = records.units.get(&unit.id).filter(|it| it.is_published);
         let Some(sheet) = record.and_then(|record| record.current()) else {

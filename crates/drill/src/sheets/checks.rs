@@ -41,7 +41,8 @@ fn adjust(
     free_cells: &[Cell],
 ) -> Option<(Cell, u64)> {
     let value = |sum| row.map_or_else(|| sheet.total(sum), |group| sheet.of_group(sum, group));
-    let (left, right) = (value(&check.left), value(&check.right));
+    let left = value(&check.left);
+    let right = value(&check.right);
     let (smaller, larger, margin) = match check.relation {
         Relation::AtMost if left > right => (&check.right, &check.left, random.below(left)),
         Relation::Equal if left > right => (&check.right, &check.left, 0),

@@ -55,7 +55,8 @@ fn extra_marks(
     let groups = part.groups().iter().enumerate();
     for (first_mark, group) in groups.filter(|(_, it)| !it.id.is_abstention()) {
         for _ in 0..sheet.of_group(part.form().result(), &group.id) {
-            let (mut weights, mut marked) = (strengths.clone(), first_mark);
+            let mut weights = strengths.clone();
+            let mut marked = first_mark;
             for _ in 1..random.between(1, part.method().marks().into()) {
                 weights.get_mut(marked).map(std::mem::take);
                 let Some(next) = random.weighted(&weights) else {

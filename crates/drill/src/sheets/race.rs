@@ -69,7 +69,8 @@ impl<'r> SeatRace<'r> {
     /// Moves votes between the two, until the tested one is near the threshold. With several marks that could give it
     /// more votes than ballots, so those sheets stay.
     pub(super) fn approach_threshold(&self, sheets: &mut [(Unit, Worksheet)]) {
-        let (rules, method) = (self.rules, self.rules.method());
+        let rules = self.rules;
+        let method = self.rules.method();
         let column = rules.form().result().columns().next();
         let (Some(threshold), 1, Some(column)) = (method.needs(), method.marks(), column) else {
             return;
@@ -77,7 +78,8 @@ impl<'r> SeatRace<'r> {
         let yes_group = rules.answer_in_favour().map(|it| rules.whole_group(&it.id));
         let mut pair = [&self.ahead, &self.behind];
         pair.sort_by_key(|group| Some(*group) != yes_group.as_ref());
-        let (mut base_votes, mut tested_group_votes) = (0, 0_u64);
+        let mut base_votes = 0;
+        let mut tested_group_votes = 0_u64;
         let parts = sheets
             .iter_mut()
             .filter_map(|(_, sheet)| Some((sheet.part(rules)?, sheet)));

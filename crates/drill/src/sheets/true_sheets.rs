@@ -86,7 +86,8 @@ fn complete_part(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
     let free_cells: Vec<Cell> = rules.cells().filter(is_free).collect();
     if let Some(award) = rules.award() {
         let inputs = award.reads();
-        let (first, attendees) = (sheet.total(&inputs.first), sheet.total(&inputs.attendees));
+        let first = sheet.total(&inputs.first);
+        let attendees = sheet.total(&inputs.attendees);
         let missing = first.saturating_sub(attendees);
         let cells = inputs.attendees.columns().map(Cell::total);
         let cell = cells.filter(|cell| free_cells.contains(cell)).last();
@@ -124,7 +125,8 @@ struct Generator<'r> {
 impl Generator<'_> {
     /// Avoids another unit's counts, which would start a review, and games of chance, which photographs do not show.
     fn sheet(&mut self, unit: &Unit) -> Result<Worksheet, Unsatisfiable> {
-        let (mut fallback, mut finding) = (None, String::new());
+        let mut fallback = None;
+        let mut finding = String::new();
         for _ in 0..ATTEMPTS {
             let mut sheet = self.draw(unit);
             let ties = std::mem::take(&mut sheet.ties);
@@ -147,7 +149,8 @@ impl Generator<'_> {
     }
 
     fn draw(&mut self, unit: &Unit) -> Worksheet {
-        let (people, rules) = (self.turnout(unit), self.rules.of_unit(unit));
+        let people = self.turnout(unit);
+        let rules = self.rules.of_unit(unit);
         let mut parts = rules.parts();
         let first = parts.next().unwrap_or(rules);
         let first_sheet = self.draw_part(unit, first, people, &[]);

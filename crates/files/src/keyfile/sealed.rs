@@ -203,7 +203,8 @@ mod tests {
 
     #[test]
     fn a_wrong_passphrase_is_named_and_a_missing_one_asked_for() {
-        let (text, wrong) = (sealed(&signer(1)), passphrase("incorrect horse"));
+        let text = sealed(&signer(1));
+        let wrong = passphrase("incorrect horse");
         let open = |with| {
             KeyFile::parse(&text)
                 .unwrap()
@@ -220,7 +221,8 @@ mod tests {
 
     #[test]
     fn the_seed_inside_must_give_the_public_key_outside() {
-        let (mine, other) = (sealed(&signer(1)), sealed(&signer(2)));
+        let mine = sealed(&signer(1));
+        let other = sealed(&signer(2));
         let first = mine.lines().next().unwrap();
         let rest = other.split_once('\n').unwrap().1;
         let file = KeyFile::parse(&format!("{first}\n{rest}")).unwrap();

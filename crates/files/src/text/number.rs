@@ -66,7 +66,8 @@ pub fn whole_number_digits(text: &str, mark: DecimalMark) -> Option<String> {
 pub fn without_exponent(text: &str) -> Option<String> {
     let (number, exponent) = text.trim().split_once(['e', 'E'])?;
     let (first, decimals) = number.split_once(['.', ',']).unwrap_or((number, ""));
-    let (exponent, digits) = (exponent.parse::<i8>().ok()?, [first, decimals].concat());
+    let exponent = exponent.parse::<i8>().ok()?;
+    let digits = [first, decimals].concat();
     let places = usize::from(exponent.unsigned_abs());
     if first.len() != 1 || !is_digits(&digits) || exponent > 2 && decimals.len() < places {
         return None;

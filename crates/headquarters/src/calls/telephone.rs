@@ -65,10 +65,8 @@ impl<T: Tables> Actor<'_, '_, T> {
         let ItemContent::Call { phone, caller, .. } = &mut item.content else {
             return Err(Refusal::malformed("this is not a call").into());
         };
-        (*phone, *caller) = (
-            check_short_text(contact.phone)?,
-            check_short_text(contact.caller)?,
-        );
+        *phone = check_short_text(contact.phone)?;
+        *caller = check_short_text(contact.caller)?;
         self.rows.put_item(&item);
         Ok(Answer::with_item(id))
     }

@@ -145,7 +145,8 @@ impl<T: Tables> Actor<'_, '_, T> {
             let mut item = self.rows.call_to_chair(unit.to_string())?;
             if is_reminder {
                 // It only asks for her report, so the report ends it.
-                (item.is_only_questions, item.questioned_report) = (true, Some(0));
+                item.is_only_questions = true;
+                item.questioned_report = Some(0);
                 self.rows.put_item(&item);
             }
             call = Some(item.id);
@@ -182,10 +183,12 @@ impl<T: Tables> Rows<'_, T> {
             }
             chair.people.clear();
             for ChairContact { name, phone } in entry.people {
-                let (name, phone) = (check_short_text(name)?, check_short_text(phone)?);
+                let name = check_short_text(name)?;
+                let phone = check_short_text(phone)?;
                 chair.people.push(ChairContact { name, phone });
             }
-            (chair.ends, chair.list_time) = (entry.ends, list.time);
+            chair.ends = entry.ends;
+            chair.list_time = list.time;
             self.put(CHAIRS, &unit, &chair);
         }
         Ok(Answer::DONE)

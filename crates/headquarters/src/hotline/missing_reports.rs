@@ -25,7 +25,8 @@ impl MissingReports {
         if self.missing == 0 {
             return Some(Duration::ZERO);
         }
-        let (period_ms, call_ms) = (self.within.as_millis(), self.call_length.as_millis());
+        let period_ms = self.within.as_millis();
+        let call_ms = self.call_length.as_millis();
         if self.recent_reports < MIN_REPORTS || period_ms == 0 || call_ms == 0 {
             return None;
         }

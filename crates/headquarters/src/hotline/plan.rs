@@ -57,7 +57,8 @@ impl Plan {
             let plan = Self { stations, ..*self };
             (plan.forecast().longest_wait <= max_wait).then_some(stations)
         };
-        let (mut too_few, mut enough) = (0_u32, MAX_STATIONS);
+        let mut too_few = 0_u32;
+        let mut enough = MAX_STATIONS;
         try_stations(enough)?;
         while enough.saturating_sub(too_few) > 1 {
             let middle = too_few.midpoint(enough);

@@ -38,10 +38,8 @@ impl<T: Tables> Actor<'_, '_, T> {
                     .put_chair_call(unit.to_string(), call.phone, call.caller)?
             }
             (unit, None | Some(_)) => {
-                let (phone, caller) = (
-                    check_short_text(call.phone)?,
-                    check_short_text(call.caller)?,
-                );
+                let phone = check_short_text(call.phone)?;
+                let caller = check_short_text(call.caller)?;
                 let content = ItemContent::call(phone, caller, Caller::Other);
                 let unit = unit.map(|unit| unit.to_string());
                 self.rows.new_item(content, unit)?
@@ -221,7 +219,8 @@ impl<T: Tables> Rows<'_, T> {
             };
             let mut has_image = false;
             for image in images.iter_mut().filter(|image| image.hash == hash) {
-                (image.stored, has_image) = (true, true);
+                image.stored = true;
+                has_image = true;
             }
             if has_image {
                 self.put_item(&item);

@@ -28,7 +28,8 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         let items = self.rows.close_answered_and_list_open()?;
         let queue = queue.unwrap_or_else(|| actor.assigned_queue());
-        let (now, present) = (self.rows.now, self.rows.present_people()?);
+        let now = self.rows.now;
+        let present = self.rows.present_people()?;
         let has_separate_entries = self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
         let has_settled_readings = self.rows.has_rule_level(RuleLevel::SETTLED_READINGS)?;
         let may_take_from = |owner| owner == actor.number || !present.contains(&owner);
@@ -114,7 +115,8 @@ impl<T: Tables> Actor<'_, '_, T> {
         let mut item = if let Some(item) = review_item {
             item
         } else {
-            let (note, images) = (None, Vec::new());
+            let note = None;
+            let images = Vec::new();
             let content = ItemContent::Review { note, images };
             self.rows.new_item(content, Some(unit))?
         };
@@ -186,7 +188,8 @@ impl<T: Tables> Actor<'_, '_, T> {
         if item.left_by != Some(me) {
             return Err(Refusal::NotYours.into());
         }
-        (item.not_before, item.for_supervisor) = (0, false);
+        item.not_before = 0;
+        item.for_supervisor = false;
         self.rows.release_item(me)?;
         self.take(&mut item)
     }

@@ -72,10 +72,8 @@ impl<T: Tables> Actor<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// The largest unit that waits for reviewers and has no item yet. Units that a reviewer has left undecided come last.
     pub(crate) fn next_unit_to_review(&self, items: &[Item]) -> Result<Option<String>, Fault> {
-        let (units_with_item, uncounted) = (
-            units_with_review_item(items),
-            self.ledger().uncounted_units()?,
-        );
+        let units_with_item = units_with_review_item(items);
+        let uncounted = self.ledger().uncounted_units()?;
         let includes_disputes = self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)?;
         let waiting_units = self
             .ledger()

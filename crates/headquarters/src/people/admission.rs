@@ -141,7 +141,9 @@ impl<T: Tables> Rows<'_, T> {
         };
         let is_guarded = self.has_rule_level(RuleLevel::GUARDED_DESKS)?;
         request.source = request.source.filter(|_| is_guarded);
-        let (mut waiting_count, mut same_source, mut code_owner) = (0_usize, 0_usize, None);
+        let mut waiting_count = 0_usize;
+        let mut same_source = 0_usize;
+        let mut code_owner = None;
         for other in self.all(ADMISSION_REQUESTS)? {
             if !other.is_waiting(request.since) || other.session == request.session {
                 self.remove(ADMISSION_REQUESTS, &other.code);

@@ -76,7 +76,8 @@ impl<T: Tables> Rows<'_, T> {
         // The key's name contains its owner's number. Every entry that it signs therefore names the right person.
         let manifests = self.ledger().manifests()?;
         let mut parts = key.name().as_str().split('/').skip(1);
-        let (kind, number) = (parts.next(), parts.next());
+        let kind = parts.next();
+        let number = parts.next();
         // Under a name of another form, the key would count as another person's.
         let has_known_form = matches!(kind, Some("person" | "desk")) && parts.next().is_none()
             || !self.has_rule_level(RuleLevel::ONE_PERSON_ONE_SIGNER)?;

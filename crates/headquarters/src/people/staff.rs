@@ -63,7 +63,9 @@ impl<T: Tables> Rows<'_, T> {
             }
             let old_person = self.person(entry.number)?;
             let (card, card_key) = card_identity(entry.card, has_proofs)?;
-            let (mut queue, mut ended_items, mut lost_keys) = (None, 0, BTreeSet::new());
+            let mut queue = None;
+            let mut ended_items = 0;
+            let mut lost_keys = BTreeSet::new();
             if let Some(old_person) = old_person {
                 if (&old_person.card, &old_person.card_key) == (&card, &card_key) {
                     continue;
@@ -73,7 +75,8 @@ impl<T: Tables> Rows<'_, T> {
                     return Err(Refusal::malformed(what).into());
                 }
                 self.retire_card(&old_person)?;
-                (queue, ended_items) = (old_person.queue, old_person.ended);
+                queue = old_person.queue;
+                ended_items = old_person.ended;
                 lost_keys = old_person.lost_keys;
                 lost_keys.extend(old_person.vouched_keys.into_keys());
                 if old_person.dismissed {

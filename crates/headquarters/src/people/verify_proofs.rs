@@ -127,7 +127,8 @@ pub(crate) fn apply_proven_act<T: Tables>(
     }))?;
     let session = session.ok_or(Refusal::SignedOut)?;
     let (signed_act, _) = signed_act?;
-    let (session_hash, number) = (signed_act.session, signed_act.number);
+    let session_hash = signed_act.session;
+    let number = signed_act.number;
     if let Some(answer) = session.answer_to(number) {
         return Ok((answer, Changes::default()));
     }

@@ -199,7 +199,8 @@ impl<T: Tables> Rows<'_, T> {
                 self.remove(SCAN_COPIES, &old_copy.copy.hash);
             }
             self.put(SCAN_COPIES, &signed_copy.copy.hash, &key);
-            (scan.released, scan.waiting) = (Some(signed_copy), None);
+            scan.released = Some(signed_copy);
+            scan.waiting = None;
         } else if scan.released.as_ref().map(|it| &it.copy) != Some(&signed_copy.copy) {
             // The released copy remains until two people have signed the new one.
             scan.waiting = Some(signed_copy);
@@ -223,7 +224,8 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Whether a leaf of the unit refers to the photograph.
     fn is_evidence(&self, scan: &Scan, original: &Hash) -> Result<bool, Failure> {
-        let (ledger, unit) = (self.ledger(), self.known_unit(&scan.unit)?);
+        let ledger = self.ledger();
+        let unit = self.known_unit(&scan.unit)?;
         for change in ledger.trail(&unit)? {
             let entry = ledger.leaf(change.leaf.index)?.unwrap_or_default();
             let Ok((leaf, _)) = Leaf::parse_entry(&entry) else {

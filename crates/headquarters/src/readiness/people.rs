@@ -79,7 +79,8 @@ impl<T: Tables> Headquarters<'_, T> {
         let mut by_id: BTreeMap<String, CountyChairs> = BTreeMap::new();
         for chair in self.chairs()? {
             let county = by_id.entry(chair.county_id.clone()).or_default();
-            (county.county, county.name) = (chair.county_id, chair.county);
+            county.name = chair.county;
+            county.county = chair.county_id;
             county.chairs += 1;
             county.opened += u64::from(chair.opened.is_some());
             county.practised += u64::from(chair.practised.is_some());
@@ -133,7 +134,8 @@ impl Headcount {
 
     fn check_chairs(&self) -> Check {
         let sum = |count: fn(&CountyChairs) -> u64| self.counties.iter().map(count).sum::<u64>();
-        let (practised, chairs) = (sum(|it| it.practised), sum(|it| it.chairs));
+        let practised = sum(|it| it.practised);
+        let chairs = sum(|it| it.chairs);
         let evidence = format!("{practised} of {chairs} chairs have practised");
         match self.counties.iter().filter(|it| it.lacking > 0).count() {
             0 => Check::proven(

@@ -231,10 +231,8 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// Adds a command's changes, and counts it unless it has only kept a session alive.
     pub(crate) fn add_changes_and_bump_version(&mut self, changes: Changes) -> Result<(), Fault> {
-        let (change_count, sessions) = (
-            self.get(CHANGE_COUNT, "")?.unwrap_or(0),
-            SESSIONS.full_key(""),
-        );
+        let change_count = self.get(CHANGE_COUNT, "")?.unwrap_or(0);
+        let sessions = SESSIONS.full_key("");
         let is_session = |row: &Row| row.key.starts_with(sessions.as_bytes());
         let is_visible_change = !changes.rows.iter().all(is_session);
         self.overlay.absorb(changes);

@@ -32,7 +32,8 @@ pub struct ItemOfUnit {
 impl<T: Tables> Headquarters<'_, T> {
     /// All items of this precinct, the oldest first. Items of people who only listen to a call are left out.
     pub fn history_of(&self, unit: &str) -> Result<Vec<ItemOfUnit>, Fault> {
-        let (open_items, ended) = (self.rows.all(OPEN_ITEMS)?, self.rows.all(ENDED_ITEMS)?);
+        let open_items = self.rows.all(OPEN_ITEMS)?;
+        let ended = self.rows.all(ENDED_ITEMS)?;
         let items = open_items.into_iter().chain(ended);
         let items = items.filter(|item| {
             item.unit.as_deref() == Some(unit)

@@ -16,10 +16,8 @@ fn an_item_is_in_one_pair_of_hands_and_a_person_holds_one_item() {
     room.sign_in(2);
     room.wants_a_call(0);
     room.wants_a_call(1);
-    let (one, other) = (
-        room.next(1, Queue::Calls).unwrap(),
-        room.next(2, Queue::Calls).unwrap(),
-    );
+    let one = room.next(1, Queue::Calls).unwrap();
+    let other = room.next(2, Queue::Calls).unwrap();
     assert_ne!(one.id, other.id);
     assert_eq!(room.next(1, Queue::Photos).unwrap().id, one.id);
     let keep = Act::Keep {

@@ -279,7 +279,8 @@ fn a_supervisor_writes_to_chairs_with_a_key_that_registrars_have_let_in() {
         Refusal::BadSignature,
         "another person's key"
     );
-    let (sam, ana) = (enrol(&mut room, 1), enrol(&mut room, 2));
+    let sam = enrol(&mut room, 1);
+    let ana = enrol(&mut room, 2);
     let act = to_all(&room, &ana);
     assert_eq!(refused(room.act(2, act)), Refusal::NotYours, "an operator");
     let act = message(&room, Addressees::All, "left \u{202e}right", &sam);

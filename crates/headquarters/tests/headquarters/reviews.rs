@@ -144,7 +144,8 @@ fn a_dispute_waits_for_reviewers_until_it_is_answered() {
     assert_eq!(waiting(&room), 1);
     let review = room.next(1, Queue::Review).unwrap();
     assert_eq!((review.unit, waiting(&room)), (Some(unit.to_string()), 0));
-    let (item, ending) = (review.id, headquarters::Ending::Settled);
+    let item = review.id;
+    let ending = headquarters::Ending::Settled;
     room.act(1, Act::End { item, ending });
     assert_eq!(waiting(&room), 1);
     let answer = leaf::Answer {

@@ -49,10 +49,8 @@ impl Room {
             state: Memory::new(),
             now: BEGINS,
         };
-        let (note, files) = (
-            room.fixture.manifest.bytes().to_vec(),
-            room.fixture.files.clone(),
-        );
+        let note = room.fixture.manifest.bytes().to_vec();
+        let files = room.fixture.files.clone();
         let manifest = ledger::Command::manifest(UnixMillis::new(BEGINS), note, files);
         let (_, changes) = ledger::apply(&room.state, &manifest).unwrap();
         room.state.absorb(changes);
@@ -161,7 +159,8 @@ impl Room {
         let rows = self.state.rows(Table::Side);
         let rows = rows.filter(|(key, _)| key.starts_with(b"work/"));
         let texts = rows.map(|(key, value)| {
-            let (key, value) = (String::from_utf8_lossy(key), String::from_utf8_lossy(value));
+            let key = String::from_utf8_lossy(key);
+            let value = String::from_utf8_lossy(value);
             format!("{key} {value}\n")
         });
         texts.collect()

@@ -51,7 +51,8 @@ fn twelve_people_share_three_tablets_and_every_entry_has_the_right_name() {
     let switch = PREPARE_MS + 4 * DIGIT_MS;
     assert!(switch < 5_000);
     for entry in 0..200_u32 {
-        let (person, tablet) = (entry * 7 % 12 + 1, entry % 3);
+        let person = entry * 7 % 12 + 1;
+        let tablet = entry % 3;
         room.now += switch;
         let card = person.to_string();
         let signed_in = room.apply(&Command::SignIn {

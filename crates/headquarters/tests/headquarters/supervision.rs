@@ -164,7 +164,8 @@ fn a_reported_call_is_done_by_the_operator_and_by_who_has_listened() {
     room.act(2, Act::Listen { item: call });
     let listen = room.next(3, Queue::Calls).unwrap().id;
     for (person, item) in [(2, call), (3, listen)] {
-        let (figures, note) = (figures(&[("attendees", 41)]), None);
+        let figures = figures(&[("attendees", 41)]);
+        let note = None;
         room.act(
             person,
             Act::Read {
@@ -237,7 +238,8 @@ fn new_acts_wait_until_every_node_knows_them() {
     room.sign_in(1);
     room.wants_a_call(0);
     let item = items(&room)[0].id;
-    let (unit, text) = (room.unit(0).to_string(), "?".to_owned());
+    let unit = room.unit(0).to_string();
+    let text = "?".to_owned();
     for act in [
         Act::Open { item },
         give(item, 2),

@@ -112,7 +112,9 @@ fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
     for (number, _) in &people {
         room.sign_in(*number);
     }
-    let (mut single, mut wrong, mut readings) = (0_usize, 0_usize, 0_usize);
+    let mut single = 0_usize;
+    let mut wrong = 0_usize;
+    let mut readings = 0_usize;
     let mut all_sheets = BTreeMap::new();
     // The sheets come in a few at a time.
     for batch in 0..SHEETS.div_ceil(12) {
@@ -143,7 +145,8 @@ fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
                 room.now += 1_000;
                 room.act(*person, Act::Stay);
                 if work(&mut room, *person, &sheets, &mut chance) {
-                    (readings, idle) = (readings + 1, 0);
+                    readings = readings + 1;
+                    idle = 0;
                 } else {
                     idle += 1;
                 }

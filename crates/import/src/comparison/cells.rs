@@ -102,7 +102,8 @@ impl RowLabels<'_> {
     }
 
     fn contest_headings(&self) -> Result<&Headings, CellError> {
-        let (office, headings) = (self.office, self.layout.headings);
+        let office = self.office;
+        let headings = self.layout.headings;
         if office.is_empty() {
             return Ok(headings);
         }

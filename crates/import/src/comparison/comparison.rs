@@ -39,8 +39,10 @@ pub struct DifferingUnit<'a> {
 impl<'a> Comparison<'a> {
     /// Compares every stated cell of every published unit. Fails only if sums are too large.
     pub fn of(counts: &Counts, published: &'a PublishedSheets) -> Result<Self, TotalsError> {
-        let (mut cell_counts, mut differing) = (Vec::new(), Vec::new());
-        let (mut withheld, mut unreported) = (Vec::new(), Vec::new());
+        let mut cell_counts = Vec::new();
+        let mut differing = Vec::new();
+        let mut withheld = Vec::new();
+        let mut unreported = Vec::new();
         let units = published.roster.units();
         let stated_units = units.filter_map(|unit| Some((unit, counts.units.get(&unit.id)?)));
         for (unit, cells) in stated_units {

@@ -28,7 +28,8 @@ pub(super) fn loose_key(name: &str) -> String {
     if let Some(vote_for_range) = vote_for_range(&words) {
         words.drain(vote_for_range);
     }
-    let (mut key, mut numbers) = (String::new(), Vec::new());
+    let mut key = String::new();
+    let mut numbers = Vec::new();
     for word in &words {
         match plain_number(word) {
             Some(number) => numbers.push(number),

@@ -123,7 +123,8 @@ impl<'a> CountsReader<'a> {
         for &(index, heading) in &self.layout.figures {
             let cell = self.cells.find(row, index, heading);
             let cell = cell.and_then(|cell| self.check_on_sheet(unit, cell));
-            let (figure, is_empty) = (row.count_at(index), is_blank(row.cell(index)));
+            let figure = row.count_at(index);
+            let is_empty = is_blank(row.cell(index));
             if let (Ok(cell), Err(_)) = (&cell, &figure) {
                 let gaps = self.gaps.entry((unit.clone(), cell.clone()));
                 gaps.or_default().push((row, index));
@@ -270,7 +271,8 @@ impl<'a> CountsReader<'a> {
             let values = columns.iter().map(|it| row.cell(*it));
             values.map(split_label).collect()
         };
-        let (own_labels, text) = (split_labels(row), row.cell(index));
+        let own_labels = split_labels(row);
+        let text = row.cell(index);
         let covers_gap = |it: &Occurrence<'_>| {
             let other = split_labels(it.row);
             if other != own_labels {
@@ -298,7 +300,8 @@ impl<'a> CountsReader<'a> {
         shared_columns_by_mode: &BTreeSet<ColumnId>,
     ) -> BTreeMap<Cell, u64> {
         let layout = self.layout;
-        let (split_columns, mut figures) = (layout.splits.columns(), BTreeMap::new());
+        let split_columns = layout.splits.columns();
+        let mut figures = BTreeMap::new();
         for (cell, occurrences) in cells {
             let write_ins = cell.group.clone().map(|group| (unit.clone(), group));
             if write_ins.is_some_and(|it| self.partial_write_ins.contains(&it)) {
@@ -347,7 +350,8 @@ impl<'a> CountsReader<'a> {
                 units.insert(unit, figures);
             }
         }
-        let (layout, RowRemarks { left_out, added }) = (self.layout, self.remarks);
+        let layout = self.layout;
+        let RowRemarks { left_out, added } = self.remarks;
         let entry = |(why, lines)| LeftOut { lines, why };
         let mut left_out: Vec<_> = left_out.into_iter().map(entry).collect();
         left_out.sort_by_key(|it| it.lines.first().copied());

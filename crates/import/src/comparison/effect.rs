@@ -56,7 +56,9 @@ impl Effect {
         let (sheet, undecided) = apply_award(&published.rules, unit, current, claimed);
         let before = affected_totals(published, unit, current)?;
         let after = affected_totals(published, unit, &sheet)?;
-        let (mut shifts, mut gain, mut loss) = (Vec::new(), Sde::zero(), Sde::zero());
+        let mut shifts = Vec::new();
+        let mut gain = Sde::zero();
+        let mut loss = Sde::zero();
         let pairs = before.into_iter().zip(after.into_values());
         for ((group, before), after) in pairs.filter(|((_, before), after)| before != after) {
             if let Some(increase) = after.minus(&before) {

@@ -254,7 +254,8 @@ impl Headings {
         if let Some(Some(Heading::Group(group))) = meaning {
             return Some(group);
         }
-        let (all, parsed_name) = (|| self.candidates.iter(), Name::parse(name));
+        let all = || self.candidates.iter();
+        let parsed_name = Name::parse(name);
         let has_id = |it: &&Candidate| it.id.as_str() == name || it.qualified_id.as_str() == name;
         let is_shared = matches!(meaning, Some(None));
         let candidate = only_item(all().filter(has_id)).or_else(|| {

@@ -126,7 +126,8 @@ impl<'a> Listing<'a> {
     fn added_lines(&self) -> Vec<String> {
         let mut lines = Vec::from_iter(self.added.first().map(|_| "Added up:".to_owned()));
         for added in self.added {
-            let (numbers, column) = (line_numbers(&added.lines), &added.column);
+            let numbers = line_numbers(&added.lines);
+            let column = &added.column;
             lines.push(format!("  {numbers}: rows that differ in `{column}`"));
             if !added.totals.is_empty() {
                 let totals = line_numbers(&added.totals);
@@ -151,7 +152,8 @@ impl<'a> Listing<'a> {
         }
         let columns = self.layout.unread_columns();
         if !columns.is_empty() {
-            let (count, names) = (counted(columns.len(), "column"), columns.join("`, `"));
+            let count = counted(columns.len(), "column");
+            let names = columns.join("`, `");
             lines.push(format!("{count} that no cell of the sheet fits: `{names}`"));
         }
         lines.extend(left_out_lines(self.left_out));
@@ -217,7 +219,8 @@ impl<'a> ContestListing<'a> {
     }
 
     fn unit_json(&self, differing: &DifferingUnit<'_>) -> Value {
-        let (unit, effect) = (differing.unit, &differing.effect);
+        let unit = differing.unit;
+        let effect = &differing.effect;
         let cells = differing.cells.iter().map(|Difference { cell, head, other }| {
             let group = cell.group.as_ref().map(GroupId::as_str);
             json!({ "group": group, "column": cell.column.as_str(), "published": head, "claimed": other })
@@ -237,7 +240,8 @@ impl<'a> ContestListing<'a> {
     }
 
     fn unit_lines(&self, differing: &DifferingUnit<'_>) -> Vec<String> {
-        let (unit, effect) = (differing.unit, &differing.effect);
+        let unit = differing.unit;
+        let effect = &differing.effect;
         let area = area_name(&self.published.roster, self.rules(), unit);
         let contest = self.rules().contest().map(|it| format!(": {}", it.name));
         let contest = contest.unwrap_or_default();
@@ -251,7 +255,8 @@ impl<'a> ContestListing<'a> {
             let name = cell_name(self.rules(), cell);
             lines.push(format!("  {name}: published {head}, yours {other}"));
         }
-        let (measure, change) = (self.measure_name(), self.effect_text(effect));
+        let measure = self.measure_name();
+        let change = self.effect_text(effect);
         lines.push(format!("  effect on {measure}: {change}"));
         lines.extend(effect.delegate_sums.map(|(published, claimed)| {
             format!("  check your row: with it the delegates add up to {claimed}, not {published}")
@@ -284,12 +289,14 @@ impl<'a> ContestListing<'a> {
     }
 
     fn summary_lines(&self, key_columns: &str) -> Vec<String> {
-        let (comparison, differing) = (self.comparison, &self.comparison.differing);
+        let comparison = self.comparison;
+        let differing = &self.comparison.differing;
         if comparison.units == 0 {
             return vec!["Nothing was compared: none of your precincts is published.".to_owned()];
         }
         let figures_text = |cells: usize, units: usize| {
-            let (cells, units) = (counted(cells, "figure"), counted(units, "precinct"));
+            let cells = counted(cells, "figure");
+            let units = counted(units, "precinct");
             format!("{cells} in {units}")
         };
         let compared = figures_text(comparison.cells, comparison.units);

@@ -34,7 +34,8 @@ impl Name {
         let Some(person) = self.0.first() else {
             return Vec::new();
         };
-        let (all_names, last_name) = (person.given_names.concat(), &person.last_name);
+        let all_names = person.given_names.concat();
+        let last_name = &person.last_name;
         let first = person.given_names.first().map_or("", String::as_str);
         vec![
             last_name.clone(),
@@ -64,7 +65,8 @@ impl Person {
     }
 
     fn is_compatible(&self, other: &Self) -> bool {
-        let (one, another) = (self.given_names.as_slice(), other.given_names.as_slice());
+        let one = self.given_names.as_slice();
+        let another = other.given_names.as_slice();
         let is_subset = |is_same: fn(&str, &str) -> bool| {
             is_subsequence(one, another, is_same) || is_subsequence(another, one, is_same)
         };
@@ -93,7 +95,9 @@ fn is_alike(one: &str, other: &str) -> bool {
 
 /// A text without what it has in brackets or quotation marks, and that rest.
 pub(super) fn split_brackets(text: &str) -> (String, String) {
-    let (mut plain, mut bracketed, mut is_bracketed) = (String::new(), String::new(), false);
+    let mut plain = String::new();
+    let mut bracketed = String::new();
+    let mut is_bracketed = false;
     for character in text.chars() {
         match character {
             '(' | '[' | '“' => is_bracketed = true,

@@ -115,7 +115,8 @@ impl FigureResolver<'_> {
         if by_label.len() == 1 {
             return self.sum(occurrences, rest, addends);
         }
-        let (mut sum, mut total) = (0_u64, None);
+        let mut sum = 0_u64;
+        let mut total = None;
         for (name, labelled) in &by_label {
             let figure = self.sum(labelled, rest, addends)?;
             addends.extend(line_numbers(labelled).map(|line| (column, line, name.is_none())));

@@ -35,7 +35,8 @@ impl PublishedSheets {
         let units = roster.units().cloned().chain(added_units);
         let mut units: BTreeMap<String, Unit> =
             units.map(|unit| (unit.id.to_string(), unit)).collect();
-        let (mut sheets, mut withheld) = (BTreeMap::new(), BTreeSet::new());
+        let mut sheets = BTreeMap::new();
+        let mut withheld = BTreeSet::new();
         let mut under_review = BTreeSet::new();
         for row in rows {
             let mismatch = || format!("the results of `{}` do not fit the election", row.unit);

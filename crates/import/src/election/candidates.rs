@@ -204,7 +204,8 @@ pub fn added_id(name: &str, existing: &[Group]) -> Option<GroupId> {
         .filter(|id| !id.is_empty() || words(name).is_empty());
     let base_id =
         base_id.unwrap_or_else(|| format!("name-{:02}", existing.len().saturating_add(1)));
-    let (id, full_id) = (ordered_id(base_id)?, ordered_id(latin_id(name)));
+    let id = ordered_id(base_id)?;
+    let full_id = ordered_id(latin_id(name));
     // Pages know the row of write-ins by its id.
     if existing.iter().any(|other| other.id == id)
         || full_id.as_ref().is_some_and(GroupId::is_write_ins)

@@ -52,7 +52,8 @@ pub fn read_chairs(
 ) -> Result<ChairReading, Vec<Problem>> {
     let unit_index = UnitIndex::new(roster);
     let other_phones = columns.unused_of_kind(ColumnKind::Phone, table.header());
-    let (mut chairs, mut problems) = (BTreeMap::new(), Vec::new());
+    let mut chairs = BTreeMap::new();
+    let mut problems = Vec::new();
     let mut reading = ChairReading::default();
     let reader = PrecinctReader::new(table, columns);
     let classified_rows = classify_rows(table, columns);
@@ -63,7 +64,8 @@ pub fn read_chairs(
     let sums = sums::split_off_sums(&precincts).0;
     let sums: BTreeSet<u64> = sums.iter().map(|sum| sum.line).collect();
     for (classified_row, precinct) in classified_rows.iter().zip(&precincts) {
-        let (row, line) = (classified_row.row, classified_row.row.line());
+        let row = classified_row.row;
+        let line = classified_row.row.line();
         let unit = unit_index.find(precinct);
         let unit = unit.map_err(|why| reader.find_mangled_cell(row).unwrap_or(why));
         if unit.is_err() && classified_row.is_left_out() {
@@ -159,7 +161,8 @@ impl Clock {
             Some(moment.ok_or_else(|| format!("`{text}` {what}"))?)
         };
         if let Some(late) = moment.filter(|moment| self.is_live && *moment > self.closes) {
-            let (late, closes) = (self.words(late), self.words(self.closes));
+            let late = self.words(late);
+            let closes = self.words(self.closes);
             return Err(format!(
                 "`{text}` is {late}, after the election closes at {closes}; correct it, or give --time-zone"
             ));

@@ -155,7 +155,8 @@ impl ContestColumns {
         table: &Table,
     ) -> Result<(Winning, DelegateSettings, TableDoubts), String> {
         let rows = self.raw_rows(table);
-        let (mut winning, mut delegates) = (Winning::default(), DelegateSettings::default());
+        let mut winning = Winning::default();
+        let mut delegates = DelegateSettings::default();
         for row in &rows {
             winning = winning.and(row.parse_winning()?)?;
             winning = winning.and(Winning::of_name(&row.name))?;
@@ -255,7 +256,8 @@ impl ContestColumns {
     }
 
     fn raw_rows(&self, table: &Table) -> Vec<ContestRow> {
-        let (mut row_above, mut county) = (<[String; 3]>::default(), String::new());
+        let mut row_above = <[String; 3]>::default();
+        let mut county = String::new();
         let read = |row: Row<'_>| {
             let cell = |index: Option<usize>| {
                 index.map_or_else(String::new, |index| row.on_one_line(row.cell(index)))
@@ -305,7 +307,8 @@ impl ContestColumns {
 
 /// Fills the blank ones among code, name and district from the row above, unless the row begins another contest.
 fn fill_from_above(cells: [String; 3], row_above: &[String; 3]) -> [String; 3] {
-    let ([code, name, district], [code_above, name_above, district_above]) = (&cells, row_above);
+    let [code, name, district] = &cells;
+    let [code_above, name_above, district_above] = row_above;
     let agrees =
         |cell: &str, row_above: &str| cell.is_empty() || name_key(cell) == name_key(row_above);
     if !agrees(code, code_above) || !agrees(name, name_above) {

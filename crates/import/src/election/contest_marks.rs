@@ -54,7 +54,9 @@ impl ContestMarks {
     /// the contests without a column. `None` if the list has no such columns.
     pub(super) fn read(&self, cells: &str, contests: &[Contest]) -> Option<Vec<SheetContest>> {
         let entries = contests.iter().filter_map(|&Contest { id, .. }| {
-            let (mut has_column, mut is_marked, mut districts) = (false, false, BTreeSet::new());
+            let mut has_column = false;
+            let mut is_marked = false;
+            let mut districts = BTreeSet::new();
             let mut is_partial = false;
             for (cell, mark_column) in cells.split(';').zip(self.0.iter().cycle()) {
                 match mark_column {

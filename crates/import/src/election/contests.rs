@@ -43,7 +43,8 @@ struct DraftContest {
 
 /// The contests in the order of their first rows.
 pub fn contests(table: &Table, columns: &ContestColumns) -> Result<Vec<Contest>, Vec<Problem>> {
-    let (mut drafts, mut problems) = (Vec::new(), Vec::new());
+    let mut drafts = Vec::new();
+    let mut problems = Vec::new();
     for row in columns.rows(table) {
         let outcome = check_cells(&row).and_then(|()| add_row(&mut drafts, &row));
         problems.extend(outcome.err().map(|what| Problem::new(row.line, what)));
@@ -134,10 +135,12 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
 fn add_winning_from_name(contest: &mut DraftContest) -> Result<(), Problem> {
     let problem = |what: &str| Problem::new(contest.line, format!("in `{}`, {what}", contest.name));
     let names: Vec<String> = contest.candidates.iter().map(|it| it.1.clone()).collect();
-    let (mut from_name, stated) = (Winning::of_name(&contest.name), contest.winning);
+    let mut from_name = Winning::of_name(&contest.name);
+    let stated = contest.winning;
     if is_question(&names) {
         // The text of a question may speak of seats.
-        (from_name.seats, from_name.marks) = (None, None);
+        from_name.seats = None;
+        from_name.marks = None;
         if stated.seats.max(stated.marks) > Some(1) {
             return Err(problem(
                 "a question has several seats or marks; leave those cells empty",
@@ -164,7 +167,8 @@ fn contest_index(drafts: &[DraftContest], row: &ContestRow) -> Result<usize, Str
         ));
     }
     let find = |search_key: &str, field: fn(&DraftContest) -> &String| {
-        let (search_key, mut all) = (name_key(search_key), drafts.iter().enumerate());
+        let search_key = name_key(search_key);
+        let mut all = drafts.iter().enumerate();
         all.find(|(_, it)| !field(it).is_empty() && name_key(field(it)) == search_key)
     };
     let display_name = row.display_name();
@@ -201,7 +205,8 @@ fn candidates_in(cell: &str) -> Result<Vec<String>, String> {
 }
 
 fn check_candidates(contest: &DraftContest) -> Option<Problem> {
-    let (name, all) = (&contest.name, &contest.candidates);
+    let name = &contest.name;
+    let all = &contest.candidates;
     let mut real_names: Vec<String> = all.iter().map(|(_, name)| name.clone()).collect();
     real_names.retain(|name| !is_write_ins(name) && !is_no_candidate(name));
     if real_names.is_empty() || all.len() > MAX_GROUPS {

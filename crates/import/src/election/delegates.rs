@@ -39,7 +39,8 @@ impl DelegateSettings {
     pub fn parse_takes_all(text: &str) -> Result<Self, String> {
         let mut words = words(text);
         words.retain(|it| !is_listed_word(it, "the a simple with candidate winner takes take all wins and in by per each every for of whole vote votes congressional"));
-        let (by_part, by_state) = ("district districts cd part", "state statewide");
+        let by_part = "district districts cd part";
+        let by_state = "state statewide";
         let is_by_part = has_listed_word(&words, by_part);
         words.retain(|it| !is_listed_word(it, by_part) && !is_listed_word(it, by_state));
         let rounding = if is_by_part {

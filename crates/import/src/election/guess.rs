@@ -15,7 +15,8 @@ impl Columns {
     pub fn guess(table: &Table, night: Night, overrides: &[Choice]) -> Result<Self, String> {
         let kinds = [night.columns(), &[Contests]].concat();
         if let Some(choice) = overrides.iter().find(|it| !kinds.contains(&it.kind)) {
-            let (night, kind) = (night.as_str(), choice.kind);
+            let night = night.as_str();
+            let kind = choice.kind;
             return Err(format!(
                 "a night of the kind `{night}` has no use for `{kind}`"
             ));
@@ -262,7 +263,8 @@ impl<'a> ColumnGuesser<'a> {
 
     /// A column `Code` that changes only with the county has the county's code.
     fn without_id(&self) -> Option<Columns> {
-        let (id, county) = (self.column_for(Id)?, self.column_for(County)?);
+        let id = self.column_for(Id)?;
+        let county = self.column_for(County)?;
         let counties = self.try_columns(Id, vec![county.index])?;
         let is_of_county = !id.header_has("precinct pct")
             && counties.repeats(self.table) == self.columns.repeats(self.table);

@@ -40,7 +40,9 @@ pub(super) struct DetailColumns {
 
 impl DetailColumns {
     pub(super) fn new(table: &Table) -> Self {
-        let (mut results, mut splits, mut has_candidates) = (Vec::new(), Vec::new(), false);
+        let mut results = Vec::new();
+        let mut splits = Vec::new();
+        let mut has_candidates = false;
         for (index, name) in table.header().iter().enumerate() {
             let header = header_words(name);
             let header_has = |keywords| text::has_listed_word(&header, keywords);

@@ -113,7 +113,8 @@ fn read_rows(
     night: Night,
     classified_rows: &[ClassifiedRow<'_>],
 ) -> (Vec<Precinct>, Vec<Problem>) {
-    let (mut rows, mut problems) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut problems = Vec::new();
     let reader = PrecinctReader::new(table, columns);
     for (index, classified_row) in classified_rows.iter().enumerate() {
         let row = classified_row.row;

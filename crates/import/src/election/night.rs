@@ -225,7 +225,9 @@ impl Night {
         });
         let mut lines = vec![form.clone()];
         for contest in contests {
-            let (id, name, candidates) = (contest.id, &contest.name, &contest.candidates);
+            let id = contest.id;
+            let name = &contest.name;
+            let candidates = &contest.candidates;
             let (omit_line, form) = if form.contains("\neach rejected ") && !has_blank(contest) {
                 ("without rejected\n", form.replace("\neach rejected ", "\n"))
             } else {
@@ -352,7 +354,8 @@ mod tests {
     /// The template awards delegates as the program's built-in rules do.
     #[test]
     fn iowa_2020_awards_as_it_did() {
-        let (rules, before) = (rules(Night::Iowa2020), Rules::iowa_2020());
+        let rules = rules(Night::Iowa2020);
+        let before = Rules::iowa_2020();
         let award = |rules: &Rules| {
             let text = rules.award().unwrap().to_string();
             let lines = text.lines().filter(|line| !line.starts_with("pool "));

@@ -24,7 +24,8 @@ pub(super) fn reuse_ids(
     let mut used_ids: BTreeSet<String> = used_ids.collect();
     let mut unused_id = |precinct: &Precinct, first_import_id| {
         let code = code_as_id(&precinct.code).filter(|_| has_codes);
-        let (id_from_name, hashed_id) = (generate_id(precinct), hashed_id(precinct));
+        let id_from_name = generate_id(precinct);
+        let hashed_id = hashed_id(precinct);
         let mut ids = [code, id_from_name, Some(first_import_id), hashed_id]
             .into_iter()
             .flatten();
@@ -74,7 +75,8 @@ fn match_earlier_ids<'a>(
         }
     }
     pairs.sort_by_key(|(kind, ..)| *kind);
-    let (mut earlier_ids, mut used_ids) = (vec![None; precincts.len()], BTreeSet::new());
+    let mut earlier_ids = vec![None; precincts.len()];
+    let mut used_ids = BTreeSet::new();
     for (_, row, unit) in pairs {
         if let Some(id @ None) = earlier_ids.get_mut(row)
             && used_ids.insert(&unit.id)

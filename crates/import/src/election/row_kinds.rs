@@ -171,7 +171,8 @@ impl<'c> RowPattern<'c> {
         let last = rows.iter().rposition(|row| row.value_count > 1);
         let start = last.and_then(|last| {
             let start = last.saturating_add(1);
-            let (last_row, first_row) = (rows.get(last)?, rows.get(start)?);
+            let last_row = rows.get(last)?;
+            let first_row = rows.get(start)?;
             let has_gap = last_row.has_gap_until(first_row) && words(first_row.text).len() > 2;
             (self.width >= MIN_WIDE_ROW && (has_gap || has_sum_word(last_row.text)))
                 .then_some(start)
@@ -186,7 +187,8 @@ impl<'c> RowPattern<'c> {
         headings: &BTreeSet<HeadingStyle>,
         is_footer: bool,
     ) -> RowKind {
-        let (text, is_name) = (row.text, self.name_columns.contains(&row.column));
+        let text = row.text;
+        let is_name = self.name_columns.contains(&row.column);
         if begins_as_remark(text) || self.width > 1 && !self.has_sentences && is_sentence(text) {
             RowKind::Remark
         } else if has_sum_word(text) || !is_name && !is_wordlike(text) {

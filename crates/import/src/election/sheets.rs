@@ -130,7 +130,8 @@ fn contests_of(
     marks: Option<&ContestMarks>,
     contests: &[Contest],
 ) -> Result<Vec<Vec<SheetContest>>, Vec<Problem>> {
-    let (mut contest_lists, mut problems) = (Vec::new(), Vec::new());
+    let mut contest_lists = Vec::new();
+    let mut problems = Vec::new();
     let names = ContestNames::new(contests);
     for precinct in precincts {
         let by_marks = marks.and_then(|it| it.read(&precinct.contests, contests));
@@ -295,7 +296,8 @@ impl<'c> ContestNames<'c> {
         if let Some(ids) = tokens.iter().map(as_code).collect() {
             return Ok(ids);
         }
-        let (mut rest, mut ids) = (tokens.as_slice(), Vec::new());
+        let mut rest = tokens.as_slice();
+        let mut ids = Vec::new();
         while let Some((first, after_first)) = rest.split_first() {
             let mut lengths = (1..=rest.len().min(self.max_name_bytes)).rev();
             let named = lengths.find_map(|length| {

@@ -116,8 +116,11 @@ fn sums_of_runs<'p>(
     rows: impl Iterator<Item = &'p Precinct>,
     is_labelled: impl Fn(&Precinct) -> bool,
 ) -> BTreeSet<u64> {
-    let (mut run, mut all) = (PrecinctSum::default(), PrecinctSum::default());
-    let (mut with_word, mut found, mut long_runs) = (BTreeSet::new(), BTreeSet::new(), 0_usize);
+    let mut run = PrecinctSum::default();
+    let mut all = PrecinctSum::default();
+    let mut with_word = BTreeSet::new();
+    let mut found = BTreeSet::new();
+    let mut long_runs = 0_usize;
     for row in rows {
         let has_word = words(&row.name).iter().any(is_sum_word);
         let summed = if run.precincts == 0 { all } else { run };

@@ -35,7 +35,9 @@ impl<'a> UnitIndex<'a> {
 
     /// The units of the row's county with its name. A roster may have the county before the name and the code after it.
     pub(super) fn by_name(&self, precinct: &Precinct) -> Vec<&'a Unit> {
-        let (code, county, name) = (&precinct.code, &precinct.county, precinct.name_or_code());
+        let code = &precinct.code;
+        let county = &precinct.county;
+        let name = precinct.name_or_code();
         let is_number = !name.contains(char::is_alphabetic);
         let full_name = if is_number {
             format!("{county} {name}")
@@ -84,7 +86,8 @@ impl<'a> UnitIndex<'a> {
 
     /// Refuses a row whose id, name and county belong to different precincts, as with a column that only counts rows.
     fn check_agreement(&self, unit: &Unit, precinct: &Precinct) -> Result<(), String> {
-        let (row_words, roster_words) = (words(&precinct.name), words(&unit.name));
+        let row_words = words(&precinct.name);
+        let roster_words = words(&unit.name);
         let is_subset =
             |part: &[String], all: &[String]| part.iter().all(|word| all.contains(word));
         let is_short_form = !self.names.contains_key(&row_words)

@@ -240,7 +240,8 @@ impl<T: Tables> View<'_, T> {
             return Ok(Vec::new());
         };
         let counted = self.figures_of_optional(self.head(&unit.id)?)?;
-        let (mut records, mut steps) = (Vec::new(), Vec::new());
+        let mut records = Vec::new();
+        let mut steps = Vec::new();
         for leaf in trail.iter().copied() {
             let content = rows::parsed_leaf(self.tables, leaf)?;
             let stated = stated_cells(&content).filter(|_| content.unit() == Some(&unit.id));
@@ -280,7 +281,8 @@ impl<T: Tables> View<'_, T> {
                 .into_iter()
                 .find(|it| it.unit == *unit);
             if let Some(change) = change.filter(|_| leaf.unit() == Some(unit)) {
-                let (before, after) = (change.before.head, change.after.head);
+                let before = change.before.head;
+                let after = change.after.head;
                 steps.push(Step {
                     figures: [
                         self.figures_of_optional(before)?,
@@ -304,7 +306,8 @@ impl<T: Tables> View<'_, T> {
         steps: &[Step],
         rules: &Rules,
     ) -> Result<(), Fault> {
-        let (leaf, unit) = (record.leaf, &record.unit.id);
+        let leaf = record.leaf;
+        let unit = &record.unit.id;
         let (earlier, later) = steps.split_at(steps.partition_point(|it| it.index <= leaf));
         let Some((own, earlier)) = earlier.split_last() else {
             return Ok(());
@@ -387,7 +390,8 @@ impl<T: Tables> View<'_, T> {
         next_change: Option<LeafIndex>,
         correction: Option<LeafIndex>,
     ) -> Result<Option<LeafIndex>, Fault> {
-        let (leaf, unit) = (record.leaf, &record.unit.id);
+        let leaf = record.leaf;
+        let unit = &record.unit.id;
         let status = rows::status(self.tables, unit)?;
         let head = status.head().map(|it| it.index);
         let code = if record.kind == RecordKind::Report {

@@ -83,7 +83,8 @@ impl<T: Tables> View<'_, T> {
 
     /// Those of a unit's findings that come from comparisons, with their data.
     pub fn compared_findings(&self, unit_view: &UnitView) -> Result<Vec<ComparedFinding>, Fault> {
-        let (unit, rules) = (&unit_view.unit, self.shared_rules()?);
+        let unit = &unit_view.unit;
+        let rules = self.shared_rules()?;
         let (Some(rules), Some(source), Some(worksheet)) =
             (rules, &unit_view.source, &unit_view.worksheet)
         else {

@@ -97,7 +97,8 @@ impl<T: Tables> View<'_, T> {
             }
         }
         leaves.retain(|index| *index < end);
-        let (mut older, mut left) = (rows::unit_trail_backwards(self.tables, id, end)?, limit);
+        let mut older = rows::unit_trail_backwards(self.tables, id, end)?;
+        let mut left = limit;
         while left > 0
             && let Some(index) = older.next().transpose()?
         {
@@ -139,7 +140,8 @@ impl<T: Tables> View<'_, T> {
 
     /// The first leaf that enrols this key. It reads only the leaves that registrars have signed.
     pub fn enrolment_of(&self, key: &str) -> Result<Option<LeafRef>, Fault> {
-        let (registrar, mut leaves) = (Place::Role(Role::Registrar), BTreeSet::new());
+        let registrar = Place::Role(Role::Registrar);
+        let mut leaves = BTreeSet::new();
         for (signer, row) in rows::KEYS.all(self.tables)? {
             if row.grants.iter().any(|grant| grant.place == registrar) {
                 let signed = rows::USED_NOTE_IDS.with_prefix(self.tables, &signer)?;

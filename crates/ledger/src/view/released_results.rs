@@ -123,7 +123,9 @@ impl<T: Tables> View<'_, T> {
         sums: &Totals,
         inputs: &ResultInputs,
     ) -> Result<Results, Fault> {
-        let (roster, rules, scale) = (&inputs.roster, &inputs.rules, &inputs.scale);
+        let roster = &inputs.roster;
+        let rules = &inputs.rules;
+        let scale = &inputs.scale;
         if !rules.has_contests() {
             let results = sums.results(basis, roster.sections(), rules, scale);
             return Ok(results.map_err(|_| TOO_LARGE)?.counted(roster));
@@ -219,7 +221,9 @@ impl<T: Tables> View<'_, T> {
         release: Release,
         inputs: &ResultInputs,
     ) -> Result<(), Fault> {
-        let (roster, rules, scale) = (&inputs.roster, &inputs.rules, &inputs.scale);
+        let roster = &inputs.roster;
+        let rules = &inputs.rules;
+        let scale = &inputs.scale;
         let status = rows::status(self.tables, &unit.id)?;
         let Some(head) = &status.head else {
             return Ok(());

@@ -35,7 +35,9 @@ pub struct Scenario {
 impl Scenario {
     /// The ranking of the whole contest.
     pub fn ranking(&self) -> Option<Ranking> {
-        let (rules, roster, totals) = (&self.rules, &self.roster, &self.totals);
+        let rules = &self.rules;
+        let roster = &self.roster;
+        let totals = &self.totals;
         let results = totals.results(Basis::Reported, roster.sections(), rules, &self.scale);
         let results = results.ok()?.counted(roster);
         let withdrawn = self.withdrawn.iter().map(|(id, _)| id);
@@ -60,7 +62,9 @@ impl Scenario {
         old: Option<&Worksheet>,
         new: Option<&Worksheet>,
     ) -> Result<bool, Fault> {
-        let (rules, roster, scale) = (&self.rules, &self.roster, &self.scale);
+        let rules = &self.rules;
+        let roster = &self.roster;
+        let scale = &self.scale;
         let [old, new] = [old, new].map(|sheet| sheet?.part(rules));
         if old == new || roster.is_test_line(unit) {
             return Ok(false);
@@ -93,7 +97,8 @@ impl Scenario {
                 .or_insert_with(|| record.clone());
             entry.cells.extend(record.cells.iter().cloned());
         }
-        let (mut scenario, mut has_changed) = (self.clone(), false);
+        let mut scenario = self.clone();
+        let mut has_changed = false;
         for record in merged.values() {
             let sheet = record.sheet_if_correct(&self.whole_rules);
             has_changed |=
@@ -106,7 +111,8 @@ impl Scenario {
     fn undo_amendment(&mut self, leaf: LeafIndex) {
         let amendment = self.amendments.pop_if(|it| it.leaf.index == leaf);
         for applied in amendment.iter().flat_map(|it| it.edits.iter().rev()) {
-            let (subject, before) = (applied.edit.subject().clone(), applied.before.as_deref());
+            let subject = applied.edit.subject().clone();
+            let before = applied.before.as_deref();
             if let Some(edit) = before.and_then(|it| Edit::new(subject, it)) {
                 // It fails only for the name of a precinct that has left the roster.
                 let _ = edit.apply(
@@ -139,10 +145,8 @@ impl<T: Tables> View<'_, T> {
     /// This view's contest as it is now. `None` before the first manifest, and for several contests.
     pub fn scenario(&self) -> Result<Option<Scenario>, Fault> {
         let rules = self.shared_rules()?.filter(|it| !it.has_contests());
-        let (roster, whole_rules) = (
-            self.of_contest(None).shared_roster()?,
-            rows::rules(self.tables)?,
-        );
+        let roster = self.of_contest(None).shared_roster()?;
+        let whole_rules = rows::rules(self.tables)?;
         let (Some((rules, whole_rules)), Some(roster), Some(scale)) =
             (rules.zip(whole_rules), roster, self.scale()?)
         else {
@@ -181,10 +185,8 @@ impl<T: Tables> View<'_, T> {
                 continue;
             };
             let old_head = change.before.head;
-            let (before, after) = (
-                self.figures_of_optional(old_head)?,
-                self.figures_of_optional(change.after.head)?,
-            );
+            let before = self.figures_of_optional(old_head)?;
+            let after = self.figures_of_optional(change.after.head)?;
             let has_changed = scenario.replace_sheet(&unit, after.as_ref(), before.as_ref())?;
             let in_doubt = old_head.map(|head| self.was_in_doubt(&unit, &head, leaf));
             let was_in_doubt = in_doubt.transpose()? == Some(true);
@@ -264,7 +266,8 @@ impl<T: Tables> View<'_, T> {
 
     fn changes_figures(&self, leaf: LeafIndex) -> Result<bool, Fault> {
         for change in self.unit_changes(leaf)? {
-            let (before, after) = (change.before.head, change.after.head);
+            let before = change.before.head;
+            let after = change.after.head;
             if before != after
                 && self.figures_of_optional(before)? != self.figures_of_optional(after)?
             {

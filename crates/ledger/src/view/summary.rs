@@ -29,8 +29,9 @@ impl<T: Tables> View<'_, T> {
     /// Every unit of `roster`, ascending by id.
     pub fn unit_summaries<'r>(&self, roster: &'r Roster) -> Result<Vec<UnitSummary<'r>>, Fault> {
         let gates = rows::GATES.all(self.tables)?;
-        let (mut global_gate, mut county_gates, mut unit_gates) =
-            (None, BTreeMap::new(), BTreeMap::new());
+        let mut global_gate = None;
+        let mut county_gates = BTreeMap::new();
+        let mut unit_gates = BTreeMap::new();
         for gate in &gates {
             match &gate.0 {
                 Scope::All => global_gate = Some(gate),

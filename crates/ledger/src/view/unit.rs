@@ -201,7 +201,8 @@ impl<T: Tables> View<'_, T> {
             return Ok(None);
         };
         let unit = removed.unit()?;
-        let (by, into) = (removed.leaf, removed.merged_into);
+        let by = removed.leaf;
+        let into = removed.merged_into;
         let membership = match into {
             None => Membership::Closed { by },
             Some(into) => Membership::Merged { by, into },

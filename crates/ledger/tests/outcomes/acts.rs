@@ -213,11 +213,9 @@ impl Act {
 
     #[expect(clippy::too_many_lines, reason = "a table of acts")]
     fn with_figures(self, night: &mut RandomNight, view: &UnitView) -> Option<(Leaf, String)> {
-        let (header, unit, reason) = (
-            night.header(),
-            view.unit.id.clone(),
-            StatedReason::parse("test").unwrap(),
-        );
+        let header = night.header();
+        let unit = view.unit.id.clone();
+        let reason = StatedReason::parse("test").unwrap();
         let worksheet = match (self, &view.worksheet) {
             (Self::Agree, Some(current)) => current.clone(),
             (Self::Repeat, _) => night.choose(&own_reports(night, view))?,
@@ -382,7 +380,8 @@ impl Act {
     ) -> Option<(&'static str, String, &'static str)> {
         let Unit { id, .. } = &view.unit;
         let about = || Some(format!("unit {id}\nof {}\n", written(view.head?.hash)));
-        let (rules, some_hash) = (night.rules(), b64::encode_hash(&sha256(b"")));
+        let rules = night.rules();
+        let some_hash = b64::encode_hash(&sha256(b""));
         let group = night.choose(rules.groups())?;
         Some(match self {
             Self::Activate => (
@@ -473,7 +472,8 @@ impl Act {
                     "publisher2",
                 ];
                 let key = night.choose(&names).map(|it| night.election.key(it))?;
-                let (name, id) = (key.verifier().name(), key.verifier().id());
+                let name = key.verifier().name();
+                let id = key.verifier().id();
                 (
                     "revoke",
                     format!("key {name} {id}\nearlier doubt\n"),

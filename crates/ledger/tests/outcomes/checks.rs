@@ -67,7 +67,8 @@ impl Memory {
         outputs: &[Outputs],
         counts: &mut BTreeMap<&str, usize>,
     ) -> Vec<(Check, String)> {
-        let (view, mut failures) = (night.view(), Vec::new());
+        let view = night.view();
+        let mut failures = Vec::new();
         let mut count = |state, applies: bool| {
             if applies {
                 *counts.entry(state).or_default() += 1;
@@ -102,12 +103,11 @@ impl Memory {
         let claims: Vec<Claim> = claims.collect();
         let remembered = certification.and_then(|it| self.0.get(&it));
         for (position, (contest, it)) in view.contests().unwrap().iter().zip(outputs).enumerate() {
-            let (outcome, page) = (&it.json["outcome"], &it.page["whole"]["announcement"]);
+            let outcome = &it.json["outcome"];
+            let page = &it.page["whole"]["announcement"];
             let title = page["sentences"][0]["text"].as_str().unwrap_or_default();
-            let (stage, groups) = (
-                outcome["stage"].as_str().unwrap(),
-                it.page["groups"].as_array().unwrap(),
-            );
+            let stage = outcome["stage"].as_str().unwrap();
+            let groups = it.page["groups"].as_array().unwrap();
             count("state", true);
             count("certified", stage == "certified");
             count("final", outcome["is_final"] == true);
@@ -225,7 +225,8 @@ impl Memory {
 
 /// Pairs of values that two outputs must have alike.
 fn differences(it: &Outputs) -> Vec<(Check, Value, Value)> {
-    let (outcome, page) = (&it.json["outcome"], &it.page["whole"]["announcement"]);
+    let outcome = &it.json["outcome"];
+    let page = &it.page["whole"]["announcement"];
     let mut names: Vec<&str> = outcome["elected_names"]
         .as_array()
         .unwrap()
@@ -292,7 +293,8 @@ fn certified_now(view: &View<'_, State>) -> Vec<Certified> {
 
 /// The names of those who have a seat or a delegate.
 fn seated_names(ranking: &Ranking) -> Vec<String> {
-    let (delegates, is_in_doubt) = (ranking.delegates(), ranking.winners().is_in_doubt);
+    let delegates = ranking.delegates();
+    let is_in_doubt = ranking.winners().is_in_doubt;
     let lines = ranking.lines().iter().filter(|line| {
         let has_delegate = delegates
             .as_ref()
@@ -306,7 +308,8 @@ fn seated_names(ranking: &Ranking) -> Vec<String> {
 
 /// The outcome if these claims were right, from the sheets alone.
 fn winners_with(view: &View<'_, State>, claims: &[&Claim]) -> Winners {
-    let (rules, whole_view) = (view.rules().unwrap().unwrap(), view.of_contest(None));
+    let rules = view.rules().unwrap().unwrap();
+    let whole_view = view.of_contest(None);
     let roster = whole_view.roster().unwrap().unwrap();
     let units = ["A", "B", "C", "D", "E"].into_iter();
     let units = units.filter_map(|id| whole_view.unit(&id.parse().unwrap()).unwrap());

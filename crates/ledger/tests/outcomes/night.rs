@@ -87,7 +87,8 @@ impl RandomNight {
     }
 
     pub(super) fn check_newest_act(&mut self) -> Vec<(Check, String)> {
-        let (before, after) = (View::new(&self.before), View::new(&self.state));
+        let before = View::new(&self.before);
+        let after = View::new(&self.state);
         let known = u64::try_from(self.log.len()).unwrap();
         let new_leaves = (known..after.tree_size().unwrap().get()).map(LeafIndex::new);
         self.log
@@ -199,10 +200,12 @@ impl RandomNight {
         self.recovered_in = self.step;
         self.log.clear();
         let view = View::new(&self.state);
-        let (size, root) = (view.tree_size().unwrap(), view.root().unwrap());
+        let size = view.tree_size().unwrap();
+        let root = view.root().unwrap();
         let mut manifest = view.manifest_at(size).unwrap().unwrap();
         manifest.previous = Some(sha256(manifest.text().as_bytes()));
-        (manifest.version, manifest.header) = (manifest.version + 1, self.header());
+        manifest.version = manifest.version + 1;
+        manifest.header = self.header();
         let new_origin = Origin::parse_election(&format!("tally.example/random/r{}", self.step));
         let origin = std::mem::replace(&mut manifest.origin, new_origin.unwrap());
         manifest.recovered = Some(Recovered { origin, size, root });
@@ -248,7 +251,8 @@ impl RandomNight {
             cells.iter().map(|it| (it.clone(), self.below(most))),
             Vec::new(),
         );
-        let (room, result) = (rules.form().room()[0].id, rules.form().result());
+        let room = rules.form().room()[0].id;
+        let result = rules.form().result();
         if rules.award().is_some() {
             let people = sheet.column(ColumnId::FINAL).to_vec();
             let first = people.iter().map(|(cell, it)| {

@@ -64,9 +64,11 @@ pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
 
 /// The statement of a log that ends with its certification, one entry for each contest.
 pub(super) fn statement(view: &View<'_, Memory>) -> Vec<Printed> {
-    let (covered, zone) = (CoveredLog::read(view).unwrap(), TimeZone::UTC);
+    let covered = CoveredLog::read(view).unwrap();
+    let zone = TimeZone::UTC;
     let document = Document::read(view, &covered, &zone).unwrap().unwrap();
-    let (mut titles, mut tables) = (None, Vec::new());
+    let mut titles = None;
+    let mut tables = Vec::new();
     for block in document.statement(Paper::Letter).unwrap().blocks {
         if let Block::LabelledRows(rows) = &block {
             titles

@@ -162,7 +162,8 @@ impl Act {
         made_in: usize,
         sent_in: usize,
     ) -> Option<Signed> {
-        let (kind, moment) = (self.kind(), SearchStage::moment(made_in));
+        let kind = self.kind();
+        let moment = SearchStage::moment(made_in);
         let (lines, signers) = self.content(stage, state, moment)?;
         // An act that waits was signed before the act that is sent in the same state.
         let time = stage.time(made_in) - u64::from(made_in < sent_in);
@@ -300,7 +301,8 @@ fn report(state: &Unchecked, unit: &str, ash: u64) -> String {
     let Some(head) = state.head(unit) else {
         return first(unit, ash);
     };
-    let (seq, before) = (head.seq + 1, written(head.hash));
+    let seq = head.seq + 1;
+    let before = written(head.hash);
     format!(
         "unit {unit}\nseq {seq}\nsupersedes {before}\n{}",
         cells(ash)

@@ -191,14 +191,16 @@ impl Step<'_> {
     }
 
     fn miscounts_people(&self) -> bool {
-        let (act, is_recorded) = (self.signed.act, self.outcome.leaf().is_some());
+        let act = self.signed.act;
+        let is_recorded = self.outcome.leaf().is_some();
         act == Act::PublishAllWithKeyAndCard && is_recorded
             || act == Act::HoldAllWithKeyAndCard && !is_recorded
     }
 
     /// A certification may name totals that are outdated.
     fn is_fresh_and_stale(&self) -> bool {
-        let (act, view) = (self.signed.act, self.before.view());
+        let act = self.signed.act;
+        let view = self.before.view();
         let has_current_totals = || {
             view.are_current(&view.newest_totals().unwrap().unwrap())
                 .unwrap()
@@ -270,6 +272,7 @@ fn sums_are_of_precincts(state: &Unchecked) -> bool {
 
 /// Whether A's secretary can read her precinct under an embargo after a step.
 fn secretary_reads(step: &Step<'_>) -> bool {
-    let (view, (request, time)) = (step.after.view(), &step.stage.secretarys_request);
+    let view = step.after.view();
+    let (request, time) = &step.stage.secretarys_request;
     view.is_embargoed().unwrap() && view.reach_of(request, *time) != Ok(Some(Reach::Nothing))
 }

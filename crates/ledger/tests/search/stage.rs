@@ -136,7 +136,8 @@ impl SearchStage {
 
     /// Gives the first publisher a desk's key beside her key file.
     fn enrol_card(&mut self) {
-        let (header, key) = (&self.header, self.key("person/7/x"));
+        let header = &self.header;
+        let key = self.key("person/7/x");
         let text =
             format!("precinct-tally/enrol/v1\n{header}role publisher\nvkey {key}\nreason card\n");
         let note = self.note(&text, &["registrar1", "registrar2"]);
@@ -166,7 +167,8 @@ impl SearchStage {
         let mut next = self.election.manifest.clone();
         let versions = state.view().manifests().unwrap();
         let newest = versions.last().unwrap();
-        (next.version, next.previous) = (newest.version + 1, Some(newest.text_hash));
+        next.version = newest.version + 1;
+        next.previous = Some(newest.text_hash);
         next.text().split_inclusive('\n').skip(5).collect()
     }
 

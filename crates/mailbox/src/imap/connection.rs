@@ -117,7 +117,8 @@ impl Connection {
 
     async fn exchange(&mut self, command: &str) -> Result<Responses, MailboxError> {
         let own_tag = self.session.run_command(command).await?;
-        let (mut responses, mut bye_text) = (Responses::default(), String::new());
+        let mut responses = Responses::default();
+        let mut bye_text = String::new();
         while let Some(answer) = self.session.read_response().await.map_err(Error::Io)? {
             match answer.parsed() {
                 Response::Done {

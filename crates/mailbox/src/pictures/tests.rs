@@ -25,7 +25,8 @@ fn sheet(width: u32, height: u32, shade: u8) -> Vec<u8> {
 /// The photograph as an iPhone saves it.
 fn heic(picture: &[u8]) -> Vec<u8> {
     let folder = tempfile::tempdir().unwrap();
-    let (png, heic) = (folder.path().join("a.png"), folder.path().join("a.heic"));
+    let png = folder.path().join("a.png");
+    let heic = folder.path().join("a.heic");
     std::fs::write(&png, picture).unwrap();
     let encoder = Command::new("heif-enc")
         .arg(&png)
@@ -76,7 +77,8 @@ fn shown(attachments: &[(&str, &[u8])]) -> (usize, String) {
 #[test]
 #[ignore = "needs libheif; needs Poppler"]
 fn photographs_of_iphones_pages_of_pdfs_and_attachments_of_outlook_are_shown() {
-    let (one, other) = (sheet(800, 600, 200), sheet(800, 600, 220));
+    let one = sheet(800, 600, 200);
+    let other = sheet(800, 600, 220);
     let outlook = winmail(&[("IMG_1.HEIC", &heic(&one)), ("sheet.png", &other)]);
     for (name, bytes, expected) in [
         ("IMG_0412.HEIC", heic(&one), 1),

@@ -282,7 +282,8 @@ mod tests {
     fn painted(pdf: &[u8]) -> (usize, usize, Vec<u8>) {
         const SCALE: f32 = 3.0;
         let text = String::from_utf8_lossy(pdf);
-        let (width, height) = (1785_usize, 2526_usize);
+        let width = 1785_usize;
+        let height = 2526_usize;
         let mut pixels = vec![255_u8; width * height];
         for line in text.lines().filter(|line| line.ends_with(" re")) {
             let numbers: Vec<f32> = line
@@ -335,7 +336,8 @@ mod tests {
     /// Where each line of text begins and how wide it is at most, by the page's own numbers.
     fn lines_of(pdf: &[u8]) -> Vec<(f32, f32, String)> {
         let text = String::from_utf8_lossy(pdf).into_owned();
-        let (mut size, mut x) = (0.0_f32, 0.0_f32);
+        let mut size = 0.0_f32;
+        let mut x = 0.0_f32;
         let mut lines = Vec::new();
         for line in text.lines() {
             let words: Vec<&str> = line.split(' ').collect();
@@ -381,7 +383,8 @@ mod tests {
                 .filter(|line| line.2.contains("3K7Q"))
                 .map(|line| line.0)
                 .collect();
-            let (first, last) = (starts[0], starts[9]);
+            let first = starts[0];
+            let last = starts[9];
             assert!(
                 first + 22.0 * 9.6 < last && last + 22.0 * 9.6 < width,
                 "{starts:?}"

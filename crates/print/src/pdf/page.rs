@@ -110,7 +110,8 @@ fn draw_foot(page: &mut Page<'_>, card: &Card) -> QrResult<()> {
     page.y -= gap;
     page.draw_divider(MARGIN, page.width);
     page.y -= 10.0;
-    let (top, indent) = (page.y, SMALL_QR_SIDE + 16.0);
+    let top = page.y;
+    let indent = SMALL_QR_SIDE + 16.0;
     page.draw_qr(&second_qr.qr_text, SMALL_QR_SIDE)?;
     page.y = top;
     for sentence in &second_qr.advice {

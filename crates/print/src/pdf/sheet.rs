@@ -89,7 +89,8 @@ pub fn sheets_with_spare_kinds(
     sheets: &[ReportingSheet<'_>],
     sheet_rules: &[&Rules],
 ) -> Result<PrintedSheets, Error> {
-    let (all_rules, fonts) = (election.latest().rules(), Fonts::new());
+    let all_rules = election.latest().rules();
+    let fonts = Fonts::new();
     let sheets = sheets.iter().flat_map(|&sheet| {
         let variants = sheet.rules_of_variants(all_rules, sheet_rules).into_iter();
         variants.map(move |rules| (sheet, rules))

@@ -33,7 +33,8 @@ impl CoveredLog {
             Some(it) => TreeSize::new(it.by.get().saturating_add(2)),
             None => view.tree_size()?,
         };
-        let (roster, mut later_records) = (view.shared_roster()?, Vec::new());
+        let roster = view.shared_roster()?;
+        let mut later_records = Vec::new();
         let is_precinct = |id: &UnitId| {
             let unit = roster.as_ref().and_then(|it| Some((it, it.unit(id)?)));
             unit.is_none_or(|(roster, unit)| !roster.is_test_line(unit))

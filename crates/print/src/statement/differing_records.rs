@@ -30,7 +30,8 @@ impl DifferingRecords {
         let mut changed_by_unsettled =
             changed_contests(source, contrary.iter().filter(|it| it.settled_by.is_none()))?;
         let together = changed_contests(source, contrary.iter())?.into_keys();
-        let (mut changed_by_any, mut records): (BTreeSet<_>, _) = (together.collect(), Vec::new());
+        let mut changed_by_any: BTreeSet<_> = together.collect();
+        let mut records: _ = Vec::new();
         for record in contrary {
             let changed = changed_contests(source, std::iter::once(&record))?;
             changed_by_any.extend(changed.keys());
@@ -132,7 +133,8 @@ fn changed_contests<'r>(
     source: &Source<'_>,
     records: impl Iterator<Item = &'r ContraryRecord>,
 ) -> Result<Changes, Fault> {
-    let (mut changes, records): (_, Vec<_>) = (Changes::new(), records.collect());
+    let mut changes: _ = Changes::new();
+    let records: Vec<_> = records.collect();
     for (position, contest) in source.contests.iter().enumerate() {
         if let Some(ranking) = contest.scenario.ranking_with(records.iter().copied())? {
             changes.extend(change(position, &contest.announcement.ranking, &ranking));

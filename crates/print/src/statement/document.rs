@@ -121,9 +121,12 @@ impl<'v> Document<'v> {
 
     /// The sections in their order. The last one names `paper` in the command that makes the file again.
     pub fn statement(&self, paper: Paper) -> Result<Statement, Fault> {
-        let (source, night) = (&self.source, &self.source.night);
-        let (differing, history) = (DifferingRecords::read(source)?, History::read(source)?);
-        let (opening_day, status) = (source.day(self.manifest.opens), self.status());
+        let source = &self.source;
+        let night = &self.source.night;
+        let differing = DifferingRecords::read(source)?;
+        let history = History::read(source)?;
+        let opening_day = source.day(self.manifest.opens);
+        let status = self.status();
         let mut blocks = vec![
             Block::Title(format!("Statement of the result\n{}", night.rules.title())),
             Block::Paragraph(format!("Reporting opened on {opening_day}. {status}")),

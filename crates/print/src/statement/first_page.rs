@@ -15,7 +15,8 @@ use crate::statement::source::{Contest, Source};
 /// `new_outcomes` are the outcomes after a correction.
 pub(crate) fn outcome_section(source: &Source<'_>, new_outcomes: &[Announcement]) -> [Block; 2] {
     let rows = source.contests.iter().map(|contest| {
-        let (announcement, ranking) = (&contest.announcement, &contest.announcement.ranking);
+        let announcement = &contest.announcement;
+let ranking = &contest.announcement.ranking;
         let winners = ranking.winners();
         let update = new_outcomes.iter().find(|it| it.contest == announcement.contest);
         let correction = update

@@ -31,9 +31,10 @@ struct ContestRewind<'p> {
 impl History {
     /// Walks from the newest leaf to the oldest.
     pub(crate) fn read(source: &Source<'_>) -> Result<Self, Fault> {
-        let (view, mut history) = (source.view, Self::default());
-        let (close_leaf, certification_leaf) =
-            (view.closed()?, source.night.certification.map(|it| it.by));
+        let view = source.view;
+        let mut history = Self::default();
+        let close_leaf = view.closed()?;
+        let certification_leaf = source.night.certification.map(|it| it.by);
         let rewinds = source.contests.iter().map(|contest| ContestRewind {
             contest,
             scenario: contest.scenario.clone(),
@@ -170,7 +171,8 @@ fn undo_and_describe(
     leaf: &Leaf,
     rewinds: &mut [ContestRewind<'_>],
 ) -> Result<Vec<String>, Fault> {
-    let (mut units, mut changed) = (BTreeSet::new(), Changes::new());
+    let mut units = BTreeSet::new();
+    let mut changed = Changes::new();
     for (position, rewind) in rewinds.iter_mut().enumerate() {
         let undone = rewind.contest.view.undo(&mut rewind.scenario, index)?;
         if (!undone.is_empty() || matches!(leaf, Leaf::Roster(_) | Leaf::Amend(_)))

@@ -55,7 +55,8 @@ impl<'v> Source<'v> {
         };
         let mut contests = Vec::new();
         for summary in Summary::of_contests(view, Shown::Everything)? {
-            let (rules, contest) = (summary.rules(), summary.rules().contest());
+            let rules = summary.rules();
+            let contest = summary.rules().contest();
             let view = view.of_contest(contest.map(|it| it.id));
             let announcement = Announcement::read(&view, &summary)?;
             if let Some((announcement, scenario)) = announcement.zip(view.scenario()?) {

@@ -74,8 +74,10 @@ impl<'r> Measure<'r> {
 
 /// The totals of one count, in the order of its ranking.
 pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> {
-    let (summary, ranking) = (&contest.summary, &contest.announcement.ranking);
-    let (rules, lines) = (summary.rules(), ranking.lines());
+    let summary = &contest.summary;
+    let ranking = &contest.announcement.ranking;
+    let rules = summary.rules();
+    let lines = ranking.lines();
     let totals = summary.results().map_or(&[][..], |it| &it.statewide);
     let national = ranking.delegates();
     let mut measures = Measure::all(rules);
@@ -184,7 +186,8 @@ fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<B
 }
 
 fn footnotes(source: &Source<'_>, contest: &Contest<'_>, totals: &[ResultRow]) -> Vec<String> {
-    let (rules, progress) = (contest.summary.rules(), contest.summary.progress());
+    let rules = contest.summary.rules();
+    let progress = contest.summary.progress();
     let mut notes = Vec::new();
     if source.contests.len() > 1 {
         let [included, units] = [progress.included(), progress.units].map(|it| with_commas(&it));
@@ -222,7 +225,8 @@ pub(crate) fn area_tables(
     lists_precincts: bool,
     contradicted_units: &BTreeSet<&UnitId>,
 ) -> Vec<Block> {
-    let (night, mut blocks) = (&source.night, Vec::new());
+    let night = &source.night;
+    let mut blocks = Vec::new();
     let is_large = night.roster.precincts().count() > MAX_PRECINCTS && source.is_multi_area;
     let mut has_asterisks = false;
     for contest in &source.contests {

@@ -38,7 +38,8 @@ pub(super) fn verify(bundle: &Bundle, pinned: Fingerprint) -> Result<Vec<ChainLi
         [..] => return Err(BundleError::NoManifest),
     };
     if !pinned.matches(&first.hash) {
-        let (found, pinned) = (ShortCode::of(&first.hash), pinned.code());
+        let found = ShortCode::of(&first.hash);
+        let pinned = pinned.code();
         return Err(BundleError::NotPinned { found, pinned });
     }
     check_authority_signatures(&first.manifest, first)?;
@@ -107,7 +108,8 @@ fn check_follows(
     link: &ChainLink,
     first: &ChainLink,
 ) -> Result<(), &'static str> {
-    let (old, new) = (&previous.manifest, &link.manifest);
+    let old = &previous.manifest;
+    let new = &link.manifest;
     if new.header.genesis != Some(first.hash) || new.header.election != old.header.election {
         return Err("it names another election");
     }

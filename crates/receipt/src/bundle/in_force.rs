@@ -79,7 +79,8 @@ fn proven_leaf(
     let Some(version) = election.version_of(&hash) else {
         return Ok(None);
     };
-    let (known_leaf, effect) = (version.leaf, version.manifest.effect);
+    let known_leaf = version.leaf;
+    let effect = version.manifest.effect;
     let previous = version.manifest.previous;
     let previous_leaf = previous.and_then(|previous| election.version_of(&previous)?.leaf);
     if known_leaf.is_none() && previous_leaf.is_none() {

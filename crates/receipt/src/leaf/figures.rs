@@ -289,7 +289,8 @@ fn parse_tie(text: &str) -> Option<Tie> {
         .map(|group| GroupId::parse(group).ok())
         .collect::<Option<_>>()?;
     let settled_for = GroupId::parse(settled_for).ok()?;
-    let (kind, chance) = (TieKind::parse(kind)?, Chance::parse(chance)?);
+    let kind = TieKind::parse(kind)?;
+    let chance = Chance::parse(chance)?;
     Tie::new(kind, groups, settled_for, chance).ok()
 }
 

@@ -143,7 +143,8 @@ pub struct KeyReference {
 
 impl KeyReference {
     pub fn of_line(line: &SignatureLine) -> Self {
-        let (name, id) = (line.name.clone(), line.id);
+        let name = line.name.clone();
+        let id = line.id;
         Self { name, id }
     }
 
@@ -158,7 +159,8 @@ impl KeyReference {
 
 impl From<&VerifierKey> for KeyReference {
     fn from(key: &VerifierKey) -> Self {
-        let (name, id) = (key.name().clone(), key.id());
+        let name = key.name().clone();
+        let id = key.id();
         Self { name, id }
     }
 }

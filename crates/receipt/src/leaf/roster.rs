@@ -64,7 +64,8 @@ impl Field for Amendment {
         if lines.is_at("merge") {
             return lines.value("merge", "<from> <into> <delegates>", |text| {
                 let [from, into, delegates] = lines::split_fields(text)?;
-                let (from, into) = (UnitId::parse(from).ok()?, UnitId::parse(into).ok()?);
+                let from = UnitId::parse(from).ok()?;
+                let into = UnitId::parse(into).ok()?;
                 let delegates = parse_number(delegates).and_then(Delegates::new)?;
                 (from != into).then_some(Self::Merge {
                     from,

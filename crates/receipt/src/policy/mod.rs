@@ -141,7 +141,8 @@ impl Policy {
         signs: impl Fn(&VerifierKey, &SignatureLine) -> bool,
     ) -> bool {
         let origin = signed.checkpoint().origin.key_name();
-        let (mut log_signed, mut signed_by) = (self.logs.is_empty(), BTreeSet::new());
+        let mut log_signed = self.logs.is_empty();
+        let mut signed_by = BTreeSet::new();
         let mut claimed = Vec::new();
         for line in signed.lines() {
             let log = self.logs.iter().find(|log| log.key.claims(line));

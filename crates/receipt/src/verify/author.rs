@@ -146,7 +146,8 @@ fn find_key(version: &Version, line: &SignatureLine) -> Option<(Place, VerifierK
     let election_id = manifest.header.election.as_str();
     let rest = line.name.as_str().strip_prefix(election_id)?;
     let (unit, slot) = rest.strip_prefix('/')?.split_once('/')?;
-    let (unit, slot) = (UnitId::parse(unit).ok()?, Slot::parse(slot)?);
+    let unit = UnitId::parse(unit).ok()?;
+    let slot = Slot::parse(slot)?;
     let key = version
         .chair_key(&unit, slot)
         .filter(|key| key.claims(line))?;

@@ -192,7 +192,8 @@ impl LineChecker {
         };
         let nodes = names_where(|place| place != CosignerPlace::Witness);
         let witnesses = names_where(|place| place == CosignerPlace::Witness);
-        let (got, total) = (nodes.len(), version.manifest().nodes.len());
+        let got = nodes.len();
+        let total = version.manifest().nodes.len();
         let need = version.manifest().receipt_quorum();
         let who = if nodes.is_empty() {
             String::new()

@@ -63,7 +63,8 @@ fn describe(leaf: &Leaf, election: &Election) -> String {
     if let Leaf::Submission(report) = leaf {
         return describe_report(report, election);
     }
-    let (kind, id) = (leaf.kind(), election.id());
+    let kind = leaf.kind();
+    let id = election.id();
     match leaf.unit() {
         Some(unit) => format!("It is a note of type {kind} about unit {unit}, of election {id}."),
         None => format!("It is a note of type {kind} of election {id}."),
@@ -80,7 +81,8 @@ fn describe_report(report: &Submission, election: &Election) -> String {
         None => "the first report".into(),
         Some(_) => format!("report {}, a correction,", report.seq),
     };
-    let (rules, sheet) = (election.latest().rules(), &report.figures.worksheet);
+    let rules = election.latest().rules();
+    let sheet = &report.figures.worksheet;
     let figures = if rules.award().is_some() {
         let counts = Alignments::of(rules, sheet);
         format!(

@@ -123,7 +123,8 @@ impl ReceiptParts<'_> {
     }
 
     fn check_index(&self) -> Check {
-        let (index, size) = (self.index.get(), self.checkpoint.checkpoint().size.get());
+        let index = self.index.get();
+        let size = self.checkpoint.checkpoint().size.get();
         let leaves = caucus::counted_as(size, "leaf", "leaves");
         if index < size {
             let sentence = format!(

@@ -43,7 +43,8 @@ fn open_applies_only_amendments_that_the_authority_signed_and_the_nodes_recorded
 
 #[test]
 fn open_leaves_out_an_amendment_that_a_recovery_lost() {
-    let (first, origin) = (manifest(), format!("{ORIGIN}/r2"));
+    let first = manifest();
+    let origin = format!("{ORIGIN}/r2");
     let mut second = next(&first);
     second.origin = Origin::parse(&origin).unwrap();
     second.nodes = vec![node_line(&origin, 11, "r11")];

@@ -66,7 +66,8 @@ fn a_bundle_opens_with_its_hash_or_its_code() {
 
 #[test]
 fn the_order_of_files_and_versions_does_not_matter() {
-    let (first, second) = (manifest(), replaced());
+    let first = manifest();
+    let second = replaced();
     let mut heap: Vec<Vec<u8>> = files(&[&first, &second]).into_values().collect();
     heap.insert(3, endorse(&second).bytes().to_vec());
     heap.push(endorse(&first).bytes().to_vec());
@@ -327,7 +328,8 @@ fn a_version_follows_from_the_one_before_it() {
 fn of_two_successors_one_is_in_force() {
     let mut other = next(&manifest());
     other.effect = Effect::OnceActivated;
-    let (one, other) = (replaced(), with_policies(other));
+    let one = replaced();
+    let other = with_policies(other);
     let both = |leaf| bundle(&[(&manifest(), None), (&one, Some(7)), (&other, leaf)]);
     assert!(open(&both(None)).is_ok(), "one waits for its activation");
     does_not_follow(&both(Some(9)), "follows the same one");

@@ -35,7 +35,8 @@ fn second() -> Manifest {
 }
 
 fn election() -> Election {
-    let (first, second) = (first(), second());
+    let first = first();
+    let second = second();
     let bundle = bundle(&[(&first, None), (&second, Some(13))]);
     Election::open(&bundle, Fingerprint::of(first.genesis())).unwrap()
 }

@@ -46,7 +46,8 @@ fn the_published_receipts_read_back_and_prove_their_leaf() {
 #[test]
 #[ignore = "needs the shared data"]
 fn the_published_policies_judge_the_published_checkpoints() {
-    let (receipt, strong) = (read("policy.receipt.txt"), read("policy.final.txt"));
+    let receipt = read("policy.receipt.txt");
+    let strong = read("policy.final.txt");
     let [receipt, strong] = [receipt, strong].map(|text| {
         let policy = Policy::parse(&text).unwrap();
         assert_eq!(policy.to_string(), text);

@@ -112,7 +112,8 @@ fn the_sentences_name_what_was_checked() {
 /// Flips every bit of the file. The result is either not a receipt or not a valid one.
 #[test]
 fn no_flipped_bit_of_a_minimal_receipt_passes() {
-    let (election, bytes) = (election(), receipt().to_bytes());
+    let election = election();
+    let bytes = receipt().to_bytes();
     for position in 0..bytes.len() * 8 {
         let mut flipped = bytes.clone();
         flipped[position / 8] ^= 1 << (position % 8);
@@ -154,7 +155,8 @@ fn no_flipped_bit_of_a_final_receipt_changes_what_it_proves() {
         weakened += 1;
         assert_eq!(held.entry(), whole.entry(), "bit {position}");
         assert_eq!(held.index(), whole.index(), "bit {position}");
-        let (root, before) = (held.checkpoint().checkpoint(), whole.checkpoint());
+        let root = held.checkpoint().checkpoint();
+        let before = whole.checkpoint();
         assert_eq!(root, before.checkpoint(), "bit {position}");
         let lost = whole.signers().len() - held.signers().len();
         assert_eq!(lost, 1, "bit {position}");
@@ -199,7 +201,8 @@ fn one_key_twice_is_one_key() {
 /// ignored.
 #[test]
 fn a_line_given_twice_refuses_a_receipt_only_where_its_key_is_known() {
-    let (whole, election) = (receipt(), election());
+    let whole = receipt();
+    let election = election();
     let signed = whole.checkpoint();
     let with = |line: &SignatureLine, times: usize| {
         let more = format!("{line}\n").repeat(times);
@@ -237,7 +240,8 @@ fn witness_of_others(checkpoint: &Checkpoint) -> SignatureLine {
 /// A witness that is not in this bundle may have any name.
 #[test]
 fn a_foreign_name_among_the_signers_spoils_nothing() {
-    let (whole, election) = (receipt(), election());
+    let whole = receipt();
+    let election = election();
     let signature = tlog::b64::encode([7; 76]);
     for name in ["t\u{e9}moin.example/\u{6771}\u{4eac}", &"w".repeat(300)] {
         let line = format!("\u{2014} {name} {signature}\n");
@@ -361,11 +365,10 @@ fn another_place_or_another_size_is_not_proven() {
 /// The path for leaf 1 fits both sizes, 13 and 14, but their roots differ.
 #[test]
 fn a_root_of_another_size_does_not_fit() {
-    let (small, large) = (
-        Log::with(report().bytes(), 13),
-        Log::with(report().bytes(), 14),
-    );
-    let (one, other) = (small.checkpoint(ORIGIN), large.checkpoint(ORIGIN));
+    let small = Log::with(report().bytes(), 13);
+    let large = Log::with(report().bytes(), 14);
+    let one = small.checkpoint(ORIGIN);
+    let other = large.checkpoint(ORIGIN);
     let swap = |log: &Log, root| {
         let mut checkpoint = log.checkpoint(ORIGIN);
         checkpoint.root = root;

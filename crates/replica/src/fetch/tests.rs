@@ -122,7 +122,8 @@ async fn a_member_that_is_away_or_behind_is_passed_over() {
 #[tokio::test(start_paused = true)]
 async fn fetch_asks_no_member_if_the_log_is_whole() {
     let disk = SimDisk::new(1, 0..1);
-    let (log, state) = (disk.log(), Arc::new(disk.state()));
+    let log = disk.log();
+    let state = Arc::new(disk.state());
     let config = ReplicaConfig::new(1, 1);
     let others = OtherMembers::default();
     let asked = fetch_missing_state(&config, &log, &state, &others).await;

@@ -56,12 +56,14 @@ impl<S: State> Inbound<S> {
         received: ReceivedSnapshot<Vote, S::Image>,
         guard: OwnedMutexGuard<()>,
     ) -> Result<raft::SnapshotResponse, RefusedMessage> {
-        let (vote, last) = (received.header, received.meta.last_log_id);
+        let vote = received.header;
+        let last = received.meta.last_log_id;
         let snapshot = Snapshot {
             meta: received.meta,
             snapshot: received.image,
         };
-        let (raft, rng) = (self.raft.clone(), Arc::clone(&self.rng));
+        let raft = self.raft.clone();
+        let rng = Arc::clone(&self.rng);
         let installing = tokio::spawn(async move {
             let install = raft.install_full_snapshot(vote, snapshot);
             let answer = rng.run_seeded(install).await;
@@ -99,7 +101,8 @@ impl<S: State> Inbound<S> {
             .await
             .unwrap_or(Err(RefusedMessage::Behind))?;
         let header = snapshot::header(None, &snapshot.meta);
-        let (image, failure) = (snapshot.snapshot, snapshot::ErrorSlot::default());
+        let image = snapshot.snapshot;
+        let failure = snapshot::ErrorSlot::default();
         let frames = snapshot::frames(header, image, self.blocking, Arc::clone(&failure));
         let failed = stream::once(async move {
             let failed = failure.lock().take();

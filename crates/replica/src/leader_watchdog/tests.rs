@@ -51,7 +51,8 @@ async fn start(stalled: &[u64], judging: &[u64]) -> ([Replica<SimState>; 3], Arc
 
 /// The seconds at which another node has begun to lead, within so many seconds from now.
 async fn changes(node: &Replica<SimState>, seconds: u64) -> Vec<u64> {
-    let (mut leader, mut changes) = (node.status().leader, Vec::new());
+    let mut leader = node.status().leader;
+    let mut changes = Vec::new();
     for second in 1..=seconds {
         sleep(Duration::from_secs(1)).await;
         let now = node.status().leader;

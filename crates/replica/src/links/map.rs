@@ -51,7 +51,8 @@ impl LinkMap {
 
     /// Whether the probes of `from` to `to` are known to fail.
     pub fn probes_fail(&self, from: u64, to: u64) -> bool {
-        let (caller, callee) = (self.report(from), self.report(to));
+        let caller = self.report(from);
+        let callee = self.report(to);
         caller.is_some_and(|it| it.unreached.contains(&to))
             || callee.is_some_and(|it| it.unreached_by.contains(&from))
     }

@@ -61,10 +61,12 @@ async fn probe<S: State, T: Transport>(
     to: u64,
     node: &PeerNode,
 ) {
-    let (peer, address) = (transport.peer(to, node, Lane::Probe), &node.peer_address);
+    let peer = transport.peer(to, node, Lane::Probe);
+    let address = &node.peer_address;
     let mut wakeup = links.wakeup.subscribe();
     loop {
-        let (start, was_unreached) = (Instant::now(), links.is_unreached(to));
+        let start = Instant::now();
+        let was_unreached = links.is_unreached(to);
         let end = start + links.period;
         wakeup.mark_unchanged();
         let answer = match timeout_at(end, peer.probe(own_link_report(links, raft))).await {

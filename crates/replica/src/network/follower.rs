@@ -67,7 +67,8 @@ impl Follower {
         let answers = timeout(self.max_wait, peer.append(requests.boxed())).await;
         let answers = answers.map_err(|_| unreachable("the append stream did not open in time"))?;
         let answers = answers.map_err(rpc_error)?;
-        let (to, acknowledged) = (self.ordinal, Arc::clone(&self.acknowledged));
+        let to = self.ordinal;
+        let acknowledged = Arc::clone(&self.acknowledged);
         let links = Arc::clone(&self.links);
         let answers = watch_progress(answers, progress).map(move |answer| {
             let answer = answer?;

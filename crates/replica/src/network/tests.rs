@@ -35,7 +35,8 @@ async fn applied(replica: &Replica<SimState>, index: u64) {
 #[tokio::test(start_paused = true)]
 async fn a_snapshot_that_is_refused_is_sent_again_at_growing_intervals() {
     let cluster = InProcessCluster::default();
-    let (leader, _second) = (cluster.start(1).await, cluster.start(2).await);
+    let leader = cluster.start(1).await;
+    let _second = cluster.start(2).await;
     write_until_log_is_purged(&leader).await;
     cluster.refuse_snapshots(true);
     let third = cluster.start(3).await;
@@ -69,7 +70,8 @@ async fn each_node_says_once_that_a_member_is_not_reached_and_once_that_it_is_ag
     };
     let cluster = InProcessCluster::default();
     let leader = cluster.start(1).await;
-    let (_second, third) = (cluster.start(2).await, cluster.start(3).await);
+    let _second = cluster.start(2).await;
+    let third = cluster.start(3).await;
     applied(&third, 0).await;
     for away in [1, 60] {
         let inbound = cluster.cut(3).unwrap();

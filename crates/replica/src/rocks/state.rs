@@ -503,7 +503,8 @@ mod tests {
     fn offer_keeps_the_newer_image() {
         let folder = tempfile::tempdir().unwrap();
         let state = RocksState::open(&DataDir::lock(folder.path()).unwrap()).unwrap();
-        let (slow, newer) = (image_at(&state, 5), image_at(&state, 9));
+        let slow = image_at(&state, 5);
+        let newer = image_at(&state, 9);
         state.set_if_newer(&slow);
         assert_eq!(state.image().unwrap().unwrap().applied, newer.applied);
     }

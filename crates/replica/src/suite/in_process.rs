@@ -50,7 +50,8 @@ impl InProcessCluster {
             from: ordinal,
             cluster: self.clone(),
         });
-        let (log, state) = (Arc::new(disk.log()), Arc::new(disk.state()));
+        let log = Arc::new(disk.log());
+        let state = Arc::new(disk.state());
         let replica = Replica::start(config, log, state, transport).await.unwrap();
         self.lock().running.insert(ordinal, replica.inbound());
         if ordinal == 1 {

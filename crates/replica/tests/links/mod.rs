@@ -151,7 +151,8 @@ async fn long_path(to: SocketAddr, delay: Duration) -> (SocketAddr, JoinHandle<(
             let far = TcpStream::connect(to).await.unwrap();
             near.set_nodelay(true).unwrap();
             far.set_nodelay(true).unwrap();
-            let ((near_in, near_out), (far_in, far_out)) = (near.into_split(), far.into_split());
+            let (near_in, near_out) = near.into_split();
+            let (far_in, far_out) = far.into_split();
             tokio::spawn(carry(near_in, far_out, delay));
             tokio::spawn(carry(far_in, near_out, delay));
         }

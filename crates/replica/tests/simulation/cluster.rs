@@ -123,7 +123,8 @@ async fn run_node(place: Place, config: ReplicaConfig) -> Result<(), Box<dyn std
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     let replica = loop {
-        let (log, state) = (Arc::clone(&log), Arc::clone(&state));
+        let log = Arc::clone(&log);
+        let state = Arc::clone(&state);
         let starting = Replica::start(config.clone(), log, state, Arc::clone(&transport));
         match starting.await {
             Ok(replica) => break replica,

@@ -58,7 +58,8 @@ async fn run_client(
     send(first, founding, &told).await;
     let commands = Arc::new(Mutex::new(commands));
     let senders = (0..4).map(|_| {
-        let (commands, told) = (Arc::clone(&commands), Arc::clone(&told));
+        let commands = Arc::clone(&commands);
+        let told = Arc::clone(&told);
         async move {
             loop {
                 let next = commands.lock().unwrap().next();

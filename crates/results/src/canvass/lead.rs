@@ -83,7 +83,8 @@ pub(super) fn contest_outlooks<T: Tables>(
     summaries: &[Summary],
     units: &[UnitRecords],
 ) -> Result<(Lead, Vec<CanvassContest>), Fault> {
-    let (mut contests, mut open_count) = (Vec::new(), 0);
+    let mut contests = Vec::new();
+    let mut open_count = 0;
     for summary in summaries {
         let Some(contest) = summary.rules().contest() else {
             continue;
@@ -111,7 +112,8 @@ pub(super) fn area_outlooks<T: Tables>(
     summary: &Summary,
     units: &[&UnitRecords],
 ) -> Result<AreaOutlooks, Fault> {
-    let (rules, open_precincts) = (summary.rules(), OpenPrecincts::read(view, summary)?);
+    let rules = summary.rules();
+    let open_precincts = OpenPrecincts::read(view, summary)?;
     let sheets = units.iter();
     let sheets = sheets.map(|unit| unit.unit_view.worksheet.as_ref()?.part(rules));
     let sheets: Vec<Option<Worksheet>> = sheets.collect();

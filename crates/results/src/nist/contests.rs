@@ -63,7 +63,8 @@ impl<'a> Contest<'a> {
 
     /// Its own district, if it needs one.
     pub(super) fn district(&self) -> Option<OutputGpUnit<'a>> {
-        let (place, (reported, total)) = (self.own_district()?, self.unit_counts());
+        let place = self.own_district()?;
+        let (reported, total) = self.unit_counts();
         let units = self.units.iter();
         let units = units.map(|row| gp_id(Level::Unit.with_id(row.unit.as_str())));
         Some(OutputGpUnit {
@@ -101,9 +102,11 @@ impl<'a> Contest<'a> {
     }
 
     pub(super) fn to_output(&self, areas: &[Area<'_>]) -> OutputContest<'a> {
-        let (award, (reported, total)) = (self.rules.award(), self.unit_counts());
+        let award = self.rules.award();
+        let (reported, total) = self.unit_counts();
         let has_candidates = !self.rules.is_question();
-        let (groups, method) = (self.rules.groups().iter(), self.rules.method());
+        let groups = self.rules.groups().iter();
+        let method = self.rules.method();
         let threshold = self.rules.method_in_words().pop();
         let variation = variation(method, has_candidates).filter(|_| award.is_none());
         let other_variation = || match award {
@@ -137,7 +140,8 @@ impl<'a> Contest<'a> {
     }
 
     fn selection(&self, areas: &[Area<'_>], group: &'a Group) -> OutputSelection<'a> {
-        let (id, is_answer) = (self.row_id(group), self.rules.is_question());
+        let id = self.row_id(group);
+        let is_answer = self.rules.is_question();
         OutputSelection {
             class: if is_answer {
                 "ElectionResults.BallotMeasureSelection"

@@ -257,7 +257,8 @@ impl ValueChecker<'_, '_> {
                     EARLY => cell_column(EARLY)?,
                     _ => cell_column(&cell.other_type)?,
                 };
-                let (gp_unit_id, count) = (&cell.gp_unit_id, cell.count.get());
+                let gp_unit_id = &cell.gp_unit_id;
+                let count = cell.count.get();
                 // The sums of a contest's district are those of the state, which come before them.
                 if gp_unit_id.starts_with(CONTEST_PREFIX)
                     && *gp_unit_id == contest.election_district_id

@@ -24,7 +24,8 @@ use crate::publication::{Mark, Publication, Published, UnitRow};
 
 /// The document's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
-    let (areas, contests) = (areas(publication), Contest::all(publication));
+    let areas = areas(publication);
+    let contests = Contest::all(publication);
     let state_counts = areas.first().map_or_default(|area| area.counts);
     let registered = BTreeMap::from_iter(sheet_wide_numbers(publication, &areas, REGISTERED));
     let (prefix, test_type) = match publication.mode {
@@ -34,7 +35,8 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
     let units = publication.unit_rows();
     let units =
         units.map(|(roster_unit, row)| roster_gp_unit(&publication.rules, roster_unit, row));
-    let (log, rules_hash) = (publication.log, publication.rules_hash.to_hex());
+    let log = publication.log;
+    let rules_hash = publication.rules_hash.to_hex();
     let report = OutputReport {
         format: "precinct-level",
         generated_date: publication.generated.to_string(),

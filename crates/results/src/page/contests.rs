@@ -109,7 +109,8 @@ pub(super) fn list<T: Tables>(
 
 impl ListedContest {
     fn new(summary: &Summary, withdrawn: &[GroupId], colours: &Colours) -> Option<Self> {
-        let (rules, progress) = (summary.rules(), summary.progress());
+        let rules = summary.rules();
+        let progress = summary.progress();
         let heading = rules.contest()?;
         let ranking = summary.ranking();
         let ranking = ranking.or_else(|| Ranking::of(rules, &[], withdrawn))?;

@@ -267,7 +267,9 @@ fn delegate_moves<T: Tables>(
     view: &View<'_, T>,
     leaves: impl Iterator<Item = LeafIndex>,
 ) -> Result<BTreeMap<LeafIndex, Sentence>, Fault> {
-    let (mut moves, mut leaves, close) = (BTreeMap::new(), leaves.peekable(), view.closed()?);
+    let mut moves = BTreeMap::new();
+    let mut leaves = leaves.peekable();
+    let close = view.closed()?;
     let has_delegates = view
         .shared_rules()?
         .is_some_and(|it| it.national_rule().is_some());

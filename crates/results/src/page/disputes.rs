@@ -204,7 +204,8 @@ impl DisputeLog {
     /// The list, with names and figures from the current state. The view of one contest leaves out other precincts,
     /// and published disputes about other contests. A listed dispute has all its cells.
     pub fn list<T: Tables>(&self, view: &View<'_, T>, shown: Shown) -> Result<Disputes, Fault> {
-        let (contest, view) = (view.contest(), view.of_contest(None));
+        let contest = view.contest();
+        let view = view.of_contest(None);
         let mut list = Disputes {
             tree_size: view.tree_size()?.get(),
             ..Disputes::default()
@@ -277,7 +278,8 @@ impl DisputeLog {
 impl SignedAct {
     fn parse(entry: &[u8], index: LeafIndex, time: Option<u64>) -> Option<(Leaf, Self)> {
         let (leaf, note) = Leaf::parse_entry(entry).ok()?;
-        let (note, signed_at) = (note?, leaf.header()?.time.get());
+        let note = note?;
+        let signed_at = leaf.header()?.time.get();
         let signers = note.signatures().iter();
         let act = Self {
             leaf: index.get(),

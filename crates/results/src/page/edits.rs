@@ -32,7 +32,8 @@ pub(super) struct ListedEdit {
 
 /// All edits, those of the newest amendment first. The view of one contest leaves out those of the others.
 pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fault> {
-    let (mut listed, selected) = (Vec::new(), view.contest());
+    let mut listed = Vec::new();
+    let selected = view.contest();
     let Some(rules) = view.of_contest(None).shared_rules()? else {
         return Ok(listed);
     };

@@ -53,7 +53,8 @@ impl CountySupport {
     /// `None` unless the contest is a question with a threshold, and the county has votes.
     pub(super) fn new(rules: &Rules, rows: &[ResultRow]) -> Option<Self> {
         let ranking = Ranking::of(rules, rows, &[])?;
-        let (answer, threshold) = (ranking.in_favour()?, ranking.threshold()?);
+        let answer = ranking.in_favour()?;
+        let threshold = ranking.threshold()?;
         let distance = to_fixed_point(&answer.total, 0).abs_diff(threshold.votes);
         Some(Self {
             reaches: ranking.winners().passed?,

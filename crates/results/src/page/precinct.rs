@@ -156,7 +156,8 @@ impl Precincts {
         let has_leads = !rules.has_contests();
         let mut units = Vec::new();
         for summary in crate::precincts(view, &roster)? {
-            let (unit, is_published) = (summary.unit, is_published(&summary));
+            let unit = summary.unit;
+            let is_published = is_published(&summary);
             let sheet = (has_leads && is_published).then(|| current_sheet(view, &unit.id, &rules));
             let sheet = sheet.transpose()?.flatten();
             units.push(ListedUnit {

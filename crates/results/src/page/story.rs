@@ -67,7 +67,8 @@ impl Story {
     /// Reads a unit's story with all its contests, whether or not the unit is published.
     pub fn read<T: Tables>(view: &View<'_, T>, unit_view: &UnitView) -> Result<Self, Fault> {
         let view = &view.of_contest(None);
-        let (id, end) = (&unit_view.unit.id, LeafIndex::new(view.tree_size()?.get()));
+        let id = &unit_view.unit.id;
+        let end = LeafIndex::new(view.tree_size()?.get());
         let trail = view.recent_own_trail(id, end, MAX_EVENTS)?;
         let mut events = match view.shared_rules()? {
             Some(rules) => events(view, rules.of_unit(&unit_view.unit), &trail)?,
@@ -123,7 +124,8 @@ fn events<T: Tables>(
             (Some(figures), None) => differences(rules, figures, &leaf),
             (None, _) => Vec::new(),
         };
-        let (cells, outdated) = (compared_with(&figures_then), compared_with(&figures_now));
+        let cells = compared_with(&figures_then);
+        let outdated = compared_with(&figures_now);
         let is_equal = figures_then.as_ref().map(|_| cells.is_empty());
         if let Some(kind) = kind_of(change, &leaf, is_equal) {
             let outdated = outdated.into_iter().map(|it| Difference {

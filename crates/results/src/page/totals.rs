@@ -366,7 +366,8 @@ impl Area {
             ..Self::default()
         };
         for unit in units {
-            let (standing, is_impossible) = (unit.standing, unit.is_impossible);
+            let standing = unit.standing;
+            let is_impossible = unit.is_impossible;
             area.progress
                 .add_unit(standing, is_published(unit), is_impossible);
         }

@@ -113,7 +113,8 @@ enum Step {
 
 /// Compares the unit's state after each step, in the canvass and in states that were kept up to date.
 fn check(unit: &str, steps: &[(Step, PaperState)]) {
-    let (mut poll, mut states) = (Poll::new(), PaperStates::default());
+    let mut poll = Poll::new();
+    let mut states = PaperStates::default();
     states.read(&poll.view()).unwrap();
     for &(step, expected) in steps {
         match step {

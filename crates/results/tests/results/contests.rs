@@ -103,7 +103,8 @@ fn files_of_a_contest_have_its_precincts_and_name_it() {
     assert!(lines.all(|line| line.contains(",House district 13,")));
 
     let name = Download::Press.file_name(&house);
-    let (election, size) = (&house.election, house.log.size);
+    let election = &house.election;
+    let size = house.log.size;
     assert_eq!(name, format!("{election}-house13-{size}.press.csv"));
     let page = feed::page(&house, &[], LeafIndex::new(0), LeafIndex::new(1));
     let page: Value = serde_json::from_slice(&page.unwrap()).unwrap();

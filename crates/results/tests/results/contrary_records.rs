@@ -177,7 +177,8 @@ fn story_compares_an_entry_with_the_next_report_and_says_when_reviewers_keep_it(
     report(&mut poll, "library", [40, 60]);
     type_paper(&mut poll, "library", [60, 40]);
     poll.review("library", Decision::Accept, &[FindingCode::AttestDiffers]);
-    let (view, unit) = (poll.view(), id("library"));
+    let view = poll.view();
+    let unit = id("library");
     let story = Story::read(&view, &view.unit(&unit).unwrap().unwrap()).unwrap();
     let kinds: Vec<&str> = story.events.iter().map(|it| it.kind).collect();
     assert_eq!(kinds[2..], ["agrees", "reported", "differs", "kept"]);

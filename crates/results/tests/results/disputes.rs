@@ -53,7 +53,8 @@ fn column(rows: &Value, field: &str) -> Value {
 fn disputes_are_listed_with_their_answers_and_the_reviews() {
     let poll = disputed_poll();
     let list = list(&poll, Shown::Released);
-    let (disputes, reviews) = (&list["disputes"], &list["reviews"]);
+    let disputes = &list["disputes"];
+    let reviews = &list["reviews"];
     assert_eq!(
         column(disputes, "state"),
         json!(["open", "rejected", "upheld"])

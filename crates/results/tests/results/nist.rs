@@ -281,7 +281,8 @@ fn divided(file: &mut Value, field: &str, values: &[Value; 2]) {
     for selection in selections.as_array_mut().unwrap() {
         let cells = selection["VoteCounts"].as_array_mut().unwrap();
         let parts = cells.iter().flat_map(|cell| {
-            let (mut all, mut none) = (cell.clone(), cell.clone());
+            let mut all = cell.clone();
+            let mut none = cell.clone();
             all[field] = values[0].clone();
             none[field] = values[1].clone();
             none["Count"] = json!(0);

@@ -84,7 +84,8 @@ fn colours_stay_when_the_lead_changes() {
 #[test]
 fn outlook_never_has_write_ins_in_the_lead() {
     let poll = Poll::new();
-    let (view, Night { rules, roster, .. }) = (View::new(&poll.state), &poll.fixture.night);
+    let view = View::new(&poll.state);
+    let Night { rules, roster, .. } = &poll.fixture.night;
     let units: Vec<_> = roster
         .units()
         .map(|unit| view.unit(&unit.id).unwrap().unwrap())
@@ -119,7 +120,8 @@ fn a_withdrawn_candidate_is_marked_on_the_page_and_in_the_files() {
     };
     poll.sign(&Leaf::Roster(withdrawal), Role::Registrar);
     let json = |format| serde_json::from_str::<Value>(&poll.file(Download::Data(format))).unwrap();
-    let (own, nist) = (json(Format::Json), json(Format::Nist));
+    let own = json(Format::Json);
+    let nist = json(Format::Nist);
     assert_eq!(poll.totals()["groups"][0]["withdrawn"], true);
     assert_eq!(own["groups"][0]["withdrawn"], true);
     assert_eq!(own["groups"][1].get("withdrawn"), None);

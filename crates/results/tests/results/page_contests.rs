@@ -258,7 +258,8 @@ fn corrections_of_a_contest_leave_out_the_others() {
 }
 
 fn change_roster(poll: &mut Poll, amendment: Amendment) {
-    let (header, reason) = (poll.header(), reason("by letter"));
+    let header = poll.header();
+    let reason = reason("by letter");
     let change = RosterChange {
         header,
         amendment,
@@ -270,7 +271,8 @@ fn change_roster(poll: &mut Poll, amendment: Amendment) {
 #[test]
 fn corrections_list_everything_that_changes_a_result_after_the_close() {
     let mut poll = published();
-    let (header, reason) = (poll.header(), reason("the night is over"));
+    let header = poll.header();
+    let reason = reason("the night is over");
     poll.sign(&Leaf::Close(Close { header, reason }), Role::Publisher);
     report(&mut poll, "b2", [9, 9, 0, 0, 0, 4, 5, 0]);
     poll.void("a2");

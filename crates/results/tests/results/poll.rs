@@ -66,7 +66,8 @@ impl Poll {
             remarks: Vec::new(),
             published: BTreeMap::new(),
         };
-        let (fixture, state) = (Fixture::new(night, 3, 1), Memory::new());
+        let fixture = Fixture::new(night, 3, 1);
+        let state = Memory::new();
         let manifest = Command::manifest(
             UnixMillis::new(1),
             fixture.manifest.bytes(),
@@ -198,7 +199,8 @@ impl Poll {
     }
 
     pub(crate) fn totals(&self) -> Value {
-        let (view, mut colours) = (View::new(&self.state), Colours::default());
+        let view = View::new(&self.state);
+        let mut colours = Colours::default();
         colours.read(&view).unwrap();
         json!(Totals::read(&view, &colours).unwrap())
     }

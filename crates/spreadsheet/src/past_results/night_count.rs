@@ -109,7 +109,8 @@ impl NightCount {
             ..NameRegistry::default()
         };
         let turnouts = snapshot_paths(folder, "turnout-")?;
-        let (mut snapshots, mut skipped_files) = (Vec::new(), Vec::new());
+        let mut snapshots = Vec::new();
+        let mut skipped_files = Vec::new();
         for mut votes in vote_files {
             if !registry.is_same_contest(&votes) {
                 skipped_files.push(votes.name);
@@ -165,7 +166,8 @@ impl NameRegistry {
                 self.groups.entry(group.clone()).or_insert(name);
                 votes.insert(group, *count);
             }
-            let (unit, turnout) = (self.add_unit(listed)?, listed.turnout.unwrap_or_default());
+            let unit = self.add_unit(listed)?;
+            let turnout = listed.turnout.unwrap_or_default();
             let count = PrecinctCount { votes, turnout };
             if precincts.insert(unit.clone(), count).is_some() {
                 return Err(listed
@@ -191,7 +193,8 @@ impl NameRegistry {
         };
         let unit = UnitId::parse(&self.make_id(&id));
         let unit = row.parse("precinct_id", |_| unit, FieldError::NotAnId)?;
-        let (county_name, name) = (row.name("county")?, row.name("precinct")?);
+        let county_name = row.name("county")?;
+        let name = row.name("precinct")?;
         self.counties.entry(county.clone()).or_insert(county_name);
         self.precincts.entry(unit.clone()).or_insert((county, name));
         Ok(unit)
@@ -220,7 +223,8 @@ impl NameRegistry {
         let has = |field: fn(&Turnout) -> Option<u64>| {
             precincts().any(|(_, precinct)| field(&precinct.turnout).is_some())
         };
-        let (has_attended, has_rejected) = (has(|it| it.attended), has(|it| it.rejected));
+        let has_attended = has(|it| it.attended);
+        let has_rejected = has(|it| it.rejected);
         let registered: BTreeMap<&UnitId, u64> = precincts()
             .filter_map(|(unit, precinct)| Some((unit, precinct.turnout.registered?)))
             .collect();

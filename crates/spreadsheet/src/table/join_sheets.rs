@@ -111,12 +111,14 @@ fn stack_sheets(sheets: Vec<WorkbookSheet>, stride: u64) -> Result<Body, Workboo
     let mut header = first.body.header.cells.clone();
     header.resize(width, String::new());
     header.push(SHEET_COLUMN.to_owned());
-    let (mut rows, mut budget) = (Vec::new(), Budget::default());
+    let mut rows = Vec::new();
+    let mut budget = Budget::default();
     for mut sheet in sheets {
         let count = sheet.body.rows.len().saturating_add(1);
         let bytes = count.saturating_mul(sheet.name.len());
         budget.spend_cells_and_bytes(count.saturating_mul(header.len()), bytes)?;
-        let (order, name) = (sheet.column_order(width), clean_cell(&sheet.name));
+        let order = sheet.column_order(width);
+        let name = clean_cell(&sheet.name);
         for mut row in std::mem::take(&mut sheet.body.rows) {
             let mut cells = Vec::with_capacity(header.len());
             cells.resize(width, String::new());

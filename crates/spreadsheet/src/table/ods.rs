@@ -39,8 +39,10 @@ pub(super) fn scan(
     archive: &mut Archive<'_>,
     content_index: usize,
 ) -> Result<Vec<SheetMetadata>, WorkbookError> {
-    let (mut budget, mut sheet) = (Budget::default(), SheetScan::default());
-    let (mut sheets, mut open_tags) = (Vec::new(), Vec::new());
+    let mut budget = Budget::default();
+    let mut sheet = SheetScan::default();
+    let mut sheets = Vec::new();
+    let mut open_tags = Vec::new();
     each_event(archive, content_index, |event| {
         if let Event::Start(tag) = event {
             // A table in a table, or a row in a row, would restart the count of the outer one.
@@ -93,7 +95,9 @@ impl SheetScan {
                 let first = self.rows;
                 self.row_repeats = repeat_count(tag, "table:number-rows-repeated")?;
                 self.rows = first.saturating_add(self.row_repeats);
-                (self.columns, self.cell_copies, self.row_has_value) = (0, 0, false);
+                self.columns = 0;
+                self.cell_copies = 0;
+                self.row_has_value = false;
                 if is_hidden(tag)? {
                     let last = self.rows.saturating_sub(1);
                     self.metadata.hidden_rows.push((first, last));
@@ -117,7 +121,8 @@ impl SheetScan {
         let position = (self.rows.saturating_sub(self.row_repeats), self.columns);
         let repeat_count = repeat_count(tag, COLUMNS_REPEATED)?;
         self.columns = self.columns.saturating_add(repeat_count);
-        (self.cell_copies, self.current_number) = (0, None);
+        self.cell_copies = 0;
+        self.current_number = None;
         if !has_value(tag) {
             return Ok(());
         }

@@ -148,7 +148,8 @@ fn choose_sheet(
     };
     let mut messages = Vec::new();
     if sheet_name.is_none() && !other_sheets.is_empty() {
-        let (name, other_sheets) = (&sheet.name, names(&other_sheets));
+        let name = &sheet.name;
+        let other_sheets = names(&other_sheets);
         messages.push(format!("read the sheet `{name}`, and not {other_sheets}"));
     }
     messages.extend(sheet.warnings());

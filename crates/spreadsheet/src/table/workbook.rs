@@ -63,8 +63,10 @@ pub(super) fn sheet_list<'a>(names: impl Iterator<Item = &'a String>) -> String 
 fn read(bytes: &[u8], matcher: HeaderMatcher<'_>) -> Result<Workbook, WorkbookError> {
     let (mut reader, metadata) = open(bytes)?;
     let sheet_entries = reader.sheets_metadata().to_vec();
-    let (mut workbook, mut budget) = (Workbook::default(), Budget::default());
-    let (mut number, mut names) = (0_u64, BTreeSet::new());
+    let mut workbook = Workbook::default();
+    let mut budget = Budget::default();
+    let mut number = 0_u64;
+    let mut names = BTreeSet::new();
     let mut metadata = metadata.into_iter();
     for calamine::Sheet { name, typ, visible } in sheet_entries {
         let mut metadata = metadata.next().unwrap_or_default();

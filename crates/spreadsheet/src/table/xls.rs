@@ -89,9 +89,12 @@ fn records(mut stream: &[u8]) -> impl Iterator<Item = (usize, &[u8])> {
 
 impl WorkbookGlobals {
     fn read(stream: &[u8]) -> Result<Self, WorkbookError> {
-        let (mut globals, mut budget) = (Self::default(), Budget::default());
+        let mut globals = Self::default();
+        let mut budget = Budget::default();
         globals.formats.insert(2, "0.00".to_owned());
-        let (mut strings, mut continued_kind, mut format_code_offset) = (Vec::new(), 0, 5);
+        let mut strings = Vec::new();
+        let mut continued_kind = 0;
+        let mut format_code_offset = 5;
         for (kind, body) in records(stream).take_while(|(kind, _)| *kind != END) {
             match kind {
                 PASSWORD => return Err(WorkbookError::Damaged),
@@ -135,7 +138,8 @@ impl WorkbookGlobals {
         let mut metadata = SheetMetadata::default();
         // A chart has its own beginning and end within a sheet.
         let mut depth = 0_usize;
-        let (mut longest_formula, mut sharing_cells) = (0_usize, 0_usize);
+        let mut longest_formula = 0_usize;
+        let mut sharing_cells = 0_usize;
         for (kind, body) in records(sheet) {
             budget.spend_bytes(body.len().saturating_add(4))?;
             match kind {
@@ -173,7 +177,8 @@ impl WorkbookGlobals {
     }
 
     fn collect_metadata(&self, kind: usize, body: &[u8], metadata: &mut SheetMetadata) {
-        let (first, second) = (read_u16(body, 0), read_u16(body, 2));
+        let first = read_u16(body, 0);
+        let second = read_u16(body, 2);
         match kind {
             ROW if read_u16(body, 12) & 0x20 != 0 => metadata.hidden_rows.push((first, first)),
             COLUMNS if read_u16(body, 8) & 0x01 != 0 => {

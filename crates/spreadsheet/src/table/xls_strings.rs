@@ -25,7 +25,8 @@ impl StringReader<'_> {
         while self.current.is_empty() {
             self.current = self.records.next()?;
         }
-        let (length, flags) = (read_u16(self.current, 0), *self.current.get(2)?);
+        let length = read_u16(self.current, 0);
+        let flags = *self.current.get(2)?;
         self.skip(3)?;
         let mut trailing_bytes = 0_usize;
         if flags & RUNS_FLAG != 0 {
@@ -52,7 +53,8 @@ impl StringReader<'_> {
                 return Some(());
             }
             let (first, rest) = self.records.next()?.split_first()?;
-            (flags, self.current) = (*first, rest);
+            flags = *first;
+            self.current = rest;
         }
     }
 

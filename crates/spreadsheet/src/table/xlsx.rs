@@ -61,7 +61,8 @@ fn normalize_path(path: &[u8]) -> Vec<u8> {
 
 /// The library copies the name of a font and the code of a number format into each style.
 fn check_styles(archive: &mut Archive<'_>, entry: usize) -> Result<(), WorkbookError> {
-    let (mut budget, mut longest_tag) = (Budget::default(), 0_usize);
+    let mut budget = Budget::default();
+    let mut longest_tag = 0_usize;
     each_tag(archive, entry, |name, tag| {
         match name {
             "name" | "numFmt" => longest_tag = longest_tag.max(tag.len()),
@@ -93,7 +94,8 @@ fn sheet_entries(
         }
         Ok(())
     })?;
-    let (mut sheets, mut entries_seen) = (Vec::new(), BTreeSet::new());
+    let mut sheets = Vec::new();
+    let mut entries_seen = BTreeSet::new();
     let workbook = entries.require(&format!("{folder}{file}"))?;
     each_tag(archive, workbook, |name, tag| {
         if name != "sheet" {
@@ -114,7 +116,8 @@ fn sheet_entries(
 fn read_metadata(archive: &mut Archive<'_>, entry: usize) -> Result<SheetMetadata, WorkbookError> {
     let mut metadata = SheetMetadata::default();
     // From 1. A row or cell that does not state its place follows the one before.
-    let (mut row, mut column) = (0_usize, 0_usize);
+    let mut row = 0_usize;
+    let mut column = 0_usize;
     // Rules for colours and for valid values have formulas too.
     let mut follows_cell = false;
     each_tag(archive, entry, |name, tag| {

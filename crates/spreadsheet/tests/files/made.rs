@@ -20,7 +20,9 @@ const STYLES: &str = "<styleSheet><numFmts><numFmt numFmtId='164' formatCode='00
 
 /// An .xlsx file from the name and the XML of each sheet.
 pub(super) fn xlsx(sheets: &[(&str, String)]) -> Vec<u8> {
-    let (mut listed, mut targets, mut parts) = (Vec::new(), Vec::new(), Vec::new());
+    let mut listed = Vec::new();
+    let mut targets = Vec::new();
+    let mut parts = Vec::new();
     for (id, (name, content)) in sheets.iter().enumerate() {
         listed.push(format!("<sheet name='{name}' r:id='{id}'/>"));
         targets.push(format!(
@@ -86,7 +88,8 @@ pub(super) fn text_record(row: u16, column: u16, text: &str) -> Vec<u8> {
 
 /// An .xls file from the records of the workbook and of its one sheet, `List`.
 pub(super) fn xls(shared: &[u8], cells: &[u8]) -> Vec<u8> {
-    let (begin, end) = (record(0x0809, &[0x0600], &[]), record(0x000A, &[], &[]));
+    let begin = record(0x0809, &[0x0600], &[]);
+    let end = record(0x000A, &[], &[]);
     let listed = |start: u16| record(0x0085, &[start, 0, 0], b"\x04\0List");
     let start = begin.len() + shared.len() + listed(0).len() + end.len();
     let listed = listed(u16::try_from(start).unwrap());

@@ -278,7 +278,9 @@ fn wrong_input_is_refused_with_file_line_and_field() {
         for case in cases.lines() {
             let mut parts = case.split('|').map(|part| part.trim().replace("\\n", "\n"));
             let mut part = || parts.next().unwrap();
-            let (from, to, expected) = (part(), part(), part());
+            let from = part();
+            let to = part();
+            let expected = part();
             let said = refused(file, &from, &to).0;
             assert!(said.starts_with(&expected), "{case}\n{said}");
         }

@@ -66,7 +66,8 @@ fn of_file_takes_a_named_precinct_for_a_total_only_beyond_chance() {
 
 #[test]
 fn of_file_matches_turnout_or_warns() {
-    let (matched, none) = ("1 [52, 30, 20] 2 [9, 10, 15]", "1 [30, 20] 2 [10, 15]");
+    let matched = "1 [52, 30, 20] 2 [9, 10, 15]";
+    let none = "1 [30, 20] 2 [10, 15]";
     for (snapshot, turnout, expected, warning) in [
         (
             "final",
@@ -106,10 +107,8 @@ fn of_file_matches_turnout_or_warns() {
             "no file of turnout",
         ),
     ] {
-        let (name, text) = (
-            format!("turnout-{snapshot}.csv"),
-            format!("county,{turnout}"),
-        );
+        let name = format!("turnout-{snapshot}.csv");
+        let text = format!("county,{turnout}");
         let (sheets, warnings) = read(&[("votes-final.csv", VOTES), (&name, &text)], None).unwrap();
         assert_eq!(sheets, expected, "{turnout}");
         assert!(warnings.contains(warning), "{warnings}");

@@ -114,7 +114,9 @@ impl LogCache {
         let mut expected = self.end;
         let mut term = bounds.last.map_or(0, |last| last.term);
         for entry in entries {
-            let (index, next_term, bytes) = (entry.index, entry.term, entry.payload.len());
+            let index = entry.index;
+            let next_term = entry.term;
+            let bytes = entry.payload.len();
             if index != expected {
                 return Err(Error::misuse(format!(
                     "entry {index} does not follow the log, which ends before {expected}"

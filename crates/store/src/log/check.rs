@@ -49,7 +49,8 @@ pub(super) fn open(
     if let Some(mark) = &old_mark {
         check_mark_is_ours(mark, identity, file.path())?;
         if files::list(&path)?.is_empty() {
-            let (log, mark) = (path.display(), file.path().display());
+            let log = path.display();
+            let mark = file.path().display();
             let what = format!("log `{log}` is missing, but `{mark}` says there was one");
             return Err(Error::damaged(what, REPLACE_NODE));
         }
@@ -234,7 +235,8 @@ fn check_against_mark(
         return Err(disk.damaged(&format!("it {end}, but had durably reached entry {marked}")));
     }
     if disk.sequence() < mark.sequence {
-        let (actual, marked_sequence) = (disk.sequence(), mark.sequence);
+        let actual = disk.sequence();
+        let marked_sequence = mark.sequence;
         return Err(disk.damaged(&format!(
             "it has {actual} changes, but had durably made {marked_sequence}"
         )));

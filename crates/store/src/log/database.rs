@@ -213,7 +213,8 @@ impl LogDatabase {
         range: Range<u64>,
     ) -> Result<(), Error> {
         if !range.is_empty() {
-            let (start, end) = (codec::key(range.start), codec::key(range.end));
+            let start = codec::key(range.start);
+            let end = codec::key(range.end);
             batch.delete_range_cf(self.family(ENTRIES)?, start, end);
         }
         Ok(())
@@ -243,7 +244,8 @@ impl LogDatabase {
         {
             // Unlike in a range deletion, RocksDB includes both ends of the range here. With `range.end` itself it
             // would delete a file whose last entry is the first that must stay.
-            let (first, last) = (codec::key(range.start), codec::key(last));
+            let first = codec::key(range.start);
+            let last = codec::key(last);
             let _ = self.database.delete_file_in_range_cf(family, first, last);
         }
     }

@@ -350,9 +350,11 @@ mod tests {
 
     #[test]
     fn a_write_in_parts_counts_from_its_first_part_on() {
-        let (first, second) = (payload(3, Some(2)), payload(4, Some(2)));
+        let first = payload(3, Some(2));
+        let second = payload(4, Some(2));
         let begun = record(FIRST, &first[..20]);
-        let (middle, last) = (record(MIDDLE, &first[20..50]), record(LAST, &first[50..]));
+        let middle = record(MIDDLE, &first[20..50]);
+        let last = record(LAST, &first[50..]);
         let parts = [
             write(1, 0),
             write(2, 1),

@@ -123,7 +123,8 @@ impl StateDb {
         prefix: &[u8],
         visit: &mut RowVisitor<'_>,
     ) -> Result<(), Error> {
-        let (family, options) = (self.family(table)?, prefix_options(prefix));
+        let family = self.family(table)?;
+        let options = prefix_options(prefix);
         let iterator = self.database.raw_iterator_cf_opt(family, options);
         self.walk(iterator, prefix, visit)
     }
@@ -329,7 +330,8 @@ impl StateSnapshot<'_> {
         prefix: &[u8],
         visit: &mut RowVisitor<'_>,
     ) -> Result<(), Error> {
-        let (family, options) = (self.state.family(table)?, prefix_options(prefix));
+        let family = self.state.family(table)?;
+        let options = prefix_options(prefix);
         let iterator = self.snapshot.raw_iterator_cf_opt(family, options);
         self.state.walk(iterator, prefix, visit)
     }

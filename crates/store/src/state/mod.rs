@@ -59,7 +59,8 @@ impl StateStore {
             Some(generation) => {
                 let path = generation_path(&folder, generation);
                 if !files::is_directory(&path)? {
-                    let (state, pointer) = (path.display(), pointer.path().display());
+                    let state = path.display();
+                    let pointer = pointer.path().display();
                     let what = format!("state `{state}` is missing, but `{pointer}` names it");
                     return Err(Error::damaged(what, REBUILD_ADVICE));
                 }
@@ -199,7 +200,8 @@ fn create_first(
     for entry in files::list(folder)? {
         let is_first = entry == path && StateDb::open(&path, tables, cache, true)?.is_empty()?;
         if !is_first && !is_incoming(&entry) {
-            let (pointer, entry) = (pointer.path().display(), entry.display());
+            let pointer = pointer.path().display();
+            let entry = entry.display();
             let what = format!("`{pointer}` is missing, but `{entry}` exists");
             return Err(Error::damaged(what, REBUILD_ADVICE));
         }

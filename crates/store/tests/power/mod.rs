@@ -200,7 +200,9 @@ fn acknowledged(record: &Record) -> Option<u64> {
 fn check(journal: &Journal, data: &Path, moments: usize) -> (usize, Vec<String>) {
     let scratch = tempfile::tempdir().expect("folder");
     let every = (journal.records.len() / moments).max(1);
-    let (mut disk, mut acked, mut images) = (Disk::default(), 0, 0);
+    let mut disk = Disk::default();
+    let mut acked = 0;
+    let mut images = 0;
     let mut flaws = Vec::new();
     for (number, record) in journal.records.iter().enumerate() {
         disk.apply(record);

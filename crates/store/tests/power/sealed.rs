@@ -52,7 +52,8 @@ fn a_state_written_over_in_place_outlives_a_power_cut_at_any_moment() {
         folder.path(),
     );
     let scratch = tempfile::tempdir().expect("folder");
-    let (mut disk, mut acked) = (Disk::default(), 0);
+    let mut disk = Disk::default();
+    let mut acked = 0;
     let mut flaws = Vec::new();
     for (number, record) in journal.records.iter().enumerate() {
         disk.apply(record);

@@ -168,7 +168,8 @@ mod tests {
     /// The published vectors are part of the shared data, which a clone lacks. Python's `hashlib` gave this root.
     #[test]
     fn root_of_two_leaves_uses_the_prefixes_of_rfc_6962() {
-        let (left, right) = (leaf_hash(b"left"), leaf_hash(b"right"));
+        let left = leaf_hash(b"left");
+        let right = leaf_hash(b"right");
         assert_eq!(
             node_hash(left.as_hash(), right.as_hash()).to_hex(),
             "1874cd299c46a25f29b011c268dc6d4c73a9d70e601d68d3e1eee359a50ae6dc"
@@ -177,7 +178,8 @@ mod tests {
 
     #[test]
     fn a_leaf_is_not_a_node_of_the_same_bytes() {
-        let (left, right) = (sha256(b"left"), sha256(b"right"));
+        let left = sha256(b"left");
+        let right = sha256(b"right");
         let both = [left.as_bytes().as_slice(), right.as_bytes()].concat();
         assert_ne!(leaf_hash(&both).as_hash(), &node_hash(&left, &right));
     }

@@ -111,7 +111,8 @@ impl ConsistencyProof {
         };
         let mut walk = PathWalk::new(old_last.get(), new_last.get());
         walk.rise_to_left_child();
-        let (mut old, mut new) = (*start, *start);
+        let mut old = *start;
+        let mut new = *start;
         for sibling in hashes {
             match walk.step()? {
                 Side::Left => {

@@ -45,7 +45,8 @@ impl SignedCheckpoint {
     /// returns the same bytes.
     pub fn parse(bytes: &[u8]) -> Result<Self, CheckpointError> {
         let parts = NoteParts::split(bytes, Limits::CHECKPOINT).map_err(CheckpointError::Note)?;
-        let (mut lines, mut uncounted) = (Vec::<SignatureLine>::new(), Vec::new());
+        let mut lines = Vec::<SignatureLine>::new();
+        let mut uncounted = Vec::new();
         for (position, line) in parts.lines().map_err(CheckpointError::Note)? {
             let signature = SignatureLine::parse_any(line)
                 .map_err(|what| CheckpointError::Note(malformed(position, what)))?;

@@ -158,7 +158,8 @@ impl SecretKey {
 
     fn to_text(&self) -> String {
         let bytes = encode_key_bytes(self.verifier.algorithm(), self.key.as_bytes());
-        let (name, id) = (self.verifier.name(), self.verifier.id());
+        let name = self.verifier.name();
+        let id = self.verifier.id();
         format!("{PREFIX}{name}+{id}+{bytes}")
     }
 

@@ -39,10 +39,13 @@ fn of_914_edge_cases_the_43_that_every_implementation_accepts_are_accepted() {
     let cases = vectors("cctv_ed25519vectors.json");
     let cases = cases.as_array().unwrap();
     assert_eq!(cases.len(), 914);
-    let (mut accepted, mut enrolled, mut both) = (0, 0, 0);
+    let mut accepted = 0;
+    let mut enrolled = 0;
+    let mut both = 0;
     for case in cases {
-        let (key, message, signature) =
-            (field(case, "key"), field(case, "msg"), field(case, "sig"));
+        let key = field(case, "key");
+        let message = field(case, "msg");
+        let signature = field(case, "sig");
         let harmless = case["flags"].as_array().is_none_or(|flags| {
             let known = ["low_order_component_A", "low_order_component_R"];
             flags
@@ -112,7 +115,8 @@ fn wycheproof_is_agreed_with_in_all_151_cases() {
     for group in file["testGroups"].as_array().unwrap() {
         let key = field(&group["publicKey"], "pk");
         for case in group["tests"].as_array().unwrap() {
-            let (message, signature) = (hex(field(case, "msg")), field(case, "sig"));
+            let message = hex(field(case, "msg"));
+            let signature = field(case, "sig");
             let valid = field(case, "result") == "valid";
             assert_eq!(
                 accepts(key, &message, signature),
@@ -144,7 +148,8 @@ fn the_first_128_reference_signatures_are_made_byte_for_byte_and_verify() {
     for line in file.lines() {
         let fields: Vec<_> = line.split(':').collect();
         let (secret, _) = fields[0].split_at(64);
-        let (public, message) = (fields[1], hex(fields[2]));
+        let public = fields[1];
+        let message = hex(fields[2]);
         let (signature, _) = fields[3].split_at(128);
         let signer = SigningKey::from_bytes(&hex32(secret));
         assert_eq!(signer.verifying_key().to_bytes(), hex32(public));

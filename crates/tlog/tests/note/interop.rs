@@ -190,7 +190,8 @@ fn the_designs_example_log_verifies_whole() {
         assert_eq!(signed.to_bytes(), bytes);
         signed
     };
-    let (old, new) = (read("checkpoint.old"), read("checkpoint.new"));
+    let old = read("checkpoint.old");
+    let new = read("checkpoint.new");
     assert_eq!(
         new.checkpoint().origin.as_str(),
         fixture["origin"].as_str().unwrap()
@@ -229,7 +230,8 @@ fn the_designs_example_log_verifies_whole() {
     let growth = ConsistencyProof {
         hashes: hashes(&fixture["consistency"]),
     };
-    let (old, new) = (old.checkpoint(), new.checkpoint());
+    let old = old.checkpoint();
+    let new = new.checkpoint();
     assert_eq!(
         growth.verify(old.size, new.size, &old.root, &new.root),
         Ok(())

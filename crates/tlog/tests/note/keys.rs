@@ -118,7 +118,8 @@ fn no_second_encoding_of_a_point_is_enrolled() {
     for low in 0xed..=0xff_u8 {
         for sign in [0x7f, 0xff] {
             let mut public = [0xff; 32];
-            (public[0], public[31]) = (low, sign);
+            public[0] = low;
+            public[31] = sign;
             let key = VerifierKey::new(name("k"), Algorithm::Ed25519, &public);
             assert!(
                 matches!(key, Err(KeyError::NotCanonical | KeyError::NoPoint)),
@@ -130,8 +131,10 @@ fn no_second_encoding_of_a_point_is_enrolled() {
 
 #[test]
 fn a_secret_key_is_read_as_its_own_kind_only_and_never_shown() {
-    let (signer, cosigner) = (signer("node"), cosigner("node"));
-    let (text, other) = (signer.to_secret_text(), cosigner.to_secret_text());
+    let signer = signer("node");
+    let cosigner = cosigner("node");
+    let text = signer.to_secret_text();
+    let other = cosigner.to_secret_text();
     assert_eq!(
         SignerKey::from_secret_text(&text).unwrap().seed(),
         signer.seed()
@@ -171,7 +174,8 @@ fn a_secret_key_is_read_as_its_own_kind_only_and_never_shown() {
 
 #[test]
 fn a_key_does_the_work_of_its_kind_only() {
-    let (signer, cosigner) = (signer("log.example"), cosigner("log.example/n1"));
+    let signer = signer("log.example");
+    let cosigner = cosigner("log.example/n1");
     let checkpoint = checkpoint("log.example", 7, "root");
     let time = UnixSeconds::new(1_706_576_460);
     let signed = signer.sign(&checkpoint.text());

@@ -93,7 +93,8 @@ fn a_frontier_read_back_goes_on_as_the_one_written() {
 #[test]
 fn proofs_outside_the_tree_are_refused_by_name() {
     let tree = Tree::of(&leaves(5));
-    let (three, five) = (TreeSize::new(3), TreeSize::new(5));
+    let three = TreeSize::new(3);
+    let five = TreeSize::new(5);
     let index = LeafIndex::new(3);
     assert_eq!(
         prove_inclusion(&tree, index, three),

@@ -210,7 +210,8 @@ fn tiles_are_those_of_another_program() {
     let last = bytes(&whole.path());
     let entries = whole.decode(&last).unwrap();
     assert_eq!((entries[0], entries[14]), (&b"one"[..], &b"fivten"[..]));
-    let (mut tiles, mut bundles) = (0, 0);
+    let mut tiles = 0;
+    let mut bundles = 0;
     for path in files.keys().filter(|path| path.starts_with("tile/")) {
         if let Some(bundle) = EntryBundle::parse(path) {
             let own = entries[..usize::from(bundle.width)].iter().copied();

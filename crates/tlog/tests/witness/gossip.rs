@@ -135,7 +135,8 @@ fn the_logs_own_key_accuses_nobody() {
     let checkpoint = head(9, "y", &[1]).checkpoint().clone();
     let line = log(0).sign(&checkpoint.text());
     let alone = SignedCheckpoint::new(checkpoint, line);
-    let (mut gossip, now) = (Gossip::new(2, origin()), Duration::from_secs(7));
+    let mut gossip = Gossip::new(2, origin());
+    let now = Duration::from_secs(7);
     let own = by_log("x", &[2]);
     assert!(!gossip.is_disputed());
     let heard = gossip.hear(&nodes, Some(&own), &alone, now).unwrap();
@@ -151,7 +152,8 @@ fn the_logs_own_key_accuses_nobody() {
 
 #[test]
 fn gossip_accuses_no_node_by_an_invalid_line() {
-    let (mine, theirs) = (head(9, "x", &[1, 2]), head(9, "y", &[3]));
+    let mine = head(9, "x", &[1, 2]);
+    let theirs = head(9, "y", &[3]);
     // n1's line of one tree under the other one's text.
     let borrowed = mine.line_of(cosigner(1).verifier()).unwrap().clone();
     let forged = theirs.with_line(borrowed);
@@ -177,7 +179,8 @@ fn equal_heads_and_heads_of_two_sizes_do_not_contradict_each_other() {
 #[test]
 fn a_head_is_compared_once_the_own_tree_reaches_it() {
     let mut gossip = Gossip::new(3, origin());
-    let (nodes, now) = (nodes(), Duration::from_secs(7));
+    let nodes = nodes();
+    let now = Duration::from_secs(7);
     let far = head(9, "x", &[1, 2]);
     gossip.hear(&nodes, None, &far, now).unwrap();
     assert_eq!(gossip.due(TreeSize::new(8)), []);
@@ -207,7 +210,8 @@ fn a_flood_drives_out_its_own_signers_heads_only() {
 
 #[test]
 fn evidence_reads_back_with_the_public_keys_and_no_changed_byte_does() {
-    let (one, other) = (head(9, "x", &[1, 2]), head(9, "y", &[1, 3]));
+    let one = head(9, "x", &[1, 2]);
+    let other = head(9, "y", &[1, 3]);
     let found = Contradiction::between(&keys(), &one, &other).unwrap();
     let text = found.to_text();
     assert!(text.contains(&format!("both {}\n", cosigner(1).verifier())));

@@ -66,10 +66,8 @@ impl Nodes for History {
             let leaf = self.leaves[usize::try_from(index).unwrap()];
             return Ok(*leaf.as_hash());
         }
-        let (left, right) = (
-            self.node(level - 1, 2 * index)?,
-            self.node(level - 1, 2 * index + 1)?,
-        );
+        let left = self.node(level - 1, 2 * index)?;
+        let right = self.node(level - 1, 2 * index + 1)?;
         Ok(node_hash(&left, &right))
     }
 }
@@ -217,7 +215,8 @@ impl Node {
 
     /// Compares a head of another tree with this node's newest published one.
     fn across(&self, head: &SignedCheckpoint) -> Option<Contradiction> {
-        let (from, (to, larger)) = (head.checkpoint().size, self.published.last_key_value()?);
+        let from = head.checkpoint().size;
+        let (to, larger) = self.published.last_key_value()?;
         let proof = prove_consistency(self.history.as_ref(), from, *to).ok()?;
         let root = self.root(from)?;
         Contradiction::across(&keys(self.logs), head, Beginning { root, proof }, larger)

@@ -19,7 +19,8 @@ impl Checkpoints {
 
     /// The size of the first checkpoint that was cosigned at `time` or later.
     pub(crate) fn first_size_since(&self, time: UnixSeconds) -> Option<TreeSize> {
-        let (mut low, mut high) = (0, self.newest_size().get());
+        let mut low = 0;
+        let mut high = self.newest_size().get();
         while low < high {
             let middle = low.midpoint(high);
             let cosigned = self.time_of(LeafIndex::new(middle));

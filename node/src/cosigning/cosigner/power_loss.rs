@@ -90,7 +90,8 @@ impl ChecksummedFile for SimulatedFile {
 
     fn remove_checksummed(&self) -> Result<(), store::Error> {
         let mut disk = self.0.borrow_mut();
-        (disk.visible, disk.durable) = (None, None);
+        disk.visible = None;
+        disk.durable = None;
         Ok(())
     }
 }
@@ -121,7 +122,8 @@ fn contradicts_itself(seed: u64, order: WriteOrder) -> bool {
     let mut node = start(&state, true).unwrap();
     let mut last_sent: Option<(TreeSize, Hash)> = None;
     for _ in 0..30 {
-        let (size, branch) = (TreeSize::new(1 + rng.below(8)), rng.below(2));
+        let size = TreeSize::new(1 + rng.below(8));
+        let branch = rng.below(2);
         state.0.borrow_mut().dies_after = match rng.below(6) {
             0 => Some(Step::TempWritten),
             1 => Some(Step::Renamed),

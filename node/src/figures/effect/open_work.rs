@@ -20,7 +20,8 @@ const MAX_NAMED: usize = 10;
 
 impl<T: Tables> WarningList<'_, T> {
     pub(super) fn check_open_work(&mut self) -> Result<(), Fault> {
-        let (night_state, closes) = (self.before, matches!(self.leaf, Leaf::Close(_)));
+        let night_state = self.before;
+        let closes = matches!(self.leaf, Leaf::Close(_));
         let certifies = certified_totals(self.leaf).is_some();
         if certifies {
             self.check_certified_figures()?;
@@ -34,10 +35,8 @@ impl<T: Tables> WarningList<'_, T> {
                 }
                 (false, false) => "their rooms may still be voting",
             };
-            let (missing, units) = (
-                night_state.units.saturating_sub(night_state.reported),
-                night_state.units,
-            );
+            let missing = night_state.units.saturating_sub(night_state.reported);
+            let units = night_state.units;
             let text = format!("{missing} of {units} precincts have not reported; {risk}");
             self.add_count(Code::Unreported, missing, text);
         }
@@ -81,7 +80,8 @@ impl<T: Tables> WarningList<'_, T> {
     }
 
     fn check_certified_figures(&mut self) -> Result<(), Fault> {
-        let (mut doubtful_units, mut messages) = (BTreeSet::new(), Vec::new());
+        let mut doubtful_units = BTreeSet::new();
+        let mut messages = Vec::new();
         for summary in Summary::of_contests(&self.view(), Shown::Everything)? {
             let ranking = summary.ranking();
             let units = ranking.iter().flat_map(Ranking::being_checked);
@@ -89,7 +89,8 @@ impl<T: Tables> WarningList<'_, T> {
             if !names.is_empty() {
                 let contest = summary.rules().contest();
                 let suffix = contest.map(|it| format!(" of `{}`", it.name));
-                let (suffix, list) = (suffix.unwrap_or_default(), listed(&names, "and"));
+                let suffix = suffix.unwrap_or_default();
+                let list = listed(&names, "and");
                 messages.push(format!(
                     "the statement will name no leader{suffix}, because the figures of {list} cannot be right"
                 ));
@@ -186,7 +187,8 @@ impl<T: Tables> WarningList<'_, T> {
 
     /// The names of the precincts whose chairs have sent other figures than those that count.
     fn units_with_rivals(&self) -> Result<Vec<String>, Fault> {
-        let (view, roster) = (self.view(), self.view().shared_roster()?);
+        let view = self.view();
+        let roster = self.view().shared_roster()?;
         let open_units = view.open_questions()?.into_iter();
         let differing = open_units.filter(|it| it.held_for.contains(&FindingCode::RivalDiffers));
         let ids = differing.map(|it| it.unit.id);

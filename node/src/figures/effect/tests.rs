@@ -20,7 +20,8 @@ impl PreviewedNight {
     }
 
     fn of(fixture: Fixture) -> Self {
-        let (mut state, now) = (Memory::new(), UnixMillis::new(1));
+        let mut state = Memory::new();
+        let now = UnixMillis::new(1);
         let manifest = Command::manifest(now, fixture.manifest.bytes(), fixture.files.clone());
         let reports = fixture.night.reports.iter();
         let reports = reports.map(|it| Command::note(now, fixture.submission(it).bytes()));
@@ -46,7 +47,8 @@ impl PreviewedNight {
 
     fn close(&mut self, reason: Option<StatedReason>) -> Leaf {
         let gate = self.gate(Scope::All);
-        let (header, reason) = (gate.header, reason.unwrap_or(gate.reason));
+        let header = gate.header;
+        let reason = reason.unwrap_or(gate.reason);
         Leaf::Close(Close { header, reason })
     }
 
@@ -150,7 +152,8 @@ fn hold_of_all_names_what_stays_public() {
     let in_county = published(&night.publish(Scope::County(county.clone())));
     night.publish(Scope::Unit(unit.clone()));
     let effect = night.hold(Scope::All);
-    let (county_scope, unit_scope) = (format!("county {county}"), format!("unit {unit}"));
+    let county_scope = format!("county {county}");
+    let unit_scope = format!("unit {unit}");
     assert_eq!(
         scopes(&effect),
         [(&*county_scope, in_county - 1), (&*unit_scope, 1)]
@@ -170,7 +173,8 @@ fn hold_of_all_names_what_stays_public() {
 fn effect_names_the_later_act_that_an_old_one_would_undo() {
     let mut night = PreviewedNight::reported();
     let (_, county) = night.precinct();
-    let (in_county, everywhere) = (night.gate(Scope::County(county)), night.gate(Scope::All));
+    let in_county = night.gate(Scope::County(county));
+    let everywhere = night.gate(Scope::All);
     let made = everywhere.header.time.get();
     let undoes = |night: &PreviewedNight, leaf: Leaf, recorded: u64| {
         let recorded_at = |_| Some(UnixSeconds::new(recorded));
@@ -185,7 +189,8 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
     assert!(!undoes(&night, Leaf::Hold(in_county), made + 1));
 
     let Gate { header, reason, .. } = night.gate(Scope::All);
-    let (made, (unit, _)) = (header.time.get(), night.precinct());
+    let made = header.time.get();
+    let (unit, _) = night.precinct();
     let correction = Leaf::Recanvass(Box::new(CountAgain {
         header,
         unit,
@@ -206,7 +211,8 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
     let mut report = night.fixture.night.reports[0].clone();
     let head = View::new(&night.state).head(&report.unit).unwrap().unwrap();
     let Gate { header, reason, .. } = night.gate(Scope::All);
-    let (made, later) = (header.time, UnixSeconds::new(header.time.get() + 1));
+    let made = header.time;
+    let later = UnixSeconds::new(header.time.get() + 1);
     let acceptance = Leaf::Review(Review {
         header,
         unit: report.unit.clone(),
@@ -240,7 +246,8 @@ fn certification_closes_an_open_night_and_is_outdated_by_a_changed_figure() {
     let totals = View::new(&night.state).newest_totals().unwrap().unwrap();
     let certify = night.close(Some(totals.reason()));
     let effect = night.effect(&certify);
-    let (before, after) = (effect.before.unwrap(), effect.after.unwrap());
+    let before = effect.before.unwrap();
+    let after = effect.after.unwrap();
     assert!(!effect.totals_outdated && !before.closed && after.closed);
     assert_eq!(after.certification, "certified");
 
@@ -262,7 +269,8 @@ fn certification_closes_an_open_night_and_is_outdated_by_a_changed_figure() {
 fn effect_has_the_refusal_of_an_act_that_comes_too_late() {
     let mut night = PreviewedNight::reported();
     let (unit, _) = night.precinct();
-    let (first, second) = (night.void(&unit), night.void(&unit));
+    let first = night.void(&unit);
+    let second = night.void(&unit);
     night.sign(&first, Role::Registrar);
     let effect = night.effect(&second);
     assert_eq!(codes(&effect), ["refused"]);

@@ -247,7 +247,9 @@ impl<T: Tables> WarningList<'_, T> {
     }
 
     fn check_results(&mut self) {
-        let (effect, before, after) = (self.effect, self.before, self.after);
+        let effect = self.effect;
+        let before = self.before;
+        let after = self.after;
         if certified_totals(self.leaf).is_some() && !before.closed {
             let text = "the night is open, and certifying closes it for good";
             self.add(Code::ClosesNight, text);
@@ -384,7 +386,8 @@ impl<T: Tables> WarningList<'_, T> {
     }
 
     fn check_keys(&mut self) {
-        let (before, after) = (self.before, self.after);
+        let before = self.before;
+        let after = self.after;
         let key_count = |night: &NightState, role: Role| night.keys.get(role.as_str()).copied();
         for role in PAIRED_ROLES {
             if key_count(after, role) < key_count(before, role).min(Some(2)) {

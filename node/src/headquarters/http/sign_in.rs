@@ -114,6 +114,7 @@ async fn card_holder(
     key: Option<&str>,
     card: &SecretHash,
 ) -> Result<Option<Person>, Problem> {
-    let (key, card) = (key.map(str::to_owned), card.clone());
+    let key = key.map(str::to_owned);
+    let card = card.clone();
     Ok(work::read(core, move |hq| hq.holder_of(key.as_deref(), &card)).await?)
 }

@@ -33,14 +33,16 @@ pub(super) async fn send_all(
     notes: &[Bytes],
     length: Duration,
 ) -> anyhow::Result<Vec<Exchange>> {
-    let (start, mut random) = (Instant::now(), SeededRandom::new(1));
+    let start = Instant::now();
+    let mut random = SeededRandom::new(1);
     let chairs = notes.iter().enumerate().map(|(report, note)| {
         let mut fraction = [0; 4];
         random.fill(&mut fraction);
         let due = length * u32::from_be_bytes(fraction) / u32::MAX;
         async move {
             sleep_until(start + due).await;
-            let (clock, schedule) = (SystemClock::start(), Schedule::default());
+            let clock = SystemClock::start();
+            let schedule = Schedule::default();
             let slow_nodes = SlowNodes::default();
             // Receipts are verified after the night, so that this takes no processor time from the nodes.
             let sending = deliver(courier, &clock, &schedule, &slow_nodes, note, |_| Ok(()));

@@ -52,7 +52,8 @@ pub(super) fn network() -> anyhow::Result<Arc<Network>> {
 
 /// Compiles `slow_flush.c` into `folder`. Returns the words to put before a command whose flushes take [`FLUSH`].
 pub(super) fn slow_disk(folder: &Path) -> anyhow::Result<[String; 2]> {
-    let (source, program) = (folder.join("slow_flush.c"), folder.join("slow_flush"));
+    let source = folder.join("slow_flush.c");
+    let program = folder.join("slow_flush");
     std::fs::write(&source, include_str!("slow_flush.c"))?;
     let mut compiler = Command::new("cc");
     compiler.args(["-O1", "-Wall", "-pthread", "-o"]);

@@ -173,7 +173,8 @@ impl<'a> Shift<'a> {
         asked.await.unwrap();
         let call = typist.next(Queue::Calls).await.unwrap().item.unwrap();
         assert_eq!(call.unit, Some(unit.to_string()));
-        let (item, cells) = (call.id, self.cells());
+        let item = call.id;
+        let cells = self.cells();
         typist.act(Act::Keep { item, cells }).await.unwrap();
         (unit, item)
     }
@@ -184,7 +185,8 @@ impl<'a> Shift<'a> {
 
     /// The unit's sheet, signed with the key of an operator's card.
     fn second_entry(&self, card: usize, unit: UnitId) -> SignedNote {
-        let (night, election) = (&self.stage.night, &self.stage.cluster.election);
+        let night = &self.stage.night;
+        let election = &self.stage.cluster.election;
         let (_, worksheet) = self.stage.unit(self.unit_index()).unwrap();
         let text = Sheet::of(&unit, &worksheet).to_toml().unwrap();
         let sheet = AttestedSheet::parse(&text).unwrap();

@@ -91,7 +91,8 @@ impl CosigningSummary {
     fn text(&self) -> String {
         let mut lines = Vec::from_iter(self.verdict.clone());
         for node in &self.nodes {
-            let (id, reason) = (&node.node, &node.reason);
+            let id = &node.node;
+            let reason = &node.reason;
             lines.push(match node.cosigns {
                 Some(true) => format!("{id} signs"),
                 Some(false) if node.has_stopped => format!("{id} has stopped signing: {reason}"),

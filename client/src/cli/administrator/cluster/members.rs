@@ -174,7 +174,8 @@ impl NodeOrder {
 
     async fn run_guarded(self, output: Output, order: Order, guard: MajorityGuard) -> Outcome {
         let session = self.options.open(output)?;
-        let (controls, node) = (session.controls()?, self.node.as_str());
+        let controls = session.controls()?;
+        let node = self.node.as_str();
         let nodes = std::slice::from_ref(&self.node);
         let check = |loss| guard.check(output, &session.connections, loss, nodes);
         let unconfirmed_seconds = match order {
@@ -281,7 +282,8 @@ impl ReplaceMember {
         });
         let outcome = replacing.await;
         outcome.map_err(|error| unfinished_failure(error, &replacement, version))?;
-        let (old_node, spare) = (replacement.out, replacement.by);
+        let old_node = replacement.out;
+        let spare = replacement.by;
         let json = json!({
             "out": old_node,
             "by": spare,
@@ -305,7 +307,8 @@ fn unfinished_failure(error: Error, replacement: &Replacement, version: u64) -> 
     if version == 0 {
         return error.into();
     }
-    let (old_node, spare) = (&replacement.out, &replacement.by);
+    let old_node = &replacement.out;
+    let spare = &replacement.by;
     let what =
         format!("{spare} has taken the place of {old_node} in the manifest, but is not ready");
     Failure::new(exit_and_advice(&error).0, what)

@@ -201,7 +201,8 @@ impl ClusterSummary {
         ];
         let mut lines = vec![table(header, self.members.iter().map(MemberRow::row))];
         let leader = self.leader.as_deref().unwrap_or("no node");
-        let (voters, version) = (self.voters.join(", "), self.manifest_version);
+        let voters = self.voters.join(", ");
+        let version = self.manifest_version;
         let change = self.joint.then_some("; the members are being changed");
         lines.push(format!(
             "{leader} leads; full members: {voters}; manifest version {version}{}",

@@ -18,7 +18,8 @@ fn is_page_check(check: &checkup::Check) -> bool {
 pub(super) fn check_nodes(checkup: &Checkup, view: &View) -> Check {
     let has_failed = |it: &&checkup::Check| !is_page_check(it) && it.verdict != Verdict::Passed;
     let failed: Vec<_> = checkup.checks.iter().filter(has_failed).collect();
-    let (headline, mut faults) = (checkup.verdict.headline, checkup.verdict.faults());
+    let headline = checkup.verdict.headline;
+    let mut faults = checkup.verdict.faults();
     if faults.is_empty() {
         faults.extend(failed.iter().map(|it| format!("{}.", it.message.as_str())));
     }

@@ -81,7 +81,8 @@ impl Doctor {
 
 /// The list if no node has the election. Backups and alerts cannot be matched with it either.
 fn unchecked_checklist() -> Readiness {
-    let (cause, remedy) = ("no node with the election responds", "fix the nodes first");
+    let cause = "no node with the election responds";
+    let remedy = "fix the nodes first";
     let list = Readiness::unknown(cause, remedy);
     let not_checked = |check: &Check| Check::not_checked(check.topic, cause, remedy);
     let checks: Vec<_> = list.checks.iter().map(not_checked).collect();

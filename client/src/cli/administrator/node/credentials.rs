@@ -188,7 +188,8 @@ impl Credentials {
             );
             return Ok(());
         };
-        let (log, cosigner) = (self.key("log.key")?, self.key("cosigner.key")?);
+        let log = self.key("log.key")?;
+        let cosigner = self.key("cosigner.key")?;
         let has_our_keys =
             |it: &&NodeLine| it.log == *log.verifier() && it.cosigner == *cosigner.verifier();
         if lines.iter().any(has_our_keys) {

@@ -98,7 +98,8 @@ impl RenewCertificates {
     ) -> Outcome<Vec<(PathBuf, String)>> {
         let mut accepted = Vec::new();
         for (certificate, key, table) in FILE_PAIRS {
-            let (certificate, key) = (self.from.join(certificate), self.from.join(key));
+            let certificate = self.from.join(certificate);
+            let key = self.from.join(key);
             if !certificate.exists() || !key.exists() {
                 continue;
             }

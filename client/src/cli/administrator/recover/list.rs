@@ -118,7 +118,8 @@ impl EvidenceFlags {
         let mut missing = BTreeMap::new();
         let mut observed = Vec::new();
         for receipt in receipts.iter().filter(|it| it.index().get() >= size) {
-            let (index, entry) = (receipt.index().get(), receipt.entry());
+            let index = receipt.index().get();
+            let entry = receipt.entry();
             let leaf = MissingNote::leaf(index, entry, "receipt");
             missing.insert((index, leaf_hash(entry)), leaf);
         }

@@ -138,7 +138,8 @@ impl WriteManifest {
         }
         let folder = self.out.join("bundle");
         bundle::write_folder(&full_bundle, &folder).or_unwritable(&folder)?;
-        let (ca, now) = (open_ca(development)?, SystemClock::start().unix());
+        let ca = open_ca(development)?;
+        let now = SystemClock::start().unix();
         let node_setup = Desk {
             election: opened.election.id(),
             genesis: opened.election.genesis(),
@@ -159,7 +160,9 @@ impl WriteManifest {
         let Some(recovered) = &manifest.recovered else {
             return Err(Failure::new(Exit::Failed, "the version recovers nothing"));
         };
-        let (version, origin, size) = (manifest.version, &manifest.origin, recovered.size);
+        let version = manifest.version;
+        let origin = &manifest.origin;
+        let size = recovered.size;
         let code = ShortCode::of(&sha256(manifest.text().as_bytes()));
         let is_signed = self.development.is_some();
         let json = json!({

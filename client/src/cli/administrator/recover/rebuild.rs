@@ -71,12 +71,15 @@ impl RebuildLog {
         let archive = Archive::open(Folder::at(&self.out)).or_unwritable(&self.out)?;
         let written = archive.write_bundle(&opened.bundle, &opened.election);
         written.or_unwritable(&self.out)?;
-        let (folder, size) = (self.out.display().to_string(), tree.size().get());
+        let folder = self.out.display().to_string();
+        let size = tree.size().get();
         let checkpoint = signed.checkpoint();
-        let (origin, root) = (&checkpoint.origin, checkpoint.root.to_hex());
+        let origin = &checkpoint.origin;
+        let root = checkpoint.root.to_hex();
         // `later_leaves` counts the leaves after the copy's end that receipts have. `gaps` lists those
         // that no receipt has.
-        let (later_leaves, gaps) = (entries.range(size..).count(), gaps(&entries, &receipts));
+        let later_leaves = entries.range(size..).count();
+        let gaps = gaps(&entries, &receipts);
         let json = json!({
             "folder": folder,
             "origin": origin.to_string(),

@@ -97,7 +97,8 @@ pub(super) async fn send(
     log: Option<&[Vec<u8>]>,
     folder: &Path,
 ) -> Outcome<RefillSummary> {
-    let (connections, election) = (client.connections(), client.election());
+    let connections = client.connections();
+    let election = client.election();
     let newer = log.map(|log| newer_notes(log, notes, election));
     let mut triage = Triage {
         connections,

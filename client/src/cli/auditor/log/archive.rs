@@ -69,7 +69,8 @@ impl Archive {
             file_io::unrestrict_folder(&self.folder)?;
         }
         let tree = archive.tree();
-        let (folder, leaves) = (self.folder.display().to_string(), tree.size().get());
+        let folder = self.folder.display().to_string();
+        let leaves = tree.size().get();
         let new_leaves = leaves.saturating_sub(old_size);
         let root = tree.root_at(tree.size()).map(|root| root.to_hex());
         let value = json!({

@@ -172,7 +172,8 @@ impl VerifiedLog {
     }
 
     fn verdict_lines(&self, trust: &BundleFlags) -> Vec<String> {
-        let (leaves, manifest) = (self.verified.size, self.verified.manifest);
+        let leaves = self.verified.size;
+        let manifest = self.verified.manifest;
         let cosigners = match self.verified.level {
             ReceiptLevel::Receipt => "a majority of the nodes",
             ReceiptLevel::Final => "a final quorum of nodes and outside witnesses",

@@ -119,7 +119,8 @@ impl TracedUnit {
             "changed_call" => "a call without a code, changed by reviewers",
             other => other,
         };
-        let (leaf, number) = (self.wire.figures_leaf, self.unit.seq);
+        let leaf = self.wire.figures_leaf;
+        let number = self.unit.seq;
         format!("Figures of leaf {leaf} ({source}, report {number})")
     }
 
@@ -221,7 +222,9 @@ fn dispute_text(dispute: &v1::Dispute, wording: &Wording) -> String {
         None => claim.clone(),
     };
     let claims: Vec<String> = dispute.claims.iter().map(claim).collect();
-    let (leaf, state, reason) = (dispute.leaf_index, &dispute.state, &dispute.reason);
+    let leaf = dispute.leaf_index;
+    let state = &dispute.state;
+    let reason = &dispute.reason;
     format!("leaf {leaf} ({state}): {}; {reason}", claims.join("; "))
 }
 
@@ -233,7 +236,8 @@ fn recount_text(recount: &v1::CountedAgain, wording: &Wording) -> String {
     };
     let groups = recount.groups.iter().filter(|row| has_figures(row));
     let groups: Vec<String> = groups.map(|row| row_summary(row, wording)).collect();
-    let (kind, leaf) = (&recount.kind, recount.leaf_index);
+    let kind = &recount.kind;
+    let leaf = recount.leaf_index;
     format!("{kind} in leaf {leaf} ({effect}): {}", groups.join(", "))
 }
 
@@ -244,7 +248,8 @@ fn entry_text(entry: &v1::TrailEntry, own_unit: &str, wording: &Wording) -> Stri
         [] => "the nodes".to_owned(),
         signers => signers.join(" and "),
     };
-    let (leaf, act) = (entry.leaf_index, act_name(entry));
+    let leaf = entry.leaf_index;
+    let act = act_name(entry);
     let note = Leaf::parse_entry(&entry.note).ok().map(|(note, _)| note);
     let unit = note.as_ref().and_then(Leaf::unit);
     let other_unit = unit.filter(|unit| unit.as_str() != own_unit);

@@ -47,7 +47,8 @@ pub(super) fn changes(
     let newest = times.max().map(|time| in_words(time, &zone));
     lines.extend(newest.map(|time| format!("the copy's newest entry was signed {time}")));
     for person in next.keys.iter().filter(|it| !previous.keys.contains(it)) {
-        let (role, name) = (person.role, person.key.name());
+        let role = person.role;
+        let name = person.key.name();
         lines.push(if restored.keys.contains(person) {
             format!("{role} {name} is restored: the log had admitted this key")
         } else {

@@ -50,7 +50,8 @@ fn compare(code: &ShortCode, heard_code: &str) -> Outcome<()> {
     if other == *code {
         return Ok(());
     }
-    let (own_code, other) = (code.to_string(), other.to_string());
+    let own_code = code.to_string();
+    let other = other.to_string();
     let mut chunks = own_code.split('-').zip(other.split('-')).zip(1..);
     let mismatch = chunks.find(|((own_code, other), _)| own_code != other);
     let difference = mismatch.map_or_else(String::new, |((own_code, other), number)| {

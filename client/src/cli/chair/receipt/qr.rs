@@ -59,7 +59,8 @@ impl Qr {
             Some(columns) => fit_to_terminal(&text, qr, columns)?,
             None => qr,
         };
-        let (version, modules) = (version_number(qr.version()), qr.width());
+        let version = version_number(qr.version());
+        let modules = qr.width();
         let svg = self.svg.as_ref().map(|file| file.display().to_string());
         output.say(&format!("version {version}, {modules} modules wide"));
         let value = json!({ "text": text, "version": version, "modules": modules, "svg": svg });

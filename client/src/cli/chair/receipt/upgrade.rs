@@ -88,7 +88,8 @@ impl UpgradeReceipt {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let election = &trust::open_bundle(&self.remote.trust)?.election;
         let connections = self.reader.connect(output, &self.remote.network)?;
-        let (mut upgraded, mut waiting) = (Vec::new(), Vec::new());
+        let mut upgraded = Vec::new();
+        let mut waiting = Vec::new();
         for file in &self.files {
             let unverified = super::read_whole_receipt(file)?;
             let advice = "`tally receipt verify FILE` names every check; nothing was replaced";
@@ -214,7 +215,8 @@ async fn upgrade(
         fetch_receipt(connections, selector, v1::Level::Final).await?
     else {
         // The node may be behind the cluster. The given receipt proves that the leaf exists.
-        let (index, level) = (old_receipt.index(), ReceiptLevel::Final);
+        let index = old_receipt.index();
+        let level = ReceiptLevel::Final;
         let missing =
             MissingSignatures::fetch(connections, election, index, level, Some(old_receipt)).await;
         return pending(missing.to_text(), Some(missing));

@@ -72,7 +72,8 @@ fn read_rows<T>(
 ) -> Outcome<Vec<T>> {
     let table = read_list(file, None, (what, kinds), &[], warn)?;
     let columns = Columns::among(kinds, &table, &[]).map_err(|why| unusable(file).why(why))?;
-    let (mut values, mut problems) = (Vec::new(), Vec::new());
+    let mut values = Vec::new();
+    let mut problems = Vec::new();
     for (row, value) in table.rows().zip(parse_rows(&table, &columns)) {
         match value {
             Ok(value) => values.push(value),

@@ -35,8 +35,9 @@ pub(super) struct DrillMonitor<'a> {
 impl DrillMonitor<'_> {
     /// Returns only if the journal cannot be written.
     pub(super) async fn run(&self) -> Outcome<()> {
-        let (mut last_poll, mut next_report, mut last_event) =
-            (self.writer.now(), Duration::ZERO, None);
+        let mut last_poll = self.writer.now();
+        let mut next_report = Duration::ZERO;
+        let mut last_event = None;
         loop {
             let view = View::fetch(self.chairs.client.connections()).await;
             let unreachable: Vec<String> = view.silent().map(|(at, _)| at.to_string()).collect();
@@ -55,7 +56,8 @@ impl DrillMonitor<'_> {
                 self.output.say(&self.progress(now, &unreachable).await);
                 next_report = now + PROGRESS_INTERVAL;
             }
-            (last_poll, last_event) = (now, Some(event));
+            last_poll = now;
+            last_event = Some(event);
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
@@ -94,7 +96,8 @@ impl DrillMonitor<'_> {
     }
 
     async fn progress(&self, now: Duration, unreachable: &[String]) -> String {
-        let (steps_done, length) = (self.steps_done.get(), self.drill.saved.plan.length());
+        let steps_done = self.steps_done.get();
+        let length = self.drill.saved.plan.length();
         let mut parts = vec![format!(
             "{:>5} of {}  {:>3} % sent",
             format_clock(now),

@@ -196,7 +196,8 @@ impl RunDrill {
         election: Election,
         units: &'c UnitsOfRun,
     ) -> Outcome<Chairs<'c>> {
-        let (network, schedule) = (&self.remote.network, RETRY_WINDOW.schedule());
+        let network = &self.remote.network;
+        let schedule = RETRY_WINDOW.schedule();
         Ok(Chairs {
             retry_timeout: schedule.budget,
             client: Client::new(network.connect()?, Arc::new(election)).with_schedule(schedule),
@@ -287,7 +288,8 @@ async fn send_all(
     let mut playing = pin!(chairs.play(steps, pace));
     while let Some(played) = playing.try_next().await.map_err(to_failure)? {
         if let Answer::Refused(why) = &played.answer {
-            let (action, unit) = (played.step.action.name(), played.step.unit);
+            let action = played.step.action.name();
+            let unit = played.step.unit;
             warn(&format!("the {action} of {unit} was refused: {why}"));
         }
         writer.write_step(played)?;

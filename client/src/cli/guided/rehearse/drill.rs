@@ -29,7 +29,8 @@ impl Rehearsal {
         publishes: bool,
         user_unit: &UnitId,
     ) -> Outcome<()> {
-        let (cluster, folder) = (self.cluster(), Folder::at(self.folder.path(DRILL_FOLDER)));
+        let cluster = self.cluster();
+        let folder = Folder::at(self.folder.path(DRILL_FOLDER));
         if folder.has(PLAN_FILE) {
             output.say("continuing the earlier drill; --reset begins a new one");
         } else {
@@ -92,7 +93,8 @@ impl Rehearsal {
 
     /// Plays the drill to its end, and shows the score.
     pub(super) fn play_drill(&self, output: Output) -> Outcome<()> {
-        let (cluster, folder) = (self.cluster(), self.folder.path(DRILL_FOLDER));
+        let cluster = self.cluster();
+        let folder = self.folder.path(DRILL_FOLDER);
         cluster
             .step("drill run")
             .options("--read-key", self.reader_key_file())

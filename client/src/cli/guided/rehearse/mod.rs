@@ -199,7 +199,8 @@ async fn on_thread<T: Send + 'static>(
     rehearsal: &Rehearsal,
     steps: impl FnOnce(&Rehearsal) -> Outcome<T> + Send + 'static,
 ) -> Outcome<T> {
-    let ((sender, receiver), copy) = (tokio::sync::oneshot::channel(), rehearsal.clone());
+    let (sender, receiver) = tokio::sync::oneshot::channel();
+    let copy = rehearsal.clone();
     std::thread::Builder::new()
         .stack_size(STEP_STACK_BYTES)
         .spawn(move || sender.send(steps(&copy)))

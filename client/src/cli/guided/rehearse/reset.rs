@@ -18,7 +18,8 @@ pub(super) fn clear_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()
         output.say("deleting all reports and decisions; people at headquarters choose a new PIN");
         output.say("cards from `tally headquarters cards` work again after `tally headquarters restore --lists FILE`");
     }
-    let (folder, settings) = (&rehearsal.folder, &rehearsal.settings);
+    let folder = &rehearsal.folder;
+    let settings = &rehearsal.settings;
     folder.mark_undone(START_STEP)?;
     for file in folder.list("outbox") {
         let name = file.strip_suffix(".note");

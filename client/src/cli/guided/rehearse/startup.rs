@@ -30,7 +30,9 @@ impl Rehearsal {
         self.print(output, card_addresses)?;
         let problems = cluster.wait_until_healthy()?;
         // Only the log knows whether the roster has changed, so every start draws the sheets.
-        let (folder, key, paper) = (&self.folder, self.reader_key_file(), self.settings.paper);
+        let folder = &self.folder;
+        let key = self.reader_key_file();
+        let paper = self.settings.paper;
         print::sheets(
             output,
             folder,
@@ -43,7 +45,8 @@ impl Rehearsal {
     }
 
     fn print(&self, output: Output, card_addresses: &CardAddresses) -> Outcome<()> {
-        let (folder, paper) = (&self.folder, self.settings.paper);
+        let folder = &self.folder;
+        let paper = self.settings.paper;
         if !folder.has(print::CHAIRS_CARDS) || !folder.has(print::HEADQUARTERS_CARDS) {
             folder.mark_undone("print")?;
         }

@@ -42,7 +42,8 @@ impl SetupRun<'_> {
             Stage::HolderKeys.announce(self.output);
         }
         for holder in self.keyless_holders() {
-            let (dir, marker) = (self.folder_of(holder), self.marker(holder));
+            let dir = self.folder_of(holder);
+            let marker = self.marker(holder);
             dir.write_toml(MARKER_FILE, &marker)?;
             let readme = format!(
                 include_str!("holder.txt"),
@@ -106,7 +107,8 @@ impl SetupRun<'_> {
             ]);
         }
         instructions.extend(self.hand_in_instructions());
-        let (count, total) = (absent.len(), self.answers.holders.len());
+        let count = absent.len();
+        let total = self.answers.holders.len();
         NextStep {
             state: vec![format!("{count} of {total} key holders have no keys yet.")],
             stage: Stage::HolderKeys,

@@ -106,7 +106,8 @@ pub(super) fn api_address(host: &str) -> String {
 impl SetupRun<'_> {
     /// The nodes, then the spare.
     pub(super) fn machines(&self) -> impl Iterator<Item = Machine<'_>> {
-        let (machines, spare) = (&self.answers.machines, &self.answers.spare);
+        let machines = &self.answers.machines;
+        let spare = &self.answers.spare;
         (1..)
             .zip(machines.iter().chain(spare))
             .map(|(ordinal, host)| Machine {
@@ -154,7 +155,8 @@ impl SetupRun<'_> {
         ca: &Authority,
         passphrase: &Passphrase,
     ) -> Outcome<String> {
-        let (Machine { ordinal, id, .. }, dir) = (machine, self.folder_for(machine));
+        let Machine { ordinal, id, .. } = machine;
+        let dir = self.folder_for(machine);
         self.write_certificates(machine, ca, passphrase)?;
         let origin =
             Origin::parse(log_key.public.name().as_str()).or_fail(Exit::Usage, BAD_NAME)?;
@@ -163,7 +165,8 @@ impl SetupRun<'_> {
         dir.write("log.key", &log_key.sealed)?;
         dir.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
         let keyword = if machine.is_spare { "spare" } else { "node" };
-        let (log, cosigner) = (&log_key.public, cosigner.verifier());
+        let log = &log_key.public;
+        let cosigner = cosigner.verifier();
         Ok(format!("{keyword} {ordinal} {id} {log} {cosigner}\n"))
     }
 
@@ -173,7 +176,8 @@ impl SetupRun<'_> {
         ca: &Authority,
         passphrase: &Passphrase,
     ) -> Outcome<()> {
-        let (Machine { ordinal, id, .. }, dir) = (machine, self.folder_for(machine));
+        let Machine { ordinal, id, .. } = machine;
+        let dir = self.folder_for(machine);
         let node = NodeName {
             election: &self.election_id()?,
             id,
@@ -238,7 +242,8 @@ impl SetupRun<'_> {
         let passphrases = self
             .options
             .require_passphrase_source(self.output, MACHINES)?;
-        let (file, mut tries) = (self.folder.path("ca/ca.key"), 1);
+        let file = self.folder.path("ca/ca.key");
+        let mut tries = 1;
         loop {
             let passphrase_text = passphrases.text(self.output, std::iter::empty())?;
             match secrets::open_pem(&file, &secrets::read_text(&file)?, &passphrase_text) {
@@ -313,7 +318,8 @@ pub(super) fn with_own_passphrase(
     let new = parse_passphrase(&text)?;
     let mut files = vec![("passphrase".to_owned(), text)];
     for name in own_file_names() {
-        let (path, mut text) = (dir.path(name), dir.read(name)?);
+        let path = dir.path(name);
+        let mut text = dir.read(name)?;
         if keyfile::is_sealed_pem(&text) {
             let pem = secrets::open_pem(&path, &text, machines_passphrase)?;
             text = secrets::seal_pem(&pem, &new)?;
@@ -421,7 +427,8 @@ mod tests {
 
     #[test]
     fn with_own_passphrase_opens_only_the_files_that_it_returns() {
-        let (temporary, shared) = (temporary_folder().unwrap(), "the words of the machines\n");
+        let temporary = temporary_folder().unwrap();
+        let shared = "the words of the machines\n";
         let dir = Folder::at(temporary.path());
         let passphrase = parse_passphrase(shared).unwrap();
         let key = LogKey::new(&Origin::parse_election("tally/poll").unwrap(), &passphrase).unwrap();

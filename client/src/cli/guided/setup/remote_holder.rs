@@ -20,10 +20,8 @@ pub(super) fn run_holder_step(options: &Setup, output: Output, dir: &Folder) -> 
         };
         manifest::sign(options, output, dir, &marker.holder, key)?;
         let signatures = manifest::signatures(dir, &marker.holder)?;
-        let (file, state) = (
-            format!("signatures-{id}.txt"),
-            vec![format!("{name} has signed.")],
-        );
+        let file = format!("signatures-{id}.txt");
+        let state = vec![format!("{name} has signed.")];
         (Stage::Signatures, file, signatures, state)
     } else {
         container::expect_lasting(dir.root())?;

@@ -162,7 +162,8 @@ impl KeyCards {
         pages: Option<&CardAddresses>,
     ) -> Outcome<Vec<Card>> {
         let file = |extension| self.folder.join(format!("{}.{extension}", unit.id));
-        let (mut cards, telephone) = (Vec::new(), self.layout.telephone.number(election));
+        let mut cards = Vec::new();
+        let telephone = self.layout.telephone.number(election);
         for (slot, extension) in [(Slot::A, "key"), (Slot::B, "b.key"), (Slot::S, "s.key")] {
             let path = file(extension);
             let key = Passphrases::default().signer(output, &path)?;

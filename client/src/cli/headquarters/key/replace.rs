@@ -348,7 +348,8 @@ async fn current_key(
             if let Some(predecessor) =
                 lookup::undoubted_predecessor(&leaves, key).filter(|_| is_stolen)
             {
-                let (new_id, old_id) = (key.id, predecessor.id);
+                let new_id = key.id;
+                let old_id = predecessor.id;
                 warn(&format!(
                     "this revokes {new_id}, which has replaced {old_id} already. If {old_id} is the stolen key, \
                      run `tally revoke --key-id {old_id} --doubt` instead; otherwise what it signed keeps counting"

@@ -7,7 +7,8 @@ use receipt::leaf::Amend;
 /// Each edit with the text that it replaces.
 pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String> {
     let latest = election.latest();
-    let (mut rules, mut roster) = (latest.rules().clone(), latest.roster().clone());
+    let mut rules = latest.rules().clone();
+    let mut roster = latest.roster().clone();
     let mut lines = vec!["Amend the election; the results page lists every change".to_owned()];
     for edit in &amend.edits {
         let result = edit.apply(&mut rules, &mut roster, &[]);

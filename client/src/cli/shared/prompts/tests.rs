@@ -191,7 +191,8 @@ fn sheet_and_attested_ask_for_the_contests_of_the_unit_in_the_order_of_the_paper
         ],
         ..Script::default()
     };
-    let (mut first, mut second) = (script(), script());
+    let mut first = script();
+    let mut second = script();
     let raw = ask_sheet(&mut first, &unit, &rules, RawWorksheet::default(), |_| {
         Ok(())
     });

@@ -43,7 +43,8 @@ pub(super) fn check_expiry(observation: &Observation, diagnosis: &mut Diagnosis)
         for machine in machines(site_probe) {
             let remaining = machine.expiry.map(|it| it.saturating_sub(observation.now));
             if let Some(remaining @ ..limits::CERTIFICATE_SECONDS) = remaining {
-                let (site, machine) = (&site_probe.site, machine_name(machine));
+                let site = &site_probe.site;
+                let machine = machine_name(machine);
                 let remaining = duration_text(remaining);
                 let message =
                     format!("the certificate of {site} on {machine} expires in {remaining}");
@@ -62,7 +63,8 @@ fn row(name: String, position: &str, site_probe: &SiteProbe, diagnosis: &mut Dia
             .badge("Fix the DNS")
             .row(name, "leads to no machine");
     }
-    let (total, mut up_count) = (machines(site_probe).count(), 0);
+    let total = machines(site_probe).count();
+    let mut up_count = 0;
     for machine in machines(site_probe) {
         let Some(fault) = &machine.fault else {
             up_count += 1;

@@ -65,7 +65,8 @@ impl Diagnosis {
     }
 
     fn headline(&self, observation: &Observation) -> (State, &'static str) {
-        let (warning, failed) = (State::Warning, State::Failed);
+        let warning = State::Warning;
+        let failed = State::Failed;
         match self.impact {
             Impact::Unaffected if self.problems.is_empty() => (State::Good, "Chairs get receipts"),
             Impact::Unaffected => (

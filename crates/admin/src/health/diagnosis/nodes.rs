@@ -49,7 +49,8 @@ pub(super) fn diagnose(
     history: &History,
     diagnosis: &mut Diagnosis,
 ) -> Vec<NodePanel> {
-    let (view, outage) = (&observation.view, Outage::detect(&observation.view));
+    let view = &observation.view;
+    let outage = Outage::detect(&observation.view);
     let stuck_leader = outage.as_ref().and_then(Outage::node_to_stop);
     if let Some(outage) = &outage {
         diagnosis.raise_impact(Impact::NoReceipts);
@@ -138,7 +139,8 @@ pub(super) fn self_test_row(view: &View) -> Row {
         let names: Vec<&str> = nodes.map(|it| it.node.as_str()).collect();
         names.join(", ")
     };
-    let (failed, passed) = (nodes_with(false), nodes_with(true));
+    let failed = nodes_with(false);
+    let passed = nodes_with(true);
     let untested = health::untested_nodes(view).join(", ");
     if !failed.is_empty() {
         State::Failed
@@ -225,7 +227,8 @@ fn unreachable_panel(
     history: &History,
     diagnosis: &mut Diagnosis,
 ) -> NodePanel {
-    let (name, last_answer) = (&node.name, history.last_answers.get(&node.name));
+    let name = &node.name;
+    let last_answer = history.last_answers.get(&node.name);
     let error = failure.to_string();
     let cause = match failure {
         Trouble::Misbehaved(why) => why.clone(),
@@ -268,7 +271,8 @@ fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
             continue;
         }
         for fault in health::local_faults(status, is_leaderless) {
-            let (check, why) = (fault.name, fault.reason());
+            let check = fault.name;
+            let why = fault.reason();
             let runbook = RUNBOOKS.iter().find(|(cause, _)| *cause == fault.cause);
             let runbook = runbook.map_or("TallyNodeUnwell", |(_, runbook)| runbook);
             if LEADER_LOST.contains(&fault.cause) {
@@ -329,7 +333,8 @@ fn check_majority(view: &View, peer_only_count: usize, diagnosis: &mut Diagnosis
     let statuses = || voting_statuses(view);
     let total = Some(health::voters(view).len()).filter(|it| *it > 0);
     let total = total.unwrap_or(view.nodes.len());
-    let (needed, unasked) = (total / 2 + 1, total.saturating_sub(view.nodes.len()));
+    let needed = total / 2 + 1;
+    let unasked = total.saturating_sub(view.nodes.len());
     let unseen = peer_only_count + unasked;
     let signing = statuses().filter(|it| !signing::refuses(it)).count() + unseen;
     let ready = statuses().filter(|it| it.ready).count();

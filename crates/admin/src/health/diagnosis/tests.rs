@@ -140,7 +140,8 @@ impl Observation {
 /// runbook of the first problem, and a part of its sentence.
 #[track_caller]
 fn check(fault: impl FnOnce(&mut Observation), expected: [&str; 3]) -> Health {
-    let (mut history, mut observation) = (History::default(), healthy());
+    let mut history = History::default();
+    let mut observation = healthy();
     history.add(&observation);
     observation.now += 120;
     fault(&mut observation);

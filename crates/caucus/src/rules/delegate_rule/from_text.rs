@@ -24,7 +24,9 @@ impl DelegateRule {
     /// The same rule for other delegates: `40`, or parts such as `25 at large, 3 in each district`. `districts` are
     /// those of the precincts. The error has the cause and the remedy.
     pub fn with_parsed_seats(self, text: &str, districts: &[&DistrictId]) -> Result<Self, String> {
-        let (mut at_large, mut party_leaders, mut by_district) = (None, None, BTreeMap::new());
+        let mut at_large = None;
+        let mut party_leaders = None;
+        let mut by_district = BTreeMap::new();
         for part in text.split([',', ';', '+']).map(str::trim) {
             let unknown = || {
                 format!(

@@ -55,7 +55,9 @@ impl Needs {
         let respell = |text: String, (from, to): &(&str, &str)| text.replace(from, to);
         let text = SPELLINGS.iter().fold(text.to_lowercase(), respell);
         let text = text.replace('>', " > ").replace('≥', " ≥ ");
-        let (mut is_inclusive, mut base, mut shares) = (None, Base::Votes, Vec::new());
+        let mut is_inclusive = None;
+        let mut base = Base::Votes;
+        let mut shares = Vec::new();
         let words = text.split_whitespace();
         for word in words.filter(|word| !FILLER_WORDS.contains(word)) {
             match word {

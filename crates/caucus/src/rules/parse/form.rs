@@ -184,7 +184,8 @@ pub(super) fn check_size(form: &Form, first_line: u32, groups: &[Group]) -> Resu
     let cells = groups.len().saturating_mul(form.columns.len());
     let cells = cells.saturating_add(form.precinct_columns.len());
     if cells > MAX_CELLS {
-        let (groups, columns) = (groups.len(), form.columns.len());
+        let groups = groups.len();
+        let columns = form.columns.len();
         let what = format!(
             "{groups} groups with {columns} columns make {cells} cells, and a sheet has at most {MAX_CELLS}"
         );

@@ -82,7 +82,9 @@ fn build_inventory(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteE
             path,
         });
     }
-    let (election, checkpoint, endorsed) = (facts.election, facts.checkpoint, facts.endorsed);
+    let election = facts.election;
+    let checkpoint = facts.checkpoint;
+    let endorsed = facts.endorsed;
     Ok(Inventory {
         election: election.id().clone(),
         kind: election.kind(),

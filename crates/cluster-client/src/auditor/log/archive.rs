@@ -377,8 +377,11 @@ enum Leftovers {
 /// Writes both checkpoints of a fork into a file and returns its path. Anyone who has the bundle
 /// can then verify that they contradict each other.
 pub fn write_evidence_of(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> {
-    let (ours, theirs) = (fork.ours.checkpoint(), fork.theirs.checkpoint());
-    let (our_size, their_size, their_root) = (ours.size, theirs.size, theirs.root.to_hex());
+    let ours = fork.ours.checkpoint();
+    let theirs = fork.theirs.checkpoint();
+    let our_size = ours.size;
+    let their_size = theirs.size;
+    let their_root = theirs.root.to_hex();
     let name = format!("fork-{our_size}-{their_size}-{their_root:.8}.txt");
     let finding = match fork.root.map(|root| root.to_hex()) {
         Some(root) if our_size == their_size => {

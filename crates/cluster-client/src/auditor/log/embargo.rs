@@ -32,7 +32,8 @@ pub(super) async fn follow(
     let Some((bytes, theirs)) = valid_checkpoint(source, election).await? else {
         return Ok(Followed::Nothing);
     };
-    let (ours, size) = (newest(archive)?, theirs.checkpoint().size);
+    let ours = newest(archive)?;
+    let size = theirs.checkpoint().size;
     if let Some(ours) = &ours {
         compare(archive.folder(), ours, &theirs, sources).await?;
     }
@@ -59,7 +60,8 @@ pub(super) async fn compare(
         return Err(ArchiveError::Recovered { ours, theirs });
     }
     let fork = |root| {
-        let (ours, theirs) = (ours.clone(), theirs.clone());
+        let ours = ours.clone();
+        let theirs = theirs.clone();
         ArchiveError::Forked(Box::new(Fork { ours, theirs, root }))
     };
     if old.size == new.size {

@@ -140,7 +140,8 @@ mod tests {
     #[test]
     fn proofs_made_of_it_verify() {
         let whole = of(1_000);
-        let (from, to) = (TreeSize::new(257), TreeSize::new(1_000));
+        let from = TreeSize::new(257);
+        let to = TreeSize::new(1_000);
         let proof = prove_consistency(&whole, from, to).unwrap();
         let root = |size| root_at(&whole, size).unwrap();
         assert_eq!(proof.verify(from, to, &root(from), &root(to)), Ok(()));

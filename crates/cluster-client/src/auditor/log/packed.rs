@@ -137,8 +137,11 @@ fn receipts(
         let receipt = UnverifiedReceipt::parse(bytes)
             .map_err(|error| bundle_file_error(name, error.to_string()))?;
         let checkpoint = receipt.checkpoint().checkpoint();
-        let (index, hash, proof) = (receipt.index(), receipt.leaf_hash(), receipt.proof());
-        let (size, root) = (checkpoint.size, checkpoint.root);
+        let index = receipt.index();
+        let hash = receipt.leaf_hash();
+        let proof = receipt.proof();
+        let size = checkpoint.size;
+        let root = checkpoint.root;
         let is_of_this_log = tree.leaf(index.get()) == Some(*hash.as_hash())
             && tree.root_at(size) == Some(root)
             && proof.verify(index, size, hash, &root).is_ok();

@@ -113,7 +113,8 @@ impl Source {
     ) -> Result<ConsistencyProof, Trouble> {
         let proof = match self {
             Self::Node { connections, node } => {
-                let (from, to) = (from.get(), to.get());
+                let from = from.get();
+                let to = to.get();
                 let answer = connections.one(*node, PAGE_TIMEOUT, |channel| async move {
                     let mut client = v1::transparency_client::TransparencyClient::new(channel);
                     client

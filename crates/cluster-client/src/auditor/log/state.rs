@@ -115,7 +115,8 @@ impl<'f> State<'f> {
                 }
             }
             (Table::SignerId, value) => {
-                let (table, key) = (row.table, row.key);
+                let table = row.table;
+                let key = row.key;
                 if let Some(other) = self.ids.put(Row { table, key, value }) {
                     self.memory.write(other);
                 }

@@ -76,7 +76,8 @@ mod tests {
     /// For any prefix, the rows are those that an ordered map would read and show.
     #[test]
     fn it_shows_what_an_ordered_table_shows() {
-        let (mut ids, mut memory) = (SubmissionIds::default(), Memory::new());
+        let mut ids = SubmissionIds::default();
+        let mut memory = Memory::new();
         let signers: [&[u8]; 3] = [b"chair-1\0abcd", b"chair-10\0abcd", b"desk\0aaaa"];
         for (leaf, (signer, id)) in (0..).zip([(2, 1), (0, 9), (1, 5), (0, 3), (1, 4), (0, 9)]) {
             memory.write(row(signers[signer], id, Some(leaf)));
@@ -95,7 +96,8 @@ mod tests {
             &longer[..20],
         ];
         for prefix in prefixes {
-            let (mut seen, mut expected) = (Vec::new(), Vec::new());
+            let mut seen = Vec::new();
+            let mut expected = Vec::new();
             ids.scan(prefix, &mut |key, value| {
                 seen.push((key.to_vec(), value.to_vec()));
                 ControlFlow::Continue(())

@@ -81,7 +81,8 @@ impl From<v1::Refusal> for Refused {
 
 /// Whether a node is gone, and a majority runs but cannot answer yet. That is so just after the leader has died.
 pub(super) fn may_be_choosing_leader(troubles: &[(NodeAddress, Trouble)]) -> bool {
-    let (mut unreachable, mut unavailable) = (0_usize, 0_usize);
+    let mut unreachable = 0_usize;
+    let mut unavailable = 0_usize;
     for (_, trouble) in troubles {
         match trouble {
             Trouble::Unreachable(_) | Trouble::TimedOut => unreachable += 1,

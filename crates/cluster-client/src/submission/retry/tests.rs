@@ -218,7 +218,8 @@ fn a_hanging_node_is_asked_last_by_later_notes() {
         .start_paused(true)
         .build();
     let elapsed = runtime.unwrap().block_on(async {
-        let (clock, slow_nodes) = (SystemClock::start(), SlowNodes::default());
+        let clock = SystemClock::start();
+        let slow_nodes = SlowNodes::default();
         for number in 0..30_u8 {
             let schedule = Schedule::default();
             let end = deliver(&network, &clock, &schedule, &slow_nodes, &[number], verify).await;

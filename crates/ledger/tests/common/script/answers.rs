@@ -121,7 +121,8 @@ impl ScriptStage {
 
     /// The leaves that a unit's page lists, and the report whose code its chair gets.
     pub(super) fn unit_owns(&self, unit: &str) -> String {
-        let (unit, view) = (UnitId::parse(unit).unwrap(), View::new(&self.night.state));
+        let unit = UnitId::parse(unit).unwrap();
+        let view = View::new(&self.night.state);
         let own = view
             .recent_own_trail(&unit, tlog::LeafIndex::new(u64::MAX), usize::MAX)
             .unwrap();

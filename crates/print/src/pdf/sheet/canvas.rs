@@ -126,7 +126,8 @@ pub(super) fn fit_text(fonts: &Fonts, mut size: f32, area: Rect, text: &str) -> 
     loop {
         let width = area.width / size;
         let is_narrow = |line: &str| text_width(fonts, line) <= width;
-        let (mut lines, mut fits) = (Vec::new(), true);
+        let mut lines = Vec::new();
+        let mut fits = true;
         for paragraph in text.lines() {
             if is_narrow(paragraph) {
                 lines.push(paragraph.to_owned());

@@ -14,7 +14,8 @@ const HEADING_SHADE: f32 = 0.8;
 
 impl SheetPage<'_> {
     pub(super) fn draw_contests(&self, canvas: &mut Canvas<'_>) {
-        let (grid, rows) = (self.grid, rows(self.rules));
+        let grid = self.grid;
+        let rows = rows(self.rules);
         let mut contest_name = String::new();
         let mut is_striped = false;
         for (position, row) in (0..grid.first_row + grid.rows).zip(rows) {

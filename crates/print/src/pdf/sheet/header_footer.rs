@@ -34,7 +34,8 @@ pub(super) fn footnotes_height(fonts: &Fonts, footnotes: &[String]) -> u16 {
 
 impl SheetPage<'_> {
     pub(super) fn draw_heading(&self, canvas: &mut Canvas<'_>) {
-        let (banner, grid) = (banner(self.election), self.grid);
+        let banner = banner(self.election);
+        let grid = self.grid;
         let subtitle = format!(
             "Reporting sheet / Hoja de resultados   ·   Page / Página {}/{}",
             grid.page, grid.pages

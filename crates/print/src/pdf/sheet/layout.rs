@@ -68,7 +68,8 @@ impl Rect {
     }
 
     pub(super) fn inset(self, x: f32, y: f32) -> Self {
-        let (width, height) = (self.width - 2.0 * x, self.height - 2.0 * y);
+        let width = self.width - 2.0 * x;
+        let height = self.height - 2.0 * y;
         Self::new(self.x + x, self.y + y, width, height)
     }
 
@@ -146,10 +147,8 @@ impl Grid {
 
 /// A figure of the whole room with its label. They are on the first page, two on a line.
 pub(super) fn sheet_wide_cell(index: u16) -> Rect {
-    let (x, y) = (
-        WIDTH / 2 * (index % 2),
-        BODY_TOP + SHEET_WIDE_HEIGHT * (index / 2),
-    );
+    let x = WIDTH / 2 * (index % 2);
+    let y = BODY_TOP + SHEET_WIDE_HEIGHT * (index / 2);
     Rect::new(
         x.into(),
         y.into(),
@@ -179,11 +178,13 @@ fn paginate(rules: &Rules, contest_rows: &[Row<'_>], foot_height: u16, pitch: u1
         |row: u16| matches!(contest_rows.get(usize::from(row)), Some(Row::Heading(..)));
     let column_width = MAX_COLUMN_WIDTH.min((WIDTH - MIN_NAME_WIDTH) / columns.max(1));
     let mut sheet_wide_height = len_u16(rules.form().room()).div_ceil(2) * SHEET_WIDE_HEIGHT;
-    let (mut grids, mut first_row) = (Vec::new(), 0);
+    let mut grids = Vec::new();
+    let mut first_row = 0;
     while first_row < row_count {
         let top =
             BODY_TOP + std::mem::take(&mut sheet_wide_height) + 4 + header_height(column_width);
-        let (remaining, height) = (row_count - first_row, BODY_BOTTOM - top);
+        let remaining = row_count - first_row;
+        let height = BODY_BOTTOM - top;
         let rows = if (remaining + closing_rows) * pitch + foot_height <= height {
             remaining
         } else {

@@ -92,7 +92,8 @@ fn dark_runs(qr: &QrCode) -> Vec<Rect> {
     let mut runs = Vec::new();
     for (row, colors) in (0_u16..).zip(qr.to_colors().chunks(qr.width())) {
         let square = QR_AREA.width / f32::from(len_u16(colors));
-        let (mut x, y) = (QR_AREA.x, QR_AREA.y + f32::from(row) * square);
+        let mut x = QR_AREA.x;
+        let y = QR_AREA.y + f32::from(row) * square;
         for run in colors.chunk_by(PartialEq::eq) {
             let width = f32::from(len_u16(run)) * square;
             if run.contains(&Color::Dark) {

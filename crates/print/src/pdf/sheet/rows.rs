@@ -21,7 +21,8 @@ pub(super) enum Row<'r> {
 
 /// The rows of all pages. Empty without contests.
 pub(super) fn rows(rules: &Rules) -> Vec<Row<'_>> {
-    let (form, mut rows) = (rules.form(), Vec::new());
+    let form = rules.form();
+    let mut rows = Vec::new();
     for contest_rules in rules.parts() {
         let Some(contest) = contest_rules.contest() else {
             continue;

@@ -98,7 +98,8 @@ impl SheetPage<'_> {
     /// A row for a candidate who is added after printing, and the totals.
     fn draw_closing_rows(&self, canvas: &mut Canvas<'_>) {
         let grid = self.grid;
-        let (spare, totals) = (grid.row(grid.rows), grid.row(grid.rows + 1));
+        let spare = grid.row(grid.rows);
+        let totals = grid.row(grid.rows + 1);
         self.draw_spare_row(canvas, spare, "If added by HQ:\nSi lo añade la sede:");
         let total = if grid.pages == 1 {
             "Total"
@@ -167,7 +168,9 @@ impl SheetPage<'_> {
 
 /// A name in bold, with its Spanish below it if that differs.
 fn draw_label(canvas: &mut Canvas<'_>, area: Rect, [english, spanish]: &[impl AsRef<str>; 2]) {
-    let (area, english, spanish) = (area.inset(PADDING, 2.0), english.as_ref(), spanish.as_ref());
+    let area = area.inset(PADDING, 2.0);
+    let english = english.as_ref();
+    let spanish = spanish.as_ref();
     if english == spanish {
         canvas.text(Typeface::Bold, 10.0, area, english);
     } else {

@@ -4,8 +4,9 @@ use caucus::{Needs, Rules};
 
 /// How a count is won, in one line for each language. `None` if it has one seat, no threshold and all voters.
 pub(super) fn rule_lines(sheet_rules: &Rules, contest: &Rules) -> Option<[String; 2]> {
-    let (method, mut english, mut spanish) =
-        (contest.method(), contest.method_in_words(), Vec::new());
+    let method = contest.method();
+    let mut english = contest.method_in_words();
+    let mut spanish = Vec::new();
     match (method.seats(), method.marks()) {
         (1, _) => {}
         (seats, 1) => spanish.push(format!("{seats} puestos, vote por 1")),

@@ -157,7 +157,8 @@ fn check_sentences(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
         let (english, spanish): (Vec<_>, Vec<_>) = terms.unzip();
         (english.join(" + "), spanish.join(" + "))
     };
-    let (left, right) = (describe_sum(&check.left), describe_sum(&check.right));
+    let left = describe_sum(&check.left);
+    let right = describe_sum(&check.right);
     let opening = if is_per_row {
         ("Check in each row", "Compruebe en cada fila")
     } else if rules

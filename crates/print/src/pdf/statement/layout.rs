@@ -140,7 +140,8 @@ impl Layout {
 
     /// A row stays on one page, unless it is too high for that.
     fn labelled_rows(&mut self, rows: &[LabelledRow]) {
-        let (label_width, body_width) = (self.width * 0.27, self.width * 0.73);
+        let label_width = self.width * 0.27;
+        let body_width = self.width * 0.73;
         let styled = |layout: &Self, width, parts: [(Style, &String); 2]| -> Vec<(Style, String)> {
             let lines = |(style, text): (Style, &String)| {
                 let lines = layout.wrap(style, width, text);
@@ -166,7 +167,8 @@ impl Layout {
                     .min(MAX_UNBROKEN_HEIGHT)
                     + 2.0 * PADDING,
             );
-            let (top, page) = (self.y, self.full_pages.len());
+            let top = self.y;
+            let page = self.full_pages.len();
             for (style, text) in left {
                 self.write_text(style, MARGIN, text);
             }
@@ -230,7 +232,8 @@ impl Layout {
     ) -> Vec<Line> {
         let base_width =
             (self.width + GAP) / columns.iter().map(Column::relative_width).sum::<f32>();
-        let (mut lines, mut left) = (Vec::<Line>::new(), MARGIN);
+        let mut lines = Vec::<Line>::new();
+        let mut left = MARGIN;
         for (column, cell) in columns.iter().zip(cells) {
             let width = base_width * column.relative_width() - GAP;
             // A word that is a little too wide gets smaller type, and stays whole.

@@ -136,7 +136,8 @@ fn check_machines(
     }
     // A receipt has one line of the log and may have one of each cosigner. Verifiers read at most
     // `MAX_SIGNATURES` lines.
-    let (nodes, witnesses) = (manifest.nodes.len(), manifest.witnesses.len());
+    let nodes = manifest.nodes.len();
+    let witnesses = manifest.witnesses.len();
     if nodes.saturating_add(witnesses).saturating_add(1) > MAX_SIGNATURES {
         let what =
             format!("more nodes and witnesses than a checkpoint has lines ({MAX_SIGNATURES})");

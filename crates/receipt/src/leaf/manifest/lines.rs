@@ -108,7 +108,8 @@ impl Manifest {
         let nodes = self.nodes.iter().map(|node| ("node", node));
         let spares = self.spares.iter().map(|node| ("spare", node));
         for (keyword, node) in nodes.chain(spares) {
-            let (ordinal, id) = (node.ordinal, &node.id);
+            let ordinal = node.ordinal;
+            let id = &node.id;
             writeln!(f, "{keyword} {ordinal} {id} {} {}", node.log, node.cosigner)?;
         }
         for WitnessLine { id, key } in &self.witnesses {
@@ -161,7 +162,8 @@ fn parse_authority(text: &str) -> Option<Authority> {
 
 fn parse_person(text: &str) -> Option<(&str, PersonKey)> {
     let [role, key] = lines::split_fields(text)?;
-    let (role, key) = (Role::parse(role)?, parse_ed25519_key(key)?);
+    let role = Role::parse(role)?;
+    let key = parse_ed25519_key(key)?;
     Some((text, PersonKey { role, key }))
 }
 

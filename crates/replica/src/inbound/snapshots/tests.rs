@@ -45,7 +45,8 @@ async fn a_node_that_sends_its_snapshot_anew_takes_the_place_of_what_it_gave_up(
 /// same snapshot again.
 #[tokio::test(start_paused = true)]
 async fn a_snapshot_is_installed_although_its_sender_has_gone_and_sends_it_again() {
-    let (ours, theirs) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let ours = tempfile::tempdir().unwrap();
+    let theirs = tempfile::tempdir().unwrap();
     let (_, state) = suite::open(ours.path());
     let log = Arc::new(slow_disk().log());
     let replica = Replica::start(
@@ -84,7 +85,8 @@ async fn a_snapshot_is_installed_although_its_sender_has_gone_and_sends_it_again
 #[tokio::test(start_paused = true)]
 async fn an_answered_snapshot_is_on_this_nodes_disk() {
     let disk = slow_disk();
-    let (log, state) = (Arc::new(disk.log()), Arc::new(disk.state()));
+    let log = Arc::new(disk.log());
+    let state = Arc::new(disk.state());
     let replica = Replica::start(config(), log, state, Arc::new(OtherMembers::default()));
     let replica = replica.await.unwrap();
     let vote = Vote::new_committed(2, 1);
@@ -115,7 +117,8 @@ async fn an_answered_snapshot_is_on_this_nodes_disk() {
 #[tokio::test(start_paused = true)]
 async fn an_earlier_leader_that_sends_a_snapshot_is_told_at_once_that_there_is_another() {
     let disk = slow_disk();
-    let (log, state) = (Arc::new(disk.log()), Arc::new(disk.state()));
+    let log = Arc::new(disk.log());
+    let state = Arc::new(disk.state());
     let replica = Replica::start(config(), log, state, Arc::new(OtherMembers::default()));
     let replica = replica.await.unwrap();
     let send = |vote: Vote, last| {
@@ -127,7 +130,8 @@ async fn an_earlier_leader_that_sends_a_snapshot_is_told_at_once_that_there_is_a
             wire::decode_vote(answer.unwrap().unwrap().vote).unwrap()
         }
     };
-    let (earlier, newer) = (Vote::new_committed(2, 1), Vote::new_committed(3, 1));
+    let earlier = Vote::new_committed(2, 1);
+    let newer = Vote::new_committed(3, 1);
     assert_eq!(send(newer, at(2, 9)).await, newer);
     assert_eq!(send(earlier, at(2, 20)).await, newer);
     replica.shutdown().await;

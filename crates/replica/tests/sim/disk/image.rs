@@ -48,8 +48,10 @@ impl SimImage {
             let mut bytes = self.files.get(table.name()).cloned().unwrap_or_default();
             let mut rows = Vec::new();
             while !bytes.is_empty() {
-                let (key, value) = (part(&mut bytes)?, part(&mut bytes)?);
-                let (table, value) = (*table, Some(value.into()));
+                let key = part(&mut bytes)?;
+                let value = part(&mut bytes)?;
+                let table = *table;
+                let value = Some(value.into());
                 rows.push(Row { table, key, value });
             }
             memory.absorb(Changes { rows });

@@ -75,7 +75,8 @@ fn number_kind(count_type: CountType<'_>) -> NumberKind {
 
 /// Checks attendance.
 pub(super) fn check_ballots(tree: &Tree<'_>, election: &Election<'_>, problems: &mut Vec<Problem>) {
-    let (mut cells, mut rejected) = (Cells::default(), Cells::default());
+    let mut cells = Cells::default();
+    let mut rejected = Cells::default();
     for ballots in &election.ballot_counts {
         let count_type = (ballots.r#type.as_str(), ballots.other_type.as_str());
         let breakdown = Breakdown::new(ballots.round, ballots.device_class.as_ref());
@@ -231,7 +232,9 @@ fn sum_mismatch(
         NumberKind::Decimal => TenThousandths::try_from(children.len()).unwrap_or(0) + 1,
     };
     ((total - sum).abs() * 2 > tolerance).then(|| {
-        let (name, total, sum) = (type_name(count_type), decimal(total), decimal(sum));
+        let name = type_name(count_type);
+        let total = decimal(total);
+        let sum = decimal(sum);
         format!("{name} is {total}, but its parts add up to {sum}")
     })
 }

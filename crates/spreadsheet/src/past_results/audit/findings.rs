@@ -197,7 +197,8 @@ impl<'a> SnapshotChecks<'a> {
 /// Finds a different number of people in the two alignments. [`findings`] does not report this for a
 /// sheet without delegates, because it regards the sheet as incomplete.
 fn totals_differ(published: &PublishedUnit) -> Option<Finding> {
-    let (first, last) = (published.first_total(), published.final_total());
+    let first = published.first_total();
+    let last = published.final_total();
     let has_both = first > People::ZERO && last > People::ZERO;
     (has_both && first != last).then(|| Finding::totals_differ(first, last))
 }

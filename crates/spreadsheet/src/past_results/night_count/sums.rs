@@ -21,7 +21,8 @@ const MIN_PRECINCTS: usize = 4;
 
 /// Removes sums by their labels, then by their figures, and adds warnings that name the lines.
 pub(super) fn remove_sum_rows(file: &mut VotesFile<'_>) {
-    let (mut sum_lines, mut doubtful_lines) = (Vec::new(), Vec::new());
+    let mut sum_lines = Vec::new();
+    let mut doubtful_lines = Vec::new();
     // A count by county may call each county's only row `Total`.
     let is_by_county = file.precincts.iter().all(|it| has_sum_label(it.row));
     for precinct in &mut file.precincts {
@@ -43,7 +44,8 @@ pub(super) fn remove_sum_rows(file: &mut VotesFile<'_>) {
     clear_sum(&mut file.precincts, &mut sum_lines, &mut doubtful_lines);
     file.precincts.retain(|precinct| !precinct.votes.is_empty());
     doubtful_lines.dedup();
-    let (name, warnings) = (&file.name, &mut file.warnings);
+    let name = &file.name;
+    let warnings = &mut file.warnings;
     warnings.extend(line_warning(name, sum_lines, "left out as totals"));
     let message = "counted as a precinct, but its votes equal those of the others together; delete its rows if they are totals";
     warnings.extend(line_warning(name, doubtful_lines, message));

@@ -12,9 +12,11 @@ use crate::past_results::paths::stem_of;
 
 /// Gives the precincts their turnout.
 pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableError> {
-    let (table, name) = (Table::read(file, &["county"])?, stem_of(file));
+    let table = Table::read(file, &["county"])?;
+    let name = stem_of(file);
     let index = PrecinctIndex::new(&votes.precincts);
-    let (mut unmatched, mut sum_lines) = (Vec::new(), Vec::new());
+    let mut unmatched = Vec::new();
+    let mut sum_lines = Vec::new();
     for row in table.rows() {
         let position = index.find(row, &votes.precincts);
         match position.and_then(|position| votes.precincts.get_mut(position)) {
@@ -95,7 +97,8 @@ impl PrecinctIndex {
     }
 
     fn find(&self, row: Row<'_>, precincts: &[ListedPrecinct<'_>]) -> Option<usize> {
-        let (id, name) = (row.text("precinct_id"), name_key(row.text("precinct")));
+        let id = row.text("precinct_id");
+        let name = name_key(row.text("precinct"));
         let county = name_key(row.text("county"));
         let lookup = |precinct_key| self.positions.get(&(county.clone(), precinct_key));
         let name_matches = lookup(PrecinctKey::Name(name.clone()));

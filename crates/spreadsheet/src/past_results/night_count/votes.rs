@@ -46,7 +46,8 @@ impl<'a> VotesFile<'a> {
     ) -> Result<Self, TableError> {
         let mut precincts = BTreeMap::new();
         for row in rows_of_office(path, table, office)? {
-            let (county, name) = (name_key(row.text("county")), name_key(row.text("precinct")));
+            let county = name_key(row.text("county"));
+            let name = name_key(row.text("precinct"));
             let id_or_name = match row.text("precinct_id") {
                 "" => name.clone(),
                 id => id.to_owned(),

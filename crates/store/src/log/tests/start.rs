@@ -215,7 +215,8 @@ fn cutting_off_everything_lowers_the_mark_to_nothing() {
 
 #[test]
 fn a_log_folder_of_another_node_is_refused_with_both_names() {
-    let (one, two) = (TestDir::new(), TestDir::new());
+    let one = TestDir::new();
+    let two = TestDir::new();
     one.open_as(1, "boot-1")
         .unwrap()
         .append_and_wait(entries(0..3, 1));
@@ -237,7 +238,8 @@ fn a_log_folder_of_another_node_is_refused_with_both_names() {
 fn a_log_without_its_mark_and_a_mark_without_its_log_are_refused() {
     let test_dir = TestDir::new();
     test_dir.open().unwrap().append_and_wait(entries(0..3, 1));
-    let (unmarked, missing) = (test_dir.copy_as_if_killed(), test_dir.copy_as_if_killed());
+    let unmarked = test_dir.copy_as_if_killed();
+    let missing = test_dir.copy_as_if_killed();
     fs::remove_file(unmarked.path("log.mark")).unwrap();
     assert!(refusal(unmarked.open()).contains("is missing"));
     files::remove_tree(&missing.path("log")).unwrap();

@@ -77,7 +77,8 @@ impl Agreement {
                 .filter(|(_, (result, at))| *result == wanted && is_fresh(*at))
                 .count()
         };
-        let (agreeing, differing) = (count(Comparison::Agrees) + 1, count(Comparison::Differs));
+        let agreeing = count(Comparison::Agrees) + 1;
+        let differing = count(Comparison::Differs);
         let unopposed = differing == 0 && !self.contradicted;
         if unopposed || agreeing >= majority {
             Stand::Sound

@@ -56,7 +56,8 @@ impl Contradiction {
         one: &SignedCheckpoint,
         other: &SignedCheckpoint,
     ) -> Option<Self> {
-        let (head, other_head) = (one.checkpoint(), other.checkpoint());
+        let head = one.checkpoint();
+        let other_head = other.checkpoint();
         if head.size != other_head.size || head.root == other_head.root {
             return None;
         }
@@ -70,7 +71,8 @@ impl Contradiction {
         beginning: Beginning,
         larger: &SignedCheckpoint,
     ) -> Option<Self> {
-        let (small, large) = (smaller.checkpoint(), larger.checkpoint());
+        let small = smaller.checkpoint();
+        let large = larger.checkpoint();
         let Beginning { root, proof } = &beginning;
         let proof_check = proof.verify(small.size, large.size, root, &large.root);
         if proof_check.is_err() || small.size == large.size || small.root == *root {

@@ -38,7 +38,8 @@ impl Installer<'_> {
         let is_saved = warn_unless_copied("the nodes' log", self.save_backup());
         // Without a majority, the nodes that are left may be behind a backup on a machine.
         let needs_files = !is_saved || !self.has_majority(&self.cluster.wait_for_view(|_| true)?);
-        let (servers, mut journals) = (inspection.servers.iter(), 0_u64);
+        let servers = inspection.servers.iter();
+        let mut journals = 0_u64;
         for server in servers.filter(|it| !it.is_new()) {
             let (Some(ssh), label) = (server.ssh(), server.label()) else {
                 continue;
@@ -161,7 +162,8 @@ impl Installer<'_> {
 
     /// Each run adds a file that is named by its time, so that no machine can change what was fetched.
     fn fetch_journal(&self, ssh: &Ssh, server: &Server) -> Outcome<()> {
-        let (folder, now) = (&self.setup.folder, SystemClock::start().unix());
+        let folder = &self.setup.folder;
+        let now = SystemClock::start().unix();
         let pieces = format!("{JOURNALS}/{}", server.name.text);
         let times = folder.list(&pieces).into_iter();
         let last = times

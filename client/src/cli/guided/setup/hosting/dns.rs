@@ -26,7 +26,8 @@ impl DnsName {
     }
 
     fn from_addresses(text: &str, addresses: impl Iterator<Item = IpAddr>) -> Self {
-        let (mut ipv4, mut ipv6) = (Vec::new(), Vec::new());
+        let mut ipv4 = Vec::new();
+        let mut ipv6 = Vec::new();
         for address in addresses {
             match address {
                 IpAddr::V4(address) if !ipv4.contains(&address) => ipv4.push(address),

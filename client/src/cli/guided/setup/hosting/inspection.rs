@@ -59,7 +59,8 @@ impl Installer<'_> {
         package: &Package,
         arguments: &[String],
     ) -> Option<Prober> {
-        let (user, host) = (&self.hosting.ssh_user, &server.name.text);
+        let user = &self.hosting.ssh_user;
+        let host = &server.name.text;
         let login = Ssh::new(user, host, self.setup.output.can_ask()).and_then(|ssh| {
             let (text, prober) = ssh.inspect(arguments)?;
             let facts =
@@ -94,7 +95,8 @@ pub(super) fn check_installed(servers: &mut [Server], package: &Package) {
     let probers = servers.iter_mut().map(|server| {
         let (ssh, facts) = server.session.as_mut().filter(|_| server.is_prepared)?;
         let (text, prober) = ssh.inspect(&arguments).ok()?;
-        (*facts, server.has_other_election) = (toml::from_str(&text).ok()?, false);
+        *facts = toml::from_str(&text).ok()?;
+        server.has_other_election = false;
         Some(prober)
     });
     let probers = probers.collect();

@@ -78,7 +78,8 @@ impl Installer<'_> {
 
     /// Asks before the first change. Returns the machines' passphrase.
     fn confirm_install(&mut self, servers: &[&Server]) -> Outcome<String> {
-        let (setup, output) = (self.setup, self.setup.output);
+        let setup = self.setup;
+        let output = self.setup.output;
         if !self.has_cluster_started() {
             output.say(&format!(
                 "Afterwards each row of {} becomes a card for headquarters. Write your volunteers' names there first.",
@@ -181,7 +182,8 @@ impl Installer<'_> {
     }
 
     fn common_files(&self, server: &Server, inspection: &Inspection) -> Outcome<Vec<SentFile>> {
-        let (folder, is_watcher) = (&self.setup.folder, self.is_watcher(server));
+        let folder = &self.setup.folder;
+        let is_watcher = self.is_watcher(server);
         let bundle = folder.list("bundle");
         let mut names: Vec<String> = bundle.iter().map(|it| format!("bundle/{it}")).collect();
         names.extend(is_watcher.then(|| "canary.key".to_owned()));

@@ -180,13 +180,16 @@ impl<'r> Installer<'r> {
     }
 
     fn save(&self) -> Outcome<()> {
-        let (setup, hosting) = (self.setup, &self.hosting);
+        let setup = self.setup;
+        let hosting = &self.hosting;
         setup.folder.write_toml(HOSTING_FILE, hosting)?;
         let exports = self.cluster.environment(&setup.answers.addresses())?;
         let mut hosts = BTreeSet::from_iter(self.node_hosts()?);
         hosts.extend(hosting.machines.keys().cloned());
-        let (user, hosts) = (&hosting.ssh_user, Vec::from_iter(hosts).join(" "));
-        let (watchers, script) = (hosting.watchers.join(" "), include_str!("health-page.sh"));
+        let user = &hosting.ssh_user;
+        let hosts = Vec::from_iter(hosts).join(" ");
+        let watchers = hosting.watchers.join(" ");
+        let script = include_str!("health-page.sh");
         let variables = format!("ssh_user={user} watchers={}", shell::word(&watchers));
         setup
             .folder
@@ -207,7 +210,8 @@ impl<'r> Installer<'r> {
     }
 
     fn set_up_machines(&mut self) -> Outcome<NextStep> {
-        let (setup, output) = (self.setup, self.setup.output);
+        let setup = self.setup;
+        let output = self.setup.output;
         if self.has_cluster_started() {
             self.sync_members()?;
             self.compare_log()?;
@@ -261,10 +265,8 @@ impl<'r> Installer<'r> {
                 networks.join(", ")
             ),
         };
-        let (alerts, script) = (
-            self.alerts_destination_text(),
-            shell::path(setup.folder.path(HEALTH_SCRIPT)),
-        );
+        let alerts = self.alerts_destination_text();
+        let script = shell::path(setup.folder.path(HEALTH_SCRIPT));
         let advice = format!(
             "{alerts}.\nThis opens the health page, whichever machine is down:\n  sh {script}\n{desks}\n"
         );

@@ -47,7 +47,8 @@ impl Installer<'_> {
     }
 
     pub(super) fn recover(&mut self, log_copy: &Path) -> Outcome<NextStep> {
-        let (setup, folder) = (self.setup, &self.setup.folder);
+        let setup = self.setup;
+        let folder = &self.setup.folder;
         let view = self.cluster.wait_for_view(|_| true)?;
         // A leader that has lost its majority may not know that yet.
         if let (Ok(leader), true) = (view.leader(), self.has_majority(&view)) {
@@ -60,7 +61,8 @@ impl Installer<'_> {
             ));
         }
         expect_best_copy(log_copy, &view)?;
-        let (hosts, first_ordinal) = (self.node_hosts()?, self.next_ordinal());
+        let hosts = self.node_hosts()?;
+        let first_ordinal = self.next_ordinal();
         let origin = format!("{}/r{first_ordinal}", setup.answers.origin);
         let parsed =
             Origin::parse_election(&origin).or_fail(Exit::Usage, "the new log cannot be named")?;
@@ -150,7 +152,8 @@ fn expect_best_copy(log_copy: &Path, survivors: &View) -> Outcome<()> {
     let Some(better) = survivors.statuses().find(|it| it.checkpoint_size > copied) else {
         return Ok(());
     };
-    let (node, size) = (&better.node, better.checkpoint_size);
+    let node = &better.node;
+    let size = better.checkpoint_size;
     let what =
         format!("{node} still has {size} leaves, and the copy only {copied}; nothing was changed");
     Err(Failure::usage(what).advise(

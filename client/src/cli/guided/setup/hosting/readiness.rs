@@ -104,7 +104,8 @@ impl Installer<'_> {
         if self.hosting.desk_networks.is_empty() {
             return Ok(self.doctor_step());
         }
-        let (doctor, purpose) = (self.doctor_step(), "to read the nodes' checks");
+        let doctor = self.doctor_step();
+        let purpose = "to read the nodes' checks";
         let signed_step = self.setup.with_signers(doctor, Role::Admin, 1, purpose)?;
         Ok(signed_step.unwrap_or_else(|| self.doctor_step()))
     }
@@ -246,7 +247,8 @@ pub(super) fn verdict_lines(readiness: &Readiness, command: &str) -> Vec<String>
     } else {
         "NOT READY"
     };
-    let (proven, total) = (readiness.count(State::Proven), readiness.checks.len());
+    let proven = readiness.count(State::Proven);
+    let total = readiness.checks.len();
     let mut lines = vec![format!("{verdict}: {proven} of {total} items are proven.")];
     let program = std::env::current_exe().unwrap_or_default();
     let manual = with_doc_paths("docs/monitoring.md", &program);

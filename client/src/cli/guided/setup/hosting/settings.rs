@@ -104,7 +104,8 @@ impl HostingSettings {
             self.desk_networks.clone_from(&options.desk_networks);
         }
         if let Some(alerts) = options.alerts.clone().filter(|it| *it != self.alerts) {
-            (self.alerts, self.alert_codes) = (alerts, BTreeSet::new());
+            self.alerts = alerts;
+            self.alert_codes = BTreeSet::new();
         }
         if let Some(user) = &options.ssh_user {
             self.ssh_user.clone_from(user);
